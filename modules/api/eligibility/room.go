@@ -15,10 +15,11 @@ type Share struct {
 	Size, Uncarved int64
 }
 
-// ShareOf reads what a partition takes of the drive that it is placed on.
+// ShareOf reads what a partition takes of the drive that it is placed on, with its
+// snapshots.
 func ShareOf(p *v1alpha1.NVMePartition) Share {
 	size := Rounded(max(p.Spec.Size, p.Status.AllocatedCapacity))
-	return Share{Backend: p.Spec.TargetBackend, Size: size, Uncarved: size - min(size, p.Status.AllocatedCapacity)}
+	return Share{Backend: p.Spec.TargetBackend, Size: capacity.Sum(size, p.Status.SnapshotCapacity), Uncarved: size - min(size, p.Status.AllocatedCapacity)}
 }
 
 // ReservedShare is what a partition will take that a drive is only reserved for.

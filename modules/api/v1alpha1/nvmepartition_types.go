@@ -112,6 +112,47 @@ type TargetOptions struct {
 	// +kubebuilder:validation:Pattern=`^0x[0-9a-fA-F]{1,32}$`
 	// +optional
 	SPDKCoreMask string `json:"spdkCoreMask,omitempty"`
+
+	// Thin has a logical volume take its clusters when they are first written. It counts
+	// with its whole size all the same.
+	// +optional
+	Thin bool `json:"thin,omitempty"`
+}
+
+// MaxRateLimit is the largest value of each of the RateLimits.
+const MaxRateLimit = 1_000_000_000
+
+// RateLimitIOPSStep is what RateLimits.ReadWriteIOPS is a multiple of: SPDK would round
+// other values up without a word.
+const RateLimitIOPSStep = 1000
+
+// RateLimits bound the I/O of all hosts of a logical volume together (SPDK,
+// bdev_set_qos_limit). One that is 0 or absent bounds nothing.
+type RateLimits struct {
+	// ReadWriteIOPS are reads and writes in a second, a multiple of 1000.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000000000
+	// +kubebuilder:validation:MultipleOf=1000
+	// +optional
+	ReadWriteIOPS int64 `json:"readWriteIOPS,omitempty"`
+
+	// ReadWriteMiBps are MiB read and written in a second.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000000000
+	// +optional
+	ReadWriteMiBps int64 `json:"readWriteMiBps,omitempty"`
+
+	// ReadMiBps are MiB read in a second.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000000000
+	// +optional
+	ReadMiBps int64 `json:"readMiBps,omitempty"`
+
+	// WriteMiBps are MiB written in a second.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000000000
+	// +optional
+	WriteMiBps int64 `json:"writeMiBps,omitempty"`
 }
 
 // VolumeSource is what a new volume is a copy of.
@@ -141,6 +182,8 @@ type VolumeSource struct {
 // +kubebuilder:validation:XValidation:rule="(self.accessType == 'mount') == has(self.filesystem)",message="filesystem must be set for accessType mount and absent for block"
 // +kubebuilder:validation:XValidation:rule="self.accessMode != 'ReadWriteMany' || self.accessType == 'block'",message="accessMode ReadWriteMany needs accessType block: a filesystem has one writer"
 // +kubebuilder:validation:XValidation:rule="!has(self.targetOptions) || !has(self.targetOptions.spdkCoreMask) || self.targetBackend == 'spdk'",message="targetOptions.spdkCoreMask needs targetBackend spdk"
+// +kubebuilder:validation:XValidation:rule="!has(self.targetOptions) || !has(self.targetOptions.thin) || self.targetBackend == 'spdk'",message="targetOptions.thin needs targetBackend spdk"
+// +kubebuilder:validation:XValidation:rule="!has(self.rateLimits) || self.targetBackend == 'spdk'",message="rateLimits needs targetBackend spdk"
 type NVMePartitionSpec struct {
 	// Size in bytes, a multiple of 4 MiB. It may grow; a growth that was not
 	// possible is withdrawn by setting it back, at most to
@@ -159,6 +202,10 @@ type NVMePartitionSpec struct {
 	// TargetOptions are options of the backend.
 	// +optional
 	TargetOptions *TargetOptions `json:"targetOptions,omitempty"`
+
+	// RateLimits of a logical volume. They may change while it is in use.
+	// +optional
+	RateLimits RateLimits `json:"rateLimits,omitempty,omitzero"`
 	// AccessMode is who may use the volume at once.
 	AccessMode AccessMode `json:"accessMode"`
 	// AccessType is how a pod sees the volume.
@@ -227,6 +274,16 @@ type NVMePartitionStatus struct {
 	// AllocatedCapacity is what was carved and read back, in bytes.
 	// +optional
 	AllocatedCapacity int64 `json:"allocatedCapacity,omitempty"`
+
+	// SnapshotCapacity is what the Snapshots of a logical volume take of the drive besides,
+	// in bytes: each the size that the volume had, since all of it may be overwritten.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	SnapshotCapacity int64 `json:"snapshotCapacity,omitempty"`
+
+	// RateLimits are those that were last read back from the target.
+	// +optional
+	RateLimits RateLimits `json:"rateLimits,omitempty,omitzero"`
 	// Backend is the exact thing that was carved.
 	// +optional
 	Backend *BackendIdentity `json:"backend,omitempty"`
@@ -250,7 +307,7 @@ type NVMePartitionStatus struct {
 	// made it, at the latest before that attachment goes.
 	// +optional
 	Filesystem *FilesystemStatus `json:"filesystem,omitempty"`
-	// Conditions are ClaimAuthorized, Placed, Provisioned, Exported and Resized.
+	// Conditions are ClaimAuthorized, Placed, Provisioned, Exported, Resized and Modified.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

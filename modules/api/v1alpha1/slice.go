@@ -30,6 +30,14 @@ type Slice interface {
 	GetFilesystem() FilesystemType
 	// GetRequestFingerprint tells a retry of the request from another one.
 	GetRequestFingerprint() string
+	// GetSource is what the volume is made of; both are nil for one that began empty.
+	GetSource() VolumeSource
+	// GetAttributes are those that are wanted.
+	GetAttributes() Attributes
+	// SetAttributes replaces those of them that the kind has.
+	SetAttributes(Attributes)
+	// GetActualAttributes are those that were last read back.
+	GetActualAttributes() Attributes
 	// GetSize is the wanted size in bytes.
 	GetSize() int64
 	// SetSize replaces it.
@@ -55,6 +63,17 @@ type Slice interface {
 	GetFilesystemStatus() *FilesystemStatus
 	// SetFilesystemStatus replaces the format record.
 	SetFilesystemStatus(*FilesystemStatus)
+}
+
+// Attributes are what can change of a volume besides its size, as by a
+// VolumeAttributesClass.
+//
+// +kubebuilder:object:generate=false
+type Attributes struct {
+	// Compression is that of a Volume.
+	Compression string
+	// RateLimits are those of a logical volume's NVMePartition.
+	RateLimits RateLimits
 }
 
 var (
@@ -87,6 +106,25 @@ func (p *NVMePartition) GetFilesystem() FilesystemType { return p.Spec.Filesyste
 
 // GetRequestFingerprint implements Slice.
 func (p *NVMePartition) GetRequestFingerprint() string { return p.Spec.RequestFingerprint }
+
+// GetSource implements Slice.
+func (p *NVMePartition) GetSource() VolumeSource {
+	if p.Spec.Source == nil {
+		return VolumeSource{}
+	}
+	return *p.Spec.Source
+}
+
+// GetAttributes implements Slice.
+func (p *NVMePartition) GetAttributes() Attributes { return Attributes{RateLimits: p.Spec.RateLimits} }
+
+// SetAttributes implements Slice.
+func (p *NVMePartition) SetAttributes(a Attributes) { p.Spec.RateLimits = a.RateLimits }
+
+// GetActualAttributes implements Slice.
+func (p *NVMePartition) GetActualAttributes() Attributes {
+	return Attributes{RateLimits: p.Status.RateLimits}
+}
 
 // GetSize implements Slice.
 func (p *NVMePartition) GetSize() int64 { return p.Spec.Size }
@@ -170,6 +208,22 @@ func (v *Volume) GetFilesystem() FilesystemType { return v.Spec.FSType }
 
 // GetRequestFingerprint implements Slice.
 func (v *Volume) GetRequestFingerprint() string { return v.Spec.RequestFingerprint }
+
+// GetSource implements Slice.
+func (v *Volume) GetSource() VolumeSource {
+	return VolumeSource{Snapshot: v.Spec.SourceSnapshot, Volume: v.Spec.SourceVolume}
+}
+
+// GetAttributes implements Slice.
+func (v *Volume) GetAttributes() Attributes { return Attributes{Compression: v.Spec.Compression} }
+
+// SetAttributes implements Slice.
+func (v *Volume) SetAttributes(a Attributes) { v.Spec.Compression = a.Compression }
+
+// GetActualAttributes implements Slice.
+func (v *Volume) GetActualAttributes() Attributes {
+	return Attributes{Compression: v.Status.Compression}
+}
 
 // GetSize implements Slice.
 func (v *Volume) GetSize() int64 { return v.Spec.Capacity }

@@ -19,7 +19,7 @@ const (
 	// ReasonSourceGone (terminal): the source is gone or is another volume now.
 	ReasonSourceGone = "SourceGone"
 	// ReasonHasDependants: the snapshot is being deleted and waits for the volumes
-	// that the message names; also of condition Exported of a Volume, which waits for
+	// that the message names; also of condition Exported of a volume, which waits for
 	// snapshots or copies.
 	ReasonHasDependants = "HasDependants"
 )
@@ -53,11 +53,13 @@ type SnapshotStatus struct {
 	// BackendName is the exact snapshot, such as pool/dataset@name, where it was taken.
 	// +optional
 	BackendName string `json:"backendName,omitempty"`
-	// BackendGUID is what ZFS knows the snapshot by, wherever it is. Deletion goes by it.
-	// +kubebuilder:validation:MaxLength=20
+	// BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or SPDK's UUID.
+	// Deletion goes by it.
+	// +kubebuilder:validation:MaxLength=36
 	// +optional
 	BackendGUID string `json:"backendGUID,omitempty"`
-	// PoolGUID is the pool that the snapshot is on.
+	// PoolGUID is the pool that the snapshot is on; that of a logical volume has none, and
+	// is on the drive of its source.
 	// +optional
 	PoolGUID PoolGUID `json:"poolGUID,omitempty"`
 	// Filesystem is the format record of the source when the snapshot was taken; a

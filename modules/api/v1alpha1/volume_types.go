@@ -67,14 +67,15 @@ const (
 	ReasonUnsupported = "Unsupported"
 )
 
-// Condition Modified of a Volume: the zvol has the properties that the spec asks for
-// by now. Only volumes that were asked to change have it; observedGeneration says which
+// Condition Modified of a Volume or NVMePartition: it has the compression, or the rate
+// limits, that the spec asks for by now.
+// Only volumes that were asked to change have it; observedGeneration says which
 // spec it speaks of. Written by distort-agent.
 const (
 	ConditionModified = "Modified"
 	// ReasonModified: the properties were read back.
 	ReasonModified = "Modified"
-	// ReasonModifyFailed (retryable): ZFS failed; the message says how. The volume
+	// ReasonModifyFailed (retryable): ZFS or SPDK failed; the message says how. The volume
 	// serves as it is.
 	ReasonModifyFailed = "ModifyFailed"
 	// ReasonModifyRefused (terminal until spec changes): ZFS does not take the value.

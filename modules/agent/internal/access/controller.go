@@ -26,8 +26,8 @@ const targetTimeout = 30 * time.Second
 // Reconciler reconciles the NVMeVolumeAttachments of one node. All fields but
 // Latest, Restored, Delay and Tracer are required.
 type Reconciler struct {
-	// Client reads from a cache that holds this node's objects only, with the index
-	// of volume.IndexAttachments.
+	// Client reads from a cache that holds this node's objects only, with
+	// volume.Indexes.
 	Client   client.Client
 	Recorder events.EventRecorder
 	NodeName string

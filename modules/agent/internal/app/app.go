@@ -35,9 +35,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/metrics"
 	"github.com/distort-io/distort/modules/agent/internal/partition"
 	"github.com/distort-io/distort/modules/agent/internal/pool"
-	"github.com/distort-io/distort/modules/agent/internal/poolsnapshot"
 	"github.com/distort-io/distort/modules/agent/internal/poolvolume"
 	"github.com/distort-io/distort/modules/agent/internal/report"
+	"github.com/distort-io/distort/modules/agent/internal/snapshot"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/api/tracing"
@@ -169,11 +169,8 @@ func cacheOptions(o Options) cache.Options {
 // addVolumes adds what carves, exports and admits. audited is called when the
 // check of the exports found something else than before.
 func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, node backends, tracer *telemetry.Tracer, gate *volume.Gate, audited func()) (*volume.Check, error) {
-	if err := volume.IndexAttachments(ctx, mgr.GetFieldIndexer()); err != nil {
-		return nil, fmt.Errorf("index attachments: %w", err)
-	}
-	if err := volume.IndexPartitions(ctx, mgr.GetFieldIndexer()); err != nil {
-		return nil, fmt.Errorf("index partitions: %w", err)
+	if err := volume.AddIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
+		return nil, err
 	}
 	pools := &pool.Owner{Client: mgr.GetClient(), NodeName: o.NodeName, ZFS: host.ZFS}
 	zvols := &poolvolume.Locator{Pools: pools, ZFS: host.ZFS}
@@ -214,8 +211,8 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 	if err := volumes.SetupWithManager(mgr, check); err != nil {
 		return nil, fmt.Errorf("set up the volume controller: %w", err)
 	}
-	snapshots := &poolsnapshot.Reconciler{
-		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Pools: pools, ZFS: host.ZFS, Delay: delay, Tracer: tracer,
+	snapshots := &snapshot.Reconciler{
+		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Pools: pools, ZFS: host.ZFS, Locators: node.carvers, Delay: delay, Tracer: tracer,
 	}
 	if err := snapshots.SetupWithManager(mgr); err != nil {
 		return nil, fmt.Errorf("set up the snapshot controller: %w", err)

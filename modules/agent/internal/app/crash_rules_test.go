@@ -111,6 +111,11 @@ func (w *world) leaks() []string {
 		slicesOf[string(s.GetUID())] = true
 		exports[volumetest.NQN(s)] = true
 	}
+	var snapshots v1alpha1.SnapshotList
+	w.must(w.api.List(w.t.Context(), &snapshots))
+	for _, s := range snapshots.Items {
+		slicesOf[s.Status.BackendGUID] = true
+	}
 	for _, z := range w.node.Pools.Zvols() {
 		if !slicesOf[z.UID] {
 			out = append(out, "zvol "+z.Dataset)
@@ -281,7 +286,7 @@ func effectSites(t *testing.T) []string {
 	var out []string
 	for pkg, effects := range map[string][]volumetest.Effect{
 		"agent/internal/partition": api, "agent/internal/access": api, "agent/internal/report": api,
-		"agent/internal/pool": api, "agent/internal/poolvolume": api, "agent/internal/poolsnapshot": api, "agent/internal/zfs": pools,
+		"agent/internal/pool": api, "agent/internal/poolvolume": api, "agent/internal/snapshot": api, "agent/internal/zfs": pools,
 		"agent/internal/carve/gpt": drive, "agent/internal/media": drive, "agent/internal/pci": {{On: "b", Method: "write"}},
 		"nvmeof/kernel": configfs,
 	} {
@@ -306,8 +311,8 @@ func effectSites(t *testing.T) []string {
 // packages that the agent uses names them.
 func spdkMethods(t *testing.T) []string {
 	t.Helper()
-	// The agent makes no snapshots, sets no limits and has no files for devices.
-	unused := []string{"bdev_lvol_snapshot", "bdev_lvol_clone", "bdev_set_qos_limit", "bdev_aio_rescan"}
+	// The agent has no files for devices.
+	unused := []string{"bdev_aio_rescan"}
 	name := regexp.MustCompile(`"(nvmf_[a-z_]+|bdev_(?:lvol|nvme|aio|set)_[a-z_]+)"`)
 	var out []string
 	for _, pkg := range []string{"spdk", "spdk/lvol", "spdk/drives"} {

@@ -53,7 +53,7 @@ func everySite() []site {
 			slices.Concat(driveFlows(), poolFlows(), []flow{inventoryFlow()})},
 		{"spdk", func(t *testing.T) *world {
 			return newWorldOn(t, volumetest.NewSPDKNode(t, nodeName, serial, driveSize))
-		}, spdkKillers, driveFlows()},
+		}, spdkKillers, append(driveFlows(), lvolFlows()...)},
 	}
 }
 

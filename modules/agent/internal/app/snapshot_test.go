@@ -71,9 +71,11 @@ func TestSnapshotsThatCannotBeTakenSayWhy(t *testing.T) {
 		want   string
 		says   string
 	}{
-		"a partition": {func(_ *world, _ *v1alpha1.Volume, s *v1alpha1.Snapshot) {
-			s.Spec.Source.Kind = v1alpha1.KindNVMePartition
-		}, "False/SourceUnsupported", "only volumes of pools"},
+		"a partition": {func(w *world, _ *v1alpha1.Volume, s *v1alpha1.Snapshot) {
+			p := w.node.Partition("partition", sliceSize)
+			w.create(p)
+			s.Spec.Source = p.GetReference()
+		}, "False/SourceUnsupported", "no snapshots with backend kernel"},
 		"no such volume": {func(_ *world, _ *v1alpha1.Volume, s *v1alpha1.Snapshot) { s.Spec.Source.Name = "other" }, "False/SourceGone", "other"},
 		"another life":   {func(_ *world, _ *v1alpha1.Volume, s *v1alpha1.Snapshot) { s.Spec.Source.UID = "1" }, "False/SourceGone", "UID 1"},
 		"is being deleted": {func(w *world, v *v1alpha1.Volume, _ *v1alpha1.Snapshot) {

@@ -17,15 +17,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/agent/internal/access"
 	"github.com/distort-io/distort/modules/agent/internal/partition"
 	"github.com/distort-io/distort/modules/agent/internal/pool"
-	"github.com/distort-io/distort/modules/agent/internal/poolsnapshot"
 	"github.com/distort-io/distort/modules/agent/internal/poolvolume"
 	"github.com/distort-io/distort/modules/agent/internal/report"
+	"github.com/distort-io/distort/modules/agent/internal/snapshot"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/agent/internal/volume/volumetest"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -79,11 +78,9 @@ func newWorldOn(t *testing.T, node *volumetest.Node, objects ...client.Object) *
 	if err := errors.Join(v1alpha1.AddToScheme(scheme), coordinationv1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	api := fake.NewClientBuilder().WithScheme(scheme).
+	api := volumetest.API(scheme).
 		WithStatusSubresource(&v1alpha1.NVMePartition{}, &v1alpha1.NVMeVolumeAttachment{}, &v1alpha1.NVMeDevice{}, &v1alpha1.RDMAStorageNode{},
 			&v1alpha1.Volume{}, &v1alpha1.Snapshot{}, &v1alpha1.StorageNode{}).
-		WithIndex(&v1alpha1.NVMeVolumeAttachment{}, "spec.volumeRef.uid", volume.VolumeOfAttachment).
-		WithIndex(&v1alpha1.NVMePartition{}, "spec.parentDeviceSerialNumber", volume.DriveOfPartition).
 		WithObjects(append(objects, node.Device())...).
 		Build()
 	return &world{t: t, node: node, api: api}
@@ -139,7 +136,7 @@ type agent struct {
 	partitions *partition.Reconciler
 	access     *access.Reconciler
 	volumes    *poolvolume.Reconciler
-	snapshots  *poolsnapshot.Reconciler
+	snapshots  *snapshot.Reconciler
 	pools      *pool.Reporter
 	reporter   *report.Reporter
 	heartbeat  *report.Heartbeat
@@ -187,7 +184,7 @@ func (w *world) newAgent() *agent {
 	restore := volume.NewRestore(p.Exporter, finders)
 	return &agent{
 		pools:     pools,
-		snapshots: &poolsnapshot.Reconciler{Client: p.Client, Recorder: recorder, NodeName: nodeName, Pools: zvols.Pools, ZFS: p.ZFS, Delay: noDelay},
+		snapshots: &snapshot.Reconciler{Client: p.Client, Recorder: recorder, NodeName: nodeName, Pools: zvols.Pools, ZFS: p.ZFS, Locators: p.Locators, Delay: noDelay},
 		volumes: &poolvolume.Reconciler{
 			Client: p.Client, Recorder: recorder, NodeName: nodeName, Locator: zvols, Exporter: p.Exporter, Accounts: pools,
 			Started: gate, Restored: restore.Done(), Delay: noDelay,

@@ -132,7 +132,7 @@ func (r *Reconciler) delete(ctx context.Context, s *scope) (ctrl.Result, error) 
 	p := s.partition
 	if err := r.teardown(ctx, s); err != nil {
 		f := failed(err)
-		if err := r.write(ctx, p, waiting(p, f)); err != nil {
+		if err := r.write(ctx, p, waiting(s, f)); err != nil {
 			return ctrl.Result{}, err
 		}
 		return r.next(f)
@@ -174,7 +174,12 @@ func (r *Reconciler) tell(ctx context.Context, s *scope) {
 	case s.exported != nil && s.exported.Repaired():
 		metrics.Repaired()
 	}
-	r.tellGrowth(s)
+	if s.growth != nil {
+		r.tellAttempt(s, s.growth, v1alpha1.ConditionResized, "Grow", fmt.Sprintf("Slice was grown to %d bytes", s.slice.SizeBytes))
+	}
+	if s.limits != nil {
+		r.tellAttempt(s, s.limits, v1alpha1.ConditionModified, "Modify", "Rate limits were set to "+limited(s.partition.Spec.RateLimits))
+	}
 	before, after := s.partition.Status.State, stateOf(s)
 	switch {
 	case before == after:
@@ -186,20 +191,15 @@ func (r *Reconciler) tell(ctx context.Context, s *scope) {
 	}
 }
 
-// tellGrowth records an event when a growth succeeds, and for each other reason
-// why it does not.
-func (r *Reconciler) tellGrowth(s *scope) {
-	if s.growth == nil {
-		return
-	}
-	before := meta.FindStatusCondition(s.partition.Status.Conditions, v1alpha1.ConditionResized)
-	told := func(reason string) bool {
-		return before != nil && before.Reason == reason && before.ObservedGeneration == s.partition.Generation
-	}
-	if f := s.growth.failure; f == nil {
-		r.Recorder.Eventf(s.partition, nil, corev1.EventTypeNormal, v1alpha1.ReasonResized, "Grow", "Slice was grown to %d bytes", s.slice.SizeBytes)
-	} else if !told(f.reason) {
-		r.Recorder.Eventf(s.partition, nil, corev1.EventTypeWarning, f.reason, "Grow", "%s", shorten(f.Error()))
+// tellAttempt records an event, named as the condition, when a change succeeds, and one
+// for each other reason why it does not.
+func (r *Reconciler) tellAttempt(s *scope, a *attempt, condition, action, done string) {
+	before := meta.FindStatusCondition(s.partition.Status.Conditions, condition)
+	switch f := a.failure; {
+	case f == nil:
+		r.Recorder.Eventf(s.partition, nil, corev1.EventTypeNormal, condition, action, "%s", done)
+	case before == nil || before.Reason != f.reason || before.ObservedGeneration != s.partition.Generation:
+		r.Recorder.Eventf(s.partition, nil, corev1.EventTypeWarning, f.reason, action, "%s", shorten(f.Error()))
 	}
 }
 

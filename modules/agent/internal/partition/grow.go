@@ -11,7 +11,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -27,7 +26,7 @@ func (r *Reconciler) grow(ctx context.Context, s *scope) error {
 	r.Tracer.Did(telemetry.Work{
 		Name: "grow", Object: s.partition, Phase: tracing.Resize(s.partition.Spec.Size), Began: began, Err: err, Place: s.drive.Serial,
 	})
-	s.growth = &growth{}
+	s.growth = &attempt{}
 	if err != nil {
 		s.growth.failure = growthFailure(err)
 	}
@@ -57,24 +56,7 @@ func unserved(s *scope) bool {
 func (r *Reconciler) enlarge(ctx context.Context, s *scope) (carve.Volume, error) {
 	ctx, cancel := context.WithTimeout(ctx, carveTimeout)
 	defer cancel()
-	return s.carver.Grow(ctx, s.partition, s.drive, func(ctx context.Context) ([]carve.Slice, error) { return r.placed(ctx, s.partition) })
-}
-
-// placed are the slices of the other partitions that were placed on the drive and
-// are not carved, as far as their objects say: growth yields to them.
-func (r *Reconciler) placed(ctx context.Context, p *v1alpha1.NVMePartition) ([]carve.Slice, error) {
-	all, err := volume.OnDrive(ctx, r.Client, p.Spec.ParentDeviceSerialNumber)
-	if err != nil {
-		return nil, err
-	}
-	var out []carve.Slice
-	for i := range all {
-		o := r.written.Latest(&all[i])
-		if o.UID != p.UID && o.DeletionTimestamp.IsZero() && !(&scope{partition: o}).recorded() {
-			out = append(out, carve.Slice{UUID: volume.PartitionUUID(o), Name: identity.ExternalID(string(o.UID)), SizeBytes: o.Spec.Size})
-		}
-	}
-	return out, nil
+	return s.carver.Grow(ctx, s.partition, s.drive, volume.PlacedBeside(r.Client, s.partition))
 }
 
 // serve makes the target serve the slice's size: it is shown to the hosts, and

@@ -23,7 +23,7 @@ type phase func(ctx context.Context, s *scope) error
 
 // provision runs the phases in order and stops at the first failure.
 func (r *Reconciler) provision(ctx context.Context, s *scope) {
-	for _, p := range []phase{r.backend, r.authorise, r.findDrive, r.carve, r.export, r.grow} {
+	for _, p := range []phase{r.backend, r.authorise, r.findDrive, r.carve, r.countSnapshots, r.export, r.grow, r.limit} {
 		if err := p(ctx, s); err != nil {
 			s.failure = failed(err)
 			return
@@ -42,6 +42,10 @@ func (r *Reconciler) backend(_ context.Context, s *scope) error {
 		return &failure{v1alpha1.ConditionProvisioned, v1alpha1.ReasonBackendUnsupported, needsPerson, err}
 	}
 	s.carver = carver
+	if s.lvols, _ = r.Locators.Lvols(s.partition); s.lvols == nil && spec.Source != nil {
+		return &failure{v1alpha1.ConditionProvisioned, v1alpha1.ReasonBackendUnsupported, needsPerson,
+			fmt.Errorf("spec.source: partitions of backend %s can be neither restored nor cloned", spec.TargetBackend)}
+	}
 	if spec.VolumeManager != v1alpha1.VolumeManagerPartition {
 		return &failure{v1alpha1.ConditionProvisioned, v1alpha1.ReasonBackendUnsupported, needsPerson,
 			fmt.Errorf("volume manager %q is not supported by this agent (it has %s)", spec.VolumeManager, v1alpha1.VolumeManagerPartition)}
@@ -102,7 +106,7 @@ func (r *Reconciler) carve(ctx context.Context, s *scope) error {
 		v, err = s.carver.Find(ctx, s.partition, s.drive)
 	} else {
 		began := time.Now()
-		v, err = s.carver.Make(ctx, s.partition, s.drive)
+		v, err = r.make(ctx, s)
 		metrics.Carved(began, err)
 		r.Tracer.Did(telemetry.Work{
 			Name: "carve", Object: s.partition, Phase: tracing.Begin, Began: began, Err: err, Place: s.drive.Serial,
@@ -121,6 +125,10 @@ func carveFailure(err error) *failure {
 	case errors.Is(err, volume.ErrSliceMissing):
 		f.reason, f.remedy = v1alpha1.ReasonDataLoss, needsPerson
 		f.err = fmt.Errorf("the recorded slice is lost and is not made anew: %w", err)
+	case errors.Is(err, volume.ErrSourceGone):
+		f.reason, f.remedy = v1alpha1.ReasonSourceGone, needsPerson
+	case errors.Is(err, volume.ErrSourceNotReady):
+		f.reason = v1alpha1.ReasonSourceNotReady // mostly the cache is a moment behind
 	case errors.Is(err, carve.ErrNoSpace):
 		f.reason, f.remedy = v1alpha1.ReasonNoSpace, needsPerson
 	case errors.Is(err, carve.ErrForeign), errors.Is(err, carve.ErrDamaged), errors.Is(err, carve.ErrBusy):

@@ -16,26 +16,37 @@ type scope struct {
 	partition *v1alpha1.NVMePartition
 	// carver finds and makes what the partition's backend carves.
 	carver volume.Carver
+	// lvols is the carver of a logical volume, else nil.
+	lvols *volume.Lvols
 	// drive is set once the claim on it was authorised.
 	drive inventory.Drive
 	// slice is set once it was found or carved.
 	slice *carve.Volume
+	// filesystem is the format record of what the slice was made of; nil when there is none.
+	filesystem *v1alpha1.FilesystemStatus
+	// snapshots are those of the slice; snapshotBytes is set once they were counted.
+	snapshots     []v1alpha1.Snapshot
+	snapshotBytes *int64
 	// exported is set once the export was ensured.
 	exported *volume.Outcome
 	// growth is set once it was tried to make the slice larger.
-	growth *growth
+	growth *attempt
+	// limits is set once it was tried to change the rate limits.
+	limits *attempt
 	// failure is why the pass ended early, nil when it did not.
 	failure *failure
 }
 
-// growth is the outcome of an attempt to make the slice larger, and to have the
-// target serve it; nil in it is success.
-type growth struct{ failure *failure }
+// attempt is the outcome of a change without which the volume serves as it is; nil in
+// it is success.
+type attempt struct{ failure *failure }
 
 // trouble is what keeps the pass from being a success, nil when it is one.
 func (s *scope) trouble() *failure {
-	if s.failure == nil && s.growth != nil {
-		return s.growth.failure
+	for _, a := range []*attempt{s.limits, s.growth} {
+		if s.failure == nil && a != nil && a.failure != nil {
+			return a.failure
+		}
 	}
 	return s.failure
 }

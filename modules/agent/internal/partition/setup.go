@@ -46,6 +46,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, check *volume.Check) err
 		Watches(&v1alpha1.NVMeVolumeAttachment{}, handler.EnqueueRequestsFromMapFunc(ofAttachment), builder.WithPredicates(onlyDeletes())).
 		// A sibling that goes may leave the space that a growth needs.
 		Watches(&v1alpha1.NVMePartition{}, handler.EnqueueRequestsFromMapFunc(r.waitingForSpace), builder.WithPredicates(onlyDeletes())).
+		// A source accounts for its snapshots, and its deletion waits for them and for copies.
+		Watches(&v1alpha1.Snapshot{}, handler.EnqueueRequestsFromMapFunc(ofSnapshot), builder.WithPredicates(volume.MadeOrGone())).
+		Watches(&v1alpha1.NVMePartition{}, handler.EnqueueRequestsFromMapFunc(ofCopy), builder.WithPredicates(volume.MadeOrGone())).
 		WatchesRawSource(source.Channel(check.Broken(v1alpha1.KindNVMePartition), &handler.EnqueueRequestForObject{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, RateLimiter: backoff.New()}).
 		Complete(r)
@@ -103,8 +106,20 @@ func deviceChanged() predicate.Predicate {
 }
 
 func ofAttachment(_ context.Context, o client.Object) []reconcile.Request {
-	ref := o.(*v1alpha1.NVMeVolumeAttachment).Spec.VolumeRef
-	if ref.Kind != v1alpha1.KindNVMePartition {
+	return referred(&o.(*v1alpha1.NVMeVolumeAttachment).Spec.VolumeRef)
+}
+
+func ofSnapshot(_ context.Context, o client.Object) []reconcile.Request {
+	return referred(&o.(*v1alpha1.Snapshot).Spec.Source)
+}
+
+func ofCopy(_ context.Context, o client.Object) []reconcile.Request {
+	return referred(o.(*v1alpha1.NVMePartition).GetSource().Volume)
+}
+
+// referred wakes the volume if it is a partition.
+func referred(ref *v1alpha1.VolumeReference) []reconcile.Request {
+	if ref == nil || ref.Kind != v1alpha1.KindNVMePartition {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}}

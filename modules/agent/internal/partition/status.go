@@ -1,10 +1,12 @@
 package partition
 
 import (
+	"cmp"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
@@ -25,6 +27,11 @@ func statusOf(s *scope) v1alpha1.NVMePartitionStatus {
 	if s.slice != nil {
 		st.AllocatedCapacity = s.slice.SizeBytes
 		st.Backend = volume.Identity(*s.slice)
+		st.Filesystem = cmp.Or(st.Filesystem, s.filesystem)
+	}
+	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)
+	if s.limits != nil && s.limits.failure == nil {
+		st.RateLimits = p.Spec.RateLimits
 	}
 	if s.exported != nil {
 		st.NQN = identity.VolumeNQN(st.ExternalID)
@@ -83,6 +90,11 @@ func conditions(s *scope, all *[]metav1.Condition) {
 			set(v1alpha1.ConditionResized, metav1.ConditionFalse, g.failure.reason, g.failure.Error())
 		}
 	}
+	if l := s.limits; l != nil && l.failure == nil {
+		set(v1alpha1.ConditionModified, metav1.ConditionTrue, v1alpha1.ReasonModified, "the target allows "+limited(s.partition.Spec.RateLimits))
+	} else if l != nil {
+		set(v1alpha1.ConditionModified, metav1.ConditionFalse, l.failure.reason, l.failure.Error())
+	}
 	f := s.failure
 	if f == nil {
 		set(v1alpha1.ConditionExported, metav1.ConditionTrue, v1alpha1.ReasonExported, "the target was read back and is as it should be")
@@ -103,12 +115,13 @@ func carved(v carve.Volume) string {
 }
 
 // waiting is the status of a partition that is being deleted and waits.
-func waiting(p *v1alpha1.NVMePartition, f *failure) v1alpha1.NVMePartitionStatus {
-	reason := v1alpha1.ReasonDeleting
-	if f.reason == v1alpha1.ReasonHostsConnected {
+func waiting(s *scope, f *failure) v1alpha1.NVMePartitionStatus {
+	p, reason := s.partition, v1alpha1.ReasonDeleting
+	if f.reason == v1alpha1.ReasonHostsConnected || f.reason == v1alpha1.ReasonHasDependants {
 		reason = f.reason
 	}
 	st := *p.Status.DeepCopy()
+	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)
 	meta.SetStatusCondition(&st.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: reason,
 		Message: tracing.Note(p, tracing.End, shorten(f.Error())), ObservedGeneration: p.Generation,

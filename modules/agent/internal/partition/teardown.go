@@ -86,6 +86,9 @@ func (r *Reconciler) unexport(ctx context.Context, s *scope) error {
 func (r *Reconciler) uncarve(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, carveTimeout)
 	defer cancel()
+	if err := r.unneeded(ctx, s); err != nil {
+		return err
+	}
 	var err error
 	if s.carver, err = r.Locators.Get(s.partition.Spec.TargetBackend); err != nil {
 		return stuck(needsPerson, err)

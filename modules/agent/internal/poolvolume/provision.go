@@ -101,9 +101,9 @@ func carveFailure(err error) *failure {
 	case errors.Is(err, ErrLost):
 		f.reason, f.remedy = v1alpha1.ReasonDataLoss, needsPerson
 		f.err = fmt.Errorf("the recorded zvol is lost and is not made anew: %w", err)
-	case errors.Is(err, errSourceGone):
+	case errors.Is(err, volume.ErrSourceGone):
 		f.reason, f.remedy = v1alpha1.ReasonSourceGone, needsPerson
-	case errors.Is(err, errSourceNotReady):
+	case errors.Is(err, volume.ErrSourceNotReady):
 		f.reason, f.remedy = v1alpha1.ReasonSourceNotReady, waitForHost
 	case errors.Is(err, zfs.ErrForeign):
 		f.reason, f.remedy = v1alpha1.ReasonDatasetRefused, needsPerson

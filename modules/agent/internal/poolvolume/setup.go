@@ -45,7 +45,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, check *volume.Check) err
 		Watches(&v1alpha1.StorageNode{}, handler.EnqueueRequestsFromMapFunc(r.waiting), builder.WithPredicates(poolsChanged())).
 		// A snapshot that goes may be what a deletion waits for; one that was taken, a
 		// volume that is made of it.
-		Watches(&v1alpha1.Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofSnapshot), builder.WithPredicates(snapshotChanged())).
+		Watches(&v1alpha1.Snapshot{}, handler.EnqueueRequestsFromMapFunc(r.ofSnapshot), builder.WithPredicates(volume.MadeOrGone())).
 		WatchesRawSource(source.Channel(check.Broken(v1alpha1.KindVolume), &handler.EnqueueRequestForObject{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, RateLimiter: backoff.New()}).
 		Complete(r)
@@ -86,18 +86,6 @@ func (r *Reconciler) ofSnapshot(ctx context.Context, o client.Object) []reconcil
 		}
 	}
 	return out
-}
-
-// snapshotChanged lets through that a snapshot was taken, or is gone.
-func snapshotChanged() predicate.Predicate {
-	return predicate.Funcs{
-		CreateFunc: func(event.CreateEvent) bool { return false },
-		UpdateFunc: func(e event.UpdateEvent) bool {
-			return e.ObjectOld.(*v1alpha1.Snapshot).Status.BackendGUID != e.ObjectNew.(*v1alpha1.Snapshot).Status.BackendGUID
-		},
-		DeleteFunc:  func(event.DeleteEvent) bool { return true },
-		GenericFunc: func(event.GenericEvent) bool { return false },
-	}
 }
 
 // poolsChanged lets through what volumes depend on.

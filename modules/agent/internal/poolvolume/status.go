@@ -1,6 +1,7 @@
 package poolvolume
 
 import (
+	"cmp"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -23,10 +24,7 @@ func statusOf(s *scope) v1alpha1.VolumeStatus {
 			// A growth that was not published yet is not told yet.
 			st.ActualCapacity = s.zvol.SizeBytes
 		}
-		if st.Filesystem == nil && s.filesystem != nil {
-			st.Filesystem = s.filesystem.DeepCopy()
-			st.Filesystem.RecoveredAt = nil // that is the source's
-		}
+		st.Filesystem = cmp.Or(st.Filesystem, s.filesystem)
 		if wanted := s.volume.Spec.Compression; wanted == "" || zfs.SameCompression(s.zvol.Compression, wanted) {
 			st.Compression = wanted
 		}

@@ -58,7 +58,7 @@ func (r *Reporter) survey(ctx context.Context, s *sight) {
 // look reads the table between two looks at the objects: what is made or deleted
 // meanwhile is neither a stranger nor missing.
 func (r *Reporter) look(ctx context.Context, s *sight) (survey, error) {
-	before, err := r.partitionsOf(ctx, s.serial)
+	before, err := r.partsOf(ctx, s.serial)
 	if err != nil {
 		return survey{}, err
 	}
@@ -66,7 +66,7 @@ func (r *Reporter) look(ctx context.Context, s *sight) (survey, error) {
 	if err != nil {
 		return survey{}, err
 	}
-	after, err := r.partitionsOf(ctx, s.serial)
+	after, err := r.partsOf(ctx, s.serial)
 	if err != nil {
 		return survey{}, err
 	}
@@ -74,29 +74,73 @@ func (r *Reporter) look(ctx context.Context, s *sight) (survey, error) {
 	return survey{condition: audit.Condition(v1alpha1.ConditionAudited, strangers, missing), largestFree: table.LargestFree}, nil
 }
 
-// partitionsOf returns the partitions on a drive, by UID.
-func (r *Reporter) partitionsOf(ctx context.Context, serial string) (map[types.UID]v1alpha1.NVMePartition, error) {
+// part is something that an object asks for on a drive.
+type part struct {
+	// uuid is its identity on the drive; until SPDK's is recorded it goes by one of names.
+	uuid  string
+	names []string
+	// due is how it is called when it has to be there; empty while it is made or deleted.
+	due string
+}
+
+// partsOf returns the partitions on a drive and their snapshots, by UID.
+func (r *Reporter) partsOf(ctx context.Context, serial string) (map[types.UID]part, error) {
 	all, err := volume.OnDrive(ctx, r.Client, serial)
 	if err != nil {
 		return nil, err
 	}
-	out := map[types.UID]v1alpha1.NVMePartition{}
-	for _, p := range all {
-		if p.Spec.NodeName == r.NodeName {
-			out[p.UID] = p
+	out := map[types.UID]part{}
+	for i := range all {
+		p := &all[i]
+		if p.Spec.NodeName != r.NodeName {
+			continue
+		}
+		if out[p.UID] = partOf(p); p.Spec.TargetBackend != v1alpha1.BackendSPDK {
+			continue
+		}
+		snapshots, err := volume.Snapshots(ctx, r.Client, p.UID)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range snapshots {
+			out[s.UID] = partOfSnapshot(&s)
 		}
 	}
 	return out, nil
 }
 
+func partOf(p *v1alpha1.NVMePartition) part {
+	out, kind := part{uuid: volume.SliceUUID(p)}, "partition"
+	if p.Spec.TargetBackend == v1alpha1.BackendSPDK {
+		kind = "logical volume"
+	}
+	if out.uuid == "" {
+		out.names = []string{identity.ExternalID(string(p.UID)), identity.CopyID(string(p.UID))}
+	}
+	if volume.Carved(p) && p.DeletionTimestamp.IsZero() {
+		out.due = fmt.Sprintf("%s/%s (%s %s)", p.Namespace, p.Name, kind, out.uuid)
+	}
+	return out
+}
+
+func partOfSnapshot(s *v1alpha1.Snapshot) part {
+	out := part{uuid: s.Status.BackendGUID}
+	if out.uuid == "" {
+		out.names = []string{identity.SnapshotID(string(s.UID))}
+	} else if s.DeletionTimestamp.IsZero() {
+		out.due = fmt.Sprintf("Snapshot %s (logical volume %s)", s.Name, out.uuid)
+	}
+	return out
+}
+
 // compare is the audit of one table. It is pure.
-func compare(table carve.Survey, before, after map[types.UID]v1alpha1.NVMePartition) (strangers, missing []string) {
+func compare(table carve.Survey, before, after map[types.UID]part) (strangers, missing []string) {
 	known := map[string]bool{}
-	for _, objects := range []map[types.UID]v1alpha1.NVMePartition{before, after} {
+	for _, objects := range []map[types.UID]part{before, after} {
 		for _, p := range objects {
-			known[volume.SliceUUID(&p)] = true
-			if p.Spec.TargetBackend == v1alpha1.BackendSPDK && !volume.Carved(&p) {
-				known[identity.ExternalID(string(p.UID))] = true // its UUID is to be recorded
+			known[p.uuid] = true
+			for _, name := range p.names {
+				known[name] = true
 			}
 		}
 	}
@@ -111,13 +155,8 @@ func compare(table carve.Survey, before, after map[types.UID]v1alpha1.NVMePartit
 		strangers = append(strangers, "partition "+o)
 	}
 	for uid, p := range before {
-		_, still := after[uid]
-		if uuid := volume.SliceUUID(&p); still && volume.Carved(&p) && p.DeletionTimestamp.IsZero() && !there[uuid] {
-			kind := "partition"
-			if p.Spec.TargetBackend == v1alpha1.BackendSPDK {
-				kind = "logical volume"
-			}
-			missing = append(missing, fmt.Sprintf("%s/%s (%s %s)", p.Namespace, p.Name, kind, uuid))
+		if p.due != "" && after[uid].due != "" && !there[p.uuid] {
+			missing = append(missing, p.due)
 		}
 	}
 	slices.Sort(strangers)

@@ -103,7 +103,7 @@ func TestReporterOnAnAPIServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := volume.IndexPartitions(t.Context(), mgr.GetFieldIndexer()); err != nil {
+	if err := volume.AddIndexes(t.Context(), mgr.GetFieldIndexer()); err != nil {
 		t.Fatal(err)
 	}
 	h := &host{}

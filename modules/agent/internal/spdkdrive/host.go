@@ -178,14 +178,14 @@ func (h *Host) Changes(serial string) uint64 {
 	return h.changes[serial]
 }
 
-// Changed counts one.
-func (h *Host) Changed(serial string) {
+// changed counts one.
+func (h *Host) changed(serial string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.changes[serial]++
 }
 
-// Do runs change as the only one of the drive.
-func (h *Host) Do(ctx context.Context, serial string, change func(context.Context) error) error {
+// do runs change as the only one of the drive.
+func (h *Host) do(ctx context.Context, serial string, change func(context.Context) error) error {
 	return h.locks.Do(ctx, serial, change)
 }

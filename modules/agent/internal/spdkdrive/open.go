@@ -16,21 +16,11 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
 
-// Open returns the drive as SPDK has it, and takes it from the kernel if it must.
-// Whoever calls it knows that DISTORT's store is on the drive, or may be made there.
-func (h *Host) Open(ctx context.Context, serial string) (d inventory.Drive, err error) {
-	err = h.Do(ctx, serial, func(ctx context.Context) (err error) {
-		d, err = h.open(ctx, serial)
-		return err
-	})
-	return d, err
-}
-
 // Look runs look while SPDK has the drive, from before it until after it. So what look
 // does not find is not on the drive: had SPDK been started anew meanwhile, it would
 // have forgotten the drive, which nobody else attaches while this runs.
 func (h *Host) Look(ctx context.Context, serial string, look func(context.Context) error) error {
-	return h.Do(ctx, serial, func(ctx context.Context) error {
+	return h.do(ctx, serial, func(ctx context.Context) error {
 		if _, err := h.open(ctx, serial); err != nil {
 			return err
 		}
@@ -53,7 +43,7 @@ func (h *Host) still(ctx context.Context, serial string) error {
 // Prepare returns the drive with its store, and makes the store where the drive is
 // blank. A drive with anything that DISTORT did not write is refused as carve says.
 func (h *Host) Prepare(ctx context.Context, serial string) (store lvol.Store, err error) {
-	err = h.Do(ctx, serial, func(ctx context.Context) (err error) {
+	err = h.do(ctx, serial, func(ctx context.Context) (err error) {
 		store, err = h.prepare(ctx, serial)
 		return err
 	})
@@ -104,7 +94,7 @@ func (h *Host) prepare(ctx context.Context, serial string) (lvol.Store, error) {
 
 // create makes the store on a drive of which it is known that it is blank.
 func (h *Host) create(ctx context.Context, d inventory.Drive) (lvol.Store, error) {
-	h.Changed(d.Serial)
+	h.changed(d.Serial)
 	store, err := h.Volumes.EnsureStore(ctx, lvol.StoreSpec{Device: Device(d.Serial), Bdev: d.Bdev, Zero: true})
 	if err != nil {
 		return lvol.Store{}, fmt.Errorf("drive %q: %w", d.Serial, err)
@@ -128,7 +118,8 @@ func (h *Host) store(ctx context.Context, d inventory.Drive) (*lvol.Store, error
 	return &all[i], nil
 }
 
-// open is Open under the drive's lock.
+// open returns the drive as SPDK has it, and takes it from the kernel if it must. The
+// caller holds its lock, and knows that DISTORT's store is on it or may be made there.
 func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error) {
 	d, err := h.find(ctx, serial)
 	if err != nil || d.Bdev != "" {
@@ -244,7 +235,7 @@ func (h *Host) unused(d inventory.Drive) error {
 func (h *Host) giveBack(ctx context.Context, d inventory.Drive) error {
 	h.setup.RLock()
 	defer h.setup.RUnlock()
-	h.Changed(d.Serial)
+	h.changed(d.Serial)
 	if err := h.spdk.Detach(ctx, d.Controller); err != nil {
 		return fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
@@ -259,7 +250,7 @@ func (h *Host) giveBack(ctx context.Context, d inventory.Drive) error {
 // volumes, which nobody asked to delete. A drive that is not in this node is given
 // back already.
 func (h *Host) Release(ctx context.Context, serial string) (released bool, err error) {
-	err = h.Do(ctx, serial, func(ctx context.Context) (err error) {
+	err = h.do(ctx, serial, func(ctx context.Context) (err error) {
 		released, err = h.release(ctx, serial)
 		return err
 	})
@@ -287,7 +278,7 @@ func (h *Host) release(ctx context.Context, serial string) (bool, error) {
 		return false, err
 	}
 	if store != nil {
-		h.Changed(serial)
+		h.changed(serial)
 		switch err := h.Volumes.DeleteStore(ctx, store.UUID); {
 		case errors.Is(err, lvol.ErrInUse):
 			return false, nil

@@ -29,21 +29,13 @@ func (h *Host) Probe(ctx context.Context, d inventory.Drive) media.Finding {
 
 // Survey says what the store on a drive that SPDK has holds.
 func (h *Host) Survey(ctx context.Context, d inventory.Drive) (carve.Survey, error) {
-	store, err := h.store(ctx, d)
-	if err != nil || store == nil {
-		return carve.Survey{}, err
-	}
-	all, err := h.Volumes.List(ctx)
+	store, err := h.contents(ctx, d)
 	if err != nil {
 		return carve.Survey{}, err
 	}
-	out := carve.Survey{LargestFree: int64(store.FreeBytes())}
-	for _, v := range all {
-		if v.StoreUUID == store.UUID {
-			out.Volumes = append(out.Volumes, carve.Volume{
-				UUID: v.UUID, Name: v.Name, SizeBytes: int64(v.SizeBytes), DevicePath: v.DevicePath(), StoreName: store.Name, StoreUUID: store.UUID,
-			})
-		}
+	out := carve.Survey{LargestFree: store.Unpromised()}
+	for _, v := range store.Volumes {
+		out.Volumes = append(out.Volumes, store.Slice(v))
 	}
 	return out, nil
 }

@@ -13,20 +13,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// attachmentsByVolume is the cache index of attachments by the UID of their
-// volume.
-const attachmentsByVolume = "spec.volumeRef.uid"
-
-// IndexAttachments adds the index that Attachments needs.
-func IndexAttachments(ctx context.Context, indexer client.FieldIndexer) error {
-	return indexer.IndexField(ctx, &v1alpha1.NVMeVolumeAttachment{}, attachmentsByVolume, VolumeOfAttachment)
-}
-
-// VolumeOfAttachment is the index function of IndexAttachments.
-func VolumeOfAttachment(o client.Object) []string {
-	return []string{string(o.(*v1alpha1.NVMeVolumeAttachment).Spec.VolumeRef.UID)}
-}
-
 // Attachments returns all attachments of the volume that this node is the target
 // of, live and deleting, by name.
 func Attachments(ctx context.Context, cache client.Reader, volume types.UID) ([]v1alpha1.NVMeVolumeAttachment, error) {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
@@ -23,7 +25,7 @@ type Carver interface {
 	Make(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) (carve.Volume, error)
 	// Grow makes the partition's slice as large as its spec asks, in place; kept says
 	// which slices are yet to be made on the drive.
-	Grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept func(context.Context) ([]carve.Slice, error)) (carve.Volume, error)
+	Grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept Kept) (carve.Volume, error)
 	// Delete makes sure that the partition's slice does not exist, and reads back that
 	// it is gone.
 	Delete(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) error
@@ -34,6 +36,26 @@ type Carver interface {
 	Forget(serial string)
 	// Survey is Finder.Survey for these partitions.
 	Survey(ctx context.Context) func(s v1alpha1.Slice) (string, error)
+}
+
+// Kept says which slices are yet to be made on a drive. It is asked when the drive is
+// locked.
+type Kept func(context.Context) ([]carve.Slice, error)
+
+// PlacedBeside are the slices of the other partitions that were placed on the drive of
+// this one and are not carved, as far as their objects say: growth and snapshots yield
+// to them.
+func PlacedBeside(cache client.Reader, p *v1alpha1.NVMePartition) Kept {
+	return func(ctx context.Context) ([]carve.Slice, error) {
+		all, err := OnDrive(ctx, cache, p.Spec.ParentDeviceSerialNumber)
+		var out []carve.Slice
+		for i := range all {
+			if o := &all[i]; o.UID != p.UID && o.DeletionTimestamp.IsZero() && !Carved(o) {
+				out = append(out, sliceOf(o))
+			}
+		}
+		return out, err
+	}
 }
 
 // Locators are the Carvers of each backend that a node has.
@@ -47,6 +69,13 @@ func (l Locators) Get(name v1alpha1.TargetBackend) (Carver, error) {
 		return carver, nil
 	}
 	return nil, fmt.Errorf("%w: %q has no drives", export.ErrUnsupported, name)
+}
+
+// Lvols returns what snapshots, copies and limits the partition; false where its backend
+// does none of that.
+func (l Locators) Lvols(p *v1alpha1.NVMePartition) (*Lvols, bool) {
+	lvols, ok := l[p.Spec.TargetBackend].(*Lvols)
+	return lvols, ok
 }
 
 // Device implements Finder for partitions.

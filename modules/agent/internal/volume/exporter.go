@@ -53,7 +53,7 @@ type Exporter struct {
 	good map[types.UID]export.Volume
 }
 
-// NewExporter returns an Exporter. The cache has the index of IndexAttachments.
+// NewExporter returns an Exporter. The cache has the Indexes.
 func NewExporter(cache client.Reader, backends export.Backends, portals Portals, drives Drives) *Exporter {
 	return &Exporter{cache: cache, backends: backends, portals: portals, drives: drives, good: map[types.UID]export.Volume{}}
 }

@@ -56,13 +56,13 @@ func (f Finders) Survey(ctx context.Context) func(v1alpha1.Slice) (string, error
 
 // Slices lists all volumes of this node that are exported as block devices. The
 // cache holds no others.
-func Slices(ctx context.Context, cache client.Reader) ([]v1alpha1.Slice, error) {
+func Slices(ctx context.Context, cache client.Reader, which ...client.ListOption) ([]v1alpha1.Slice, error) {
 	var partitions v1alpha1.NVMePartitionList
-	if err := cache.List(ctx, &partitions); err != nil {
+	if err := cache.List(ctx, &partitions, which...); err != nil {
 		return nil, fmt.Errorf("list partitions of this node: %w", err)
 	}
 	var volumes v1alpha1.VolumeList
-	if err := cache.List(ctx, &volumes); err != nil {
+	if err := cache.List(ctx, &volumes, which...); err != nil {
 		return nil, fmt.Errorf("list volumes of this node: %w", err)
 	}
 	var out []v1alpha1.Slice

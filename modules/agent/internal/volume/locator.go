@@ -151,7 +151,7 @@ func (l *Locator) create(ctx context.Context, d inventory.Drive, s carve.Slice) 
 
 // Grow makes the partition's slice as large as its spec asks, in place; kept says
 // which slices are yet to be made on the drive.
-func (l *Locator) Grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept func(context.Context) ([]carve.Slice, error)) (carve.Volume, error) {
+func (l *Locator) Grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept Kept) (carve.Volume, error) {
 	v, err := l.manager.Grow(ctx, d, sliceOf(p), kept)
 	if err != nil {
 		return carve.Volume{}, err

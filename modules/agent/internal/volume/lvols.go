@@ -21,7 +21,8 @@ import (
 // partition. A volume has the partition's external ID for its name, which derives from
 // the UID of the object, and an identity that SPDK gave it. That is recorded with the
 // store's, and then goes before the name: what was recorded is never made anew, and
-// nothing else is deleted.
+// nothing else is deleted. A store never promises more than it has: each volume, thin
+// or not, and each snapshot counts with its whole size.
 type Lvols struct{ host *spdkdrive.Host }
 
 var _ Carver = (*Lvols)(nil)
@@ -40,12 +41,6 @@ func (l *Lvols) Drive(ctx context.Context, serial string) (inventory.Drive, erro
 }
 
 func name(p *v1alpha1.NVMePartition) string { return identity.ExternalID(string(p.UID)) }
-
-func slice(v lvol.Volume, store lvol.Store) carve.Volume {
-	return carve.Volume{
-		UUID: v.UUID, Name: v.Name, SizeBytes: int64(v.SizeBytes), DevicePath: v.DevicePath(), StoreName: store.Name, StoreUUID: store.UUID,
-	}
-}
 
 // Find implements Carver.
 func (l *Lvols) Find(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) (carve.Volume, error) {
@@ -77,7 +72,7 @@ func (l *Lvols) get(ctx context.Context, p *v1alpha1.NVMePartition) (*carve.Volu
 		case v.StoreUUID != b.LvstoreUUID:
 			return nil, fmt.Errorf("%w: logical volume %s is in store %s, recorded is %s", carve.ErrConflict, v.UUID, v.StoreUUID, b.LvstoreUUID)
 		}
-		out := slice(v, lvol.Store{Name: b.LvstoreName, UUID: b.LvstoreUUID})
+		out := spdkdrive.Store{Store: lvol.Store{Name: b.LvstoreName, UUID: b.LvstoreUUID}}.Slice(v)
 		return &out, nil
 	}
 	stores, err := l.host.Volumes.Stores(ctx)
@@ -94,83 +89,76 @@ func (l *Lvols) get(ctx context.Context, p *v1alpha1.NVMePartition) (*carve.Volu
 	}
 	for _, v := range all {
 		if v.StoreUUID == stores[i].UUID && v.Name == name(p) {
-			out := slice(v, stores[i])
+			out := spdkdrive.Store{Store: stores[i]}.Slice(v)
 			return &out, nil
 		}
 	}
 	return nil, nil
 }
 
+// change runs do as the only change of the drive's store, and returns the volume that
+// it answers.
+func (l *Lvols) change(ctx context.Context, d inventory.Drive, do func(context.Context, spdkdrive.Store) (lvol.Volume, error)) (carve.Volume, error) {
+	var out carve.Volume
+	err := l.host.Change(ctx, d.Serial, func(ctx context.Context, store spdkdrive.Store) error {
+		v, err := do(ctx, store)
+		out = store.Slice(v)
+		return carveError(err)
+	})
+	if err != nil {
+		return carve.Volume{}, err // do may still be running
+	}
+	return out, nil
+}
+
 // Make implements Carver. A volume of the name that is there was made by an agent that
 // died before it could record it.
 func (l *Lvols) Make(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) (carve.Volume, error) {
-	store, err := l.host.Prepare(ctx, d.Serial)
-	if err != nil {
+	if _, err := l.host.Prepare(ctx, d.Serial); err != nil {
 		return carve.Volume{}, err
 	}
-	if found, err := l.get(ctx, p); err != nil || found != nil {
-		return volumeOr(found), err
-	}
-	defer l.host.Changed(d.Serial)
-	v, err := l.host.Volumes.Ensure(ctx, lvol.Spec{StoreUUID: store.UUID, Name: name(p), SizeBytes: uint64(p.Spec.Size), Zero: true})
-	if err != nil {
-		return carve.Volume{}, carveError(d.Serial, err)
-	}
-	return slice(v, store), nil
+	return l.change(ctx, d, func(ctx context.Context, store spdkdrive.Store) (lvol.Volume, error) {
+		if v, there := store.Find("", name(p)); there {
+			return v, nil
+		}
+		if err := roomFor(ctx, store, p.Spec.Size, nil); err != nil {
+			return lvol.Volume{}, err
+		}
+		thin := p.Spec.TargetOptions != nil && p.Spec.TargetOptions.Thin
+		return l.host.Volumes.Ensure(ctx, lvol.Spec{StoreUUID: store.UUID, Name: name(p), SizeBytes: uint64(p.Spec.Size), Thin: thin, Zero: true})
+	})
 }
 
 // Grow implements Carver.
-func (l *Lvols) Grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept func(context.Context) ([]carve.Slice, error)) (out carve.Volume, err error) {
-	err = l.host.Do(ctx, d.Serial, func(ctx context.Context) (err error) {
-		out, err = l.grow(ctx, p, d, kept)
-		return err
+func (l *Lvols) Grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept Kept) (carve.Volume, error) {
+	return l.change(ctx, d, func(ctx context.Context, store spdkdrive.Store) (lvol.Volume, error) {
+		now, there := store.Find(SliceUUID(p), name(p))
+		if !there {
+			return lvol.Volume{}, fmt.Errorf("%w: there is no logical volume %s", ErrSliceMissing, name(p))
+		}
+		if err := roomFor(ctx, store, p.Spec.Size-int64(now.SizeBytes), kept); err != nil {
+			return lvol.Volume{}, fmt.Errorf("grow logical volume %s from %d to %d bytes: %w", now.UUID, now.SizeBytes, p.Spec.Size, err)
+		}
+		return l.host.Volumes.Grow(ctx, now.UUID, uint64(p.Spec.Size))
 	})
-	return out, err
 }
 
-func (l *Lvols) grow(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, kept func(context.Context) ([]carve.Slice, error)) (carve.Volume, error) {
-	now, err := l.get(ctx, p)
-	if err == nil && now == nil {
-		err = fmt.Errorf("%w: drive %q has no logical volume %s", ErrSliceMissing, d.Serial, name(p))
-	}
-	if err != nil || now.SizeBytes >= p.Spec.Size {
-		return volumeOr(now), err
-	}
-	if err := l.roomFor(ctx, now, p.Spec.Size, d, kept); err != nil {
-		return carve.Volume{}, err
-	}
-	defer l.host.Changed(d.Serial)
-	v, err := l.host.Volumes.Grow(ctx, now.UUID, uint64(p.Spec.Size))
-	if err != nil {
-		return carve.Volume{}, carveError(d.Serial, err)
-	}
-	return slice(v, lvol.Store{Name: now.StoreName, UUID: now.StoreUUID}), nil
-}
-
-// roomFor refuses a growth after which the store could not hold the volumes that were
-// placed on the drive before.
-func (l *Lvols) roomFor(ctx context.Context, now *carve.Volume, size int64, d inventory.Drive, kept func(context.Context) ([]carve.Slice, error)) error {
-	reserved, err := kept(ctx)
-	if err != nil {
-		return err
-	}
-	drive, err := l.host.Present(ctx, d.Serial)
-	if err != nil {
-		return err
-	}
-	survey, err := l.host.Survey(ctx, drive)
-	if err != nil {
-		return err
-	}
+// roomFor refuses so many bytes more if the store could then not hold what it has
+// promised, and what is kept; nil keeps nothing.
+func roomFor(ctx context.Context, store spdkdrive.Store, more int64, kept Kept) error {
 	var sum int64
-	for _, s := range reserved {
-		if !slices.ContainsFunc(survey.Volumes, func(v carve.Volume) bool { return v.Name == s.Name }) {
-			sum += s.SizeBytes
+	if kept != nil {
+		placed, err := kept(ctx)
+		if err != nil {
+			return err
+		}
+		for _, s := range placed {
+			made, _ := store.Find("", s.Name)
+			sum += max(0, s.SizeBytes-int64(made.SizeBytes))
 		}
 	}
-	if survey.LargestFree-sum < size-now.SizeBytes {
-		return fmt.Errorf("drive %q: %w to grow logical volume %s from %d to %d bytes: %d bytes are free, and %d are kept for partitions that were placed on the drive",
-			d.Serial, carve.ErrNoSpace, now.UUID, now.SizeBytes, size, survey.LargestFree, sum)
+	if free := store.Unpromised(); more > max(0, free-sum) {
+		return fmt.Errorf("%w: %d bytes are needed, %d are free, and %d are kept for partitions that were placed on the drive", carve.ErrNoSpace, more, free, sum)
 	}
 	return nil
 }
@@ -189,24 +177,33 @@ func (l *Lvols) Delete(ctx context.Context, p *v1alpha1.NVMePartition, d invento
 			return fmt.Errorf("drive %q: %w: %s", d.Serial, carve.ErrForeign, found.Message)
 		}
 	}
-	v, err := l.Find(ctx, p, d)
-	switch {
-	case errors.Is(err, ErrSliceMissing):
-		return nil
-	case err != nil:
+	if err := l.remove(ctx, d, SliceUUID(p), name(p)); err != nil || p.GetSource().Volume == nil {
 		return err
 	}
-	defer l.host.Changed(d.Serial)
-	if err := l.host.Volumes.Delete(ctx, v.UUID); err != nil {
-		return carveError(d.Serial, err)
-	}
-	return l.host.Look(ctx, d.Serial, func(ctx context.Context) error {
-		left, err := l.get(ctx, p)
-		if err == nil && left != nil {
-			err = fmt.Errorf("drive %q still has logical volume %s after its deletion", d.Serial, v.UUID)
+	return l.remove(ctx, d, "", identity.CopyID(string(p.UID)))
+}
+
+// remove deletes the volume or snapshot with this UUID, or where none was recorded the
+// one with this name.
+func (l *Lvols) remove(ctx context.Context, d inventory.Drive, uuid, name string) error {
+	return l.host.Change(ctx, d.Serial, func(ctx context.Context, store spdkdrive.Store) error {
+		v, there := store.Find(uuid, name)
+		if !there {
+			return nil
 		}
-		return err
+		return carveError(l.host.Volumes.Delete(ctx, v.UUID))
 	})
+}
+
+// Limit gives the exported volume with this UUID exactly these limits, and reads them
+// back.
+func (l *Lvols) Limit(ctx context.Context, uuid string, want v1alpha1.RateLimits) error {
+	_, err := l.host.Volumes.SetLimits(ctx, uuid, limits(want))
+	return err
+}
+
+func limits(l v1alpha1.RateLimits) lvol.Limits {
+	return lvol.Limits{RWIOs: uint64(l.ReadWriteIOPS), RWMiB: uint64(l.ReadWriteMiBps), RMiB: uint64(l.ReadMiBps), WMiB: uint64(l.WriteMiBps)}
 }
 
 // Release implements Carver.
@@ -217,7 +214,8 @@ func (l *Lvols) Release(ctx context.Context, serial string) (bool, error) {
 // Forget implements Carver: nothing is remembered.
 func (*Lvols) Forget(string) {}
 
-// Survey implements Carver: one read of all volumes.
+// Survey implements Carver: one read of all volumes. One with other limits than it
+// should have is not as it should be: SPDK forgets them when it is started anew.
 func (l *Lvols) Survey(ctx context.Context) func(v1alpha1.Slice) (string, error) {
 	all, err := l.host.Volumes.List(ctx)
 	return func(s v1alpha1.Slice) (string, error) {
@@ -226,9 +224,13 @@ func (l *Lvols) Survey(ctx context.Context) func(v1alpha1.Slice) (string, error)
 			return "", err
 		}
 		for _, v := range all {
-			if v.UUID == SliceUUID(p) {
-				return v.DevicePath(), nil
+			if v.UUID != SliceUUID(p) {
+				continue
 			}
+			if want := limits(p.Spec.RateLimits); v.Limits != want {
+				return "", fmt.Errorf("logical volume %s has the rate limits %+v, want %+v", v.UUID, v.Limits, want)
+			}
+			return v.DevicePath(), nil
 		}
 		return "", fmt.Errorf("SPDK does not show logical volume %s of drive %q", SliceUUID(p), p.Spec.ParentDeviceSerialNumber)
 	}
@@ -251,13 +253,13 @@ func KnownDrives(cache client.Reader) func(context.Context) (map[string]string, 
 }
 
 // carveError puts what lvol answers into the terms of carve.
-func carveError(serial string, err error) error {
+func carveError(err error) error {
 	for from, to := range map[error]error{lvol.ErrNoSpace: carve.ErrNoSpace, lvol.ErrInUse: carve.ErrBusy, lvol.ErrConflict: carve.ErrConflict} {
 		if errors.Is(err, from) {
 			err = fmt.Errorf("%w: %w", to, err)
 		}
 	}
-	return fmt.Errorf("drive %q: %w", serial, err)
+	return err
 }
 
 func volumeOr(v *carve.Volume) carve.Volume {

@@ -127,6 +127,37 @@ spec:
                 maxLength: 20
                 minLength: 1
                 type: string
+              rateLimits:
+                description: RateLimits of a logical volume. They may change while
+                  it is in use.
+                properties:
+                  readMiBps:
+                    description: ReadMiBps are MiB read in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                  readWriteIOPS:
+                    description: ReadWriteIOPS are reads and writes in a second, a
+                      multiple of 1000.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    multipleOf: 1000
+                    type: integer
+                  readWriteMiBps:
+                    description: ReadWriteMiBps are MiB read and written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                  writeMiBps:
+                    description: WriteMiBps are MiB written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                type: object
               requestFingerprint:
                 description: |-
                   RequestFingerprint tells a retry of the request from another one
@@ -215,6 +246,11 @@ spec:
                       run on, such as 0x3.
                     pattern: ^0x[0-9a-fA-F]{1,32}$
                     type: string
+                  thin:
+                    description: |-
+                      Thin has a logical volume take its clusters when they are first written. It counts
+                      with its whole size all the same.
+                    type: boolean
                 type: object
               topology:
                 description: Topology says from where the volume must be reachable.
@@ -308,6 +344,11 @@ spec:
             - message: targetOptions.spdkCoreMask needs targetBackend spdk
               rule: '!has(self.targetOptions) || !has(self.targetOptions.spdkCoreMask)
                 || self.targetBackend == ''spdk'''
+            - message: targetOptions.thin needs targetBackend spdk
+              rule: '!has(self.targetOptions) || !has(self.targetOptions.thin) ||
+                self.targetBackend == ''spdk'''
+            - message: rateLimits needs targetBackend spdk
+              rule: '!has(self.rateLimits) || self.targetBackend == ''spdk'''
           status:
             description: |-
               NVMePartitionStatus is written by distort-agent, but for condition
@@ -340,7 +381,7 @@ spec:
                 type: object
               conditions:
                 description: Conditions are ClaimAuthorized, Placed, Provisioned,
-                  Exported and Resized.
+                  Exported, Resized and Modified.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -477,6 +518,44 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              rateLimits:
+                description: RateLimits are those that were last read back from the
+                  target.
+                properties:
+                  readMiBps:
+                    description: ReadMiBps are MiB read in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                  readWriteIOPS:
+                    description: ReadWriteIOPS are reads and writes in a second, a
+                      multiple of 1000.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    multipleOf: 1000
+                    type: integer
+                  readWriteMiBps:
+                    description: ReadWriteMiBps are MiB read and written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                  writeMiBps:
+                    description: WriteMiBps are MiB written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                type: object
+              snapshotCapacity:
+                description: |-
+                  SnapshotCapacity is what the Snapshots of a logical volume take of the drive besides,
+                  in bytes: each the size that the volume had, since all of it may be overwritten.
+                format: int64
+                minimum: 0
+                type: integer
               state:
                 description: State sums the conditions up in one word.
                 enum:

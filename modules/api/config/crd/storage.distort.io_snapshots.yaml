@@ -111,9 +111,10 @@ spec:
             description: SnapshotStatus is written by distort-agent.
             properties:
               backendGUID:
-                description: BackendGUID is what ZFS knows the snapshot by, wherever
-                  it is. Deletion goes by it.
-                maxLength: 20
+                description: |-
+                  BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or SPDK's UUID.
+                  Deletion goes by it.
+                maxLength: 36
                 type: string
               backendName:
                 description: BackendName is the exact snapshot, such as pool/dataset@name,
@@ -219,7 +220,9 @@ spec:
                 - uuid
                 type: object
               poolGUID:
-                description: PoolGUID is the pool that the snapshot is on.
+                description: |-
+                  PoolGUID is the pool that the snapshot is on; that of a logical volume has none, and
+                  is on the drive of its source.
                 maxLength: 20
                 minLength: 1
                 pattern: ^[1-9][0-9]{0,19}$

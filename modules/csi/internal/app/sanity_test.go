@@ -31,16 +31,17 @@ const canary = "canary-c0ffee"
 // envSanityBackend is the target-backend of the volumes that TestSanity makes.
 const envSanityBackend = "TEST_SANITY_TARGET_BACKEND"
 
-// TestSanityOfPools runs TestSanity with volumes of pools, in a process of its own:
-// a suite of csi-sanity runs once in a process.
-func TestSanityOfPools(t *testing.T) {
-	if os.Getenv(envSanityBackend) != "" {
-		t.Skip("this is that process")
-	}
-	self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSanity$", "-test.count=1")
-	self.Env = append(os.Environ(), envSanityBackend+"=zfs")
-	if out, err := self.CombinedOutput(); err != nil || !strings.Contains(string(out), "PASS") {
-		t.Errorf("%v:\n%s", err, out)
+// TestSanityOfOtherBackends runs TestSanity with their volumes, each in a process of its
+// own: a suite of csi-sanity runs once in a process.
+func TestSanityOfOtherBackends(t *testing.T) {
+	for _, backend := range []string{"spdk", "zfs"} {
+		t.Run(backend, func(t *testing.T) {
+			self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSanity$", "-test.count=1")
+			self.Env = append(os.Environ(), envSanityBackend+"="+backend)
+			if out, err := self.CombinedOutput(); err != nil || !strings.Contains(string(out), "PASS") {
+				t.Errorf("%v:\n%s", err, out)
+			}
+		})
 	}
 }
 
@@ -56,7 +57,7 @@ func TestSanity(t *testing.T) {
 	o.MaxVolumes = most
 	o.DefaultNetworkDomain = "rack-1" // csi-sanity asks for volumes where its node is
 	h := newHost(t)
-	server.Play(t, o.Namespace, h.targets(backend == "zfs"))
+	server.Play(t, o.Namespace, h.targets(backend != "kernel"))
 	_, logged := start(t, o, h)
 
 	dir := filepath.Dir(strings.TrimPrefix(o.Endpoint, "unix://"))
@@ -65,14 +66,12 @@ func TestSanity(t *testing.T) {
 	config.TargetPath = filepath.Join(dir, "mount")
 	config.StagingPath = filepath.Join(dir, "staging")
 	config.TestVolumeParameters = map[string]string{"target-backend": backend, "transport": "tcp"}
-	if backend == "zfs" {
-		config.TestVolumeMutableParameters = map[string]string{"compression": "zstd"}
-	}
+	config.TestVolumeMutableParameters = map[string]map[string]string{"zfs": {"compression": "zstd"}, "spdk": {"rw-ios-per-sec": "5000"}}[backend]
 	config.TestNodeVolumeAttachLimit = true
 	config.SecretsFile = secrets(t)
 
 	if backend == "kernel" {
-		// The capabilities are those of pools.
+		// The capabilities are those of the others.
 		if err := flag.Set("ginkgo.skip", onlyPools); err != nil {
 			t.Fatal(err)
 		}

@@ -8,7 +8,7 @@ import (
 
 // capabilities are what this service does beyond the minimum. One that no
 // backend of this version has is not offered: a caller would rely on it. Snapshots,
-// clones and changes are those of pools; they are refused for partitions of drives.
+// clones and changes are those of ZFS and SPDK; they are refused for the kernel's partitions.
 var capabilities = []csi.ControllerServiceCapability_RPC_Type{
 	csi.ControllerServiceCapability_RPC_CREATE_DELETE_VOLUME,
 	csi.ControllerServiceCapability_RPC_PUBLISH_UNPUBLISH_VOLUME,

@@ -14,8 +14,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// ControllerModifyVolume changes the compression of a zvol, and waits until
-// distort-agent has read it back. What cannot change is refused, never passed over:
+// ControllerModifyVolume changes ZFS's compression or SPDK's rate limits, and waits until
+// distort-agent has read them back. What cannot change is refused, never passed over:
 // partitions have nothing that could. A value that ZFS does not take is withdrawn, so
 // that it does not happen later, unasked.
 func (s *Server) ControllerModifyVolume(ctx context.Context, r *csi.ControllerModifyVolumeRequest) (*csi.ControllerModifyVolumeResponse, error) {
@@ -28,13 +28,6 @@ func (s *Server) ControllerModifyVolume(ctx context.Context, r *csi.ControllerMo
 		return nil, toStatus(err)
 	}
 	defer release()
-	p, err := s.existingVolume(ctx, want.Volume)
-	if err != nil {
-		return nil, toStatus(err)
-	}
-	if err := request.RefuseModify(r.GetMutableParameters(), request.BackendOf(p)); err != nil {
-		return nil, toStatus(err)
-	}
 	if err := s.modify(ctx, want); err != nil {
 		return nil, toStatus(fmt.Errorf("modify volume %s: %w", want.Volume, err))
 	}
@@ -48,64 +41,63 @@ func (s *Server) modify(ctx context.Context, want request.Modify) error {
 	sub := f.volumes.Subscribe(f.key(want.Volume.Name))
 	defer sub.Close()
 	p, err := s.existingVolume(ctx, want.Volume)
+	if err != nil {
+		return err
+	}
+	wanted, err := want.Attributes(p)
 	for err == nil {
-		v, ok := p.(*v1alpha1.Volume)
-		if !ok {
-			return refusef(errFailed, "%s is no Volume", want.Volume)
-		}
-		if err := modifiable(v); err != nil {
+		if err := modifiable(p); err != nil {
 			return err
 		}
-		switch refusal := modifyRefusal(v); {
-		case v.Spec.Compression == want.Compression && v.Status.Compression == want.Compression:
+		switch actual, refusal := p.GetActualAttributes(), modifyRefusal(p); {
+		case p.GetAttributes() != wanted:
+			p, err = s.setAttributes(ctx, p, wanted)
+		case actual == wanted:
 			return nil
-		case v.Spec.Compression != want.Compression:
-			p, err = s.compress(ctx, v, want.Compression)
 		case refusal != nil:
-			if p, err = s.compress(ctx, v, v.Status.Compression); err == nil && p.(*v1alpha1.Volume).Spec.Compression == v.Status.Compression {
+			if p, err = s.setAttributes(ctx, p, actual); err == nil && p.GetAttributes() == actual {
 				return refusal
 			}
 		default:
-			p, err = s.modified(ctx, sub, v)
+			p, err = modified(ctx, sub, p)
 		}
 	}
 	return err
 }
 
 // modifiable refuses what no change can help, before anything is changed.
-func modifiable(v *v1alpha1.Volume) error {
-	switch {
-	case v.DeletionTimestamp != nil:
+func modifiable(p v1alpha1.Slice) error {
+	if p.GetDeletionTimestamp() != nil {
 		return refusef(errState, "the volume is being deleted")
-	case v.Spec.Provenance == v1alpha1.ProvenanceImported:
+	}
+	if v, ok := p.(*v1alpha1.Volume); ok && v.Spec.Provenance == v1alpha1.ProvenanceImported {
 		return refusef(errState, "the volume was imported: its properties are those of whoever made it")
 	}
 	return nil
 }
 
-// compress writes the compression that the volume shall have.
-func (s *Server) compress(ctx context.Context, v *v1alpha1.Volume, compression string) (v1alpha1.Slice, error) {
-	what := fmt.Sprintf("set compression of Volume %s from %q to %q", v.Name, v.Spec.Compression, compression)
-	return s.change(ctx, v, what, func(changed v1alpha1.Slice) { changed.(*v1alpha1.Volume).Spec.Compression = compression })
+// setAttributes writes those that the volume shall have.
+func (s *Server) setAttributes(ctx context.Context, p v1alpha1.Slice, a v1alpha1.Attributes) (v1alpha1.Slice, error) {
+	what := fmt.Sprintf("change the attributes of %s %s", p.GetReference().Kind, p.GetName())
+	return s.change(ctx, p, what, func(changed v1alpha1.Slice) { changed.SetAttributes(a) })
 }
 
-// modified waits until the zvol has the compression that was asked for, or
-// distort-agent has refused it.
-func (s *Server) modified(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], asked *v1alpha1.Volume) (v1alpha1.Slice, error) {
+// modified waits until the volume has the attributes that were asked for, or
+// distort-agent has refused them.
+func modified(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], asked v1alpha1.Slice) (v1alpha1.Slice, error) {
 	latest := asked
-	p, err := sub.Until(ctx, await.Present(asked.UID, func(p v1alpha1.Slice) (bool, error) {
-		v, ok := p.(*v1alpha1.Volume)
-		if !ok || v.Generation < asked.Generation {
+	p, err := sub.Until(ctx, await.Present(asked.GetUID(), func(p v1alpha1.Slice) (bool, error) {
+		if p.GetGeneration() < asked.GetGeneration() {
 			return false, nil // the cache is behind
 		}
-		latest = v
-		if err := modifiable(v); err != nil {
+		latest = p
+		if err := modifiable(p); err != nil {
 			return false, err
 		}
-		if v.Spec.Compression != asked.Spec.Compression {
-			return false, refusef(errBusy, "another call has set the compression to %q meanwhile", v.Spec.Compression)
+		if p.GetAttributes() != asked.GetAttributes() {
+			return false, refusef(errBusy, "another call has asked for other attributes meanwhile")
 		}
-		return v.Status.Compression == v.Spec.Compression || modifyRefusal(v) != nil, nil
+		return p.GetActualAttributes() == p.GetAttributes() || modifyRefusal(p) != nil, nil
 	}))
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, fmt.Errorf("%s: %w", modification(latest), err)
@@ -113,20 +105,21 @@ func (s *Server) modified(ctx context.Context, sub *await.Subscription[v1alpha1.
 	return p, err
 }
 
-// modifyRefusal is distort-agent's final answer to what the spec now asks for,
-// errState; nil as long as there is none.
-func modifyRefusal(v *v1alpha1.Volume) error {
-	c := meta.FindStatusCondition(v.Status.Conditions, v1alpha1.ConditionModified)
-	if c == nil || c.Status != metav1.ConditionFalse || c.Reason != v1alpha1.ReasonModifyRefused || c.ObservedGeneration != v.Generation {
+// modifyRefusal is distort-agent's final answer to what the spec now asks for; nil as
+// long as there is none. It is request.ErrInvalid, the answer to parameters that a
+// volume does not support (CSI spec, ControllerModifyVolume Errors).
+func modifyRefusal(p v1alpha1.Slice) error {
+	c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionModified)
+	if c == nil || c.Status != metav1.ConditionFalse || c.Reason != v1alpha1.ReasonModifyRefused || c.ObservedGeneration != p.GetGeneration() {
 		return nil
 	}
-	return refusef(errState, "%s", c.Message)
+	return refusef(request.ErrInvalid, "%s", c.Message)
 }
 
-// modification says what a volume waits for that is to have another compression.
-func modification(v *v1alpha1.Volume) string {
-	if c := meta.FindStatusCondition(v.Status.Conditions, v1alpha1.ConditionModified); c != nil && c.ObservedGeneration == v.Generation {
+// modification says what a volume waits for that is to have other attributes.
+func modification(p v1alpha1.Slice) string {
+	if c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionModified); c != nil && c.ObservedGeneration == p.GetGeneration() {
 		return describe(c)
 	}
-	return fmt.Sprintf("its compression is not read back yet (distort-agent on %s)", v.Spec.OwnerNode)
+	return fmt.Sprintf("its attributes are not read back yet (distort-agent on %s)", p.GetTargetNode())
 }

@@ -82,7 +82,7 @@ func TestAModificationThatIsRefusedIsWithdrawn(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1", pool, func(r *csi.CreateVolumeRequest) { r.Parameters["compression"] = "lz4" })
 	h.stub.Become(controlplanetest.Behaviour{Pools: true, ModifyReason: v1alpha1.ReasonModifyRefused})
-	wantError(t, h.modify(enough, id, map[string]string{"compression": "zstd"}), codes.FailedPrecondition, "compression zstd is refused")
+	wantError(t, h.modify(enough, id, map[string]string{"compression": "zstd"}), codes.InvalidArgument, "compression zstd is refused")
 	h.wantCompression("lz4", "lz4")
 }
 

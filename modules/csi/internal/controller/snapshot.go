@@ -91,9 +91,9 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 			}
 			switch {
 			case source.GetDeletionTimestamp() != nil:
-				return nil, refusef(errState, "source_volume_id: %s %s is being deleted", v1alpha1.KindVolume, source.GetName())
+				return nil, refusef(errState, "source_volume_id: %s %s is being deleted", want.Source.Kind, source.GetName())
 			case !source.IsCarved():
-				return nil, refusef(errNotYet, "source_volume_id: %s %s is not made yet", v1alpha1.KindVolume, source.GetName())
+				return nil, refusef(errNotYet, "source_volume_id: %s %s is not made yet", want.Source.Kind, source.GetName())
 			}
 			o = &v1alpha1.Snapshot{
 				ObjectMeta: metav1.ObjectMeta{Name: want.ObjectName, Finalizers: []string{v1alpha1.SliceFinalizer}},

@@ -12,7 +12,7 @@ import (
 )
 
 // sourceIsThere refuses a volume whose source does not exist, is larger, or has another
-// filesystem or block size, before anything is made. A volume that an earlier call asked
+// backend, filesystem or block size, before anything is made. A volume that an earlier call asked
 // for has its source already.
 func (s *Server) sourceIsThere(ctx context.Context, f *family, want request.CreateVolume) error {
 	if want.Source == nil {
@@ -26,6 +26,9 @@ func (s *Server) sourceIsThere(ctx context.Context, f *family, want request.Crea
 	c, err := s.contentOf(ctx, want.Source.Handle)
 	switch {
 	case err != nil:
+	case c.backend != request.BackendName(want.Kind, want.Backend):
+		err = refusef(request.ErrInvalid, "parameter %s %q: what is made of a source stays with it, and that is of %q",
+			request.ParameterTargetBackend, request.BackendName(want.Kind, want.Backend), c.backend)
 	case want.Size < c.size:
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
 	case want.BlockSize != 0 && c.blockSize != 0 && want.BlockSize != c.blockSize:
@@ -43,6 +46,8 @@ func (s *Server) sourceIsThere(ctx context.Context, f *family, want request.Crea
 
 // content is what is to be restored or cloned.
 type content struct {
+	// backend is its value of target-backend.
+	backend string
 	// size in bytes.
 	size int64
 	// filesystem is its format record, nil when there is none.
@@ -68,18 +73,20 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		if of.UID != snapshot.Spec.Source.UID {
 			of = &v1alpha1.Volume{}
 		}
-		return content{snapshot.Status.Size, snapshot.Status.Filesystem, of.Spec.VolBlockSize}, nil
+		// Of the slices of drives only logical volumes have snapshots.
+		backend := request.BackendName(snapshot.Spec.Source.Kind, v1alpha1.BackendSPDK)
+		return content{backend, snapshot.Status.Size, snapshot.Status.Filesystem, of.Spec.VolBlockSize}, nil
 	}
 	v, err := s.existingVolume(ctx, h)
 	switch {
 	case err != nil:
 		return content{}, err
 	case v.GetDeletionTimestamp() != nil:
-		return content{}, refusef(errState, "%s %s is being deleted", v1alpha1.KindVolume, h.Name)
+		return content{}, refusef(errState, "%s %s is being deleted", h.Kind, h.Name)
 	case !v.IsCarved():
-		return content{}, refusef(errNotYet, "%s %s is not made yet", v1alpha1.KindVolume, h.Name)
+		return content{}, refusef(errNotYet, "%s %s is not made yet", h.Kind, h.Name)
 	}
-	c := content{size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
+	c := content{backend: request.BackendOf(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
 	if zvol, ok := v.(*v1alpha1.Volume); ok {
 		c.blockSize = zvol.Spec.VolBlockSize
 	}

@@ -27,14 +27,14 @@ func (s *Stub) takeOrDrop(ctx context.Context, b Behaviour, o *v1alpha1.Snapshot
 		setCondition(o, &st.Conditions, v1alpha1.ConditionReadyToUse, false, b.RefuseSnapshot, "refused by the test")
 		return s.patchStatus(ctx, o, old)
 	}
-	var v v1alpha1.Volume
-	if err := s.client.Get(ctx, client.ObjectKey{Name: o.Spec.Source.Name}, &v); err != nil {
+	v := v1alpha1.NewSlice(o.Spec.Source.Kind)
+	if err := s.client.Get(ctx, client.ObjectKey{Namespace: o.Spec.Source.Namespace, Name: o.Spec.Source.Name}, v); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 	at := metav1.Now()
-	st.Size, st.CreatedAt, st.ReadyToUse, st.PoolGUID = v.Status.ActualCapacity, &at, true, PoolGUID
-	st.Filesystem = v.Status.Filesystem.DeepCopy()
-	st.BackendName, st.BackendGUID = v.Status.DatasetPath+"@"+o.Name, "2"
+	st.Size, st.CreatedAt, st.ReadyToUse, st.PoolGUID = v.GetActualSize(), &at, true, PoolGUID
+	st.Filesystem = v.GetFilesystemStatus().DeepCopy()
+	st.BackendName, st.BackendGUID = v.GetName()+"@"+o.Name, "2"
 	setCondition(o, &st.Conditions, v1alpha1.ConditionReadyToUse, true, v1alpha1.ReasonSnapshotTaken, "taken")
 	return s.patchStatus(ctx, o, old)
 }

@@ -61,8 +61,11 @@ func grow(b Behaviour, v v1alpha1.Slice) {
 	}
 }
 
-// modify answers a spec that asks for another compression.
+// modify answers a spec that asks for other attributes.
 func modify(b Behaviour, slice v1alpha1.Slice) {
+	if p, ok := slice.(*v1alpha1.NVMePartition); ok && b.ModifyReason == "" {
+		p.Status.RateLimits = p.Spec.RateLimits
+	}
 	v, ok := slice.(*v1alpha1.Volume)
 	switch {
 	case !ok || v.Spec.Compression == v.Status.Compression:

@@ -41,6 +41,9 @@ type CreateVolume struct {
 	// Backend and VolumeManager of an NVMePartition.
 	Backend       v1alpha1.TargetBackend
 	VolumeManager v1alpha1.VolumeManager
+	// Thin and RateLimits of a logical volume.
+	Thin       bool
+	RateLimits v1alpha1.RateLimits
 	// BlockSize in bytes and Compression of a Volume's zvol; zero leaves them to ZFS.
 	BlockSize   int32
 	Compression string
@@ -65,7 +68,8 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err != nil {
 		return CreateVolume{}, err
 	}
-	if err := p.setMutable(r.GetMutableParameters()); err != nil {
+	// They take precedence over the others (CSI spec, CreateVolumeRequest).
+	if err := setMutable(&p.attributes, p.backendName(), r.GetMutableParameters()); err != nil {
 		return CreateVolume{}, err
 	}
 	access, err := parseCapabilities(r.GetVolumeCapabilities())
@@ -92,14 +96,15 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if access.Mode == v1alpha1.ReadOnlyMany && r.GetVolumeContentSource() == nil {
 		return CreateVolume{}, invalidf("access mode %s: a volume without volume_content_source is empty, and no node could ever write to this one", access.Mode)
 	}
-	source, err := parseSource(r.GetVolumeContentSource(), p.kind, d.Namespace)
+	source, err := parseSource(r.GetVolumeContentSource(), p.backendName(), d.Namespace)
 	if err != nil {
 		return CreateVolume{}, err
 	}
 	return CreateVolume{
 		Source: source,
 		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size,
-		Kind: p.kind, Backend: p.backend, VolumeManager: p.volumeManager, BlockSize: p.blockSize, Compression: p.compression, Transport: p.transport,
+		Kind: p.kind, Backend: p.backend, VolumeManager: p.volumeManager, BlockSize: p.blockSize, Transport: p.transport,
+		Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Context: p.context,
 	}, nil
 }
@@ -176,12 +181,14 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		Filesystem    v1alpha1.FilesystemType `json:"filesystem,omitempty"`
 		BlockSize     int32                   `json:"blockSize,omitempty"`
 		Compression   string                  `json:"compression,omitempty"`
+		Thin          bool                    `json:"thin,omitempty"`
+		RateLimits    v1alpha1.RateLimits     `json:"rateLimits,omitzero"`
 		Source        string                  `json:"source,omitempty"`
 		Context       map[string]string       `json:"context,omitempty"`
 	}{
 		Size: c.Size, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
-		BlockSize: c.BlockSize, Compression: c.Compression, Source: c.sourceID(), Context: c.Context.Encode(),
+		BlockSize: c.BlockSize, Compression: c.Compression, Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(),
 	})
 }
 

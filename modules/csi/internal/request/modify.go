@@ -3,6 +3,7 @@ package request
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -11,16 +12,15 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// mutable are the parameters of a zvol that can change. No other volume has one:
-// a partition has nothing but its size.
-var mutable = []string{ParameterCompression}
+// mutable are the parameters that can change, each with the backend that owns it. A
+// partition has nothing but its size.
+var mutable = []string{ParameterCompression, ParameterReadWriteIOPS, ParameterReadWriteMiBps, ParameterReadMiBps, ParameterWriteMiBps}
 
-// Modify is a valid ControllerModifyVolumeRequest, but for whether the volume can be
-// modified at all.
+// Modify is a ControllerModifyVolumeRequest. Which parameters are valid depends on the
+// volume; see Attributes.
 type Modify struct {
-	Volume handle.Handle
-	// Compression is the value that the zvol shall have; empty for a partition.
-	Compression string
+	Volume     handle.Handle
+	parameters map[string]string
 }
 
 // ParseModify validates the request; its errors are ErrInvalid or ErrNoVolume.
@@ -32,57 +32,73 @@ func ParseModify(r *csi.ControllerModifyVolumeRequest, namespace string) (Modify
 	if len(r.GetMutableParameters()) == 0 {
 		return Modify{}, invalidf("mutable_parameters are missing")
 	}
-	m := Modify{Volume: volume}
-	if volume.Kind == handle.Volume {
-		m.Compression, err = parseMutable(r.GetMutableParameters())
-	}
-	return m, err
+	return Modify{volume, r.GetMutableParameters()}, nil
 }
 
-// parseMutable reads the parameters of a zvol that can change.
-func parseMutable(values map[string]string) (compression string, err error) {
+// Attributes are those that the volume shall have: what the request does not name stays
+// (CSI spec, ControllerModifyVolumeRequest). The error is ErrInvalid.
+func (m Modify) Attributes(volume v1alpha1.Slice) (v1alpha1.Attributes, error) {
+	a := volume.GetAttributes()
+	err := setMutable(&a, BackendOf(volume), m.parameters)
+	return a, err
+}
+
+// setMutable reads mutable_parameters for a volume of the backend.
+func setMutable(a *v1alpha1.Attributes, backend string, values map[string]string) error {
+	known := slices.DeleteFunc(slices.Clone(mutable), func(key string) bool { return owners[key] != backend })
+	var others []string
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if !slices.Contains(mutable, key) {
-			return "", invalidf("mutable_parameters %s: cannot change; want %s", shown(key), strings.Join(mutable, ", "))
+		if !slices.Contains(known, key) {
+			others = append(others, shown(key))
 		}
 	}
-	v, given := values[ParameterCompression]
-	if !given {
-		return "", nil
+	switch {
+	case len(others) == 0:
+		return setAttributes(a, "mutable_parameters", values)
+	case len(known) == 0:
+		return invalidf("mutable_parameters %s: volumes of %s %q have no parameter that can change", strings.Join(others, ", "), ParameterTargetBackend, backend)
 	}
-	return v, checkCompression("mutable_parameters", v)
+	return invalidf("mutable_parameters %s: cannot change; want %s", strings.Join(others, ", "), strings.Join(known, ", "))
 }
 
-// setMutable reads those of a volume that is to be made; they take precedence over the
-// others (CSI spec, CreateVolumeRequest).
-func (p *parameters) setMutable(values map[string]string) error {
-	if err := RefuseModify(values, p.backendName()); err != nil {
-		return err
+// setAttributes reads those of the values that can change; in says where they came from.
+func setAttributes(a *v1alpha1.Attributes, in string, values map[string]string) error {
+	for _, limit := range []struct {
+		key  string
+		to   *int64
+		step int64
+	}{
+		{ParameterReadWriteIOPS, &a.RateLimits.ReadWriteIOPS, v1alpha1.RateLimitIOPSStep},
+		{ParameterReadWriteMiBps, &a.RateLimits.ReadWriteMiBps, 1},
+		{ParameterReadMiBps, &a.RateLimits.ReadMiBps, 1},
+		{ParameterWriteMiBps, &a.RateLimits.WriteMiBps, 1},
+	} {
+		v, given := values[limit.key]
+		if !given {
+			continue
+		}
+		n, err := strconv.ParseInt(v, 10, 64)
+		if err != nil || n < 0 || n > v1alpha1.MaxRateLimit || n%limit.step != 0 {
+			return invalidf("%s %s %s: want 0 for no limit, or up to %d in steps of %d", in, limit.key, shown(v), v1alpha1.MaxRateLimit, limit.step)
+		}
+		*limit.to = n
 	}
-	compression, err := parseMutable(values)
-	if compression != "" {
-		p.compression = compression
+	if v, given := values[ParameterCompression]; given {
+		a.Compression = v
+		return checkCompression(in, v)
 	}
-	return err
-}
-
-// RefuseModify tells that a volume of this backend has nothing that could change,
-// naming what was asked for; nil when it has. The error is ErrInvalid.
-func RefuseModify(parameters map[string]string, backend string) error {
-	if len(parameters) == 0 || backend == backendZFS {
-		return nil
-	}
-	keys := slices.Sorted(maps.Keys(parameters))
-	for i, key := range keys {
-		keys[i] = shown(key)
-	}
-	return invalidf("mutable_parameters %s: volumes of %s %q have no parameter that can change", strings.Join(keys, ", "), ParameterTargetBackend, backend)
+	return nil
 }
 
 // BackendOf is the value of target-backend that a volume was made with.
 func BackendOf(volume v1alpha1.Slice) string {
-	if volume.GetReference().Kind == v1alpha1.KindVolume {
+	return BackendName(volume.GetReference().Kind, volume.GetTargetBackend())
+}
+
+// BackendName is the value of target-backend for volumes of this kind and target.
+func BackendName(kind v1alpha1.VolumeKind, target v1alpha1.TargetBackend) string {
+	if kind == v1alpha1.KindVolume {
 		return backendZFS
 	}
-	return string(volume.GetTargetBackend())
+	return string(target)
 }

@@ -2,9 +2,7 @@ package request
 
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -34,19 +32,21 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 			Topology:           c.Topology,
 			RequestFingerprint: fingerprint,
 		}}
-		if c.Source != nil {
-			switch h := c.Source.Handle; h.Kind {
-			case handle.Snapshot:
-				v.Spec.SourceSnapshot = &v1alpha1.SnapshotReference{Name: h.Name, UID: types.UID(h.UID)}
-			case handle.Volume:
-				v.Spec.SourceVolume = &v1alpha1.VolumeReference{Kind: v1alpha1.KindVolume, Name: h.Name, UID: types.UID(h.UID)}
-			}
+		if from := c.Source.reference(); from != nil {
+			v.Spec.SourceSnapshot, v.Spec.SourceVolume = from.Snapshot, from.Volume
 		}
 		return v, nil
+	}
+	var options *v1alpha1.TargetOptions
+	if c.Thin {
+		options = &v1alpha1.TargetOptions{Thin: true}
 	}
 	return &v1alpha1.NVMePartition{ObjectMeta: named, Spec: v1alpha1.NVMePartitionSpec{
 		Size:               c.Size,
 		TargetBackend:      c.Backend,
+		TargetOptions:      options,
+		RateLimits:         c.RateLimits,
+		Source:             c.Source.reference(),
 		VolumeManager:      c.VolumeManager,
 		Transport:          c.Transport,
 		AccessMode:         c.Access.Mode,

@@ -23,6 +23,21 @@ const (
 	// ParameterSPDKCoreMask is refused: a node has one target, whose cores the chart
 	// names.
 	ParameterSPDKCoreMask = "spdk-core-mask"
+	// ParameterThin "true" has a logical volume take its clusters when they are first
+	// written. It counts with its whole size all the same.
+	ParameterThin = "thin-provision"
+	// ParameterReadWriteIOPS limits the reads and writes of a logical volume in a second: a
+	// multiple of 1000, or 0 for no limit.
+	ParameterReadWriteIOPS = "rw-ios-per-sec"
+	// ParameterReadWriteMiBps limits the MiB that are read from and written to a logical
+	// volume in a second; 0 is no limit.
+	ParameterReadWriteMiBps = "rw-mbytes-per-sec"
+	// ParameterReadMiBps limits the MiB that are read from a logical volume in a second; 0
+	// is no limit.
+	ParameterReadMiBps = "r-mbytes-per-sec"
+	// ParameterWriteMiBps limits the MiB that are written to a logical volume in a second;
+	// 0 is no limit.
+	ParameterWriteMiBps = "w-mbytes-per-sec"
 	// ParameterFilesystem is ext4, the default, or xfs.
 	ParameterFilesystem = "csi.storage.k8s.io/fstype"
 	// ParameterPool is refused: volumes are placed on any pool that a StorageNode
@@ -44,6 +59,7 @@ const (
 )
 
 const (
+	backendSPDK      = string(v1alpha1.BackendSPDK)
 	backendZFS       = "zfs"
 	transportNFS     = "nfs"
 	defaultTransport = v1alpha1.TransportRDMA
@@ -60,13 +76,18 @@ var sidecarKeys = []string{
 // owners names, for each parameter that not every backend has, the backend
 // that it belongs to.
 var owners = map[string]string{
-	ParameterSPDKCoreMask:  string(v1alpha1.BackendSPDK),
-	ParameterPool:          backendZFS,
-	ParameterBlockSize:     backendZFS,
-	ParameterCompression:   backendZFS,
-	ParameterNFSCIDRs:      backendZFS,
-	ParameterNFSAccessMode: backendZFS,
-	ParameterNFSRootSquash: backendZFS,
+	ParameterSPDKCoreMask:   backendSPDK,
+	ParameterThin:           backendSPDK,
+	ParameterReadWriteIOPS:  backendSPDK,
+	ParameterReadWriteMiBps: backendSPDK,
+	ParameterReadMiBps:      backendSPDK,
+	ParameterWriteMiBps:     backendSPDK,
+	ParameterPool:           backendZFS,
+	ParameterBlockSize:      backendZFS,
+	ParameterCompression:    backendZFS,
+	ParameterNFSCIDRs:       backendZFS,
+	ParameterNFSAccessMode:  backendZFS,
+	ParameterNFSRootSquash:  backendZFS,
 }
 
 // ParameterKeys lists every parameter that a StorageClass may have.
@@ -86,7 +107,8 @@ type parameters struct {
 	backend          v1alpha1.TargetBackend
 	volumeManager    v1alpha1.VolumeManager
 	blockSize        int32
-	compression      string
+	attributes       v1alpha1.Attributes
+	thin             bool
 	transport        v1alpha1.Transport
 	filesystem       string
 	allowMultiWriter bool
@@ -116,12 +138,15 @@ func parseParameters(values map[string]string, defaultBackend v1alpha1.TargetBac
 	if err := carve(values); err != nil {
 		return parameters{}, err
 	}
-	switch v, given := values[ParameterAllowMultiWriter]; {
-	case !given, v == "false":
-	case v == "true":
-		p.allowMultiWriter = true
-	default:
-		return parameters{}, invalidf("parameter %s %s: want \"true\" or \"false\"", ParameterAllowMultiWriter, shown(v))
+	var err error
+	if p.allowMultiWriter, err = parseBool(values, ParameterAllowMultiWriter, false); err != nil {
+		return parameters{}, err
+	}
+	if p.thin, err = parseBool(values, ParameterThin, false); err != nil {
+		return parameters{}, err
+	}
+	if err := setAttributes(&p.attributes, "parameter", values); err != nil {
+		return parameters{}, err
 	}
 	own := map[string]string{}
 	for _, key := range volumecontext.Keys() {
@@ -129,20 +154,25 @@ func parseParameters(values map[string]string, defaultBackend v1alpha1.TargetBac
 			own[key] = v
 		}
 	}
-	var err error
 	if p.context, err = volumecontext.Decode(own); err != nil {
 		return parameters{}, invalidf("parameters: %w", err)
 	}
 	return p, nil
 }
 
-// backendName is the value of target-backend.
-func (p *parameters) backendName() string {
-	if p.kind == v1alpha1.KindVolume {
-		return backendZFS
+func parseBool(values map[string]string, key string, absent bool) (bool, error) {
+	switch v, given := values[key]; {
+	case !given:
+		return absent, nil
+	case v == "true", v == "false":
+		return v == "true", nil
+	default:
+		return false, invalidf("parameter %s %s: want \"true\" or \"false\"", key, shown(v))
 	}
-	return string(p.backend)
 }
+
+// backendName is the value of target-backend.
+func (p *parameters) backendName() string { return BackendName(p.kind, p.backend) }
 
 // setBackend refuses what no backend of this version can serve, before
 // anything is made. Whether a node serves the backend, placement tells.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
@@ -44,8 +45,8 @@ func ParseCreateSnapshot(r *csi.CreateSnapshotRequest, namespace string) (Create
 
 // Suits tells why there can be no snapshot of a volume; the error is ErrInvalid.
 func (CreateSnapshot) Suits(volume v1alpha1.Slice) error {
-	if volume.GetReference().Kind != v1alpha1.KindVolume {
-		return invalidf("source_volume_id: volumes of %s %q are slices of a drive, which have no snapshots", ParameterTargetBackend, BackendOf(volume))
+	if BackendOf(volume) == string(v1alpha1.BackendKernel) {
+		return invalidf("source_volume_id: volumes of %s %q are partitions of a drive, which have no snapshots", ParameterTargetBackend, BackendOf(volume))
 	}
 	return nil
 }
@@ -106,19 +107,19 @@ func ParseListSnapshots(r *csi.ListSnapshotsRequest, namespace string) (ListSnap
 
 // Source is what a new volume is made of.
 type Source struct {
-	// Handle of a Snapshot or Volume.
+	// Handle of a Snapshot or of a volume.
 	Handle handle.Handle
 	// Content is how the request says it.
 	Content *csi.VolumeContentSource
 }
 
-// parseSource reads the content of a new volume of this kind; nil is an empty volume.
-func parseSource(content *csi.VolumeContentSource, kind v1alpha1.VolumeKind, namespace string) (*Source, error) {
+// parseSource reads the content of a new volume of this backend; nil is an empty volume.
+func parseSource(content *csi.VolumeContentSource, backend, namespace string) (*Source, error) {
 	switch {
 	case content == nil:
 		return nil, nil
-	case kind != v1alpha1.KindVolume:
-		return nil, invalidf("volume_content_source: slices of a drive can be neither restored nor cloned; volumes of %s %q can", ParameterTargetBackend, backendZFS)
+	case backend == string(v1alpha1.BackendKernel):
+		return nil, invalidf("volume_content_source: partitions of a drive can be neither restored nor cloned; volumes of %s %q and %q can", ParameterTargetBackend, backendSPDK, backendZFS)
 	}
 	var h handle.Handle
 	var err error
@@ -127,9 +128,6 @@ func parseSource(content *csi.VolumeContentSource, kind v1alpha1.VolumeKind, nam
 		h, err = ParseSnapshotID(content.GetSnapshot().GetSnapshotId())
 	case content.GetVolume() != nil:
 		h, err = ParseVolumeID(content.GetVolume().GetVolumeId(), namespace)
-		if err == nil && h.Kind != handle.Volume {
-			err = invalidf("volume_id %q is on a drive, and only volumes of %s %q are cloned", h, ParameterTargetBackend, backendZFS)
-		}
 	default:
 		err = invalidf("neither a snapshot nor a volume")
 	}
@@ -137,4 +135,16 @@ func parseSource(content *csi.VolumeContentSource, kind v1alpha1.VolumeKind, nam
 		return nil, fmt.Errorf("volume_content_source: %w", err)
 	}
 	return &Source{h, content}, nil
+}
+
+// reference is the source as objects name it; nil is none.
+func (s *Source) reference() *v1alpha1.VolumeSource {
+	if s == nil {
+		return nil
+	}
+	h := s.Handle
+	if h.Kind == handle.Snapshot {
+		return &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: h.Name, UID: types.UID(h.UID)}}
+	}
+	return &v1alpha1.VolumeSource{Volume: &v1alpha1.VolumeReference{Kind: v1alpha1.VolumeKind(h.Kind), Namespace: h.Namespace, Name: h.Name, UID: types.UID(h.UID)}}
 }

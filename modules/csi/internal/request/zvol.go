@@ -36,10 +36,6 @@ func (p *parameters) setZvol(values map[string]string) error {
 		}
 		p.blockSize = int32(bytes)
 	}
-	if v, given := values[ParameterCompression]; given {
-		p.compression = v
-		return checkCompression("parameter", v)
-	}
 	return nil
 }
 

@@ -130,7 +130,7 @@ func decidedDevice(l *Ledger, p *v1alpha1.NVMePartition) string {
 // mustDecide asks for a partition's place and fails the test when there is none.
 func mustDecide(t *testing.T, l *Ledger, p *v1alpha1.NVMePartition) (device string) {
 	t.Helper()
-	attempt := l.Place(p)
+	attempt := l.Place(p, nil)
 	if device = decidedDevice(l, p); device == "" {
 		t.Fatalf("nothing is decided for partition %s: %+v", p.Name, attempt)
 	}
@@ -142,7 +142,7 @@ func mustDecide(t *testing.T, l *Ledger, p *v1alpha1.NVMePartition) (device stri
 func mustPlace(t *testing.T, l *Ledger, p *v1alpha1.NVMePartition) *Placement {
 	t.Helper()
 	reserve(t, l, mustDecide(t, l, p))
-	attempt := l.Place(p)
+	attempt := l.Place(p, nil)
 	if attempt.Placement == nil {
 		t.Fatalf("partition %s is not placed after its reservation: refusal %q", p.Name, attempt.Refusal)
 	}

@@ -101,7 +101,7 @@ func TestLedgerRefuses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(fixed, 9*unit)
 			tc.alter(l)
-			attempt := l.Place(aPartition("p", unit))
+			attempt := l.Place(aPartition("p", unit), nil)
 			if decidedDevice(l, aPartition("p", unit)) != "" || !strings.Contains(attempt.Refusal, "1 "+string(tc.want)) {
 				t.Errorf("got %+v, want a refusal with one %q", attempt, tc.want)
 			}
@@ -166,7 +166,7 @@ func TestSilentNodeIsNotChosenUntilItIsHeardAgain(t *testing.T) {
 		}
 	})
 	at = now.Add(45 * time.Second)
-	if attempt := l.Place(aPartition("p", unit)); !strings.Contains(attempt.Refusal, string(NodeSilent)) {
+	if attempt := l.Place(aPartition("p", unit), nil); !strings.Contains(attempt.Refusal, string(NodeSilent)) {
 		t.Fatalf("refusal %q, want %q", attempt.Refusal, NodeSilent)
 	}
 	l.leaseSeen(aLease("n1", at))
@@ -289,7 +289,7 @@ func TestWaitingIsWokenByRoomAlone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(fixed, 4*unit)
 			l.partitionSeen(placed(aPartition("full", 4*unit), placement, "2"))
-			if attempt := l.Place(aPartition("p", unit)); attempt.Refusal == "" {
+			if attempt := l.Place(aPartition("p", unit), nil); attempt.Refusal == "" {
 				t.Fatal("a full drive was chosen")
 			}
 			if waiting := l.Waiting(); len(waiting) != 1 || waiting[0].Name != "p" {
@@ -323,7 +323,8 @@ func TestSources(t *testing.T) {
 		"a clone stays with its source, though another drive is roomier": {source: ref(v1alpha1.KindNVMePartition, "s"), device: "d1"},
 		"a source that is not placed":                                    {source: ref(v1alpha1.KindNVMePartition, "t"), refusal: "source NVMePartition distort-system/s is not placed"},
 		"a source in a pool":                                             {source: ref(v1alpha1.KindVolume, "v"), refusal: "a drive cannot hold a copy of Volume s"},
-		"a snapshot":                                                     {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap"}}, refusal: "snapshot snap cannot be restored to a drive"},
+		"a restore stays with the source of its snapshot":                {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap", UID: "now"}}, device: "d1"},
+		"a snapshot of another life":                                     {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap"}}, refusal: "there is no Snapshot snap"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -332,7 +333,7 @@ func TestSources(t *testing.T) {
 			l.partitionSeen(placed(s, mustPlace(t, l, s), "2"))
 			p := aPartition("p", unit)
 			p.Spec.Source = tc.source
-			attempt := l.Place(p)
+			attempt := l.Place(p, &v1alpha1.Snapshot{ObjectMeta: metav1.ObjectMeta{UID: "now"}, Spec: v1alpha1.SnapshotSpec{Source: s.GetReference()}})
 			if got := decidedDevice(l, p); got != tc.device {
 				t.Errorf("drive %q, want %q; %+v", got, tc.device, attempt)
 			}
@@ -370,5 +371,16 @@ func TestNearAreTheTransportsOnTheNUMANodeOfTheDrive(t *testing.T) {
 				t.Errorf("transports (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestSnapshotsTakeSpaceOfTheirDrive(t *testing.T) {
+	l := newLedger(fixed, 9*unit)
+	s := aPartition("s", 4*unit)
+	s = placed(s, mustPlace(t, l, s), "2")
+	s.Status.AllocatedCapacity, s.Status.SnapshotCapacity = 4*unit, 4*unit
+	l.partitionSeen(s)
+	if attempt := l.Place(aPartition("p", 2*unit), nil); !strings.Contains(attempt.Refusal, string(eligibility.NoSpace)) {
+		t.Errorf("%+v", attempt)
 	}
 }

@@ -138,7 +138,7 @@ func (m *process) reconcilePartition(name string) {
 	if p == nil || p.Spec.NodeName != "" {
 		return
 	}
-	attempt := m.ledger.Place(p)
+	attempt := m.ledger.Place(p, nil)
 	if attempt.Placement == nil {
 		return
 	}
@@ -323,7 +323,7 @@ func settled(t *testing.T, seed uint64, s *apiServer) {
 	}
 	for _, p := range s.partitions {
 		if p.Spec.NodeName == "" {
-			if attempt := fresh.ledger.Place(p); attempt.Refusal == "" {
+			if attempt := fresh.ledger.Place(p, nil); attempt.Refusal == "" {
 				t.Fatalf("seed %d: partition %s waits although there is room: %+v", seed, p.Name, attempt)
 			}
 		}

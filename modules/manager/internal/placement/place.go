@@ -25,8 +25,9 @@ type Attempt struct {
 // Place tells what to do with an unplaced partition. One that no drive reserves
 // for gets a decision, which counts from then on in this process and is told as
 // Change.Reserve; once its reservation is made, the partition is told as
-// Change.Decide, and Place returns the placement.
-func (l *Ledger) Place(p *v1alpha1.NVMePartition) Attempt {
+// Change.Decide, and Place returns the placement. The snapshot is the one that the
+// partition is made of, nil when there is none.
+func (l *Ledger) Place(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot) Attempt {
 	var attempt Attempt
 	l.apply(func() Change {
 		if l.placed[p.UID] != nil || l.decided[p.UID] != nil || l.sent[p.UID] == p.ResourceVersion && p.ResourceVersion != "" {
@@ -36,7 +37,7 @@ func (l *Ledger) Place(p *v1alpha1.NVMePartition) Attempt {
 			attempt.Placement, attempt.Refusal = l.reserved(p, l.devices[reserved[0]])
 			return Change{}
 		}
-		request, refusal := l.request(p)
+		request, refusal := l.request(p, snapshot)
 		if refusal == "" {
 			now := l.clock()
 			if placement := Decide(now, request, l.snapshot); placement != nil {
@@ -74,23 +75,26 @@ func (l *Ledger) reserved(p *v1alpha1.NVMePartition, device *v1alpha1.NVMeDevice
 }
 
 // request is what a partition asks for, or why it cannot be had.
-func (l *Ledger) request(p *v1alpha1.NVMePartition) (Request, string) {
+func (l *Ledger) request(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot) (Request, string) {
 	request := Request{Size: eligibility.Rounded(p.Spec.Size), Backend: p.Spec.TargetBackend, Transport: p.Spec.Transport}
 	if p.Spec.Topology != nil {
 		request.Topology = *p.Spec.Topology
 	}
-	switch source := p.Spec.Source; {
-	case source == nil:
-	case source.Snapshot != nil:
-		return request, fmt.Sprintf("snapshot %s cannot be restored to a drive: this version places no restored volumes", source.Snapshot.Name)
-	case source.Volume.Kind != v1alpha1.KindNVMePartition:
-		return request, fmt.Sprintf("a drive cannot hold a copy of %s %s", source.Volume.Kind, source.Volume.Name)
-	default:
-		at := l.placed[source.Volume.UID]
-		if at == nil {
-			return request, fmt.Sprintf("source NVMePartition %s/%s is not placed", source.Volume.Namespace, source.Volume.Name)
+	source := p.GetSource().Volume
+	if of := p.GetSource().Snapshot; of != nil {
+		if snapshot == nil || snapshot.UID != of.UID {
+			return request, fmt.Sprintf("there is no Snapshot %s with UID %s", of.Name, of.UID)
 		}
-		request.Source = &at.drive
+		source = &snapshot.Spec.Source // which stays as long as its snapshots
+	}
+	switch {
+	case source == nil:
+	case source.Kind != v1alpha1.KindNVMePartition:
+		return request, fmt.Sprintf("a drive cannot hold a copy of %s %s", source.Kind, source.Name)
+	case l.placed[source.UID] == nil:
+		return request, fmt.Sprintf("source NVMePartition %s/%s is not placed", source.Namespace, source.Name)
+	default:
+		request.Source = &l.placed[source.UID].drive
 	}
 	return request, ""
 }

@@ -48,7 +48,7 @@ func TestTheSnapshotIsWhatDerivingAllOfItMakes(t *testing.T) {
 			"place": func() {
 				p := aPartition(fmt.Sprintf("p%d", random.IntN(9)), int64(1+random.IntN(3))*unit)
 				volumes[p.Name] = p
-				if d := l.Place(p); d.Placement != nil {
+				if d := l.Place(p, nil); d.Placement != nil {
 					l.partitionSeen(placed(p, d.Placement, "2"))
 				}
 			},

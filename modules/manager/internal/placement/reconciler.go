@@ -132,15 +132,15 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{}, r.letGo(ctx, p)
 	}
 	began, _ := r.began.LoadOrStore(request.NamespacedName, time.Now())
+	snapshot, err := r.snapshot(ctx, p.GetSource().Snapshot)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
 	var attempt Attempt
 	switch p := p.(type) {
 	case *v1alpha1.NVMePartition:
-		attempt = r.Ledger.Place(p)
+		attempt = r.Ledger.Place(p, snapshot)
 	case *v1alpha1.Volume:
-		snapshot, err := r.snapshot(ctx, p)
-		if err != nil {
-			return reconcile.Result{}, err
-		}
 		attempt = r.Ledger.PlaceVolume(p, snapshot)
 	}
 	switch {
@@ -165,9 +165,8 @@ func taken() predicate.Predicate {
 	}
 }
 
-// snapshot reads the one that a Volume is made of; nil when there is none.
-func (r *Reconciler) snapshot(ctx context.Context, v *v1alpha1.Volume) (*v1alpha1.Snapshot, error) {
-	of := v.Spec.SourceSnapshot
+// snapshot reads the one that a volume is made of; nil when there is none.
+func (r *Reconciler) snapshot(ctx context.Context, of *v1alpha1.SnapshotReference) (*v1alpha1.Snapshot, error) {
 	if of == nil {
 		return nil, nil
 	}
@@ -180,7 +179,7 @@ func (r *Reconciler) snapshot(ctx context.Context, v *v1alpha1.Volume) (*v1alpha
 		case err != nil:
 			return nil, fmt.Errorf("read Snapshot %s: %w", of.Name, err)
 		}
-		if found = s; s.UID == of.UID && s.Status.PoolGUID != "" {
+		if found = s; s.UID == of.UID && s.Status.BackendGUID != "" {
 			break
 		}
 	}

@@ -26,10 +26,10 @@ func TestDecisionCountsAtOnceAndIsPlacedOnceReserved(t *testing.T) {
 	if device := mustDecide(t, l, p); device != "d1" || !slices.Equal(told.Reserve, []string{"d1"}) {
 		t.Fatalf("decided for %q and told to reserve on %v, want d1", device, told.Reserve)
 	}
-	if attempt := l.Place(p); attempt != (Attempt{}) {
+	if attempt := l.Place(p, nil); attempt != (Attempt{}) {
 		t.Fatalf("before the reservation there is nothing to do, got %+v", attempt)
 	}
-	if attempt := l.Place(aPartition("q", unit)); !strings.Contains(attempt.Refusal, string(eligibility.NoSpace)) {
+	if attempt := l.Place(aPartition("q", unit), nil); !strings.Contains(attempt.Refusal, string(eligibility.NoSpace)) {
 		t.Fatalf("the space of a decision was given away: %+v", attempt)
 	}
 	device := reserve(t, l, "d1")
@@ -39,13 +39,13 @@ func TestDecisionCountsAtOnceAndIsPlacedOnceReserved(t *testing.T) {
 	if !slices.Equal(told.Decide, []client.ObjectKey{client.ObjectKeyFromObject(p)}) {
 		t.Errorf("told to look at %v, want p", told.Decide)
 	}
-	placement := l.Place(p).Placement
+	placement := l.Place(p, nil).Placement
 	if placement == nil || placement.Device != "d1" || placement.Claim.UID != "claim-d1" {
 		t.Fatalf("placement %+v, want drive d1 by its claim", placement)
 	}
 	l.partitionSeen(placed(p, placement, "2"))
 	l.partitionSeen(p) // the watch is out of order
-	if attempt := l.Place(aPartition("q", unit)); attempt.Refusal == "" {
+	if attempt := l.Place(aPartition("q", unit), nil); attempt.Refusal == "" {
 		t.Fatal("the space of a placed partition was given away")
 	}
 	l.partitionGone(placed(p, placement, "2"))
@@ -60,19 +60,19 @@ func TestReservationOfAnotherManagerIsKept(t *testing.T) {
 	d := aDevice("d1", "n1", 4*unit)
 	d.Status.Reservations = []v1alpha1.Reservation{aReservation("p", 3*unit)}
 	l.deviceSeen(d)
-	if attempt := l.Place(aPartition("p", 3*unit)); attempt.Placement == nil || attempt.Placement.Device != "d1" {
+	if attempt := l.Place(aPartition("p", 3*unit), nil); attempt.Placement == nil || attempt.Placement.Device != "d1" {
 		t.Errorf("got %+v, want the placement on d1 that is reserved, though d2 is roomier", attempt)
 	}
 	if got := free(t, l, "d1"); got != unit {
 		t.Errorf("%d units free, want 1", got/unit)
 	}
-	if attempt := l.Place(aPartition("p", 4*unit)); !strings.Contains(attempt.Refusal, "drive d1 is reserved for it with 12582912 bytes, and it asks for 16777216") {
+	if attempt := l.Place(aPartition("p", 4*unit), nil); !strings.Contains(attempt.Refusal, "drive d1 is reserved for it with 12582912 bytes, and it asks for 16777216") {
 		t.Errorf("more than was reserved: got %+v", attempt)
 	}
 	d = d.DeepCopy()
 	d.Status.ClaimRef = nil
 	l.deviceSeen(d)
-	if attempt := l.Place(aPartition("p", 3*unit)); !strings.Contains(attempt.Refusal, "is not claimed any more") {
+	if attempt := l.Place(aPartition("p", 3*unit), nil); !strings.Contains(attempt.Refusal, "is not claimed any more") {
 		t.Errorf("without claim: got %+v", attempt)
 	}
 }
@@ -218,7 +218,7 @@ func TestFragmentation(t *testing.T) {
 
 	refused := func(size int64, reason Reason) {
 		t.Helper()
-		if attempt := l.Place(aPartition("probe", size)); !strings.Contains(attempt.Refusal, "1 "+string(reason)) {
+		if attempt := l.Place(aPartition("probe", size), nil); !strings.Contains(attempt.Refusal, "1 "+string(reason)) {
 			t.Errorf("%d units: got %+v, want refusal %q", size/unit, attempt, reason)
 		}
 	}

@@ -37,6 +37,9 @@ func setLimit(x *call) {
 	}
 }
 
+// tickRate is how many ticks a second has.
+const tickRate uint64 = 2600000000
+
 func getIostat(x *call) {
 	var in struct {
 		Names      []string `json:"names,omitempty"`
@@ -70,7 +73,7 @@ func getIostat(x *call) {
 		more["io_error"] = map[string]any{}
 		return more
 	}
-	out := map[string]any{"tick_rate": 2600000000, "ticks": 1}
+	out := map[string]any{"tick_rate": tickRate, "ticks": 1}
 	if in.PerChannel && len(bdevs) == 1 {
 		out["name"], out["channels"] = bdevs[0].name, []any{stats(map[string]any{"thread_id": 2})}
 		x.ok(out)
@@ -78,7 +81,10 @@ func getIostat(x *call) {
 	}
 	all := []any{}
 	for _, b := range bdevs {
-		all = append(all, stats(map[string]any{"name": b.name}))
+		one, writes := stats(map[string]any{"name": b.name}), uint64(len(b.writes))
+		// A write is one block, and takes a millisecond.
+		one["num_write_ops"], one["bytes_written"], one["write_latency_ticks"] = writes, writes*b.blockSize, writes*tickRate/1000
+		all = append(all, one)
 	}
 	out["bdevs"] = all
 	x.ok(out)

@@ -199,10 +199,18 @@ func lvolSnapshot(x *call) {
 		x.refuse(errInval)
 	default:
 		snap := &lvol{store: l.store, uuid: x.server.newUUID(), name: in.Name, snapshot: true, thin: l.thin,
-			clusters: l.clusters, allocated: l.allocated, parent: l.parent}
+			clusters: l.clusters, allocated: l.allocated, parent: l.parent, writes: x.content(l)}
 		l.thin, l.allocated, l.parent = true, 0, snap
 		x.made(snap)
 	}
+}
+
+// content is what has been written to the volume so far.
+func (x *call) content(l *lvol) []Write {
+	if b := x.server.process.bdev(l.uuid); b != nil {
+		return slices.Clone(b.writes)
+	}
+	return nil
 }
 
 func lvolClone(x *call) {
@@ -223,7 +231,7 @@ func lvolClone(x *call) {
 	case !validName(in.Name):
 		x.refuse(errInval)
 	default:
-		x.made(&lvol{store: snap.store, uuid: x.server.newUUID(), name: in.Name, thin: true, clusters: snap.clusters, parent: snap})
+		x.made(&lvol{store: snap.store, uuid: x.server.newUUID(), name: in.Name, thin: true, clusters: snap.clusters, parent: snap, writes: x.content(snap)})
 	}
 }
 
@@ -242,6 +250,9 @@ func lvolDetach(inflate bool) func(*call) {
 		l := x.lvolNamed(in.Name)
 		switch {
 		case l == nil:
+			return
+		case inflate && l.clusters-l.allocated > l.store.free():
+			x.fail(codeParams, "No space left on device")
 			return
 		case inflate:
 			l.allocated, l.thin, l.parent = l.clusters, false, nil

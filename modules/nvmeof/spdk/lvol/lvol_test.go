@@ -409,7 +409,14 @@ func TestRealVolumes(t *testing.T) {
 		}
 		m.names(0, "a", "c", "s")
 	}
-	for _, name := range []string{"c", "a", "s"} {
+	if c, err := m.volumes().Inflate(t.Context(), m.uuid("c")); err != nil || c.Origin != "" {
+		t.Fatalf("inflated: %+v, %v", c, err)
+	}
+	stats, err := m.volumes().Stats(t.Context())
+	if _, there := stats[m.uuid("c")]; !there {
+		t.Errorf("statistics: %v, %v", stats, err)
+	}
+	for _, name := range []string{"s", "c", "a"} {
 		if err := m.volumes().Delete(t.Context(), m.uuid(name)); err != nil {
 			t.Fatal(err)
 		}
@@ -538,4 +545,43 @@ func TestManyWritersOfOneStore(t *testing.T) {
 	}
 	group.Wait()
 	m.names(0)
+}
+
+func TestAnInflatedCloneNeedsItsSnapshotNoMore(t *testing.T) {
+	m, ctx := start(t), t.Context()
+	v := m.volumes()
+	if err := life(ctx, v, "disk"); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.Inflate(ctx, m.uuid("s")); !errors.Is(err, lvol.ErrConflict) {
+		t.Errorf("a snapshot: %v", err)
+	}
+	rest := m.volume("rest", m.store().FreeBytes())
+	if _, err := v.Inflate(ctx, m.uuid("c")); !errors.Is(err, lvol.ErrNoSpace) {
+		t.Errorf("in a full store: %v", err)
+	}
+	if err := v.Delete(ctx, rest.UUID); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if c, err := v.Inflate(ctx, m.uuid("c")); err != nil || c.Thin || c.Origin != "" {
+			t.Fatalf("%+v, %v", c, err)
+		}
+	}
+	if err := v.Delete(ctx, m.uuid("s")); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestStatsCountWhatHostsWrite(t *testing.T) {
+	m := start(t)
+	a := m.volume("a", 8*mib)
+	h := m.export(a)
+	if err := errors.Join(h.Write(1, "one"), h.Write(1, "two")); err != nil {
+		t.Fatal(err)
+	}
+	all, err := m.volumes().Stats(t.Context())
+	if want := (lvol.Stats{Write: lvol.Traffic{Operations: 2, Bytes: 8192, Seconds: 0.002}}); err != nil || all[a.UUID] != want {
+		t.Errorf("%+v, %v; want %+v", all[a.UUID], err, want)
+	}
 }

@@ -56,6 +56,34 @@ func (v *Volumes) Clone(ctx context.Context, snapshotUUID, name string) (Volume,
 	})
 }
 
+// Inflate gives the volume clusters of its own for all of its size, with what it read
+// from its snapshots so far: then it is thick, and based on none. That takes as long as
+// writing it does, and other changes of the store wait. One that was cut off goes on
+// with the next call.
+func (v *Volumes) Inflate(ctx context.Context, uuid string) (Volume, error) {
+	return v.ofVolume(ctx, uuid, func(c *change, now Volume) (*Volume, error) {
+		switch {
+		case now.Snapshot:
+			return nil, fmt.Errorf("%w: a snapshot is not inflated", ErrConflict)
+		case !now.Thin:
+			return &now, nil
+		}
+		refused := c.writer.Call(ctx, "bdev_lvol_inflate", struct {
+			UUID string `json:"name"`
+		}{uuid}, nil)
+		after, err := v.Get(ctx, uuid)
+		switch {
+		case err != nil:
+			return nil, errors.Join(meaning(refused), err)
+		case !after.Thin && after.Origin == "":
+			return &after, nil
+		case refused != nil:
+			return nil, meaning(refused)
+		}
+		return nil, fmt.Errorf("%w: it is thin after it was inflated", ErrConflict)
+	})
+}
+
 // descends fails unless the volume is based on the snapshot, directly or through
 // later snapshots.
 func (c *change) descends(v, snapshot Volume) error {

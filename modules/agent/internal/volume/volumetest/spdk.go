@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest/spdkfake"
 	"github.com/distort-io/distort/modules/nvmeof/spdk"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
 
@@ -214,3 +215,6 @@ func (n *Node) AddNamespace(device string) {
 
 // Denied is what inventory.Reader.Denied answers.
 func (*Node) Denied(string, string) bool { return false }
+
+// Lvols are the node's logical volumes for somebody who is not an agent.
+func (n *Node) Lvols() *lvol.Volumes { return lvol.New(n.dial()) }

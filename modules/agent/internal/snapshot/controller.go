@@ -1,4 +1,4 @@
-package poolsnapshot
+package snapshot
 
 import (
 	"context"
@@ -17,13 +17,14 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/pool"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
+	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/agent/internal/written"
 	"github.com/distort-io/distort/modules/agent/internal/zfs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// poolTimeout bounds one change of a pool.
-const poolTimeout = 2 * time.Minute
+// timeout bounds one change of a pool or drive.
+const timeout = 2 * time.Minute
 
 // Reconciler reconciles the Snapshots of one node. All fields but Delay and Tracer
 // are required.
@@ -34,6 +35,7 @@ type Reconciler struct {
 	NodeName string
 	Pools    *pool.Owner
 	ZFS      *zfs.Manager
+	Locators volume.Locators
 	// Delay is how long to wait for something outside Kubernetes; nil means 30 to 60
 	// seconds, at random.
 	Delay func() time.Duration
@@ -45,8 +47,8 @@ type Reconciler struct {
 }
 
 func (r *Reconciler) validate() error {
-	if r.Client == nil || r.Recorder == nil || r.NodeName == "" || r.Pools == nil || r.ZFS == nil {
-		return errors.New("snapshot reconciler: client, recorder, node name, pools and ZFS must all be set")
+	if r.Client == nil || r.Recorder == nil || r.NodeName == "" || r.Pools == nil || r.ZFS == nil || r.Locators == nil {
+		return errors.New("snapshot reconciler: client, recorder, node name, pools, ZFS and locators must all be set")
 	}
 	return nil
 }
@@ -89,7 +91,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		return ctrl.Result{}, err
 	}
 	if err == nil {
-		r.Recorder.Eventf(s, nil, corev1.EventTypeNormal, v1alpha1.ReasonSnapshotTaken, "Take", "Snapshot %s was taken by node %s", taken.snapshot.Name, r.NodeName)
+		r.Recorder.Eventf(s, nil, corev1.EventTypeNormal, v1alpha1.ReasonSnapshotTaken, "Take", "Snapshot %s was taken by node %s", taken.name, r.NodeName)
 	}
 	return r.next(err)
 }

@@ -1,4 +1,4 @@
-package poolsnapshot
+package snapshot
 
 import (
 	"errors"
@@ -21,11 +21,11 @@ func statusOf(s *v1alpha1.Snapshot, t taken, err error) v1alpha1.SnapshotStatus 
 		set(s, &st, metav1.ConditionFalse, reason, tracing.Note(s, tracing.Begin, shorten(err.Error())))
 		return st
 	}
-	at := metav1.NewTime(t.snapshot.CreatedAt)
-	st.Size, st.CreatedAt, st.ReadyToUse = t.snapshot.SizeBytes, &at, true
-	st.BackendName, st.BackendGUID, st.PoolGUID = t.snapshot.Name, t.snapshot.GUID, t.pool
+	at := metav1.NewTime(t.at)
+	st.Size, st.CreatedAt, st.ReadyToUse = t.size, &at, true
+	st.BackendName, st.BackendGUID, st.PoolGUID = t.name, t.guid, t.pool
 	st.Filesystem = t.filesystem.DeepCopy()
-	set(s, &st, metav1.ConditionTrue, v1alpha1.ReasonSnapshotTaken, "snapshot "+t.snapshot.Name+" was read back")
+	set(s, &st, metav1.ConditionTrue, v1alpha1.ReasonSnapshotTaken, "snapshot "+t.name+" was read back")
 	return st
 }
 

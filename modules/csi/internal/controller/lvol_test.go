@@ -1,0 +1,60 @@
+package controller_test
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/container-storage-interface/spec/lib/go/csi"
+	"google.golang.org/grpc/codes"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+)
+
+func onSPDK(r *csi.CreateVolumeRequest) { r.Parameters["target-backend"] = "spdk" }
+
+func TestRateLimitsChangeAsFarAsTheyAreNamed(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	id := h.created("pvc-1", onSPDK, func(r *csi.CreateVolumeRequest) {
+		maps.Copy(r.Parameters, map[string]string{"rw-ios-per-sec": "1000", "r-mbytes-per-sec": "20", "thin-provision": "true"})
+		r.MutableParameters = map[string]string{"rw-ios-per-sec": "3000"}
+	})
+	h.must(h.modify(enough, id, map[string]string{"r-mbytes-per-sec": "0", "w-mbytes-per-sec": "10", "rw-mbytes-per-sec": "30"}))
+	h.wantRequests("PATCH nvmepartitions/NAME")
+	for key, value := range map[string]string{
+		"rw-ios-per-sec": "1500", "r-mbytes-per-sec": "-1", "w-mbytes-per-sec": "10Mi", "rw-mbytes-per-sec": "1000000001", "compression": "lz4", "thin-provision": "false",
+	} {
+		wantError(t, h.modify(enough, id, map[string]string{key: value}), codes.InvalidArgument, key)
+	}
+	p := h.partitions()[0]
+	if want := (v1alpha1.RateLimits{ReadWriteIOPS: 3000, ReadWriteMiBps: 30, WriteMiBps: 10}); p.Status.RateLimits != want || !p.Spec.TargetOptions.Thin {
+		t.Errorf("limits %+v, want %+v; options %+v", p.Status.RateLimits, want, p.Spec.TargetOptions)
+	}
+
+	h.stub.Become(controlplanetest.Behaviour{ModifyReason: v1alpha1.ReasonModifyFailed})
+	wantError(t, h.modify(brief, id, map[string]string{"rw-ios-per-sec": "0"}), codes.DeadlineExceeded, "not read back yet")
+}
+
+func TestCopiesOfLogicalVolumesStayWithTheirBackend(t *testing.T) {
+	h := newPoolHarness(t, controlplanetest.Behaviour{})
+	source := h.created("source", onSPDK)
+	s, err := h.snapshot("snap-1", source)
+	h.must(err)
+	h.created("of-snap-1", onSPDK, fromSnapshot(s.GetSnapshotId()))
+	h.created("of-source", onSPDK, fromVolume(source))
+	got := map[string]v1alpha1.VolumeSource{}
+	for _, p := range h.partitions() {
+		got[p.Name] = p.GetSource()
+	}
+	if restored, cloned := got["of-snap-1"].Snapshot, got["of-source"].Volume; restored == nil || restored.Name != "snap-1" || cloned == nil || cloned.Name != "source" {
+		t.Errorf("sources: %+v", got)
+	}
+	for says, r := range map[string]*csi.CreateVolumeRequest{
+		`is of "spdk"`:   createRequest("pvc-1", pool, fromSnapshot(s.GetSnapshotId())),
+		`is of "zfs"`:    createRequest("pvc-1", onSPDK, fromVolume(h.created("zvol", pool))),
+		`is of "kernel"`: createRequest("pvc-1", onSPDK, fromVolume(h.created("partition"))),
+	} {
+		_, err := h.CreateVolume(h.within(enough), r)
+		wantError(t, err, codes.InvalidArgument, "target-backend", says)
+	}
+}
