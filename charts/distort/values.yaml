@@ -71,6 +71,12 @@ agent:
   metricsPort: 9813
   # Serial numbers of drives that are never inventory.
   denySerials: []
+  # Export datasets of pools through the NFS server that runs on the node. The agent then
+  # runs the node's exportfs and mount, and writes to its /etc/exports.d.
+  nfs: false
+  # The Secrets of the release's namespace that hold keys of encrypted volumes. Agents may
+  # read these, and no others.
+  encryptionSecrets: []
   # Load nvmet, nvmet-tcp and nvmet-rdma at start.
   loadModules: true
   resources:

@@ -177,3 +177,10 @@ func completeObjects() []client.Object {
 	i.Status = v1alpha1.VolumeImportStatus{VolumeName: "import-1", Conditions: condition(v1alpha1.ConditionAdopted)}
 	return []client.Object{d, c, p, a, r, n, v, s, i}
 }
+
+func importedVolume() *v1alpha1.Volume {
+	v := blockVolume()
+	v.Spec.Provenance, v.Spec.RequestFingerprint, v.Spec.Capacity = v1alpha1.ProvenanceImported, "", 0
+	v.Spec.Adopts = &v1alpha1.Adoption{Dataset: "vms/disk", ImportName: "legacy"}
+	return v
+}

@@ -47,6 +47,7 @@ func volumeRefusals() []refusal {
 		setTogether = "ownerNode, poolGUID and networkDomain are set together"
 		setOnce     = "ownerNode, poolGUID and networkDomain are immutable once set"
 		fingerprint = "requestFingerprint must be set for provenance Dynamic and absent for Imported"
+		adoption    = "provenance Imported needs adopts and capacity 0, and Dynamic neither"
 	)
 	restored := func() *aVolume {
 		v := blockVolume()
@@ -75,6 +76,11 @@ func volumeRefusals() []refusal {
 		keep("spec", "provenance is immutable", blockVolume, func(v *aVolume) {
 			v.Spec.Provenance, v.Spec.RequestFingerprint = v1alpha1.ProvenanceImported, ""
 		}),
+		keep("spec", "pool is immutable", blockVolume, func(v *aVolume) { v.Spec.Pool = "tank" }),
+		keep("spec", "encryption is immutable", blockVolume, func(v *aVolume) { v.Spec.Encryption = &v1alpha1.Encryption{SecretName: "key"} }),
+		keep("spec", "adopts is immutable", importedVolume, func(v *aVolume) { v.Spec.Adopts.Dataset = "other" }),
+		refuse("imported with a size", "spec", adoption, importedVolume, func(v *aVolume) { v.Spec.Capacity = mib }),
+		refuse("dynamic without a size", "spec", adoption, blockVolume, func(v *aVolume) { v.Spec.Capacity = 0 }),
 		keep("spec", "sourceSnapshot is immutable", restored, func(v *aVolume) { v.Spec.SourceSnapshot = nil }),
 		keep("spec", "sourceVolume is immutable", cloned, func(v *aVolume) { v.Spec.SourceVolume.UID = uidA }),
 		keep("spec", "topology is immutable", blockVolume, func(v *aVolume) {
@@ -125,6 +131,12 @@ func importRefusals() []refusal {
 		keep("spec", immutable, blockImport, func(i *aImport) {
 			i.Spec.Type, i.Spec.Transport, i.Spec.NFSExport = v1alpha1.VolumeFilesystem, v1alpha1.ProtocolNFS, nfsExport()
 		}),
+		keep("spec", "fsType is immutable", blockImport, func(i *aImport) { i.Spec.FSType = v1alpha1.XFS }),
+		keep("spec", "encryption is immutable", blockImport, func(i *aImport) { i.Spec.Encryption = &v1alpha1.Encryption{SecretName: "key"} }),
+		keep("spec", "accessMode is immutable", blockImport, func(i *aImport) { i.Spec.AccessMode = v1alpha1.ReadWriteMany }),
+		refuse("a filesystem for many", "spec", "fsType needs type block and an accessMode of one node", blockImport, func(i *aImport) {
+			i.Spec.FSType, i.Spec.AccessMode = v1alpha1.XFS, v1alpha1.ReadOnlyMany
+		}),
 		keep("spec", "nfsExport is immutable", nfsImport, func(i *aImport) { i.Spec.NFSExport.CIDRs = []string{"10.1.0.0/24"} }),
 		refuse("block over NFS", "spec", typeRule, blockImport, func(i *aImport) { i.Spec.Transport = v1alpha1.ProtocolNFS }),
 		refuse("filesystem without export", "spec", exportRule, nfsImport, func(i *aImport) { i.Spec.NFSExport = nil }),
@@ -145,7 +157,7 @@ func poolAcceptances() []acceptance {
 		accept("filesystem", nfsVolume),
 		accept("restored", blockVolume, func(v *aVolume) { v.Spec.SourceSnapshot = &v1alpha1.SnapshotReference{Name: "s", UID: uidA} }),
 		accept("cloned", blockVolume, func(v *aVolume) { v.Spec.SourceVolume = ptr.To(volumeRef()) }),
-		accept("imported", blockVolume, func(v *aVolume) { v.Spec.Provenance, v.Spec.RequestFingerprint = v1alpha1.ProvenanceImported, "" }),
+		accept("imported", importedVolume),
 		allow("placed once", blockVolume, placeVolume),
 		allow("grown", placedVolume, func(v *aVolume) { v.Spec.Capacity += 4 * mib }),
 		allow("retained", blockVolume, func(v *aVolume) { v.Spec.DeletionPolicy = v1alpha1.DeletionRetain }),

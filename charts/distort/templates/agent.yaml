@@ -42,6 +42,9 @@ spec:
             {{- if .Values.metrics.enabled }}
             - --metrics-bind-address=:{{ .Values.agent.metricsPort }}
             {{- end }}
+            {{- if .Values.agent.nfs }}
+            - --nfs
+            {{- end }}
             {{- range .Values.agent.denySerials }}
             - --device-deny={{ . }}
             {{- end }}

@@ -1,6 +1,6 @@
 {{- /* What each program may do, and no more. Reads are cluster-wide where RBAC
        knows nothing narrower; node-policies.yaml narrows what agents and nodes
-       write. No component reads secrets or writes nodes. */ -}}
+       write. No component lists secrets or writes nodes. */ -}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -23,6 +23,16 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmedevices/status, nvmedeviceclaims/status, nvmepartitions/status, rdmastoragenodes/status, storagenodes/status, volumes/status]
     verbs: [patch]
+  # Imports, and the Volumes that stand for them.
+  - apiGroups: [storage.distort.io]
+    resources: [volumeimports]
+    verbs: [list, watch, patch]
+  - apiGroups: [storage.distort.io]
+    resources: [volumeimports/status]
+    verbs: [patch]
+  - apiGroups: [storage.distort.io]
+    resources: [volumes]
+    verbs: [create, delete]
   # The objects of drives that were taken out for good.
   - apiGroups: [storage.distort.io]
     resources: [nvmedevices]
@@ -109,6 +119,13 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmepartitions/status, nvmevolumeattachments/status]
     verbs: [patch]
+  {{- with .Values.agent.encryptionSecrets }}
+  # Keys, which ZFS forgets when the node starts.
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: {{ toJson . }}
+    verbs: [get]
+  {{- end }}
   # Its heartbeat.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -127,4 +128,9 @@ func podReady(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
+}
+
+// RunAgent has the chart's DaemonSet start an agent on a node, or end it.
+func (f *Flow) RunAgent(ctx context.Context, node string, run bool) error {
+	return f.changeNode(ctx, node, func(n *corev1.Node) { n.Labels["storage.distort.io/storage-node"] = strconv.FormatBool(run) })
 }

@@ -27,8 +27,9 @@ const (
 )
 
 // guestModules are put on the lab's disk, with what they depend on: transports
-// and targets of NVMe-oF, soft-RoCE, file systems, and what pod networks need.
+// and targets of NVMe-oF, NFS, soft-RoCE, file systems, and what pod networks need.
 var guestModules = []string{
+	"nfsd", "nfsv4",
 	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvme-loop", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
 	"crc32_generic", "crc32c_generic", "rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad",
 	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "brd",

@@ -40,7 +40,7 @@ var imageTools = []string{
 	"/usr/bin/mount", "/usr/bin/umount", "/usr/bin/findmnt", "/usr/bin/udevadm", "/usr/bin/kmod",
 	"/usr/sbin/mke2fs", "/usr/sbin/e2fsck", "/usr/sbin/resize2fs", "/usr/sbin/tune2fs", "/usr/sbin/dumpe2fs",
 	"/usr/sbin/mkfs.xfs", "/usr/sbin/xfs_repair", "/usr/sbin/xfs_growfs", "/usr/sbin/xfs_db", "/usr/sbin/xfs_io",
-	"/usr/sbin/zpool", "/usr/sbin/zfs",
+	"/usr/sbin/zpool", "/usr/sbin/zfs", "/usr/bin/nsenter",
 }
 
 // toolLinks are further names of tools.

@@ -1,9 +1,10 @@
-// Package pools tests in the lab the volumes that lie on a ZFS pool: zvols of the
-// storage node's kernel, their snapshots, what is made of them, and that nothing is
+// Package pools tests in the lab the volumes that lie on a ZFS pool: zvols and datasets
+// of the storage node's kernel, their snapshots, what is made of them, and that nothing is
 // done to a pool that is not the node's own.
 package pools
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -43,31 +44,13 @@ type world struct {
 	storage *guestexec.Client
 	// guid is the pool's.
 	guid string
+	// modules are those of ZFS.
+	modules string
 }
 
 // TestPools runs its parts in order on one pool, which is replaced in the last one.
 func TestPools(t *testing.T) {
-	l := suite.Open(t)
-	made := suite.Prepared(t, "pools")
-	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, node: "storage", storage: suite.Guest(t, l, "storage")}
-	ctx := t.Context()
-	suite.Must(t, l.ServeSnapshots(ctx, made))
-	suite.Upgrade(t, l, made, install.Chart{Values: []string{"snapshots.enabled=true"}})
-
-	suite.Must(t, zpool.Load(ctx, w.storage, made[prepare.StepZFS]))
-	var err error
-	w.guid, err = zpool.Create(ctx, w.storage, pool, poolSize)
-	suite.Must(t, err)
-	suite.Must(t, w.DeclarePools(ctx, w.node, domain, w.guid))
-	_, err = w.WaitStorageNode(ctx, w.node, v1alpha1.ReasonObservationSucceeded)
-	suite.Must(t, err)
-	suite.Must(t, w.CreateClass(ctx, flow.Class{Name: class, Parameters: map[string]string{
-		"target-backend": "zfs", "transport": "tcp", "csi.storage.k8s.io/fstype": "ext4",
-	}}))
-	for _, part := range []struct {
-		name string
-		run  func(*testing.T, *world)
-	}{
+	onAPool(t, []part{
 		{"a volume that is restored has what the snapshot had", restored},
 		{"a volume that is cloned goes its own way", cloned},
 		{"pods on two nodes read one copy, and none writes", read},
@@ -78,7 +61,36 @@ func TestPools(t *testing.T) {
 		{"a source goes before what was made of it", sourceFirst},
 		{"a volume waits for its only snapshot", snapshotKeeps},
 		{"another pool of the same name is left alone", replaced},
-	} {
+	})
+}
+
+type part struct {
+	name string
+	run  func(*testing.T, *world)
+}
+
+// onAPool runs parts in order on a new pool, which the last one takes away.
+func onAPool(t *testing.T, parts []part) {
+	l := suite.Open(t)
+	made := suite.Prepared(t, "pools")
+	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, node: "storage", storage: suite.Guest(t, l, "storage")}
+	ctx := t.Context()
+	suite.Must(t, l.ServeSnapshots(ctx, made))
+	suite.Upgrade(t, l, made, install.Chart{Values: []string{"snapshots.enabled=true", "agent.nfs=true", "agent.encryptionSecrets={" + keySecret + "}"}})
+
+	w.modules = made[prepare.StepZFS]
+	suite.Must(t, zpool.Load(ctx, w.storage, w.modules))
+	suite.Must(t, zpool.ServeNFS(ctx, w.storage))
+	var err error
+	w.guid, err = zpool.Create(ctx, w.storage, pool, poolSize)
+	suite.Must(t, err)
+	suite.Must(t, w.DeclarePools(ctx, w.node, domain, w.guid))
+	_, err = w.WaitStorageNode(ctx, w.node, v1alpha1.ReasonObservationSucceeded)
+	suite.Must(t, err)
+	suite.Must(t, w.CreateClass(ctx, flow.Class{Name: class, Parameters: map[string]string{
+		"target-backend": "zfs", "transport": "tcp", "csi.storage.k8s.io/fstype": "ext4",
+	}}))
+	for _, part := range parts {
 		if !t.Run(part.name, func(t *testing.T) { part.run(t, w) }) {
 			return // what is left helps to see why
 		}
@@ -95,7 +107,7 @@ func TestPools(t *testing.T) {
 // provision makes a claim and waits for its volume.
 func (w *world) provision(t *testing.T, claim flow.Claim) *v1alpha1.Volume {
 	t.Helper()
-	claim.Class = class
+	claim.Class = cmp.Or(claim.Class, class)
 	suite.Must(t, w.CreateClaim(t.Context(), claim))
 	volume, err := w.WaitPoolBound(t.Context(), claim.Name)
 	suite.Must(t, err)

@@ -26,9 +26,13 @@ func Node(node *v1alpha1.RDMAStorageNode, owner *v1alpha1.StorageNode) Reason {
 	return ""
 }
 
-// Transports lists the transports of a node's portals, each once.
-func Transports(node *v1alpha1.RDMAStorageNode) []v1alpha1.Transport {
+// Transports lists those over which a node serves, each once. The owner is nil when no
+// StorageNode describes the node.
+func Transports(node *v1alpha1.RDMAStorageNode, owner *v1alpha1.StorageNode) []v1alpha1.Transport {
 	var transports []v1alpha1.Transport
+	if owner != nil && slices.ContainsFunc(owner.Status.Endpoints, func(e v1alpha1.Endpoint) bool { return e.Protocol == v1alpha1.ProtocolNFS }) {
+		transports = append(transports, v1alpha1.TransportNFS)
+	}
 	for i := range node.Spec.Portals {
 		if t := node.Spec.Portals[i].Transport; !slices.Contains(transports, t) {
 			transports = append(transports, t)

@@ -38,6 +38,8 @@ const (
 const (
 	NoRDMAPortal      Reason = "no rdma portal"
 	NoTCPPortal       Reason = "no tcp portal"
+	NoNFSPortal       Reason = "no nfs portal"
+	OtherPool         Reason = "pool of another name"
 	NoBackend         Reason = "backend not served"
 	BackendElsewhere  Reason = "held by another backend"
 	TooManyPartitions Reason = "too many partitions"

@@ -23,6 +23,7 @@ const (
 	purposeVolumeName purpose = "volume-name"
 	purposeAttachment purpose = "attachment-name"
 	purposeSnapshot   purpose = "snapshot-id"
+	purposeImport     purpose = "import-name"
 )
 
 // digest hashes the parts under a purpose. Parts are length-prefixed, so that

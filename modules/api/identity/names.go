@@ -32,6 +32,12 @@ func VolumeName(requestName string) string {
 	return "csi-" + hex32(purposeVolumeName, requestName)
 }
 
+// ImportedVolumeName is the name of the Volume that stands for a dataset of a pool.
+// Because it depends on these alone, the API server itself refuses a second one.
+func ImportedVolumeName(poolGUID, dataset string) string {
+	return "import-" + hex32(purposeImport, poolGUID, dataset)
+}
+
 // AttachmentName is the name of the only attachment that a single-writer volume
 // can have. Because it depends on the volume alone, the API server itself
 // refuses a second one (design.md §3).

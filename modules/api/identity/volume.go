@@ -65,3 +65,10 @@ func FilesystemUUID(uid string) string { return uuid(purposeFilesystem, uid) }
 // DiskGUID is the GUID of the partition table that DISTORT writes to the drive
 // with this serial number: a table with another GUID is somebody else's.
 func DiskGUID(serial string) string { return uuid(purposeDisk, serial) }
+
+// ExportRoot is the directory of a storage node in which datasets are mounted.
+const ExportRoot = "/var/lib/distort/nfs"
+
+// ExportPath is where the dataset of a volume is mounted on its storage node, and what
+// clients ask for.
+func ExportPath(uid string) string { return ExportRoot + "/" + ExternalID(uid) }

@@ -17,6 +17,8 @@ const (
 	// AccessFinalizer holds an NVMeVolumeAttachment until its host is fenced
 	// (distort-agent).
 	AccessFinalizer = "storage.distort.io/access"
+	// ImportFinalizer holds a VolumeImport until its Volume is gone (distort-manager).
+	ImportFinalizer = "storage.distort.io/import"
 )
 
 // Annotations that people set.
@@ -32,6 +34,9 @@ const (
 	// nothing on any medium is touched, and what the drive or pool holds is left to
 	// whoever has it. While it is there the annotation changes nothing.
 	AbandonDataAnnotation = "storage.distort.io/abandon-data"
+	// NFSAddressesAnnotation on a Node lists, with commas between them, the addresses from
+	// which it reaches NFS servers, where those are not its InternalIPs.
+	NFSAddressesAnnotation = "storage.distort.io/nfs-addresses"
 )
 
 const (
@@ -58,6 +63,9 @@ const (
 	BackendKernel TargetBackend = "kernel"
 	// BackendSPDK exports through SPDK's nvmf_tgt.
 	BackendSPDK TargetBackend = "spdk"
+	// BackendNFS exports datasets through the kernel's nfsd. It is an answer of
+	// Slice.GetTargetBackend, and no value of a field.
+	BackendNFS TargetBackend = "nfsd"
 )
 
 // Transport is an NVMe-oF transport.
@@ -68,6 +76,8 @@ type Transport string
 const (
 	TransportRDMA Transport = "rdma"
 	TransportTCP  Transport = "tcp"
+	// TransportNFS is an answer of Slice.GetTransport, and no value of a field.
+	TransportNFS Transport = "nfs"
 )
 
 // AccessMode is who may use a volume at once.

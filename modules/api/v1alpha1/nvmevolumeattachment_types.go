@@ -46,6 +46,13 @@ type NVMeVolumeAttachmentSpec struct {
 	// +kubebuilder:validation:Pattern=`^nqn\.2026-01\.io\.distort:host-[0-9a-f]{32}$`
 	// +kubebuilder:validation:MaxLength=60
 	HostNQN string `json:"hostNQN"`
+	// ClientAddresses are those of the host to which a dataset is exported; volumes
+	// over NVMe-oF have none.
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=45
+	// +listType=atomic
+	// +optional
+	ClientAddresses []string `json:"clientAddresses,omitempty"`
 	// AttachmentID tells the lifetimes of attachments of one name apart: a UUID
 	// made when the attachment is requested.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$`
@@ -60,7 +67,7 @@ type RevocationEvidence struct {
 	// Observed says what was read.
 	// +kubebuilder:validation:MaxLength=1024
 	Observed string `json:"observed"`
-	// Source is where it was read: configfs, or an SPDK call.
+	// Source is where it was read: configfs, an SPDK call, or the tables of nfsd.
 	// +kubebuilder:validation:MaxLength=253
 	Source string `json:"source"`
 	// ObservedAt is when it was read, by the clock of the storage node.

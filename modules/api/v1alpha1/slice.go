@@ -1,13 +1,14 @@
 package v1alpha1
 
 import (
+	"strings"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Slice is an object that holds the data of a volume which is exported over
-// NVMe-oF: an NVMePartition, or a Volume of type block. It is what placement,
-// exports, attachments and callers need to know of either.
+// Slice is an object that holds the data of a volume: an NVMePartition or a Volume. It
+// is what placement, exports, attachments and callers need to know of either.
 //
 // +kubebuilder:object:generate=false
 type Slice interface {
@@ -49,6 +50,8 @@ type Slice interface {
 	IsCarved() bool
 	// IsFailed tells whether a person must act on the volume.
 	IsFailed() bool
+	// IsImported tells whether the data was there before the object.
+	IsImported() bool
 	// IsZeroed tells whether what was never written reads as zeros.
 	IsZeroed() bool
 	// GetNQN is the subsystem of the export, empty before there is one.
@@ -143,6 +146,9 @@ func (p *NVMePartition) IsCarved() bool {
 // IsFailed implements Slice.
 func (p *NVMePartition) IsFailed() bool { return p.Status.State == PartitionFailed }
 
+// IsImported implements Slice.
+func (p *NVMePartition) IsImported() bool { return false }
+
 // IsZeroed implements Slice.
 func (p *NVMePartition) IsZeroed() bool { return p.Status.Zeroed }
 
@@ -172,19 +178,17 @@ func (v *Volume) GetReference() VolumeReference {
 // GetTargetNode implements Slice.
 func (v *Volume) GetTargetNode() string { return v.Spec.OwnerNode }
 
-// GetTargetBackend implements Slice: zvols are exported by the kernel.
-func (v *Volume) GetTargetBackend() TargetBackend { return BackendKernel }
-
-// GetTransport implements Slice. It is empty for a volume that is exported over
-// NFS.
-func (v *Volume) GetTransport() Transport {
-	switch v.Spec.Transport {
-	case ProtocolNVMeTCP:
-		return TransportTCP
-	case ProtocolNVMeRDMA:
-		return TransportRDMA
+// GetTargetBackend implements Slice: zvols are exported by nvmet, datasets by nfsd.
+func (v *Volume) GetTargetBackend() TargetBackend {
+	if v.Spec.Type == VolumeFilesystem {
+		return BackendNFS
 	}
-	return ""
+	return BackendKernel
+}
+
+// GetTransport implements Slice.
+func (v *Volume) GetTransport() Transport {
+	return Transport(strings.TrimPrefix(string(v.Spec.Transport), "nvme-"))
 }
 
 // GetAccessMode implements Slice. A volume that does not say has one writer.
@@ -240,9 +244,12 @@ func (v *Volume) IsCarved() bool { return v.Status.DatasetGUID != "" || v.Status
 // IsFailed implements Slice.
 func (v *Volume) IsFailed() bool { return v.Status.State == VolumeError }
 
+// IsImported implements Slice.
+func (v *Volume) IsImported() bool { return v.Spec.Provenance == ProvenanceImported }
+
 // IsZeroed implements Slice: a new zvol has no blocks, and a clone has those of its
 // source.
-func (v *Volume) IsZeroed() bool { return v.Spec.SourceSnapshot == nil && v.Spec.SourceVolume == nil }
+func (v *Volume) IsZeroed() bool { return v.GetSource() == VolumeSource{} && !v.IsImported() }
 
 // GetNQN implements Slice.
 func (v *Volume) GetNQN() string { return v.Status.TargetNQN }
@@ -271,4 +278,12 @@ func NewSlice(kind VolumeKind) Slice {
 		return &Volume{}
 	}
 	return nil
+}
+
+// AttachesSideBySide tells whether every node has an attachment of its own from the
+// start. Readers of a filesystem on a block device have not: the first one replays the
+// journal alone.
+func AttachesSideBySide(s Slice) bool {
+	mode := s.GetAccessMode()
+	return mode == ReadWriteMany || mode == ReadOnlyMany && s.GetTransport() == TransportNFS
 }

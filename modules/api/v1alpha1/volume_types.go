@@ -1,6 +1,9 @@
 package v1alpha1
 
 import (
+	"net/netip"
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -15,6 +18,14 @@ const (
 	// VolumeFilesystem is a dataset, exported over NFS.
 	VolumeFilesystem VolumeType = "filesystem"
 )
+
+// Protocol is the transport as pools name it.
+func (t Transport) Protocol() EndpointProtocol {
+	if t == TransportNFS {
+		return ProtocolNFS
+	}
+	return EndpointProtocol("nvme-" + t)
+}
 
 // VolumeState sums a Volume up in one word.
 // +kubebuilder:validation:Enum=Pending;Ready;ReadyToPublish;Deleting;Destroyed;Error
@@ -65,6 +76,12 @@ const (
 	ReasonDatasetRefused = "DatasetRefused"
 	// ReasonUnsupported (terminal): this agent cannot make such a volume.
 	ReasonUnsupported = "Unsupported"
+	// ReasonKeyMissing (retryable): the volume is encrypted, or is to be, and its Secret
+	// cannot be read. Nothing is made or changed.
+	ReasonKeyMissing = "KeyMissing"
+	// ReasonKeyRefused (retryable): the Secret has another key than the volume, or
+	// something that is no key. Nothing is made or changed.
+	ReasonKeyRefused = "KeyRefused"
 )
 
 // Condition Modified of a Volume or NVMePartition: it has the compression, or the rate
@@ -94,7 +111,8 @@ const (
 
 // NFSExport says who may mount a dataset.
 type NFSExport struct {
-	// CIDRs are the networks of the clients.
+	// CIDRs are the networks from which nodes may mount. The dataset is exported to the
+	// addresses that its attached nodes have in them, and to no others.
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MaxLength=49
@@ -109,6 +127,41 @@ type NFSExport struct {
 	// +kubebuilder:default=true
 	// +optional
 	RootSquash *bool `json:"rootSquash,omitempty"`
+}
+
+// Covers tells whether the address is in one of the CIDRs.
+func (e *NFSExport) Covers(address netip.Addr) bool {
+	return slices.ContainsFunc(e.CIDRs, func(cidr string) bool {
+		network, err := netip.ParsePrefix(cidr)
+		return err == nil && network.Contains(address)
+	})
+}
+
+// EncryptionKeyField is the field of a Secret that holds a key.
+const EncryptionKeyField = "key"
+
+// Encryption says where the key of a dataset is.
+type Encryption struct {
+	// SecretName names a Secret in the driver's namespace whose field "key" has the 32
+	// bytes of the key. distort-agent reads it when ZFS needs it.
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
+	// +kubebuilder:validation:MaxLength=253
+	SecretName string `json:"secretName"`
+}
+
+// DatasetName is the path of a zvol or dataset below its pool, without the pool's name.
+// +kubebuilder:validation:Pattern=`^[A-Za-z0-9][A-Za-z0-9_.:-]*(/[A-Za-z0-9][A-Za-z0-9_.:-]*)*$`
+// +kubebuilder:validation:MaxLength=200
+type DatasetName string
+
+// Adoption says which zvol or dataset a Volume stands for that did not make it.
+type Adoption struct {
+	// Dataset is the one that was there.
+	Dataset DatasetName `json:"dataset"`
+	// ImportName is the VolumeImport that asks for it.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	ImportName string `json:"importName"`
 }
 
 // VolumeSpec is written by distort-csi or by an import, but for the placement
@@ -131,13 +184,17 @@ type NFSExport struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.accessMode) || self.accessMode != 'ReadWriteMany' || self.type == 'filesystem' || !has(self.fsType)",message="accessMode ReadWriteMany of a block volume needs no fsType: a filesystem on a block device has one writer"
 // +kubebuilder:validation:XValidation:rule="!has(self.sourceSnapshot) || !has(self.sourceVolume)",message="at most one of sourceSnapshot and sourceVolume may be set"
 // +kubebuilder:validation:XValidation:rule="(self.provenance == 'Dynamic') == has(self.requestFingerprint)",message="requestFingerprint must be set for provenance Dynamic and absent for Imported"
+// +kubebuilder:validation:XValidation:rule="has(self.pool) == has(oldSelf.pool) && (!has(self.pool) || self.pool == oldSelf.pool)",message="pool is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)",message="encryption is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.adopts) == has(oldSelf.adopts) && (!has(self.adopts) || self.adopts == oldSelf.adopts)",message="adopts is immutable"
+// +kubebuilder:validation:XValidation:rule="(self.provenance == 'Imported') == has(self.adopts) && has(self.adopts) == (self.capacity == 0)",message="provenance Imported needs adopts and capacity 0, and Dynamic neither"
 type VolumeSpec struct {
 	// Type of the volume.
 	Type VolumeType `json:"type"`
-	// Capacity in bytes, a multiple of 4 MiB for a dynamic volume. It may grow; a
-	// growth that was not possible is withdrawn by setting it back, at most to
-	// status.actualCapacity.
-	// +kubebuilder:validation:Minimum=1
+	// Capacity in bytes, a multiple of 4 MiB; 0 for an imported volume, which stays as
+	// large as it is. It may grow; a growth that was not possible is withdrawn by setting
+	// it back, at most to status.actualCapacity.
+	// +kubebuilder:validation:Minimum=0
 	Capacity int64 `json:"capacity"`
 	// Transport of the export.
 	Transport EndpointProtocol `json:"transport"`
@@ -168,6 +225,18 @@ type VolumeSpec struct {
 	NFSExport *NFSExport `json:"nfsExport,omitempty"`
 	// Provenance tells how the volume came to be known.
 	Provenance Provenance `json:"provenance"`
+	// Adopts is what an imported volume stands for.
+	// +optional
+	Adopts *Adoption `json:"adopts,omitempty"`
+	// Encryption names the key of a volume that ZFS encrypts.
+	// +optional
+	Encryption *Encryption `json:"encryption,omitempty"`
+	// Pool is the name that the pool must have on which the volume is placed; absent
+	// means any.
+	// +kubebuilder:validation:Pattern=`^[A-Za-z][A-Za-z0-9_.:-]*$`
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	Pool string `json:"pool,omitempty"`
 	// DeletionPolicy tells what becomes of the data.
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy"`
 	// Topology says from where the volume must be reachable.
@@ -217,7 +286,7 @@ type VolumeStatus struct {
 	NFSServer string `json:"nfsServer,omitempty"`
 	// +optional
 	ExportPath string `json:"exportPath,omitempty"`
-	// DatasetPath is the zvol or dataset, below <pool>/distort.
+	// DatasetPath is the zvol or dataset, below <pool>/distort unless it was imported.
 	// +optional
 	DatasetPath string `json:"datasetPath,omitempty"`
 	// DatasetGUID is the ZFS GUID of the zvol or dataset: the exact thing that was

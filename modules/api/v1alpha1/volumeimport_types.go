@@ -4,7 +4,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Condition Adopted of a VolumeImport: a Volume stands for the dataset.
+// Condition Adopted of a VolumeImport: a Volume stands for the dataset. Written by
+// distort-manager; what is wrong with the dataset distort-agent says first, with the same
+// reasons, in condition Provisioned of that Volume.
 const (
 	ConditionAdopted = "Adopted"
 	// ReasonAdopted: the Volume exists and its dataset was found.
@@ -16,6 +18,11 @@ const (
 	ReasonDatasetTypeMismatch = "DatasetTypeMismatch"
 	// ReasonAlreadyAdopted (terminal): another Volume stands for the dataset.
 	ReasonAlreadyAdopted = "AlreadyAdopted"
+	// ReasonAdopting (retryable): the Volume is not exported, or cannot be made, yet; the
+	// message says what it waits for.
+	ReasonAdopting = "Adopting"
+	// ReasonReleasing (retryable): the import is being deleted and waits for its Volume.
+	ReasonReleasing = "Releasing"
 )
 
 // VolumeImportSpec is written by an administrator and never changes, but for
@@ -24,6 +31,10 @@ const (
 // +kubebuilder:validation:XValidation:rule="has(self.nfsExport) == has(oldSelf.nfsExport) && (!has(self.nfsExport) || self.nfsExport == oldSelf.nfsExport)",message="nfsExport is immutable"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'filesystem') == (self.transport == 'nfs')",message="type filesystem needs transport nfs, and type block needs nvme-tcp or nvme-rdma"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'filesystem') == has(self.nfsExport)",message="nfsExport must be set for type filesystem and absent for block"
+// +kubebuilder:validation:XValidation:rule="has(self.fsType) == has(oldSelf.fsType) && (!has(self.fsType) || self.fsType == oldSelf.fsType)",message="fsType is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)",message="encryption is immutable"
+// +kubebuilder:validation:XValidation:rule="self.accessMode == oldSelf.accessMode",message="accessMode is immutable"
+// +kubebuilder:validation:XValidation:rule="!has(self.fsType) || (self.type == 'block' && self.accessMode in ['ReadWriteOnce', 'ReadWriteOncePod'])",message="fsType needs type block and an accessMode of one node"
 type VolumeImportSpec struct {
 	// OwnerNode is the StorageNode that owns the pool.
 	// +kubebuilder:validation:MinLength=1
@@ -31,15 +42,23 @@ type VolumeImportSpec struct {
 	OwnerNode string `json:"ownerNode"`
 	// PoolGUID is the pool.
 	PoolGUID PoolGUID `json:"poolGUID"`
-	// Dataset is the path of the zvol or dataset below the pool, without the
-	// pool's name.
-	// +kubebuilder:validation:Pattern=`^[A-Za-z0-9][A-Za-z0-9_.:-]*(/[A-Za-z0-9][A-Za-z0-9_.:-]*)*$`
-	// +kubebuilder:validation:MaxLength=200
-	Dataset string `json:"dataset"`
+	// Dataset is the zvol or dataset.
+	Dataset DatasetName `json:"dataset"`
 	// Type of the dataset.
 	Type VolumeType `json:"type"`
 	// Transport of the export.
 	Transport EndpointProtocol `json:"transport"`
+	// AccessMode is who may use the volume at once.
+	// +kubebuilder:default=ReadWriteOnce
+	// +optional
+	AccessMode AccessMode `json:"accessMode,omitempty"`
+	// FSType is the filesystem that a zvol holds; absent for a raw one. An imported zvol
+	// is never formatted.
+	// +optional
+	FSType FilesystemType `json:"fsType,omitempty"`
+	// Encryption names the key of an encrypted dataset.
+	// +optional
+	Encryption *Encryption `json:"encryption,omitempty"`
 	// NFSExport says who may mount a dataset of type filesystem.
 	// +optional
 	NFSExport *NFSExport `json:"nfsExport,omitempty"`
@@ -55,6 +74,13 @@ type VolumeImportStatus struct {
 	// VolumeName is the Volume that stands for the dataset.
 	// +optional
 	VolumeName string `json:"volumeName,omitempty"`
+	// VolumeHandle is what a PersistentVolume says in spec.csi.volumeHandle to use it.
+	// +optional
+	VolumeHandle string `json:"volumeHandle,omitempty"`
+	// Capacity in bytes: of a zvol its size; of a dataset its refquota or, without one,
+	// what it held and could take when it was adopted.
+	// +optional
+	Capacity int64 `json:"capacity,omitempty"`
 	// Conditions are Adopted.
 	// +listType=map
 	// +listMapKey=type

@@ -173,9 +173,12 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 		return nil, err
 	}
 	pools := &pool.Owner{Client: mgr.GetClient(), NodeName: o.NodeName, ZFS: host.ZFS}
-	zvols := &poolvolume.Locator{Pools: pools, ZFS: host.ZFS}
-	finders := volume.Finders{v1alpha1.KindNVMePartition: node.carvers, v1alpha1.KindVolume: zvols}
-	portals := volume.NewHostPortals(node.hardware, o.TCPPort, o.RDMAPort)
+	datasets := &poolvolume.Locator{Pools: pools, ZFS: host.ZFS, Secrets: mgr.GetAPIReader(), Namespace: o.Namespace}
+	finders := volume.Finders{v1alpha1.KindNVMePartition: node.carvers, v1alpha1.KindVolume: datasets}
+	var portals volume.Portals = volume.NewHostPortals(node.hardware, o.TCPPort, o.RDMAPort)
+	if host.NFS != nil {
+		node.exports[host.NFS.Name()], portals = host.NFS, volume.WithNFS(portals, host.NFS)
+	}
 	exporter := volume.NewExporter(mgr.GetClient(), node.exports, portals, node.hardware)
 	restore := volume.NewRestore(exporter, finders)
 	delay := jitter.HalfToFull(o.CheckInterval)
@@ -205,7 +208,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 		return nil, fmt.Errorf("set up the pool reporter: %w", err)
 	}
 	volumes := &poolvolume.Reconciler{
-		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Locator: zvols, Exporter: exporter,
+		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Locator: datasets, Exporter: exporter,
 		Accounts: accounts, Started: gate, Restored: restore.Done(), Delay: delay, Tracer: tracer,
 	}
 	if err := volumes.SetupWithManager(mgr, check); err != nil {

@@ -80,6 +80,7 @@ func (w *world) doubleUses() []string {
 			out = append(out, fmt.Sprintf("%s is exported by %v", path, by))
 		}
 	}
+	out = append(out, w.strangeClients(attachments)...)
 	// Hosts whose attachment is gone (design.md §6). The strangers that flows put on
 	// a list are not the agent's doing.
 	for _, p := range w.slices() {
@@ -117,11 +118,11 @@ func (w *world) leaks() []string {
 		slicesOf[s.Status.BackendGUID] = true
 	}
 	for _, z := range w.node.Pools.Zvols() {
-		if !slicesOf[z.UID] {
+		if z.UID != "" && !slicesOf[z.UID] {
 			out = append(out, "zvol "+z.Dataset)
 		}
 	}
-	out = append(out, w.strangeSnapshots()...)
+	out = slices.Concat(out, w.strangeSnapshots(), w.strangeDatasets())
 	for _, uuid := range w.node.Slices() {
 		if !slicesOf[uuid] {
 			out = append(out, "partition "+uuid)
@@ -201,7 +202,9 @@ func (w *world) unfinished() []string {
 			say("%s is still being deleted: %s", v.Name, message(v.Status.Conditions, v1alpha1.ConditionExported))
 		case v.Status.State != v1alpha1.VolumeReadyToPublish || condition(v.Status.Conditions, v1alpha1.ConditionExported) != "True/Exported":
 			say("%s is %s: %s", v.Name, v.Status.State, message(v.Status.Conditions, v1alpha1.ConditionExported))
-		case size != v.Spec.Capacity || v.Status.ActualCapacity != size:
+		case v.Spec.Type == v1alpha1.VolumeFilesystem:
+			out = append(out, w.unfinishedDataset(v, ofVolume(v, attachments))...)
+		case size != v.Spec.Capacity && !v.IsImported() || v.Status.ActualCapacity != size:
 			say("%s asks for %d bytes, has %d, and status says %d", v.Name, v.Spec.Capacity, size, v.Status.ActualCapacity)
 		case len(s.Namespaces) != 1 || !s.Namespaces[0].Enabled || s.Namespaces[0].UUID.String() != v.Status.DeviceGUID || s.AllowAnyHost:
 			say("%s is exported as %+v", v.Name, s)
@@ -281,14 +284,18 @@ func effectSites(t *testing.T) []string {
 		{On: "Client.Status()", Method: "Patch"}, {On: "Client.Status()", Method: "Update"},
 	}
 	drive := []volumetest.Effect{{On: "run", Method: "Run"}, {On: "blocks", Method: "Zero"}}
-	pools := []volumetest.Effect{{On: "m", Method: "run"}}
+	pools := []volumetest.Effect{{On: "m", Method: "run"}, {On: "m", Method: "feed"}}
+	nfsd := []volumetest.Effect{
+		{On: "s", Method: "run"}, {On: "node", Method: "Replace"}, {On: "node", Method: "Remove"}, {On: "node", Method: "MakeDir"},
+		{On: "node", Method: "Chmod"}, {On: "node", Method: "Control"},
+	}
 	configfs := []volumetest.Effect{{Method: "mkdir"}, {Method: "rmdir"}, {Method: "link"}, {Method: "unlink"}, {Method: "set"}, {Method: "write"}}
 	var out []string
 	for pkg, effects := range map[string][]volumetest.Effect{
 		"agent/internal/partition": api, "agent/internal/access": api, "agent/internal/report": api,
 		"agent/internal/pool": api, "agent/internal/poolvolume": api, "agent/internal/snapshot": api, "agent/internal/zfs": pools,
 		"agent/internal/carve/gpt": drive, "agent/internal/media": drive, "agent/internal/pci": {{On: "b", Method: "write"}},
-		"nvmeof/kernel": configfs,
+		"nvmeof/kernel": configfs, "agent/internal/nfs": nfsd,
 	} {
 		dir, err := exec.Command("go", "list", "-f", "{{.Dir}}", modules+pkg).Output()
 		if err != nil {

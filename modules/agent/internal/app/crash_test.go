@@ -21,6 +21,8 @@ var killers = map[string]func(w *world, a *agent, n int){
 	"after a program":          func(w *world, _ *agent, n int) { w.node.Drive.Runner().KillAfter(n - 1) },
 	"before a program of ZFS":  func(w *world, _ *agent, n int) { w.node.Pools.Runner().KillBefore(n - 1) },
 	"after a program of ZFS":   func(w *world, _ *agent, n int) { w.node.Pools.Runner().KillAfter(n - 1) },
+	"before a change of nfsd":  func(w *world, _ *agent, n int) { w.node.NFS.KillBefore(n - 1) },
+	"after a change of nfsd":   func(w *world, _ *agent, n int) { w.node.NFS.KillAfter(n - 1) },
 	"before an API write":      func(_ *world, a *agent, n int) { a.KillAtWrite(n, false) },
 	"after an API write":       func(_ *world, a *agent, n int) { a.KillAtWrite(n, true) },
 }
@@ -50,7 +52,7 @@ type site struct {
 func everySite() []site {
 	return []site{
 		{"kernel", func(t *testing.T) *world { return newWorld(t) }, killers,
-			slices.Concat(driveFlows(), poolFlows(), []flow{inventoryFlow()})},
+			slices.Concat(driveFlows(), poolFlows(), datasetFlows(), keyFlows(), importFlows(), []flow{inventoryFlow()})},
 		{"spdk", func(t *testing.T) *world {
 			return newWorldOn(t, volumetest.NewSPDKNode(t, nodeName, serial, driveSize))
 		}, spdkKillers, append(driveFlows(), lvolFlows()...)},

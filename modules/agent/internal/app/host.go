@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/media"
+	"github.com/distort-io/distort/modules/agent/internal/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/report"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/agent/internal/zfs"
@@ -37,8 +38,9 @@ type Host struct {
 	Manager  carve.VolumeManager
 	ZFS      *zfs.Manager
 	Target   nvmeof.Target
-	// SPDK is nil on a node without it.
+	// SPDK and NFS are nil on a node without them.
 	SPDK *SPDK
+	NFS  *nfs.Server
 }
 
 // OpenHost returns this machine.
@@ -72,7 +74,15 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	if err != nil {
 		return Host{}, err
 	}
-	return Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}, nil
+	host := Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
+	if o.NFS {
+		node, err := nfs.OpenHost(run, o.ProcfsRoot)
+		if err != nil {
+			return Host{}, err
+		}
+		host.NFS = nfs.New(node)
+	}
+	return host, nil
 }
 
 // loadModules loads the target's modules. One that cannot be loaded is no end: a

@@ -34,6 +34,8 @@ type Options struct {
 	ConfigfsRoot, SysfsRoot, ProcfsRoot, DevRoot string
 	// LoadModules loads the kernel's target modules at the start.
 	LoadModules bool
+	// NFS exports datasets through the node's nfsd.
+	NFS bool
 
 	// SPDK is the target of backend spdk; without a socket the node has none.
 	SPDK SPDKOptions
@@ -120,6 +122,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.ProcfsRoot, "procfs-root", o.ProcfsRoot, "where the host's procfs is mounted: its process 1 has the host's mounts")
 	flags.StringVar(&o.DevRoot, "dev-root", o.DevRoot, "where the host's device nodes are; the kernel must know them under this path")
 	flags.BoolVar(&o.LoadModules, "load-modules", o.LoadModules, "load nvmet, nvmet-tcp and nvmet-rdma with modprobe at the start")
+	flags.BoolVar(&o.NFS, "nfs", o.NFS, "export datasets through the NFS server of the node, with its exportfs and mount")
 	flags.StringVar(&o.TCPInterface, "tcp-interface", o.TCPInterface, "network interface whose addresses NVMe/TCP targets listen on")
 	flags.StringSliceVar(&o.TCPAddresses, "tcp-address", o.TCPAddresses, "address that NVMe/TCP targets listen on, instead of --tcp-interface; may be given again (NODE_IP)")
 	flags.Int32Var(&o.TCPPort, "tcp-port", o.TCPPort, "port of NVMe/TCP targets")

@@ -412,10 +412,8 @@ func TestGrowthIsToldAfterItsSample(t *testing.T) {
 
 func TestUnsupportedVolumesAreRefusedAndLetGo(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.Volume){
-		"dataset": func(v *v1alpha1.Volume) {
-			v.Spec.Type, v.Spec.Transport, v.Spec.FSType = v1alpha1.VolumeFilesystem, v1alpha1.ProtocolNFS, ""
-		},
-		"import": func(v *v1alpha1.Volume) { v.Spec.Provenance = v1alpha1.ProvenanceImported },
+		"a type of the future": func(v *v1alpha1.Volume) { v.Spec.Type = "bucket" },
+		"an import of nothing": func(v *v1alpha1.Volume) { v.Spec.Provenance = v1alpha1.ProvenanceImported },
 		"copy of a partition": func(v *v1alpha1.Volume) {
 			v.Spec.SourceVolume = &v1alpha1.VolumeReference{Kind: v1alpha1.KindNVMePartition, Namespace: "x", Name: "other", UID: volumetest.UID("other")}
 		},

@@ -172,10 +172,10 @@ func (w *world) newAgent() *agent {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	zvols := &poolvolume.Locator{Pools: &pool.Owner{Client: p.Client, NodeName: nodeName, ZFS: p.ZFS}, ZFS: p.ZFS}
+	zvols := &poolvolume.Locator{Pools: &pool.Owner{Client: p.Client, NodeName: nodeName, ZFS: p.ZFS}, ZFS: p.ZFS, Secrets: p.Client, Namespace: volumetest.Namespace}
 	finders := volume.Finders{v1alpha1.KindNVMePartition: p.Locators, v1alpha1.KindVolume: zvols}
 	pools, err := pool.NewReporter(pool.Config{
-		Client: p.Client, NodeName: nodeName, ZFS: p.ZFS, Portals: volume.NewHostPortals(w.node, 4420, 4421), Delay: noDelay,
+		Client: p.Client, NodeName: nodeName, ZFS: p.ZFS, Portals: p.Portals, Delay: noDelay,
 		Now: func() time.Time { return now },
 	})
 	if err != nil {

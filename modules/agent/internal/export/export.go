@@ -1,5 +1,5 @@
-// Package export offers slices of drives over NVMe-oF. A Backend is one target
-// (the kernel's nvmet, SPDK's nvmf_tgt); it knows nothing of how a slice was carved, and takes all
+// Package export offers volumes to hosts. A Backend is one target (the kernel's nvmet,
+// SPDK's nvmf_tgt, nfsd); it knows nothing of how a slice was carved, and takes all
 // identities of the export from the UID of the volume's object, so that an export
 // made again is the same one to its initiators (design.md §6, "Identity never
 // changes").
@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +25,7 @@ import (
 type Volume struct {
 	// UID of the object that holds the volume.
 	UID types.UID
-	// DevicePath is the block device of the slice.
+	// DevicePath is the block device of the slice, or the name of its dataset.
 	DevicePath string
 	// Portals are the addresses to listen on.
 	Portals []v1alpha1.Portal
@@ -33,6 +34,23 @@ type Volume struct {
 	Former []v1alpha1.Portal
 	// Hosts are the NQNs of the hosts that are admitted, and no others.
 	Hosts []string
+	// Share is how a dataset is exported.
+	Share Share
+}
+
+// Share is what an export over NFS has besides.
+type Share struct {
+	ReadOnly, RootSquash bool
+	// Blank: the dataset is new, and nobody was ever admitted to it.
+	Blank bool
+	// Clients are the Hosts, once for each of their addresses.
+	Clients []Client
+}
+
+// Client is an address of an admitted host.
+type Client struct {
+	Host, AttachmentID string
+	Address            netip.Addr
 }
 
 // Result is what Ensure had to do.
@@ -63,6 +81,9 @@ type Observation interface {
 	Differences(v Volume) ([]string, error)
 	// Serving tells whether the volume has an export that hosts can reach.
 	Serving(volume types.UID) bool
+	// Sessions counts the hosts that are connected to the volume; false where the target
+	// does not show who is.
+	Sessions(volume types.UID) (int, bool)
 	// Strangers are the exports with a name of DISTORT's whose volume is not among
 	// those given. They are reported and never touched: only the object of a volume
 	// permits to remove its export.

@@ -168,6 +168,11 @@ func (o observation) Differences(v Volume) ([]string, error) {
 
 func (o observation) Serving(volume types.UID) bool { return len(o[nqn(volume)].Ports) > 0 }
 
+func (o observation) Sessions(volume types.UID) (int, bool) {
+	hosts := o[nqn(volume)].ConnectedHosts
+	return len(hosts), hosts != nil
+}
+
 func (o observation) Strangers(volumes []types.UID) []string {
 	known := map[string]bool{}
 	for _, v := range volumes {

@@ -119,11 +119,11 @@ func (r *Reporter) lookAtNode(ctx context.Context, n *v1alpha1.StorageNode, no f
 // lookAtEndpoints finds the addresses that volumes are served from.
 func (r *Reporter) lookAtEndpoints(ctx context.Context, s *sight) error {
 	var errs []error
-	for _, t := range []v1alpha1.Transport{v1alpha1.TransportTCP, v1alpha1.TransportRDMA} {
+	for _, t := range []v1alpha1.Transport{v1alpha1.TransportTCP, v1alpha1.TransportRDMA, v1alpha1.TransportNFS} {
 		portals, err := r.Portals.On(ctx, t)
 		errs = append(errs, err)
 		for _, p := range portals {
-			s.endpoints = append(s.endpoints, v1alpha1.Endpoint{Protocol: v1alpha1.EndpointProtocol("nvme-" + string(t)), Host: p.Address, Port: p.Port})
+			s.endpoints = append(s.endpoints, v1alpha1.Endpoint{Protocol: t.Protocol(), Host: p.Address, Port: p.Port})
 		}
 	}
 	const limit = 64 // of the API
@@ -196,14 +196,17 @@ func (r *Reporter) audit(ctx context.Context, s *sight, p zfs.Pool, sample zfs.S
 	known, still, there := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, v := range slices.Concat(before, after) {
 		known[string(v.UID)] = true
+		if v.IsImported() {
+			known[v.Status.DatasetPath] = true
+		}
 	}
 	for _, v := range after {
-		still[string(v.UID)] = v.DeletionTimestamp.IsZero()
+		still[string(v.UID)] = v.DeletionTimestamp.IsZero() && !v.IsImported() // the sample has only what DISTORT made
 	}
 	for _, v := range sample.Volumes {
 		there[v.GUID] = true
-		if !known[v.UID] {
-			s.strangers = append(s.strangers, "zvol "+v.Dataset)
+		if !known[v.UID] && !known[v.Dataset] {
+			s.strangers = append(s.strangers, zfs.Noun(v.Filesystem)+" "+v.Dataset)
 		}
 	}
 	for _, name := range sample.Others {
@@ -211,7 +214,7 @@ func (r *Reporter) audit(ctx context.Context, s *sight, p zfs.Pool, sample zfs.S
 	}
 	for _, v := range before {
 		if guid := v.Status.DatasetGUID; string(v.Spec.PoolGUID) == p.GUID && guid != "" && still[string(v.UID)] && !there[guid] {
-			s.missing = append(s.missing, fmt.Sprintf("%s (zvol %s)", v.Name, v.Status.DatasetPath))
+			s.missing = append(s.missing, fmt.Sprintf("%s (%s %s)", v.Name, zfs.Noun(v.Spec.Type == v1alpha1.VolumeFilesystem), v.Status.DatasetPath))
 		}
 	}
 	slices.Sort(s.strangers)

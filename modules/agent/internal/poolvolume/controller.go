@@ -171,24 +171,24 @@ func (r *Reconciler) tell(ctx context.Context, s *scope) {
 	if s.exported != nil && len(s.exported.Changes) > 0 {
 		log.FromContext(ctx).Info("export changed", "created", s.exported.Created, "changes", s.exported.Changes)
 	}
-	switch first := s.volume.Status.TargetNQN == ""; {
-	case s.exported != nil && first:
+	switch {
+	case s.exported != nil && !s.wasExported():
 		metrics.Provisioned(s.volume.CreationTimestamp.Time)
 	case s.exported != nil && s.exported.Repaired():
 		metrics.Repaired()
 	}
 	if s.growth != nil {
-		r.tellChange(s, v1alpha1.ConditionResized, "Grow", s.growth.failure, fmt.Sprintf("Zvol was grown to %d bytes", s.zvol.SizeBytes))
+		r.tellChange(s, v1alpha1.ConditionResized, "Grow", s.growth.failure, fmt.Sprintf("Volume was grown to %d bytes", s.dataset.SizeBytes))
 	}
 	if s.modification != nil {
-		r.tellChange(s, v1alpha1.ConditionModified, "Modify", s.modification.failure, "Zvol was given compression "+s.zvol.Compression)
+		r.tellChange(s, v1alpha1.ConditionModified, "Modify", s.modification.failure, "Volume was given compression "+s.dataset.Compression)
 	}
 	before, after := s.volume.Status.State, stateOf(s)
 	switch {
 	case before == after:
 	case after == v1alpha1.VolumeReadyToPublish:
-		r.Recorder.Eventf(s.volume, nil, corev1.EventTypeNormal, "Exported", "Export", "Zvol %s of %d bytes was exported by node %s",
-			s.zvol.Dataset, s.zvol.SizeBytes, r.NodeName)
+		r.Recorder.Eventf(s.volume, nil, corev1.EventTypeNormal, "Exported", "Export", "Volume %s of %d bytes was exported by node %s",
+			s.dataset.Dataset, s.dataset.SizeBytes, r.NodeName)
 	case s.failure != nil && (before == v1alpha1.VolumeReadyToPublish || after == v1alpha1.VolumeError):
 		r.Recorder.Eventf(s.volume, nil, corev1.EventTypeWarning, s.failure.reason, "Export", "%s", shorten(s.failure.Error()))
 	}

@@ -14,10 +14,10 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// grow makes the zvol as large as the spec asks, and shows that to the hosts. It
+// grow makes the dataset as large as the spec asks, and shows that to the hosts. It
 // never ends the pass: a volume that cannot grow is exported as it is.
 func (r *Reconciler) grow(ctx context.Context, s *scope) error {
-	if s.zvol.SizeBytes >= s.volume.Spec.Capacity && !unserved(s) {
+	if s.volume.IsImported() || s.dataset.SizeBytes >= s.volume.Spec.Capacity && !unserved(s) {
 		return nil
 	}
 	began := time.Now()
@@ -33,12 +33,12 @@ func (r *Reconciler) grow(ctx context.Context, s *scope) error {
 }
 
 func (r *Reconciler) enlargeAndServe(ctx context.Context, s *scope) error {
-	if s.zvol.SizeBytes < s.volume.Spec.Capacity {
+	if s.dataset.SizeBytes < s.volume.Spec.Capacity {
 		z, err := r.enlarge(ctx, s)
 		if err != nil {
 			return err
 		}
-		s.zvol = &z
+		s.dataset = &z
 	}
 	return r.serve(ctx, s)
 }
@@ -49,7 +49,7 @@ func (r *Reconciler) enlarge(ctx context.Context, s *scope) (zfs.Volume, error) 
 	if err := r.Locator.ZFS.Check(ctx, s.pool); err != nil {
 		return zfs.Volume{}, err
 	}
-	return r.Locator.ZFS.Grow(ctx, s.pool, specOf(s.volume))
+	return r.Locator.ZFS.Grow(ctx, s.pool, r.Locator.specOf(s.volume))
 }
 
 // unserved tells whether the hosts may still see an older size; see package
@@ -57,10 +57,10 @@ func (r *Reconciler) enlarge(ctx context.Context, s *scope) (zfs.Volume, error) 
 func unserved(s *scope) bool {
 	st := s.volume.Status
 	c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionResized)
-	return s.recorded() && (st.ActualCapacity != s.zvol.SizeBytes || c != nil && c.Reason == v1alpha1.ReasonResizeFailed)
+	return s.recorded() && (st.ActualCapacity != s.dataset.SizeBytes || c != nil && c.Reason == v1alpha1.ReasonResizeFailed)
 }
 
-// serve makes the target serve the zvol's size. The size of the device that the
+// serve makes the target serve the dataset's size. The size of the device that the
 // target took it from is read back, and the sample that contains the growth is
 // published before the volume's own status says that it has grown: so nobody takes
 // the space for free in between (design.md §5).
@@ -70,12 +70,12 @@ func (r *Reconciler) serve(ctx context.Context, s *scope) error {
 	if err := r.Exporter.Revalidate(ctx, s.volume); err != nil {
 		return err
 	}
-	d, err := r.Locator.ZFS.Device(ctx, *s.zvol)
+	d, err := r.Locator.open(ctx, s.volume, s.pool, *s.dataset)
 	if err != nil {
 		return fmt.Errorf("read the size back: %w", err)
 	}
-	if d.SizeBytes != s.zvol.SizeBytes || d.Path != s.device {
-		return fmt.Errorf("read the size back: %s has %d bytes, the zvol has %d bytes at %s", d.Path, d.SizeBytes, s.zvol.SizeBytes, s.device)
+	if d.SizeBytes != s.dataset.SizeBytes || d.Path != s.device {
+		return fmt.Errorf("read the size back: %s has %d bytes, the zvol has %d bytes at %s", d.Path, d.SizeBytes, s.dataset.SizeBytes, s.device)
 	}
 	return r.Accounts.Publish(ctx)
 }

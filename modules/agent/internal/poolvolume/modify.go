@@ -14,10 +14,10 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// modify gives the zvol the properties that the spec asks for by now. As grow, it
+// modify gives the dataset the properties that the spec asks for by now. As grow, it
 // never ends the pass: a volume that cannot be modified is exported as it is.
 func (r *Reconciler) modify(ctx context.Context, s *scope) error {
-	if zfs.SameCompression(s.zvol.Compression, s.volume.Spec.Compression) {
+	if zfs.SameCompression(s.dataset.Compression, s.volume.Spec.Compression) {
 		if untold(s) {
 			s.modification = &modification{}
 		}
@@ -26,7 +26,7 @@ func (r *Reconciler) modify(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, poolTimeout)
 	defer cancel()
 	began := time.Now()
-	z, err := r.Locator.ZFS.Modify(ctx, s.pool, specOf(s.volume))
+	z, err := r.Locator.ZFS.Modify(ctx, s.pool, r.Locator.specOf(s.volume))
 	r.Tracer.Did(telemetry.Work{
 		Name: "modify", Object: s.volume, Phase: tracing.Begin, Late: true, Began: began, Err: err, Place: s.place(),
 	})
@@ -35,7 +35,7 @@ func (r *Reconciler) modify(ctx context.Context, s *scope) error {
 		s.modification.failure = modifyFailure(err)
 		return nil
 	}
-	s.zvol = &z
+	s.dataset = &z
 	return nil
 }
 

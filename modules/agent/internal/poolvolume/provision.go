@@ -39,12 +39,11 @@ func (r *Reconciler) supported(_ context.Context, s *scope) error {
 
 // unsupported says what of the volume this agent cannot do.
 func unsupported(v *v1alpha1.Volume) error {
-	spec := v.Spec
-	switch {
-	case spec.Type != v1alpha1.VolumeBlock:
-		return fmt.Errorf("type %q is not supported by this agent (it has %s)", spec.Type, v1alpha1.VolumeBlock)
-	case spec.Provenance != v1alpha1.ProvenanceDynamic:
-		return fmt.Errorf("provenance %q is not supported by this agent (it has %s)", spec.Provenance, v1alpha1.ProvenanceDynamic)
+	switch spec := v.Spec; {
+	case spec.Type != v1alpha1.VolumeBlock && spec.Type != v1alpha1.VolumeFilesystem:
+		return fmt.Errorf("type %q is not supported by this agent", spec.Type)
+	case spec.Provenance != v1alpha1.ProvenanceDynamic && spec.Adopts == nil:
+		return fmt.Errorf("provenance %q without adopts is not supported by this agent", spec.Provenance)
 	case spec.SourceVolume != nil && spec.SourceVolume.Kind != v1alpha1.KindVolume:
 		return fmt.Errorf("source of kind %s is not supported by this agent (it has %s)", spec.SourceVolume.Kind, v1alpha1.KindVolume)
 	}
@@ -69,7 +68,7 @@ func poolFailure(err error) *failure {
 	return f
 }
 
-// carve finds the recorded zvol, or makes a new one.
+// carve finds the recorded dataset, or makes a new one.
 func (r *Reconciler) carve(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, poolTimeout)
 	defer cancel()
@@ -88,7 +87,7 @@ func (r *Reconciler) carve(ctx context.Context, s *scope) error {
 	if err != nil {
 		return carveFailure(err)
 	}
-	s.zvol = &z
+	s.dataset = &z
 	if next, known := r.Accounts.Next(s.volume.Spec.PoolGUID); known {
 		s.accounted = next
 	}
@@ -98,9 +97,14 @@ func (r *Reconciler) carve(ctx context.Context, s *scope) error {
 func carveFailure(err error) *failure {
 	f := &failure{condition: v1alpha1.ConditionProvisioned, reason: v1alpha1.ReasonCarveFailed, remedy: tryAgain, err: err}
 	switch {
+	case errors.As(err, &f):
+	case errors.Is(err, zfs.ErrKeyMissing):
+		f.reason, f.remedy = v1alpha1.ReasonKeyMissing, waitForHost
+	case errors.Is(err, zfs.ErrKeyRefused):
+		f.reason, f.remedy = v1alpha1.ReasonKeyRefused, waitForHost
 	case errors.Is(err, ErrLost):
 		f.reason, f.remedy = v1alpha1.ReasonDataLoss, needsPerson
-		f.err = fmt.Errorf("the recorded zvol is lost and is not made anew: %w", err)
+		f.err = fmt.Errorf("the recorded dataset is lost and is not made anew: %w", err)
 	case errors.Is(err, volume.ErrSourceGone):
 		f.reason, f.remedy = v1alpha1.ReasonSourceGone, needsPerson
 	case errors.Is(err, volume.ErrSourceNotReady):
@@ -119,18 +123,18 @@ func carveFailure(err error) *failure {
 	return f
 }
 
-// reveal awaits the zvol's device.
+// reveal finds what is exported of the dataset.
 func (r *Reconciler) reveal(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, poolTimeout)
 	defer cancel()
-	d, err := r.Locator.ZFS.Device(ctx, *s.zvol)
-	if err == nil && d.SizeBytes < s.zvol.SizeBytes {
-		err = fmt.Errorf("%s has %d bytes, and ZFS says %d", d.Path, d.SizeBytes, s.zvol.SizeBytes)
+	d, err := r.Locator.open(ctx, s.volume, s.pool, *s.dataset)
+	if err == nil && d.SizeBytes < s.dataset.SizeBytes {
+		err = fmt.Errorf("%s has %d bytes, and ZFS says %d", d.Path, d.SizeBytes, s.dataset.SizeBytes)
 	}
 	if err != nil {
-		return &failure{v1alpha1.ConditionProvisioned, v1alpha1.ReasonCarveFailed, tryAgain, err}
+		return carveFailure(err)
 	}
-	s.device = d.Path
+	s.device, s.dataset.Locked = d.Path, false
 	return nil
 }
 
@@ -138,11 +142,11 @@ func (r *Reconciler) reveal(ctx context.Context, s *scope) error {
 func (r *Reconciler) export(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
-	began, before := time.Now(), s.volume.Status.TargetNQN
+	began := time.Now()
 	outcome, err := r.Exporter.Ensure(ctx, s.volume, s.device)
 	if err != nil && !errors.Is(err, volume.ErrGone) || len(outcome.Changes) > 0 && !outcome.Readmitted {
 		r.Tracer.Did(telemetry.Work{
-			Name: "export", Object: s.volume, Phase: tracing.Begin, Late: before != "", Began: began, Err: err, Changes: outcome.Changes, Place: r.NodeName,
+			Name: "export", Object: s.volume, Phase: tracing.Begin, Late: s.wasExported(), Began: began, Err: err, Changes: outcome.Changes, Place: r.NodeName,
 		})
 	}
 	if err != nil {
@@ -155,7 +159,7 @@ func (r *Reconciler) export(ctx context.Context, s *scope) error {
 func exportFailure(err error) *failure {
 	f := &failure{condition: v1alpha1.ConditionExported, reason: v1alpha1.ReasonExportFailed, remedy: tryAgain, err: err}
 	switch {
-	case errors.Is(err, volume.ErrNoPortal):
+	case errors.Is(err, volume.ErrNoPortal), errors.Is(err, export.ErrUnsupported):
 		f.reason, f.remedy = v1alpha1.ReasonNoPortal, waitForHost
 	case errors.Is(err, volume.ErrSliceInUse):
 		f.remedy = waitForHost

@@ -15,34 +15,34 @@ type scope struct {
 	volume *v1alpha1.Volume
 	// pool is set once it was found to be this node's.
 	pool zfs.Pool
-	// zvol is set once it was found or made, device once the kernel showed it.
-	zvol   *zfs.Volume
-	device string
-	// accounted is the generation of the first sample that contains the zvol; 0 when
+	// dataset is set once it was found or made, device once the kernel showed it.
+	dataset *zfs.Volume
+	device  string
+	// accounted is the generation of the first sample that contains the dataset; 0 when
 	// that is not known.
 	accounted int64
-	// filesystem is the format record of what the zvol was made of; nil when there is
+	// filesystem is the format record of what the dataset was made of; nil when there is
 	// none.
 	filesystem *v1alpha1.FilesystemStatus
 	// exported is set once the export was ensured.
 	exported *volume.Outcome
-	// growth is set once it was tried to make the zvol larger.
+	// growth is set once it was tried to make the dataset larger.
 	growth *growth
-	// modification is set once it was tried to change the zvol's properties.
+	// modification is set once it was tried to change the dataset's properties.
 	modification *modification
 	// failure is why the pass ended early, nil when it did not.
 	failure *failure
 }
 
-// growth is the outcome of an attempt to make the zvol larger, and to have the
+// growth is the outcome of an attempt to make the dataset larger, and to have the
 // target serve it; nil in it is success.
 type growth struct{ failure *failure }
 
-// modification is the outcome of an attempt to change the zvol's properties; nil in it
+// modification is the outcome of an attempt to change the dataset's properties; nil in it
 // is success.
 type modification struct{ failure *failure }
 
-// place says where the zvol is, for people.
+// place says where the dataset is, for people.
 func (s *scope) place() string { return "pool " + s.pool.Name }
 
 // trouble is what keeps the pass from being a success, nil when it is one.
@@ -58,8 +58,16 @@ func (s *scope) trouble() *failure {
 	return nil
 }
 
-// recorded tells whether the zvol was made in an earlier life of the agent.
+// recorded tells whether the dataset was made in an earlier life of the agent.
 func (s *scope) recorded() bool { return s.volume.Status.DatasetGUID != "" }
+
+// wasExported tells whether the status ever spoke of an export.
+func (s *scope) wasExported() bool {
+	return s.volume.Status.TargetNQN != "" || s.volume.Status.ExportPath != ""
+}
+
+// noun is what people call the volume.
+func (s *scope) noun() string { return zfs.Noun(s.volume.Spec.Type == v1alpha1.VolumeFilesystem) }
 
 // remedy is what can help a phase that failed; see package partition.
 type remedy int

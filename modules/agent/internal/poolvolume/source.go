@@ -13,14 +13,17 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// make makes the volume's zvol, empty or of its source, on a pool that answers. What
+// make makes the volume's dataset, empty or of its source, on a pool that answers. What
 // an agent began that died is finished.
 func (r *Reconciler) make(ctx context.Context, s *scope) (zfs.Volume, error) {
 	if err := r.Locator.ZFS.Check(ctx, s.pool); err != nil {
 		return zfs.Volume{}, err
 	}
+	if s.volume.IsImported() {
+		return r.adopt(ctx, s)
+	}
 	if s.volume.GetSource() == (v1alpha1.VolumeSource{}) {
-		return r.Locator.ZFS.Create(ctx, s.pool, specOf(s.volume))
+		return r.Locator.ZFS.Create(ctx, s.pool, r.Locator.specOf(s.volume))
 	}
 	from, err := volume.SourceOf(ctx, r.Client, s.volume)
 	if err != nil {
@@ -45,7 +48,7 @@ func (r *Reconciler) restore(ctx context.Context, s *scope, source *v1alpha1.Sna
 		return zfs.Volume{}, fmt.Errorf("%w: Snapshot %s is on pool %s", volume.ErrSourceGone, source.Name, source.Status.PoolGUID)
 	}
 	of := zfs.SnapshotSpec{ID: identity.SnapshotID(string(source.UID)), UID: string(source.UID), GUID: source.Status.BackendGUID}
-	return r.Locator.ZFS.Clone(ctx, s.pool, of, specOf(s.volume))
+	return r.Locator.ZFS.Clone(ctx, s.pool, of, r.Locator.specOf(s.volume))
 }
 
 // copy clones another volume, from a snapshot that goes with the clone.
@@ -53,11 +56,14 @@ func (r *Reconciler) copy(ctx context.Context, s *scope, source *v1alpha1.Volume
 	if source.Spec.PoolGUID != s.volume.Spec.PoolGUID {
 		return zfs.Volume{}, fmt.Errorf("%w: Volume %s is on pool %s", volume.ErrSourceGone, source.Name, source.Spec.PoolGUID)
 	}
+	if source.IsImported() {
+		return zfs.Volume{}, fmt.Errorf("%w: Volume %s is imported, and has no clones", zfs.ErrRefused, source.Name)
+	}
 	z, of := r.Locator.ZFS, copyOf(s.volume)
-	if _, err := z.Snapshot(ctx, s.pool, specOf(source), source.Status.DatasetGUID, of); err != nil {
+	if _, err := z.Snapshot(ctx, s.pool, r.Locator.specOf(source), source.Status.DatasetGUID, of); err != nil {
 		return zfs.Volume{}, err
 	}
-	v, err := z.Clone(ctx, s.pool, of, specOf(s.volume))
+	v, err := z.Clone(ctx, s.pool, of, r.Locator.specOf(s.volume))
 	if err != nil {
 		return zfs.Volume{}, err
 	}
@@ -80,7 +86,7 @@ func (r *Reconciler) uncopied(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// dependants waits for what keeps a zvol from being destroyed, and names it.
+// dependants waits for what keeps a dataset from being destroyed, and names it.
 func (r *Reconciler) dependants(ctx context.Context, err *zfs.DependantsError) error {
 	var all v1alpha1.SnapshotList
 	if err := r.Client.List(ctx, &all); err != nil {

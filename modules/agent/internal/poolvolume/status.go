@@ -3,6 +3,8 @@ package poolvolume
 import (
 	"cmp"
 	"fmt"
+	"net/netip"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -18,21 +20,25 @@ import (
 func statusOf(s *scope) v1alpha1.VolumeStatus {
 	uid := string(s.volume.UID)
 	st := *s.volume.Status.DeepCopy()
-	if s.zvol != nil {
-		st.DatasetPath, st.DatasetGUID = s.zvol.Dataset, s.zvol.GUID
-		if s.growth == nil || s.growth.failure == nil || st.ActualCapacity == 0 {
-			// A growth that was not published yet is not told yet.
-			st.ActualCapacity = s.zvol.SizeBytes
+	if s.dataset != nil {
+		st.DatasetPath, st.DatasetGUID = s.dataset.Dataset, s.dataset.GUID
+		// A growth that was not published yet is not told yet, and the room of an imported
+		// filesystem changes with every write to its pool.
+		if st.ActualCapacity == 0 || !s.volume.IsImported() && (s.growth == nil || s.growth.failure == nil) {
+			st.ActualCapacity = s.dataset.SizeBytes
 		}
 		st.Filesystem = cmp.Or(st.Filesystem, s.filesystem)
-		if wanted := s.volume.Spec.Compression; wanted == "" || zfs.SameCompression(s.zvol.Compression, wanted) {
+		if wanted := s.volume.Spec.Compression; wanted == "" || zfs.SameCompression(s.dataset.Compression, wanted) {
 			st.Compression = wanted
 		}
 		if st.AccountedGeneration == 0 {
 			st.AccountedGeneration = s.accounted
 		}
 	}
-	if s.exported != nil {
+	if s.exported != nil && s.dataset.Filesystem {
+		st.Portals, st.ExportPath = s.exported.Portals, identity.ExportPath(uid)
+		st.NFSServer = nfsServer(s.volume.Spec.NFSExport, st.Portals)
+	} else if s.exported != nil {
 		st.TargetNQN = identity.VolumeNQN(identity.ExternalID(uid))
 		st.DeviceGUID = identity.NamespaceUUID(uid)
 		st.Portals = s.exported.Portals
@@ -46,13 +52,22 @@ func statusOf(s *scope) v1alpha1.VolumeStatus {
 	return st
 }
 
+// nfsServer is the first address in the networks of the clients, or else the first.
+func nfsServer(e *v1alpha1.NFSExport, portals []v1alpha1.Portal) string {
+	at := slices.IndexFunc(portals, func(p v1alpha1.Portal) bool {
+		address, err := netip.ParseAddr(p.Address)
+		return err == nil && e.Covers(address)
+	})
+	return portals[max(at, 0)].Address
+}
+
 func stateOf(s *scope) v1alpha1.VolumeState {
 	switch f := s.failure; {
 	case f == nil:
 		return v1alpha1.VolumeReadyToPublish
 	case f.remedy == needsPerson:
 		return v1alpha1.VolumeError
-	case s.zvol != nil || s.recorded():
+	case s.dataset != nil || s.recorded():
 		return v1alpha1.VolumeReady
 	}
 	return v1alpha1.VolumePending
@@ -77,20 +92,20 @@ func conditions(s *scope, all *[]metav1.Condition) {
 	}
 	set(v1alpha1.ConditionPlaced, metav1.ConditionTrue, v1alpha1.ReasonPlaced,
 		fmt.Sprintf("on node %s, pool %s", s.volume.Spec.OwnerNode, s.volume.Spec.PoolGUID))
-	if s.zvol != nil {
-		set(v1alpha1.ConditionProvisioned, metav1.ConditionTrue, v1alpha1.ReasonCarved, "zvol "+s.zvol.Dataset+" was read back")
+	if s.device != "" {
+		set(v1alpha1.ConditionProvisioned, metav1.ConditionTrue, v1alpha1.ReasonCarved, s.noun()+" "+s.dataset.Dataset+" was read back")
 	}
 	if g := s.growth; g != nil {
 		if g.failure == nil {
 			set(v1alpha1.ConditionResized, metav1.ConditionTrue, v1alpha1.ReasonResized,
-				fmt.Sprintf("the zvol has %d bytes, and the target serves them", s.zvol.SizeBytes))
+				fmt.Sprintf("the %s has %d bytes, and the target serves them", s.noun(), s.dataset.SizeBytes))
 		} else {
 			set(v1alpha1.ConditionResized, metav1.ConditionFalse, g.failure.reason, g.failure.Error())
 		}
 	}
 	if m := s.modification; m != nil {
 		if m.failure == nil {
-			set(v1alpha1.ConditionModified, metav1.ConditionTrue, v1alpha1.ReasonModified, "the zvol has compression "+s.zvol.Compression)
+			set(v1alpha1.ConditionModified, metav1.ConditionTrue, v1alpha1.ReasonModified, "the "+s.noun()+" has compression "+s.dataset.Compression)
 		} else {
 			set(v1alpha1.ConditionModified, metav1.ConditionFalse, m.failure.reason, m.failure.Error())
 		}

@@ -72,6 +72,9 @@ func (r *Reconciler) unexport(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
 	err := r.Exporter.Remove(ctx, s.volume)
+	if errors.Is(err, export.ErrUnsupported) && !s.wasExported() {
+		return nil
+	}
 	if errors.Is(err, export.ErrConnected) {
 		// No attachment is left, so that nobody admitted them (known fault DV10).
 		return &failure{v1alpha1.ConditionExported, v1alpha1.ReasonHostsConnected, waitForHost, fmt.Errorf("waits for the export to be unused: %w", err)}
@@ -82,13 +85,16 @@ func (r *Reconciler) unexport(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// uncarve destroys the zvol by its recorded identity. Before one was recorded the
-// zvol may exist all the same, made by an agent that died just after: it says whose
+// uncarve destroys the dataset by its recorded identity. Before one was recorded the
+// dataset may exist all the same, made by an agent that died just after: it says whose
 // it is.
 func (r *Reconciler) uncarve(ctx context.Context, s *scope) error {
 	v := s.volume
+	if v.IsImported() && !s.recorded() {
+		return nil // what has the name was never this volume's
+	}
 	if v.Spec.DeletionPolicy == v1alpha1.DeletionRetain {
-		r.Recorder.Eventf(v, nil, corev1.EventTypeNormal, "DataRetained", "Delete", "Zvol %s of pool %s was kept", v.Status.DatasetPath, v.Spec.PoolGUID)
+		r.Recorder.Eventf(v, nil, corev1.EventTypeNormal, "DataRetained", "Delete", "Dataset %s of pool %s was kept", v.Status.DatasetPath, v.Spec.PoolGUID)
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, poolTimeout)
@@ -96,20 +102,20 @@ func (r *Reconciler) uncarve(ctx context.Context, s *scope) error {
 	p, err := r.Locator.Pools.Working(ctx, v.Spec.PoolGUID)
 	if errors.Is(err, zfs.ErrNoPool) && v.Annotations[v1alpha1.AbandonDataAnnotation] == string(v.UID) {
 		r.Recorder.Eventf(v, nil, corev1.EventTypeWarning, "DataAbandoned", "Delete",
-			"Volume was let go without its pool %s: zvol %s was not destroyed", v.Spec.PoolGUID, v.Status.DatasetPath)
+			"Volume was let go without its pool %s: %s was not destroyed", v.Spec.PoolGUID, v.Status.DatasetPath)
 		return nil
 	}
 	if err != nil {
-		return stuck(waitForHost, fmt.Errorf("waits for the pool, to destroy the zvol: %w", err))
+		return stuck(waitForHost, fmt.Errorf("waits for the pool, to destroy the %s: %w", s.noun(), err))
 	}
 	var dependants *zfs.DependantsError
-	switch err := r.Locator.ZFS.Destroy(ctx, p, specOf(v), v.Status.DatasetGUID); {
+	switch err := r.Locator.ZFS.Destroy(ctx, p, r.Locator.specOf(v), v.Status.DatasetGUID); {
 	case errors.As(err, &dependants):
 		return r.dependants(ctx, dependants)
 	case errors.Is(err, zfs.ErrForeign), errors.Is(err, zfs.ErrDependants):
 		return stuck(waitForHost, fmt.Errorf("waits for a person: %w", err))
 	case err != nil:
-		return stuck(tryAgain, fmt.Errorf("waits for the zvol to be destroyed: %w", err))
+		return stuck(tryAgain, fmt.Errorf("waits for the %s to be destroyed: %w", s.noun(), err))
 	}
 	if v.Spec.SourceVolume != nil && !s.recorded() {
 		if err := r.Locator.ZFS.DestroySnapshot(ctx, p, copyOf(v)); err != nil {

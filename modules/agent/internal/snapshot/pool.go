@@ -16,14 +16,14 @@ func specOf(s *v1alpha1.Snapshot) zfs.SnapshotSpec {
 }
 
 func (r *Reconciler) takeOnPool(ctx context.Context, s *v1alpha1.Snapshot, v *v1alpha1.Volume) (taken, error) {
-	if v.Spec.Provenance != v1alpha1.ProvenanceDynamic || v.Spec.Type != v1alpha1.VolumeBlock {
-		return taken{}, terminal(v1alpha1.ReasonSourceUnsupported, "volumes of type %s and provenance %s have no snapshots", v.Spec.Type, v.Spec.Provenance)
+	if v.IsImported() {
+		return taken{}, terminal(v1alpha1.ReasonSourceUnsupported, "volumes of provenance %s have no snapshots", v.Spec.Provenance)
 	}
 	p, err := r.Pools.Working(ctx, v.Spec.PoolGUID)
 	if err != nil {
 		return taken{}, later(err)
 	}
-	of := zfs.Spec{ID: identity.ExternalID(string(v.UID)), UID: string(v.UID)}
+	of := zfs.Spec{ID: identity.ExternalID(string(v.UID)), UID: string(v.UID), Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem}
 	got, err := r.ZFS.Snapshot(ctx, p, of, v.Status.DatasetGUID, specOf(s))
 	return taken{name: got.Name, guid: got.GUID, size: got.SizeBytes, at: got.CreatedAt, pool: v.Spec.PoolGUID}, takeFailure(err)
 }

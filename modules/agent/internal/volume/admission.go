@@ -42,7 +42,7 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 	alone, shared := identity.AttachmentName(string(s.GetUID())), identity.SharedAttachmentName(string(s.GetUID()), a.Spec.NodeID)
 	mode, name, also := s.GetAccessMode(), alone, alone
 	switch {
-	case mode == v1alpha1.ReadWriteMany:
+	case v1alpha1.AttachesSideBySide(s):
 		name, also = shared, shared
 	case mode == v1alpha1.ReadOnlyMany && s.GetFilesystemStatus().Recovered():
 		name = shared
@@ -54,6 +54,9 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 		return fmt.Sprintf("the attachment is in namespace %q; it must be in the volume's, %q", a.Namespace, s.GetNamespace())
 	case a.Spec.HostNQN != identity.HostNQN(a.Spec.NodeID):
 		return fmt.Sprintf("hostNQN %q is not that of node %q, %q", a.Spec.HostNQN, a.Spec.NodeID, identity.HostNQN(a.Spec.NodeID))
+	case datasetOf(s) != nil:
+		_, rule := clientsOf(datasetOf(s), a)
+		return rule
 	}
 	return ""
 }

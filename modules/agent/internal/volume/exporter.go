@@ -16,7 +16,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/volumelock"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/nvmeof/spdk"
 )
 
 // Errors of Exporter, besides those of package export.
@@ -87,7 +86,7 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 	if err != nil {
 		return Outcome{}, err
 	}
-	if err := e.unused(devicePath); err != nil {
+	if err := e.unused(s, devicePath); err != nil {
 		return Outcome{}, err
 	}
 	last, known := e.last(v.UID)
@@ -103,7 +102,7 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 // onlyHosts tells whether the volumes differ in their hosts and in nothing else.
 func onlyHosts(a, b export.Volume) bool {
 	same := slices.Equal(a.Hosts, b.Hosts)
-	a.Hosts, b.Hosts = nil, nil
+	a.Hosts, a.Share.Clients, a.Share.Blank = b.Hosts, b.Share.Clients, b.Share.Blank
 	return !same && reflect.DeepEqual(a, b)
 }
 
@@ -133,9 +132,9 @@ func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (backend export.B
 
 // unused makes sure that the node itself does not use the slice: nvmet would
 // export it all the same (design.md §6).
-func (e *Exporter) unused(devicePath string) error {
-	if _, bdev := spdk.BdevOf(devicePath); bdev {
-		return nil // nobody on the node can open it, and SPDK gives it to one only
+func (e *Exporter) unused(s v1alpha1.Slice, devicePath string) error {
+	if s.GetTargetBackend() != v1alpha1.BackendKernel {
+		return nil // nobody on the node can open a bdev, and a dataset bears many users
 	}
 	uses, err := e.drives.Uses(filepath.Base(devicePath))
 	if err != nil {
@@ -172,7 +171,9 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		return export.Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
 	}
 	v := export.Volume{UID: s.GetUID(), DevicePath: devicePath, Portals: portals, Hosts: Hosts(s, attachments)}
-	if len(v.Hosts) > 0 {
+	if dataset := datasetOf(s); dataset != nil {
+		v.Share = shareOf(dataset, attachments)
+	} else if len(v.Hosts) > 0 {
 		v.Former = e.former(now, portals)
 	}
 	return v, nil

@@ -15,7 +15,8 @@ var ErrNoFinder = errors.New("this agent does not serve such volumes")
 
 // Finder finds the block devices that hold volumes. It makes nothing.
 type Finder interface {
-	// Device returns the path of the device that holds the volume now.
+	// Device returns the path of the device that holds the volume now, or the name of
+	// its dataset.
 	Device(ctx context.Context, s v1alpha1.Slice) (string, error)
 	// Survey is Device for many volumes, at the price of one read of each drive or
 	// pool. What it returns is used by one goroutine, and soon.
@@ -54,8 +55,7 @@ func (f Finders) Survey(ctx context.Context) func(v1alpha1.Slice) (string, error
 	}
 }
 
-// Slices lists all volumes of this node that are exported as block devices. The
-// cache holds no others.
+// Slices lists all volumes of this node. The cache holds no others.
 func Slices(ctx context.Context, cache client.Reader, which ...client.ListOption) ([]v1alpha1.Slice, error) {
 	var partitions v1alpha1.NVMePartitionList
 	if err := cache.List(ctx, &partitions, which...); err != nil {
@@ -70,9 +70,7 @@ func Slices(ctx context.Context, cache client.Reader, which ...client.ListOption
 		out = append(out, &partitions.Items[i])
 	}
 	for i := range volumes.Items {
-		if v := &volumes.Items[i]; v.Spec.Type == v1alpha1.VolumeBlock {
-			out = append(out, v)
-		}
+		out = append(out, &volumes.Items[i])
 	}
 	return out, nil
 }

@@ -172,7 +172,7 @@ func (r *Restore) find(ctx context.Context, s v1alpha1.Slice) (*export.Volume, e
 	if err != nil {
 		return nil, named(err)
 	}
-	if err := r.exporter.unused(path); err != nil {
+	if err := r.exporter.unused(s, path); err != nil {
 		return nil, named(err)
 	}
 	v, err := r.exporter.desired(ctx, s, path, r.exporter.portals)

@@ -4,45 +4,98 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"strconv"
 )
 
-// Create makes sure that the zvol exists, and returns it. One that exists already
+// Create makes sure that the volume exists, and returns it. One that exists already
 // stays as it is, whatever its size. ErrForeign: the name is taken by another one.
+// ErrKeyMissing, ErrKeyRefused: it is to be encrypted, and nothing was made.
 func (m *Manager) Create(ctx context.Context, p Pool, s Spec) (Volume, error) {
 	v, err := onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.create(ctx, p, s) })
 	if err != nil {
-		return Volume{}, fmt.Errorf("make zvol %s on pool %s: %w", s.ID, p, err)
+		return Volume{}, fmt.Errorf("make %s on pool %s: %w", s, p, err)
 	}
 	return v, nil
 }
 
 func (m *Manager) create(ctx context.Context, p Pool, s Spec) (Volume, error) {
-	v, err := m.find(ctx, p, s.ID, s.UID)
+	v, err := m.find(ctx, p, s)
 	if !errors.Is(err, ErrNotFound) {
 		return v, err
 	}
-	for _, parent := range []string{p.Name + root, p.Name + blocks} {
+	size := strconv.FormatInt(s.SizeBytes, 10)
+	args := []string{"create", "-V", size}
+	if s.Filesystem {
+		args = []string{"create", "-u", "-o", "refquota=" + size, "-o", "refreservation=" + size}
+	}
+	args = append(args, s.options()...)
+	if s.BlockSize != 0 {
+		args = append(args, "-o", "volblocksize="+strconv.FormatInt(int64(s.BlockSize), 10))
+	}
+	var key []byte
+	if s.Key != nil {
+		if key, err = s.Key.read(ctx); err != nil {
+			return Volume{}, err
+		}
+		args = append(args, "-o", "encryption=aes-256-gcm", "-o", "keyformat=raw", "-o", "keylocation=prompt")
+	}
+	for _, parent := range []string{p.Name + root, path.Dir(s.On(p))} {
 		if err := m.parent(ctx, parent); err != nil {
 			return Volume{}, err
 		}
 	}
-	// Nothing of this node shall look for partitions in it.
-	args := []string{"create", "-V", strconv.FormatInt(s.SizeBytes, 10), "-o", UIDProperty + "=" + s.UID, "-o", "volmode=dev"}
-	if s.BlockSize != 0 {
-		args = append(args, "-o", "volblocksize="+strconv.FormatInt(int64(s.BlockSize), 10))
+	if _, err := m.feed(ctx, key, "zfs", append(args, "--", s.On(p))...); err != nil {
+		return Volume{}, err
 	}
+	return m.sized(ctx, p, s)
+}
+
+// options are the properties of a volume, whether it begins empty or as a clone. Nothing
+// of this node shall look for partitions in a zvol, and ZFS shall not mount a filesystem.
+func (s Spec) options() []string {
+	hidden := "volmode=dev"
+	if s.Filesystem {
+		hidden = "canmount=noauto"
+	}
+	args := []string{"-o", UIDProperty + "=" + s.UID, "-o", hidden}
 	if s.Compression != "" {
 		args = append(args, "-o", "compression="+s.Compression)
 	}
-	if _, err := m.run(ctx, "zfs", append(args, "--", p.Dataset(s.ID))...); err != nil {
-		return Volume{}, err
-	}
-	v, err = m.find(ctx, p, s.ID, s.UID)
+	return args
+}
+
+// sized reads back that the volume is as large as the spec asks.
+func (m *Manager) sized(ctx context.Context, p Pool, s Spec) (Volume, error) {
+	v, err := m.find(ctx, p, s)
 	if err == nil && v.SizeBytes < s.SizeBytes {
-		err = fmt.Errorf("%s has %d bytes after it was made with %d", v.Dataset, v.SizeBytes, s.SizeBytes)
+		err = fmt.Errorf("%s has %d bytes after it was given %d", v.Dataset, v.SizeBytes, s.SizeBytes)
 	}
 	return v, err
+}
+
+// enlarge gives a volume that size in bytes, unless it has it.
+func (m *Manager) enlarge(ctx context.Context, v Volume, size int64) error {
+	set := func(property string, bytes int64) error {
+		_, err := m.run(ctx, "zfs", "set", property+"="+strconv.FormatInt(bytes, 10), v.Dataset)
+		return err
+	}
+	switch {
+	case v.SizeBytes >= size:
+		return nil
+	case !v.Filesystem:
+		return set("volsize", size)
+	}
+	// ZFS takes no reservation above the quota. A quota without its reservation would let
+	// the filesystem take what is promised to others.
+	if err := set("refquota", size); err != nil {
+		return err
+	}
+	err := set("refreservation", size)
+	if err != nil && v.SizeBytes > 0 {
+		return errors.Join(err, set("refquota", v.SizeBytes))
+	}
+	return err
 }
 
 // parent makes sure that a dataset exists which holds others. It is never mounted.
@@ -54,43 +107,40 @@ func (m *Manager) parent(ctx context.Context, name string) error {
 	return err
 }
 
-// Grow makes the zvol at least as large as the spec asks, while it is in use, and
+// Grow makes the volume at least as large as the spec asks, while it is in use, and
 // returns it as it was read back. It is never made smaller.
 func (m *Manager) Grow(ctx context.Context, p Pool, s Spec) (Volume, error) {
 	v, err := onPool(ctx, m, p, func(ctx context.Context) (Volume, error) {
-		v, err := m.find(ctx, p, s.ID, s.UID)
+		v, err := m.find(ctx, p, s)
 		if err != nil || v.SizeBytes >= s.SizeBytes {
 			return v, err
 		}
-		if _, err := m.run(ctx, "zfs", "set", "volsize="+strconv.FormatInt(s.SizeBytes, 10), v.Dataset); err != nil {
+		if err := m.enlarge(ctx, v, s.SizeBytes); err != nil {
 			return Volume{}, err
 		}
-		if v, err = m.find(ctx, p, s.ID, s.UID); err == nil && v.SizeBytes < s.SizeBytes {
-			err = fmt.Errorf("%s has %d bytes after it was grown to %d", v.Dataset, v.SizeBytes, s.SizeBytes)
-		}
-		return v, err
+		return m.sized(ctx, p, s)
 	})
 	if err != nil {
-		return Volume{}, fmt.Errorf("grow zvol %s on pool %s: %w", s.ID, p, err)
+		return Volume{}, fmt.Errorf("grow %s on pool %s: %w", s, p, err)
 	}
 	return v, nil
 }
 
-// Destroy makes sure that the zvol does not exist, and reads back that it is gone.
-// guid is its recorded GUID, or "" when none was recorded. A zvol of that name with
+// Destroy makes sure that the volume does not exist, and reads back that it is gone.
+// guid is its recorded GUID, or "" when none was recorded. A volume of that name with
 // another GUID and another owner is not this one, and stays. ErrBusy: something has
 // it open. DependantsError: it has snapshots that no clone can take over. ErrForeign:
 // GUID and owner contradict each other, which a person has to settle.
 func (m *Manager) Destroy(ctx context.Context, p Pool, s Spec, guid string) error {
 	_, err := onPool(ctx, m, p, func(ctx context.Context) (struct{}, error) { return struct{}{}, m.destroy(ctx, p, s, guid) })
 	if err != nil {
-		return fmt.Errorf("destroy zvol %s on pool %s: %w", s.ID, p, err)
+		return fmt.Errorf("destroy %s on pool %s: %w", s, p, err)
 	}
 	return nil
 }
 
 func (m *Manager) destroy(ctx context.Context, p Pool, s Spec, guid string) error {
-	switch v, err := m.find(ctx, p, s.ID, s.UID); {
+	switch v, err := m.find(ctx, p, s); {
 	case errors.Is(err, ErrNotFound):
 		return nil
 	case errors.Is(err, ErrForeign) && v.GUID != guid:
@@ -100,19 +150,19 @@ func (m *Manager) destroy(ctx context.Context, p Pool, s Spec, guid string) erro
 	case guid != "" && v.GUID != guid:
 		return otherGUID(v.Dataset, v.GUID, guid)
 	}
-	if err := m.disinherit(ctx, p, p.Dataset(s.ID)); err != nil {
+	if err := m.disinherit(ctx, p, s.On(p)); err != nil {
 		return err
 	}
-	if _, err := m.run(ctx, "zfs", "destroy", "--", p.Dataset(s.ID)); err != nil {
+	if _, err := m.run(ctx, "zfs", "destroy", "--", s.On(p)); err != nil {
 		return err
 	}
-	switch _, err := m.find(ctx, p, s.ID, s.UID); {
+	switch _, err := m.find(ctx, p, s); {
 	case errors.Is(err, ErrNotFound):
 		return nil
 	case err != nil:
 		return fmt.Errorf("read back: %w", err)
 	}
-	return fmt.Errorf("%s is still there after it was destroyed", p.Dataset(s.ID))
+	return fmt.Errorf("%s is still there after it was destroyed", s.On(p))
 }
 
 // Device returns the block device of the zvol; it awaits the link that udev makes

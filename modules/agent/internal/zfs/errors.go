@@ -37,6 +37,8 @@ var (
 	ErrHeld = errors.New("snapshot is held")
 	// ErrKeyMissing: the dataset is encrypted and its key is not loaded.
 	ErrKeyMissing = errors.New("encryption key is not loaded")
+	// ErrKeyRefused: the key is another one than that of the dataset, or is none.
+	ErrKeyRefused = errors.New("encryption key was refused")
 	// ErrRefused: ZFS can never do what was asked.
 	ErrRefused = errors.New("refused by ZFS")
 	// ErrForeign: a dataset of that name exists and is not the volume's.
@@ -83,6 +85,9 @@ var said = []struct {
 	{"filesystem already mounted", ErrBusy},
 	{"encryption key not loaded", ErrKeyMissing},
 	{"Key must be loaded", ErrKeyMissing},
+	{"Key already loaded", ErrExists},
+	{"Incorrect key provided", ErrKeyRefused},
+	{"Raw key too", ErrKeyRefused},
 	{"permission denied", ErrKeyMissing},
 	{"I/O error", ErrUnhealthy},
 	{"bad volume size", ErrRefused},

@@ -5,25 +5,25 @@ import (
 	"fmt"
 )
 
-// Modify makes sure that the zvol has the compression of the spec, and returns it as
+// Modify makes sure that the volume has the compression of the spec, and returns it as
 // it was read back. What was written before stays as it is. ErrRefused: ZFS does not
 // take the value.
 func (m *Manager) Modify(ctx context.Context, p Pool, s Spec) (Volume, error) {
 	v, err := onPool(ctx, m, p, func(ctx context.Context) (Volume, error) {
-		v, err := m.find(ctx, p, s.ID, s.UID)
+		v, err := m.find(ctx, p, s)
 		if err != nil || SameCompression(v.Compression, s.Compression) {
 			return v, err
 		}
 		if _, err := m.run(ctx, "zfs", "set", "compression="+s.Compression, v.Dataset); err != nil {
 			return Volume{}, err
 		}
-		if v, err = m.find(ctx, p, s.ID, s.UID); err == nil && !SameCompression(v.Compression, s.Compression) {
+		if v, err = m.find(ctx, p, s); err == nil && !SameCompression(v.Compression, s.Compression) {
 			err = fmt.Errorf("%s has compression %s after it was set to %s", v.Dataset, v.Compression, s.Compression)
 		}
 		return v, err
 	})
 	if err != nil {
-		return Volume{}, fmt.Errorf("modify zvol %s on pool %s: %w", s.ID, p, err)
+		return Volume{}, fmt.Errorf("modify %s on pool %s: %w", s, p, err)
 	}
 	return v, nil
 }

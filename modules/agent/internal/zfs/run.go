@@ -11,9 +11,14 @@ import (
 // run starts a program of ZFS and returns the lines that it printed. The caller
 // holds the lock of what the program works on.
 func (m *Manager) run(ctx context.Context, name string, args ...string) ([]string, error) {
+	return m.feed(ctx, nil, name, args...)
+}
+
+// feed is run for a program that reads its standard input.
+func (m *Manager) feed(ctx context.Context, stdin []byte, name string, args ...string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
-	result, err := m.runner.Run(ctx, command.New(name, args...))
+	result, err := m.runner.Run(ctx, command.New(name, args...).WithStdin(string(stdin)))
 	if err != nil {
 		return nil, Classify(err)
 	}

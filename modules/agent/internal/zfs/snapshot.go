@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -20,13 +21,13 @@ type SnapshotSpec struct {
 
 // Snapshot is a snapshot that exists.
 type Snapshot struct {
-	// Name is its full name. It changes when another zvol takes it over.
+	// Name is its full name. It changes when another volume takes it over.
 	Name string
 	// GUID is what ZFS knows it by, for its whole life.
 	GUID string
 	// UID of the object that it says it belongs to; "" when it does not say so.
 	UID string
-	// SizeBytes is that of the zvol when the snapshot was taken.
+	// SizeBytes is that of the volume when the snapshot was taken.
 	SizeBytes int64
 	CreatedAt time.Time
 	// Deferred is true when it goes as soon as nothing was cloned from it any more.
@@ -35,10 +36,14 @@ type Snapshot struct {
 	Clones []string
 }
 
-// snapshotProperties are what is read of a snapshot.
-const snapshotProperties = "guid,volsize,creation,defer_destroy,clones," + UIDProperty
+// sizeProperty has the size in bytes of a filesystem when its snapshot was taken; ZFS
+// keeps that for zvols only.
+const sizeProperty = "distort:size"
 
-// DependantsError is what keeps a zvol: snapshots that no other zvol of DISTORT can
+// snapshotProperties are what is read of a snapshot.
+const snapshotProperties = "guid,volsize,creation,defer_destroy,clones," + sizeProperty + "," + UIDProperty
+
+// DependantsError is what keeps a volume: snapshots that no other volume of DISTORT can
 // take over. It is an ErrDependants.
 type DependantsError struct {
 	Dataset   string
@@ -56,9 +61,9 @@ func (e *DependantsError) Error() string {
 // Is makes it an ErrDependants.
 func (e *DependantsError) Is(target error) bool { return target == ErrDependants }
 
-// Snapshot makes sure that the snapshot of the zvol exists, and returns it. guid is
-// the recorded GUID of the zvol. A snapshot that exists already stays as it is. Errors:
-// ErrNotFound and ErrForeign of the zvol, ErrForeign: the snapshot's name is taken by
+// Snapshot makes sure that the snapshot of the volume exists, and returns it. guid is
+// the recorded GUID of the volume. A snapshot that exists already stays as it is. Errors:
+// ErrNotFound and ErrForeign of the volume, ErrForeign: the snapshot's name is taken by
 // another one. ErrNoSpace.
 func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s SnapshotSpec) (Snapshot, error) {
 	got, err := onPool(ctx, m, p, func(ctx context.Context) (Snapshot, error) {
@@ -66,32 +71,36 @@ func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s 
 		if !errors.Is(err, ErrNotFound) {
 			return got, err
 		}
-		v, err := m.find(ctx, p, of.ID, of.UID)
+		v, err := m.find(ctx, p, of)
 		if err == nil && v.GUID != guid {
 			err = otherGUID(v.Dataset, v.GUID, guid)
 		}
 		if err != nil {
 			return Snapshot{}, err
 		}
-		if _, err := m.run(ctx, "zfs", "snapshot", "-o", UIDProperty+"="+s.UID, "--", v.Dataset+"@"+s.ID); err != nil {
+		args := []string{"snapshot", "-o", UIDProperty + "=" + s.UID}
+		if v.Filesystem {
+			args = append(args, "-o", sizeProperty+"="+strconv.FormatInt(v.SizeBytes, 10))
+		}
+		if _, err := m.run(ctx, "zfs", append(args, "--", v.Dataset+"@"+s.ID)...); err != nil {
 			return Snapshot{}, err
 		}
 		return m.findSnapshot(ctx, p, s)
 	})
 	if err != nil {
-		return Snapshot{}, fmt.Errorf("take snapshot %s of zvol %s on pool %s: %w", s.ID, of.ID, p, err)
+		return Snapshot{}, fmt.Errorf("take snapshot %s of %s on pool %s: %w", s.ID, of, p, err)
 	}
 	return got, nil
 }
 
-// FindSnapshot returns the snapshot of the object with this UID, whichever zvol has
+// FindSnapshot returns the snapshot of the object with this UID, whichever volume has
 // it now: ErrNotFound, ErrForeign.
 func (m *Manager) FindSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Snapshot, error) {
 	return onPool(ctx, m, p, func(ctx context.Context) (Snapshot, error) { return m.findSnapshot(ctx, p, s) })
 }
 
 // DestroySnapshot makes sure that the snapshot does not exist, or that it goes with
-// the last zvol that was cloned from it, and reads that back. A snapshot of that name
+// the last volume that was cloned from it, and reads that back. A snapshot of that name
 // with another owner is not this one, and stays. ErrForeign: GUID and owner
 // contradict each other, which a person has to settle. ErrHeld: somebody holds it.
 func (m *Manager) DestroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) error {
@@ -125,11 +134,11 @@ func (m *Manager) destroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) e
 	}
 }
 
-// findSnapshot reads all snapshots of the pool's zvols at once: a promotion moves
-// them from one zvol to another. One that says it is the object's comes before others
+// findSnapshot reads all snapshots of the pool's volumes at once: a promotion moves
+// them from one volume to another. One that says it is the object's comes before others
 // of its name.
 func (m *Manager) findSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Snapshot, error) {
-	all, err := m.snapshots(ctx, p, "-r", "-t", "snapshot", snapshotProperties, "--", p.Name+blocks)
+	all, err := m.snapshots(ctx, p, "-r", "-t", "snapshot", snapshotProperties, "--", p.Name+root)
 	if err != nil {
 		return Snapshot{}, err
 	}
@@ -149,8 +158,8 @@ func (m *Manager) findSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Sna
 	return foreign, err
 }
 
-// snapshots reads those of zvols that `zfs get` lists with these arguments, for each
-// zvol in the order in which they were taken.
+// snapshots reads those of volumes that `zfs get` lists with these arguments, for each
+// volume in the order in which they were taken.
 func (m *Manager) snapshots(ctx context.Context, p Pool, args ...string) ([]Snapshot, error) {
 	found, err := m.get(ctx, args...)
 	if errors.Is(err, ErrNotFound) {
@@ -161,9 +170,6 @@ func (m *Manager) snapshots(ctx context.Context, p Pool, args ...string) ([]Snap
 	}
 	var out []Snapshot
 	for _, d := range found {
-		if d.values["volsize"] == "-" {
-			continue // of a dataset that holds zvols: whoever takes snapshots of a whole pool has them
-		}
 		s := Snapshot{Name: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Deferred: d.values["defer_destroy"] == "on"}
 		if clones := d.values["clones"]; clones != "" && clones != "-" {
 			s.Clones = strings.Split(clones, ",")
@@ -173,8 +179,14 @@ func (m *Manager) snapshots(ctx context.Context, p Pool, args ...string) ([]Snap
 			return nil, err
 		}
 		s.CreatedAt = time.Unix(created, 0)
-		if s.SizeBytes, err = d.number("volsize"); err != nil {
-			return nil, err
+		// What somebody else took of a filesystem has neither.
+		for _, size := range []string{sizeProperty, "volsize"} {
+			if d.values[size] == "-" {
+				continue
+			}
+			if s.SizeBytes, err = d.number(size); err != nil {
+				return nil, err
+			}
 		}
 		out = append(out, s)
 	}

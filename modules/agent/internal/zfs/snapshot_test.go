@@ -18,7 +18,7 @@ var (
 // take takes a snapshot of the first zvol.
 func take(t *testing.T, m *zfs.Manager, p zfs.Pool, s zfs.SnapshotSpec) (zfs.Snapshot, error) {
 	t.Helper()
-	v, err := m.Find(t.Context(), p, spec.ID, spec.UID)
+	v, err := m.Find(t.Context(), p, spec)
 	if err != nil {
 		return zfs.Snapshot{}, err
 	}
@@ -212,11 +212,11 @@ func TestAnHeirTakesAllOlderSnapshots(t *testing.T) {
 		t.Error(err)
 	}
 	for _, s := range []zfs.SnapshotSpec{snap, later} {
-		if got, err := m.FindSnapshot(t.Context(), p, s); err != nil || !strings.HasPrefix(got.Name, p.Dataset(third.ID)+"@") {
+		if got, err := m.FindSnapshot(t.Context(), p, s); err != nil || !strings.HasPrefix(got.Name, third.On(p)+"@") {
 			t.Errorf("snapshot %s is now %q, %v", s.ID, got.Name, err)
 		}
 	}
-	if v, err := m.Find(t.Context(), p, clone.ID, clone.UID); err != nil || v.SizeBytes != clone.SizeBytes {
+	if v, err := m.Find(t.Context(), p, clone); err != nil || v.SizeBytes != clone.SizeBytes {
 		t.Errorf("the other clone: %+v, %v", v, err)
 	}
 }

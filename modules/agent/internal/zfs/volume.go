@@ -1,20 +1,23 @@
 package zfs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"strconv"
 	"strings"
 )
 
-// The datasets that hold the zvols of DISTORT, below the pool.
+// The datasets that hold the volumes of DISTORT, below the pool.
 const (
-	root   = "/distort"
-	blocks = root + "/block"
+	root        = "/distort"
+	blocks      = root + "/block"
+	filesystems = root + "/fs"
 )
 
-// Spec is a zvol that should exist.
+// Spec is a zvol or filesystem that should exist.
 type Spec struct {
 	// ID names it (identity.ExternalID).
 	ID string
@@ -26,27 +29,65 @@ type Spec struct {
 	BlockSize int32
 	// Compression is the property of that name; "" means that of the pool.
 	Compression string
+	// Filesystem asks for one, and not for a zvol.
+	Filesystem bool
+	// Adopted is the name below the pool of a dataset that somebody else made; it does
+	// not say whose it is.
+	Adopted string
+	// Key reads the key that it is encrypted with; nil when it has none of its own.
+	Key Key
 }
 
-// Volume is a zvol that exists.
+// On is its full name on the pool.
+func (s Spec) On(p Pool) string {
+	switch {
+	case s.Adopted != "":
+		return p.Name + "/" + s.Adopted
+	case s.Filesystem:
+		return p.Name + filesystems + "/" + s.ID
+	}
+	return p.Name + blocks + "/" + s.ID
+}
+
+// String names it in errors.
+func (s Spec) String() string { return Noun(s.Filesystem) + " " + cmp.Or(s.Adopted, s.ID) }
+
+// Noun is what people call a volume that is a filesystem, or is none.
+func Noun(filesystem bool) string {
+	if filesystem {
+		return "dataset"
+	}
+	return "zvol"
+}
+
+// Volume is a zvol or filesystem that exists.
 type Volume struct {
 	// Dataset is its full name.
 	Dataset string
 	// GUID is what ZFS knows it by, for its whole life.
 	GUID string
 	// UID of the object that it says it belongs to; "" when it does not say so.
-	UID       string
+	UID string
+	// Filesystem is false for a zvol.
+	Filesystem bool
+	// SizeBytes of a filesystem is what it may hold and has reserved.
 	SizeBytes int64
 	BlockSize int64
+	// EncryptionRoot is the dataset whose key opens it, "" when it is not encrypted;
+	// Locked tells that this key is not loaded.
+	EncryptionRoot string
+	Locked         bool
 	// Compression is the property of that name, as ZFS prints it.
 	Compression string
 }
 
-// Dataset is the name of a zvol on the pool.
-func (p Pool) Dataset(id string) string { return p.Name + blocks + "/" + id }
+// holds tells whether a dataset lies where DISTORT makes volumes.
+func (p Pool) holds(name string) bool {
+	return path.Dir(name) == p.Name+blocks || path.Dir(name) == p.Name+filesystems
+}
 
 // properties are what is read of a dataset, in this order.
-const properties = "type,guid,available,volsize,volblocksize,compression," + UIDProperty
+const properties = "type,guid,available,volsize,volblocksize,referenced,refquota,refreservation,compression,encryptionroot,keystatus," + UIDProperty
 
 // dataset is one dataset with its properties as ZFS prints them.
 type dataset struct {
@@ -78,15 +119,38 @@ func (m *Manager) get(ctx context.Context, args ...string) ([]dataset, error) {
 	return out, nil
 }
 
-// volume is the dataset as a zvol.
+// volume is the dataset as a volume.
 func (d dataset) volume() (Volume, error) {
-	v := Volume{Dataset: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Compression: d.values["compression"]}
-	var err error
-	if v.SizeBytes, err = d.number("volsize"); err != nil {
-		return Volume{}, err
+	v := Volume{
+		Dataset: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Compression: d.values["compression"],
+		Filesystem: d.values["type"] == "filesystem", Locked: d.values["keystatus"] == "unavailable",
+		EncryptionRoot: strings.TrimPrefix(d.values["encryptionroot"], "-"),
 	}
-	v.BlockSize, err = d.number("volblocksize")
+	if v.Filesystem {
+		quota, reserved, err := d.numbers("refquota", "refreservation")
+		v.SizeBytes = min(quota, reserved)
+		return v, err
+	}
+	var err error
+	v.SizeBytes, v.BlockSize, err = d.numbers("volsize", "volblocksize")
 	return v, err
+}
+
+// room is what a filesystem can hold in bytes, whether that is reserved or not.
+func (d dataset) room() (int64, error) {
+	if quota, err := d.number("refquota"); err != nil || quota > 0 {
+		return quota, err
+	}
+	used, left, err := d.numbers("referenced", "available")
+	return used + left, err
+}
+
+func (d dataset) numbers(first, second string) (a, b int64, err error) {
+	if a, err = d.number(first); err != nil {
+		return 0, 0, err
+	}
+	b, err = d.number(second)
+	return a, b, err
 }
 
 func (d dataset) number(property string) (int64, error) {
@@ -97,10 +161,8 @@ func (d dataset) number(property string) (int64, error) {
 	return n, nil
 }
 
-// find reads one zvol. ErrNotFound: there is none. ErrForeign: there is a dataset
-// of that name which does not belong to the object with this UID.
-func (m *Manager) find(ctx context.Context, p Pool, id, uid string) (Volume, error) {
-	name := p.Dataset(id)
+// one reads the dataset of that name: ErrNotFound.
+func (m *Manager) one(ctx context.Context, p Pool, name string) (dataset, error) {
 	found, err := m.get(ctx, properties, "--", name)
 	if errors.Is(err, ErrNotFound) {
 		// So ZFS also says when the whole pool is gone.
@@ -109,34 +171,44 @@ func (m *Manager) find(ctx context.Context, p Pool, id, uid string) (Volume, err
 		}
 	}
 	if err != nil {
-		return Volume{}, err
+		return dataset{}, err
 	}
 	if len(found) != 1 || found[0].name != name {
-		return Volume{}, fmt.Errorf("ZFS answered %+v when it was asked for %s", found, name)
+		return dataset{}, fmt.Errorf("ZFS answered %+v when it was asked for %s", found, name)
 	}
-	if t := found[0].values["type"]; t != "volume" {
-		return Volume{Dataset: name, GUID: found[0].values["guid"]}, fmt.Errorf("%w: %s is a %s", ErrForeign, name, t)
-	}
-	v, err := found[0].volume()
+	return found[0], nil
+}
+
+// find reads one volume. ErrNotFound: there is none. ErrForeign: there is a dataset
+// of that name which is of another type, or belongs to another object.
+func (m *Manager) find(ctx context.Context, p Pool, s Spec) (Volume, error) {
+	d, err := m.one(ctx, p, s.On(p))
 	if err != nil {
 		return Volume{}, err
 	}
-	if v.UID != uid {
-		return v, fmt.Errorf("%w: property %s of %s is %q, not %q", ErrForeign, UIDProperty, name, v.UID, uid)
+	v, err := d.volume()
+	switch {
+	case err != nil:
+	case v.Filesystem != s.Filesystem:
+		err = fmt.Errorf("%w: %s is a %s", ErrForeign, d.name, d.values["type"])
+	case s.Adopted == "" && v.UID != s.UID:
+		err = fmt.Errorf("%w: property %s of %s is %q, not %q", ErrForeign, UIDProperty, d.name, v.UID, s.UID)
+	case s.Adopted != "" && v.Filesystem:
+		v.SizeBytes, err = d.room()
 	}
-	return v, nil
+	return v, err
 }
 
-// Find returns the zvol of the object with this UID: ErrNotFound, ErrForeign.
-func (m *Manager) Find(ctx context.Context, p Pool, id, uid string) (Volume, error) {
-	return onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.find(ctx, p, id, uid) })
+// Find returns the volume of the spec: ErrNotFound, ErrForeign.
+func (m *Manager) Find(ctx context.Context, p Pool, s Spec) (Volume, error) {
+	return onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.find(ctx, p, s) })
 }
 
 // Sample is one look at a pool.
 type Sample struct {
 	// FreeBytes is what new volumes can take, quotas considered.
 	FreeBytes int64
-	// Volumes are the zvols of DISTORT.
+	// Volumes are those that DISTORT made.
 	Volumes []Volume
 	// Others are the datasets below DISTORT's that are not.
 	Others []string
@@ -168,7 +240,8 @@ func (m *Manager) sample(ctx context.Context, p Pool) (Sample, error) {
 			if s.FreeBytes, err = d.number("available"); err != nil {
 				return Sample{}, err
 			}
-		case d.values["type"] == "volume" && d.values[UIDProperty] != "" && strings.HasPrefix(name, p.Name+blocks+"/"):
+		case name == p.Name+filesystems:
+		case d.values[UIDProperty] != "" && p.holds(name):
 			v, err := d.volume()
 			if err != nil {
 				return Sample{}, err

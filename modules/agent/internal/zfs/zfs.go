@@ -1,11 +1,11 @@
-// Package zfs makes zvols on the pools of this node with the programs zpool and
-// zfs.
+// Package zfs makes zvols and filesystems on the pools of this node with the programs
+// zpool and zfs.
 //
 // What keeps it safe, with the measurements in the repository's fact sheet:
 //   - a pool is known by its GUID; its name is taken from ZFS each time;
-//   - a volume is the zvol <pool>/distort/block/<id> whose local user property
+//   - a volume is <pool>/distort/{block,fs}/<id>, whose local user property
 //     distort:volume-uid has the UID of the volume's object, set by the same call
-//     that makes the zvol. What lacks it is never changed;
+//     that makes it. What lacks it is never changed, unless it was adopted;
 //   - programs are started without a shell and answer in their scripted format;
 //     what they refuse is told apart by its text, because codes do not tell;
 //   - a program that hangs in the kernel keeps its own pool locked and nothing else;

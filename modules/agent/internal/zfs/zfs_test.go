@@ -342,7 +342,7 @@ func TestPoolThatHangsBlocksNothingElse(t *testing.T) {
 	}
 	short, stop := context.WithCancel(t.Context())
 	stop()
-	if _, err := m.Find(short, zfs.Pool{GUID: "1", Name: "bad"}, "vol-1", "uid-1"); !errors.Is(err, context.Canceled) {
+	if _, err := m.Find(short, zfs.Pool{GUID: "1", Name: "bad"}, zfs.Spec{ID: "vol-1", UID: "uid-1"}); !errors.Is(err, context.Canceled) {
 		t.Errorf("the same pool: %v", err)
 	}
 	close(r.release)

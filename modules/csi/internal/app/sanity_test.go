@@ -16,6 +16,7 @@ import (
 	"github.com/onsi/ginkgo/v2"
 	"github.com/onsi/ginkgo/v2/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -28,13 +29,14 @@ import (
 // canary is in every secret that csi-sanity sends.
 const canary = "canary-c0ffee"
 
-// envSanityBackend is the target-backend of the volumes that TestSanity makes.
+// envSanityBackend is the target-backend of the volumes that TestSanity makes, and after
+// a slash their transport if that is not tcp.
 const envSanityBackend = "TEST_SANITY_TARGET_BACKEND"
 
 // TestSanityOfOtherBackends runs TestSanity with their volumes, each in a process of its
 // own: a suite of csi-sanity runs once in a process.
 func TestSanityOfOtherBackends(t *testing.T) {
-	for _, backend := range []string{"spdk", "zfs"} {
+	for _, backend := range []string{"spdk", "zfs", "zfs/nfs"} {
 		t.Run(backend, func(t *testing.T) {
 			self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSanity$", "-test.count=1")
 			self.Env = append(os.Environ(), envSanityBackend+"="+backend)
@@ -49,10 +51,11 @@ func TestSanityOfOtherBackends(t *testing.T) {
 // API server with a stub for manager and agent, and a host in memory whose
 // kernel reaches what the stub exports.
 func TestSanity(t *testing.T) {
-	backend := cmp.Or(os.Getenv(envSanityBackend), "kernel")
+	backend, transport, _ := strings.Cut(cmp.Or(os.Getenv(envSanityBackend), "kernel"), "/")
 	const node, most = "sanity-node", 3
 	labelled(t, node, "rack-1")
 	server.Consumer(t, node, most)
+	server.Addressed(t, node, "", "fd00::2")
 	o := options(t, app.ModeAll, node)
 	o.MaxVolumes = most
 	o.DefaultNetworkDomain = "rack-1" // csi-sanity asks for volumes where its node is
@@ -65,7 +68,7 @@ func TestSanity(t *testing.T) {
 	config.Address = o.Endpoint
 	config.TargetPath = filepath.Join(dir, "mount")
 	config.StagingPath = filepath.Join(dir, "staging")
-	config.TestVolumeParameters = map[string]string{"target-backend": backend, "transport": "tcp"}
+	config.TestVolumeParameters = map[string]string{"target-backend": backend, "transport": cmp.Or(transport, "tcp")}
 	config.TestVolumeMutableParameters = map[string]map[string]string{"zfs": {"compression": "zstd"}, "spdk": {"rw-ios-per-sec": "5000"}}[backend]
 	config.TestNodeVolumeAttachLimit = true
 	config.SecretsFile = secrets(t)
@@ -109,6 +112,9 @@ func TestSanity(t *testing.T) {
 func (h *host) targets(pools bool) controlplanetest.Behaviour {
 	admitted := map[string][]string{} // host NQNs by volume; the stub has one worker
 	export := func(v v1alpha1.Slice) error {
+		if v.GetTransport() == v1alpha1.TransportNFS {
+			return nil
+		}
 		uid := string(v.GetUID())
 		return h.kernel.Export(initiatortest.Volume{
 			NQN: v.GetNQN(), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid), Size: v.GetActualSize(),

@@ -45,7 +45,7 @@ func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerEx
 // be lost (known fault EX1). A node that connects later sees the new size.
 func (s *Server) nodeExpands(ctx context.Context, p v1alpha1.Slice) (bool, error) {
 	if p.GetAccessType() == v1alpha1.AccessMount {
-		return true, nil
+		return p.GetTransport() != v1alpha1.TransportNFS, nil
 	}
 	attached, err := s.cachedAttachments(ctx, string(p.GetUID()))
 	return len(attached) > 0, err
@@ -94,6 +94,8 @@ func expandable(p v1alpha1.Slice, limit int64) error {
 	switch allocated := p.GetActualSize(); {
 	case p.GetDeletionTimestamp() != nil:
 		return refusef(errState, "the volume is being deleted")
+	case p.IsImported():
+		return refusef(errState, "the volume was imported, and keeps its size")
 	case allocated == 0:
 		return refusef(errNotYet, "the volume is not made yet: %s", progress(p))
 	case limit > 0 && allocated > limit:

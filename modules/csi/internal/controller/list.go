@@ -102,9 +102,7 @@ func (s *Server) all(ctx context.Context) ([]v1alpha1.Slice, error) {
 		all = append(all, &partitions.Items[i])
 	}
 	for i := range volumes.Items {
-		if v := &volumes.Items[i]; v.Spec.Type == v1alpha1.VolumeBlock {
-			all = append(all, v)
-		}
+		all = append(all, &volumes.Items[i])
 	}
 	return all, nil
 }

@@ -70,7 +70,7 @@ func modifiable(p v1alpha1.Slice) error {
 	if p.GetDeletionTimestamp() != nil {
 		return refusef(errState, "the volume is being deleted")
 	}
-	if v, ok := p.(*v1alpha1.Volume); ok && v.Spec.Provenance == v1alpha1.ProvenanceImported {
+	if p.IsImported() {
 		return refusef(errState, "the volume was imported: its properties are those of whoever made it")
 	}
 	return nil

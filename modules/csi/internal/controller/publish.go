@@ -90,7 +90,7 @@ func (s *Server) attachmentName(ctx context.Context, p v1alpha1.Slice, nodeID st
 	switch mode := p.GetAccessMode(); {
 	case request.SingleNode(mode):
 		return alone, nil
-	case mode != v1alpha1.ReadOnlyMany:
+	case v1alpha1.AttachesSideBySide(p):
 		return shared, nil
 	case !p.GetFilesystemStatus().Recovered():
 		return alone, nil
@@ -118,6 +118,9 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 				return nil, err
 			}
 			a = s.newAttachmentFor(name, p, nodeID)
+			if a.Spec.ClientAddresses, err = s.clientAddresses(ctx, p, nodeID); err != nil {
+				return nil, err
+			}
 			telemetry.Mark(ctx, a)
 			if err = s.client.Create(ctx, a); apierrors.IsAlreadyExists(err) {
 				a, cached = newAttachment(), false

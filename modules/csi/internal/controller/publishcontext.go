@@ -18,34 +18,42 @@ import (
 // publishContext is what the node must know to find the volume and nothing
 // else, from what distort-agent observed.
 func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) (map[string]string, error) {
-	uid := string(p.GetUID())
 	c := publishcontext.Context{
-		Namespace: initiator.Identity{
-			NQN: p.GetNQN(), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid),
-		},
-		HostNQN:        a.Spec.HostNQN,
-		Attachment:     formatonce.AttachmentRef{Namespace: a.Namespace, Name: a.Name, UID: string(a.UID)},
-		AttachmentID:   a.Spec.AttachmentID,
-		FilesystemUUID: identity.FilesystemUUID(uid),
-		Zeroed:         p.IsZeroed(),
-		Recorded:       recorded(p.GetFilesystemStatus(), a.Status.Filesystem),
-		Traceparent:    tracing.Traceparent(p),
-		AttachedAt:     a.CreationTimestamp.Time,
+		HostNQN:      a.Spec.HostNQN,
+		Attachment:   formatonce.AttachmentRef{Namespace: a.Namespace, Name: a.Name, UID: string(a.UID)},
+		AttachmentID: a.Spec.AttachmentID,
+		Traceparent:  tracing.Traceparent(p),
+		AttachedAt:   a.CreationTimestamp.Time,
 	}
-	for _, portal := range p.GetPortals() {
-		address, err := netip.ParseAddr(portal.Address)
-		if err != nil {
-			return nil, refusef(errFailed, "portal of %s %s: %v", p.GetReference().Kind, p.GetName(), err)
+	if v, ok := p.(*v1alpha1.Volume); ok && v.Spec.NFSExport != nil {
+		var err error
+		if c.NFSServer, err = netip.ParseAddr(v.Status.NFSServer); err != nil {
+			return nil, refusef(errNotYet, "nfsServer of Volume %s: %v", v.Name, err)
 		}
-		c.Portals = append(c.Portals, initiator.Portal{
-			Transport: initiator.Transport(portal.Transport), Address: address, Port: uint16(portal.Port),
-		})
+	} else if err := describeDevice(&c, p, a); err != nil {
+		return nil, err
 	}
 	encoded, err := c.Encode()
 	if err != nil {
 		return nil, refusef(errNotYet, "%s %s: %v", p.GetReference().Kind, p.GetName(), err)
 	}
 	return encoded, nil
+}
+
+// describeDevice adds what a volume over NVMe-oF has.
+func describeDevice(c *publishcontext.Context, p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) error {
+	uid := string(p.GetUID())
+	c.Namespace = initiator.Identity{NQN: p.GetNQN(), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid)}
+	c.FilesystemUUID, c.Zeroed, c.Imported = identity.FilesystemUUID(uid), p.IsZeroed(), p.IsImported()
+	c.Recorded = recorded(p.GetFilesystemStatus(), a.Status.Filesystem)
+	for _, portal := range p.GetPortals() {
+		address, err := netip.ParseAddr(portal.Address)
+		if err != nil {
+			return refusef(errFailed, "portal of %s %s: %v", p.GetReference().Kind, p.GetName(), err)
+		}
+		c.Portals = append(c.Portals, initiator.Portal{Transport: initiator.Transport(portal.Transport), Address: address, Port: uint16(portal.Port)})
+	}
+	return nil
 }
 
 // recorded is the finished format record, of the volume or of the attachment

@@ -90,6 +90,8 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 				return nil, err
 			}
 			switch {
+			case source.IsImported():
+				return nil, refusef(errState, "source_volume_id: Volume %s was imported, and has no snapshots", source.GetName())
 			case source.GetDeletionTimestamp() != nil:
 				return nil, refusef(errState, "source_volume_id: %s %s is being deleted", want.Source.Kind, source.GetName())
 			case !source.IsCarved():

@@ -31,15 +31,28 @@ func (s *Server) sourceIsThere(ctx context.Context, f *family, want request.Crea
 			request.ParameterTargetBackend, request.BackendName(want.Kind, want.Backend), c.backend)
 	case want.Size < c.size:
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
-	case want.BlockSize != 0 && c.blockSize != 0 && want.BlockSize != c.blockSize:
-		err = refusef(request.ErrInvalid, "parameter %s %d: what is made of a source has its block size, %d", request.ParameterBlockSize, want.BlockSize, c.blockSize)
-	case c.filesystem == nil && want.Access.Mode == v1alpha1.ReadOnlyMany:
+	case c.pooled != nil && unlike(c.pooled, want) != nil:
+		err = unlike(c.pooled, want)
+	case c.filesystem == nil && want.OnPool.NFSExport == nil && want.Access.Mode == v1alpha1.ReadOnlyMany:
 		err = refusef(errState, "the source has no filesystem yet, and no node could make one in a volume of access mode %s", want.Access.Mode)
 	case c.filesystem != nil && want.Access.Filesystem != "" && want.Access.Filesystem != c.filesystem.Type:
 		err = refusef(request.ErrInvalid, "the source has filesystem %s, asked for is %s", c.filesystem.Type, want.Access.Filesystem)
 	}
 	if err != nil {
 		return fmt.Errorf("volume_content_source: %w", err)
+	}
+	return nil
+}
+
+// unlike refuses what a clone of ZFS cannot have otherwise than its source.
+func unlike(source *v1alpha1.Volume, want request.CreateVolume) error {
+	switch has := source.Spec; {
+	case (has.NFSExport == nil) != (want.OnPool.NFSExport == nil):
+		return refusef(request.ErrInvalid, "parameter %s %q: what is made of a source is of its type, %s", request.ParameterTransport, want.Transport, has.Type)
+	case (has.Encryption == nil) != (want.OnPool.Encryption == nil):
+		return refusef(request.ErrInvalid, "parameter %s: what is made of a source has its key, and only one of the two names a key", request.ParameterEncryptionSecret)
+	case want.BlockSize != 0 && has.VolBlockSize != 0 && want.BlockSize != has.VolBlockSize:
+		return refusef(request.ErrInvalid, "parameter %s %d: what is made of a source has its block size, %d", request.ParameterBlockSize, want.BlockSize, has.VolBlockSize)
 	}
 	return nil
 }
@@ -52,9 +65,9 @@ type content struct {
 	size int64
 	// filesystem is its format record, nil when there is none.
 	filesystem *v1alpha1.FilesystemStatus
-	// blockSize in bytes; 0 when it is not known: ZFS chose it, or the volume that the
-	// snapshot is of has gone. Then distort-agent refuses another one.
-	blockSize int32
+	// pooled is the Volume that it is, or is a snapshot of. Where that has gone it is nil,
+	// and distort-agent refuses what does not fit.
+	pooled *v1alpha1.Volume
 }
 
 func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error) {
@@ -71,11 +84,11 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 			return content{}, fmt.Errorf("read Volume %s: %w", snapshot.Spec.Source.Name, err)
 		}
 		if of.UID != snapshot.Spec.Source.UID {
-			of = &v1alpha1.Volume{}
+			of = nil
 		}
 		// Of the slices of drives only logical volumes have snapshots.
 		backend := request.BackendName(snapshot.Spec.Source.Kind, v1alpha1.BackendSPDK)
-		return content{backend, snapshot.Status.Size, snapshot.Status.Filesystem, of.Spec.VolBlockSize}, nil
+		return content{backend, snapshot.Status.Size, snapshot.Status.Filesystem, of}, nil
 	}
 	v, err := s.existingVolume(ctx, h)
 	switch {
@@ -83,12 +96,12 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		return content{}, err
 	case v.GetDeletionTimestamp() != nil:
 		return content{}, refusef(errState, "%s %s is being deleted", h.Kind, h.Name)
+	case v.IsImported():
+		return content{}, refusef(errState, "%s %s was imported, and has no clones", h.Kind, h.Name)
 	case !v.IsCarved():
 		return content{}, refusef(errNotYet, "%s %s is not made yet", h.Kind, h.Name)
 	}
 	c := content{backend: request.BackendOf(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
-	if zvol, ok := v.(*v1alpha1.Volume); ok {
-		c.blockSize = zvol.Spec.VolBlockSize
-	}
+	c.pooled, _ = v.(*v1alpha1.Volume)
 	return c, nil
 }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -115,6 +116,23 @@ func (s *Server) Consumer(t testing.TB, name string, most int32) {
 	}
 	n := &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: storagev1.CSINodeSpec{Drivers: []storagev1.CSINodeDriver{driver}}}
 	if err := s.client.Create(t.Context(), n); client.IgnoreAlreadyExists(err) != nil {
+		t.Fatal(err)
+	}
+}
+
+// Addressed gives a node, which is made if there is none, these InternalIPs and that
+// annotation of its addresses for NFS.
+func (s *Server) Addressed(t *testing.T, name, annotation string, addresses ...string) {
+	t.Helper()
+	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	_, err := controllerutil.CreateOrPatch(t.Context(), s.Client(), node, func() error {
+		node.Annotations, node.Status.Addresses = map[string]string{v1alpha1.NFSAddressesAnnotation: annotation}, nil
+		for _, a := range addresses {
+			node.Status.Addresses = append(node.Status.Addresses, corev1.NodeAddress{Type: corev1.NodeInternalIP, Address: a})
+		}
+		return nil
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
 }

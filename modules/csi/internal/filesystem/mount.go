@@ -203,7 +203,7 @@ func (h *Host) Unmount(ctx context.Context, target string) error {
 		if err != nil || len(before) == 0 {
 			return err
 		}
-		failure := h.calls.Do(ctx, "unmount "+resolved, func() error { return h.mounter.Unmount(resolved) })
+		failure := h.unmount(ctx, before[len(before)-1])
 		after, err := h.mountsAt(resolved)
 		if err != nil {
 			return err

@@ -14,6 +14,8 @@ type Mounter interface {
 	Mount(source, target, fsType string, flags uintptr, data string) error
 	// Unmount is umount2(2) of exactly target, symbolic links not followed.
 	Unmount(target string) error
+	// Abandon is Unmount that fails what waits for a server, and waits for nobody.
+	Abandon(target string) error
 	// Statfs is stat(2), which a filesystem that the kernel shut down refuses,
 	// and then statfs(2), which it may not.
 	Statfs(path string) (unix.Statfs_t, error)
@@ -39,6 +41,11 @@ func (LinuxMounter) Mount(source, target, fsType string, flags uintptr, data str
 // without a name would write after the volume was handed on.
 func (LinuxMounter) Unmount(target string) error {
 	return unix.Unmount(target, unix.UMOUNT_NOFOLLOW)
+}
+
+// Abandon implements Mounter.
+func (LinuxMounter) Abandon(target string) error {
+	return unix.Unmount(target, unix.UMOUNT_NOFOLLOW|unix.MNT_FORCE|unix.MNT_DETACH)
 }
 
 // Statfs implements Mounter.

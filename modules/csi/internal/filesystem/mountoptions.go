@@ -20,6 +20,10 @@ var genericFlags = map[string]uintptr{
 var dataOptions = map[Type][]string{
 	Ext4: {"discard", "nodiscard", "errors=remount-ro", "errors=continue", "commit=5", "commit=15", "commit=30", "commit=60"},
 	XFS:  {"discard", "nodiscard", "inode64", "largeio", "logbsize=32k", "logbsize=64k", "logbsize=128k", "logbsize=256k"},
+	NFS: {
+		"nconnect=2", "nconnect=4", "nconnect=8", "nconnect=16", "noac", "nocto", "actimeo=0", "actimeo=1", "actimeo=30", "actimeo=600",
+		"lookupcache=none", "lookupcache=positive",
+	},
 }
 
 // MountOptions are checked options.

@@ -101,7 +101,9 @@ type Request struct {
 	// NeverFormat, when not empty, is why the device may be checked but not
 	// formatted: it is mounted, or this host only reads.
 	NeverFormat string
-	Attachment  AttachmentRef
+	// Imported: somebody else made the filesystem, and there is no record of it.
+	Imported   bool
+	Attachment AttachmentRef
 	// Recorded is the record that came with the publish context; only a
 	// finished one counts, since the context may be older than the record.
 	Recorded Record
@@ -110,6 +112,9 @@ type Request struct {
 // Ensure returns the type of the filesystem that the device holds and that may
 // be mounted.
 func (f *Formatter) Ensure(ctx context.Context, r Request) (filesystem.Type, error) {
+	if r.Imported {
+		return f.adopt(ctx, r)
+	}
 	record := r.Recorded
 	if !record.Finished() {
 		var err error
@@ -141,6 +146,20 @@ func (f *Formatter) Ensure(ctx context.Context, r Request) (filesystem.Type, err
 		return "", fmt.Errorf("%w: no filesystem is recorded, yet %s is not blank: it holds %s", ErrRefused, r.Device, content.Description)
 	}
 	return want, f.format(ctx, r, want, record)
+}
+
+// adopt takes the filesystem that is there, and never makes one: a device that looks blank
+// may hold what only its owner can read.
+func (f *Formatter) adopt(ctx context.Context, r Request) (filesystem.Type, error) {
+	content, err := f.filesystems.Probe(ctx, r.Device)
+	if err != nil {
+		return "", err
+	}
+	found, err := filesystem.ParseType(content.Type)
+	if err != nil || r.Type != "" && found != r.Type {
+		return "", fmt.Errorf("%w: an imported volume is never formatted; asked for %q, %s holds %s", ErrRefused, r.Type, r.Device, content.Description)
+	}
+	return found, nil
 }
 
 // wanted is the type to use; a request that contradicts the record is refused.

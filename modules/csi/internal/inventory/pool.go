@@ -6,6 +6,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
 // Taken is what a volume takes in bytes, of a size in bytes, of the drive or pool
@@ -42,8 +43,8 @@ func unreserved(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus) int64 {
 	return free
 }
 
-// countPools adds the pools of a node whose volumes have blocks of so many bytes.
-func countPools(owner *v1alpha1.StorageNode, blockSize int32, declared map[v1alpha1.PoolGUID]int, room *Room) {
+// countPools adds the pools of a node.
+func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map[v1alpha1.PoolGUID]int, room *Room) {
 	if len(owner.Status.Reservations) >= v1alpha1.MaxReservations {
 		return
 	}
@@ -52,7 +53,10 @@ func countPools(owner *v1alpha1.StorageNode, blockSize int32, declared map[v1alp
 		if !pool.Ready || declared[pool.GUID] != 1 || !slices.Contains(owner.Spec.AuthoritativePoolGUIDs, pool.GUID) {
 			continue
 		}
-		free := largestZvol(unreserved(owner, pool), blockSize)
+		if want.Pool != "" && pool.Name != want.Pool {
+			continue
+		}
+		free := largestZvol(unreserved(owner, pool), want.BlockSize)
 		room.Total += free
 		room.Largest = max(room.Largest, free)
 	}

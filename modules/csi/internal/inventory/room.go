@@ -42,12 +42,12 @@ func (i *Inventory) Room(ctx context.Context, want request.Capacity) (Room, erro
 		if owner != nil {
 			domain = owner.Spec.NetworkDomain
 		}
-		if want.Domain != "" && domain != want.Domain || eligibility.Transport(eligibility.Transports(node), want.Transport) != "" {
+		if want.Domain != "" && domain != want.Domain || eligibility.Transport(eligibility.Transports(node, owner), want.Transport) != "" {
 			continue
 		}
 		if want.Kind == v1alpha1.KindVolume {
 			if owner != nil && eligibility.PoolNode(node, owner) == "" {
-				countPools(owner, want.BlockSize, declared, &room)
+				countPools(owner, want, declared, &room)
 			}
 			continue
 		}

@@ -64,7 +64,7 @@ func code(err error) codes.Code {
 	case errors.As(err, &missing) && missing.Reason == initiator.OtherIdentity:
 		return codes.FailedPrecondition
 	case is(initiator.ErrNotFound), is(initiator.ErrUnreachable), is(initiator.ErrRefused),
-		is(initiator.ErrBusy), is(initiator.ErrTooSmall), is(formatonce.ErrRecord):
+		is(initiator.ErrBusy), is(initiator.ErrTooSmall), is(formatonce.ErrRecord), is(filesystem.ErrServer):
 		return codes.Unavailable
 	case is(initiator.ErrChanged):
 		return codes.Aborted

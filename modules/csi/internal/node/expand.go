@@ -59,6 +59,9 @@ func (s *Server) expand(ctx context.Context, r expandRequest) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+	if r.servedAt(p.mount) {
+		return r.required, nil // the server has done it; kubelet may ask all the same (known fault EX5)
+	}
 	device, err := s.initiator.Resize(ctx, identityOf(r.volume), r.required)
 	if err != nil {
 		return 0, err

@@ -81,7 +81,9 @@ func (s *Server) examine(v volume, stagingPath, publishPath string) (examination
 	if x.record, found, err = s.records.Load(v.id); err != nil && !errors.Is(err, staging.ErrCorrupt) {
 		return examination{}, err
 	}
-	x.device, x.paths, x.missing = s.initiator.Look(identityOf(v))
+	if dataset := found && x.record.Identity == (initiator.Identity{}); !dataset {
+		x.device, x.paths, x.missing = s.initiator.Look(identityOf(v))
+	}
 	if stagingPath == "" {
 		stagingPath = x.record.StagingPath
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/netip"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -42,6 +43,7 @@ type Filesystems interface {
 	Mounts() ([]filesystem.Mount, error)
 	MountsAt(path string) ([]filesystem.Mount, error)
 	MountDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string, t filesystem.Type, o filesystem.MountOptions) error
+	MountNFS(ctx context.Context, server netip.Addr, export, target string, o filesystem.MountOptions) error
 	Bind(ctx context.Context, source, target string, readOnly bool) error
 	SetReadOnly(ctx context.Context, device string, readOnly bool) error
 	BindDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string) error

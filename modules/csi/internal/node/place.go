@@ -47,7 +47,7 @@ func (s *Server) locate(r pathRequest) (place, error) {
 	if m.DeviceNode() != "" {
 		return place{block: true, mount: m}, nil
 	}
-	if err := s.checkOwner(r, m.Number, volumeNQN(r.volume)); err != nil {
+	if err := s.checkOwner(r, m); err != nil {
 		return place{}, refusef(codes.NotFound, "volume %s is not at %s: %w", r.id, r.path, err)
 	}
 	return place{mount: m}, nil
@@ -73,7 +73,7 @@ func (s *Server) checkShows(r pathRequest, p place, d initiator.Device) error {
 // or as device node.
 func (s *Server) shows(v volume, m filesystem.Mount, d initiator.Device) (bool, error) {
 	if m.DeviceNode() == "" {
-		return d.Is(m.Number), nil
+		return v.servedAt(m) || d.Is(m.Number), nil
 	}
 	blocks, err := s.initiator.Blocks(volumeNQN(v))
 	return slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Name == m.DeviceNode() && d.Is(b.Number) }), err

@@ -92,7 +92,7 @@ func (s *Server) checkSingleWriter(r publishRequest) error {
 	if len(stage) > 0 {
 		except = stage[0].Path
 	}
-	others, err := s.users(volumeNQN(r.volume), nil, except)
+	others, err := s.users(r.volume, nil, except)
 	if err != nil || len(others) == 0 {
 		return err
 	}
@@ -122,7 +122,7 @@ func (s *Server) checkStageAlive(r publishRequest) error {
 		return err
 	}
 	alive := func(m filesystem.Mount) bool {
-		return slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Number == m.Number })
+		return r.servedAt(m) || slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Number == m.Number })
 	}
 	switch {
 	case len(mounted) == 0:

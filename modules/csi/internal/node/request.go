@@ -186,12 +186,6 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (use, error) {
 	if u.block && u.readOnly {
 		return use{}, invalidf("access mode %s with access type block: not supported", access.Mode)
 	}
-	if !u.block {
-		// Checked again when the recorded filesystem turns out to be another.
-		if _, err := filesystem.ParseMountOptions(u.typeOr(filesystem.Ext4), u.mountFlags); err != nil {
-			return use{}, invalidf("mount_flags: %w", err)
-		}
-	}
 	if g := c.GetMount().GetVolumeMountGroup(); g != "" {
 		return use{}, invalidf("volume_mount_group %q: not supported (VOLUME_MOUNT_GROUP); kubelet applies fsGroup itself", g)
 	}
@@ -200,6 +194,16 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (use, error) {
 	}
 	if u.publish, err = publishcontext.Decode(publish); err != nil {
 		return use{}, invalidf("publish_context: %w", err)
+	}
+	if _, err := access.Over(u.publish.IsNFS()); err != nil {
+		return use{}, invalidf("volume_capability: %w", err)
+	}
+	if u.publish.IsNFS() {
+		u.fsType = filesystem.NFS
+	}
+	// Checked again when the recorded filesystem turns out to be another.
+	if _, err := filesystem.ParseMountOptions(u.typeOr(filesystem.Ext4), u.mountFlags); err != nil {
+		return use{}, invalidf("mount_flags: %w", err)
 	}
 	return u, nil
 }

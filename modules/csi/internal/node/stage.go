@@ -62,12 +62,16 @@ func (s *Server) stage(ctx context.Context, r stageRequest) error {
 // of another volume cannot pass.
 func (s *Server) checkContext(v volume, u use) error {
 	uid := v.handle.UID
-	for _, c := range []struct{ what, got, want string }{
+	checks := []struct{ what, got, want string }{
 		{"host NQN", u.publish.HostNQN, s.hostNQN},
 		{"subsystem NQN", u.publish.Namespace.NQN, volumeNQN(v)},
 		{"namespace UUID", u.publish.Namespace.UUID, identity.NamespaceUUID(uid)},
 		{"filesystem UUID", u.publish.FilesystemUUID, identity.FilesystemUUID(uid)},
-	} {
+	}
+	if u.publish.IsNFS() {
+		checks = checks[:1]
+	}
+	for _, c := range checks {
 		if c.got != c.want {
 			return refusef(codes.FailedPrecondition, "publish_context: %s is %s, for volume %s on node %s it must be %s",
 				c.what, c.got, v.id, s.nodeID, c.want)
@@ -91,7 +95,7 @@ func (s *Server) recordStage(r stageRequest) error {
 		if old.SameStage(want) {
 			return nil
 		}
-		inUse, err := s.users(volumeNQN(r.volume), nil, "")
+		inUse, err := s.users(r.volume, nil, "")
 		if err != nil {
 			return err
 		}
@@ -117,6 +121,9 @@ func (r stageRequest) record(state staging.State) staging.Record {
 }
 
 func (s *Server) bringUp(ctx context.Context, r stageRequest) error {
+	if r.publish.IsNFS() {
+		return s.mountDataset(ctx, r)
+	}
 	staged := r.record(staging.Staged)
 	if err := s.initiator.Connect(ctx, s.target(staged)); err != nil {
 		return err
@@ -151,7 +158,7 @@ func (s *Server) mountStage(ctx context.Context, r stageRequest, device initiato
 	fsType, err := s.formatter.Ensure(ctx, formatonce.Request{
 		Device: device.Path, Type: r.fsType, UUID: r.publish.FilesystemUUID, Zeroed: r.publish.Zeroed,
 		Options:     func(t filesystem.Type) ([]string, error) { return r.context.MkfsArguments(string(t)) },
-		NeverFormat: neverFormat, Attachment: r.publish.Attachment, Recorded: r.publish.Recorded,
+		NeverFormat: neverFormat, Imported: r.publish.Imported, Attachment: r.publish.Attachment, Recorded: r.publish.Recorded,
 	})
 	if err != nil {
 		return err
@@ -174,7 +181,7 @@ func (s *Server) mountStage(ctx context.Context, r stageRequest, device initiato
 			return err
 		}
 	}
-	if err := mount(); err != nil {
+	if err := mount(); err != nil || r.publish.Imported {
 		return err
 	}
 	return s.fill(ctx, device)
@@ -210,7 +217,7 @@ func (s *Server) checkFilesystem(ctx context.Context, r stageRequest, device ini
 		}
 		except = mounted[0].Path
 	}
-	published, err := s.users(volumeNQN(r.volume), nil, except)
+	published, err := s.users(r.volume, nil, except)
 	if err != nil || len(published) > 0 {
 		return err
 	}
@@ -245,7 +252,7 @@ func (s *Server) neverFormat(r stageRequest, device initiator.Device) (string, e
 // the record keeps for an unstage.
 func (s *Server) undo(ctx context.Context, r stageRequest) {
 	nqn := volumeNQN(r.volume)
-	inUse, err := s.users(nqn, nil, "")
+	inUse, err := s.users(r.volume, nil, "")
 	if err != nil || len(inUse) > 0 {
 		s.log.Info("left a refused stage as it is", "volume", r.id, "inUse", len(inUse), "error", fmt.Sprint(err))
 		return
@@ -259,10 +266,10 @@ func (s *Server) undo(ctx context.Context, r stageRequest) {
 	}
 }
 
-// users lists the mounts of the subsystem's devices, and of further ones by
+// users lists the mounts of the volume, and of further devices by
 // number, but for those at exceptPath: filesystems and bound device nodes.
-func (s *Server) users(nqn string, numbers []blockdev.Number, exceptPath string) ([]filesystem.Mount, error) {
-	blocks, err := s.initiator.Blocks(nqn)
+func (s *Server) users(v volume, numbers []blockdev.Number, exceptPath string) ([]filesystem.Mount, error) {
+	blocks, err := s.initiator.Blocks(volumeNQN(v))
 	if err != nil {
 		return nil, err
 	}
@@ -280,7 +287,7 @@ func (s *Server) users(nqn string, numbers []blockdev.Number, exceptPath string)
 	}
 	var found []filesystem.Mount
 	for _, m := range mounts {
-		if m.Path != exceptPath && (byNumber[m.Number] || names[m.DeviceNode()]) {
+		if m.Path != exceptPath && (byNumber[m.Number] || names[m.DeviceNode()] || v.servedAt(m)) {
 			found = append(found, m)
 		}
 	}

@@ -30,7 +30,7 @@ func (s *Server) unpublish(ctx context.Context, r pathRequest) error {
 		return err
 	}
 	for _, m := range mounted {
-		if err := s.checkOwner(r, m.Number, volumeNQN(r.volume)); err != nil {
+		if err := s.checkOwner(r, m); err != nil {
 			return err
 		}
 	}

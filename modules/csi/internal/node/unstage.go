@@ -8,6 +8,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/csi/internal/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
 )
 
@@ -48,7 +49,7 @@ func (s *Server) unstage(ctx context.Context, r pathRequest) error {
 			return refusef(codes.FailedPrecondition, "volume %s is staged at %s, not at %s", r.id, record.StagingPath, r.path)
 		}
 	}
-	if err := s.checkReleasable(r, nqn); err != nil {
+	if err := s.checkReleasable(r); err != nil {
 		return err
 	}
 	if err := s.filesystems.Unmount(ctx, r.path); err != nil {
@@ -62,7 +63,7 @@ func (s *Server) unstage(ctx context.Context, r pathRequest) error {
 
 // checkReleasable refuses while somebody still uses the volume (known faults
 // ST10, ST17), or when what is mounted at the path is another volume.
-func (s *Server) checkReleasable(r pathRequest, nqn string) error {
+func (s *Server) checkReleasable(r pathRequest) error {
 	mounted, err := s.filesystems.MountsAt(r.path)
 	if err != nil {
 		return err
@@ -70,12 +71,12 @@ func (s *Server) checkReleasable(r pathRequest, nqn string) error {
 	var numbers []blockdev.Number
 	path := r.path
 	for _, m := range mounted {
-		if err := s.checkOwner(r, m.Number, nqn); err != nil {
+		if err := s.checkOwner(r, m); err != nil {
 			return err
 		}
 		numbers, path = append(numbers, m.Number), m.Path
 	}
-	inUse, err := s.users(nqn, numbers, path)
+	inUse, err := s.users(r.volume, numbers, path)
 	if err != nil {
 		return err
 	}
@@ -87,8 +88,12 @@ func (s *Server) checkReleasable(r pathRequest, nqn string) error {
 
 // checkOwner refuses a mount that is known to be another volume's. A device
 // that has left sysfs has no owner; what is mounted from it may go.
-func (s *Server) checkOwner(r pathRequest, number blockdev.Number, nqn string) error {
-	owner, found, err := s.initiator.Owner(number)
+func (s *Server) checkOwner(r pathRequest, m filesystem.Mount) error {
+	if m.Export() != "" && !r.servedAt(m) {
+		return refusef(codes.FailedPrecondition, "%s is a mount of %s, which is not volume %s", r.path, m.Source, r.id)
+	}
+	nqn := volumeNQN(r.volume)
+	owner, found, err := s.initiator.Owner(m.Number)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
@@ -41,6 +42,8 @@ const (
 	keyAttachmentID        = "attachment-id"
 	keyFilesystemUUID      = "filesystem-uuid"
 	keyZeroed              = "zeroed"
+	keyImported            = "imported"
+	keyNFSServer           = "nfs-server"
 	keyRecordedType        = "recorded-filesystem-type"
 	keyRecordedUUID        = "recorded-filesystem-uuid"
 	keyRecordedAt          = "recorded-filesystem-formatted-at"
@@ -50,6 +53,9 @@ const (
 
 // Context is a publish context.
 type Context struct {
+	// NFSServer is where a dataset is mounted from. With it there is nothing of a device:
+	// no namespace, portals or filesystem.
+	NFSServer netip.Addr
 	// Namespace is what the device must be.
 	Namespace initiator.Identity
 	// Portals are where the subsystem listens, and the only places to look
@@ -66,6 +72,8 @@ type Context struct {
 	FilesystemUUID string
 	// Zeroed: the backend is known to return zeros for what was never written.
 	Zeroed bool
+	// Imported: somebody else made the filesystem, and the device is never formatted.
+	Imported bool
 	// Recorded is the finished format record; the zero Record when none was
 	// finished at the time of the publish. Unfinished ones do not travel.
 	Recorded formatonce.Record
@@ -88,17 +96,6 @@ const maxPortals = 16
 
 // Validate tells what is wrong; its errors are ErrMalformed.
 func (c Context) Validate() error {
-	if err := c.Namespace.Validate(); err != nil {
-		return fmt.Errorf("%w: %w", ErrMalformed, err)
-	}
-	if n := len(c.Portals); n == 0 || n > maxPortals {
-		return fmt.Errorf("%w: %d portals, want 1 to %d", ErrMalformed, n, maxPortals)
-	}
-	for _, p := range c.Portals {
-		if err := p.Validate(); err != nil {
-			return fmt.Errorf("%w: %w", ErrMalformed, err)
-		}
-	}
 	if err := initiator.ValidateNQN(c.HostNQN); err != nil {
 		return fmt.Errorf("%w: host: %w", ErrMalformed, err)
 	}
@@ -111,11 +108,35 @@ func (c Context) Validate() error {
 		{keyAttachmentName, c.Attachment.Name, namePattern, false},
 		{keyAttachmentUID, c.Attachment.UID, idPattern, false},
 		{keyAttachmentID, c.AttachmentID, idPattern, false},
-		{keyFilesystemUUID, c.FilesystemUUID, uuidPattern, false},
+		{keyFilesystemUUID, c.FilesystemUUID, uuidPattern, c.IsNFS()},
 		{keyTraceparent, c.Traceparent, traceparentPattern, true},
 	} {
 		if (field.value != "" || !field.optional) && !field.pattern.MatchString(field.value) {
 			return fmt.Errorf("%w: %s %q does not match %s", ErrMalformed, field.key, field.value, field.pattern)
+		}
+	}
+	if !c.IsNFS() {
+		return c.validateDevice()
+	}
+	if a := c.NFSServer; a.Zone() != "" || a.IsUnspecified() || a.IsMulticast() {
+		return fmt.Errorf("%w: %s %q is not the address of a host", ErrMalformed, keyNFSServer, a)
+	}
+	return nil
+}
+
+// IsNFS tells whether the volume is a dataset.
+func (c Context) IsNFS() bool { return c.NFSServer.IsValid() }
+
+func (c Context) validateDevice() error {
+	if err := c.Namespace.Validate(); err != nil {
+		return fmt.Errorf("%w: %w", ErrMalformed, err)
+	}
+	if n := len(c.Portals); n == 0 || n > maxPortals {
+		return fmt.Errorf("%w: %d portals, want 1 to %d", ErrMalformed, n, maxPortals)
+	}
+	for _, p := range c.Portals {
+		if err := p.Validate(); err != nil {
+			return fmt.Errorf("%w: %w", ErrMalformed, err)
 		}
 	}
 	if !c.Recorded.Finished() {
@@ -137,26 +158,30 @@ func (c Context) Encode() (map[string]string, error) {
 	}
 	m := map[string]string{
 		keyVersion:             version,
-		keyNQN:                 c.Namespace.NQN,
-		keyNSID:                strconv.FormatUint(uint64(c.Namespace.NSID), 10),
-		keyNamespaceUUID:       c.Namespace.UUID,
-		keyPortals:             strings.Join(initiator.PortalTexts(c.Portals), " "),
 		keyHostNQN:             c.HostNQN,
 		keyAttachmentNamespace: c.Attachment.Namespace,
 		keyAttachmentName:      c.Attachment.Name,
 		keyAttachmentUID:       c.Attachment.UID,
 		keyAttachmentID:        c.AttachmentID,
-		keyFilesystemUUID:      c.FilesystemUUID,
-		keyZeroed:              strconv.FormatBool(c.Zeroed),
-	}
-	if c.Namespace.NGUID != "" {
-		m[keyNamespaceNGUID] = c.Namespace.NGUID
 	}
 	if c.Traceparent != "" {
 		m[keyTraceparent] = c.Traceparent
 	}
 	if !c.AttachedAt.IsZero() {
 		m[keyAttachedAt] = c.AttachedAt.UTC().Format(time.RFC3339)
+	}
+	if c.IsNFS() {
+		m[keyNFSServer] = c.NFSServer.String()
+		return m, nil
+	}
+	m[keyNQN], m[keyNSID], m[keyNamespaceUUID] = c.Namespace.NQN, strconv.FormatUint(uint64(c.Namespace.NSID), 10), c.Namespace.UUID
+	m[keyPortals] = strings.Join(initiator.PortalTexts(c.Portals), " ")
+	m[keyFilesystemUUID], m[keyZeroed] = c.FilesystemUUID, strconv.FormatBool(c.Zeroed)
+	if c.Namespace.NGUID != "" {
+		m[keyNamespaceNGUID] = c.Namespace.NGUID
+	}
+	if c.Imported {
+		m[keyImported] = "true"
 	}
 	if c.Recorded.Finished() {
 		m[keyRecordedType] = string(c.Recorded.Type)
@@ -166,10 +191,16 @@ func (c Context) Encode() (map[string]string, error) {
 	return m, nil
 }
 
-var required = []string{keyVersion, keyNQN, keyNSID, keyNamespaceUUID, keyPortals, keyHostNQN, keyAttachmentNamespace,
-	keyAttachmentName, keyAttachmentUID, keyAttachmentID, keyFilesystemUUID, keyZeroed}
-
-var optional = []string{keyNamespaceNGUID, keyTraceparent, keyAttachedAt, keyRecordedType, keyRecordedUUID, keyRecordedAt}
+// keysOf says which keys a map must have, and which it may.
+func keysOf(m map[string]string) (required, optional []string) {
+	required = []string{keyVersion, keyHostNQN, keyAttachmentNamespace, keyAttachmentName, keyAttachmentUID, keyAttachmentID}
+	optional = []string{keyTraceparent, keyAttachedAt}
+	if m[keyNFSServer] != "" {
+		return append(required, keyNFSServer), optional
+	}
+	return append(required, keyNQN, keyNSID, keyNamespaceUUID, keyPortals, keyFilesystemUUID, keyZeroed),
+		append(optional, keyNamespaceNGUID, keyImported, keyRecordedType, keyRecordedUUID, keyRecordedAt)
+}
 
 // Decode reads what Encode writes, and nothing else.
 func Decode(m map[string]string) (Context, error) {
@@ -187,6 +218,25 @@ func Decode(m map[string]string) (Context, error) {
 		Zeroed:         m[keyZeroed] == "true",
 		Traceparent:    m[keyTraceparent],
 	}
+	var err error
+	if at := m[keyAttachedAt]; at != "" {
+		if c.AttachedAt, err = time.Parse(time.RFC3339, at); err != nil {
+			return Context{}, fmt.Errorf("%w: %s %q is not a time", ErrMalformed, keyAttachedAt, at)
+		}
+	}
+	if m[keyNFSServer] == "" {
+		return decodeDevice(c, m)
+	}
+	if c.NFSServer, err = netip.ParseAddr(m[keyNFSServer]); err != nil {
+		return Context{}, fmt.Errorf("%w: %s %q is not an address", ErrMalformed, keyNFSServer, m[keyNFSServer])
+	}
+	return c, c.Validate()
+}
+
+func decodeDevice(c Context, m map[string]string) (Context, error) {
+	if _, c.Imported = m[keyImported]; c.Imported && m[keyImported] != "true" {
+		return Context{}, fmt.Errorf("%w: %s %q, want true or no such key", ErrMalformed, keyImported, m[keyImported])
+	}
 	nsid, err := strconv.ParseUint(m[keyNSID], 10, 32)
 	if err != nil || strconv.FormatUint(nsid, 10) != m[keyNSID] {
 		return Context{}, fmt.Errorf("%w: %s %q is not a number", ErrMalformed, keyNSID, m[keyNSID])
@@ -197,11 +247,6 @@ func Decode(m map[string]string) (Context, error) {
 	}
 	if c.Portals, err = initiator.ParsePortals(strings.Split(m[keyPortals], " ")); err != nil {
 		return Context{}, fmt.Errorf("%w: %s: %w", ErrMalformed, keyPortals, err)
-	}
-	if at := m[keyAttachedAt]; at != "" {
-		if c.AttachedAt, err = time.Parse(time.RFC3339, at); err != nil {
-			return Context{}, fmt.Errorf("%w: %s %q is not a time", ErrMalformed, keyAttachedAt, at)
-		}
 	}
 	if c.Recorded, err = decodeRecord(m); err != nil {
 		return Context{}, err
@@ -216,6 +261,7 @@ func checkShape(m map[string]string) error {
 	if v := m[keyVersion]; v != version {
 		return fmt.Errorf("%w: version %q, this node reads %q", ErrMalformed, v, version)
 	}
+	required, optional := keysOf(m)
 	for _, key := range slices.Sorted(maps.Keys(m)) {
 		if !slices.Contains(required, key) && !slices.Contains(optional, key) {
 			return fmt.Errorf("%w: unknown key %q", ErrMalformed, key)

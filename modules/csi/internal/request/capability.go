@@ -51,12 +51,24 @@ func ParseCapability(c *csi.VolumeCapability) (Access, error) {
 		return Access{}, invalidf("volume_capability has neither access type mount nor block")
 	}
 	a.Type = v1alpha1.AccessMount
-	if a.Mode == v1alpha1.ReadWriteMany {
-		return Access{}, invalidf("access mode %s with access type mount: a filesystem has one writer; use access type block", mode)
-	}
 	var err error
 	a.Filesystem, err = parseFilesystem(c.GetMount().GetFsType())
 	return a, err
+}
+
+// Over is the access to a volume that is a dataset over NFS, or is none; its errors are
+// ErrInvalid. A dataset has no use for the filesystem, which sidecars name by default.
+func (a Access) Over(nfs bool) (Access, error) {
+	switch {
+	case nfs && a.Type == v1alpha1.AccessBlock:
+		return Access{}, invalidf("access type block: a volume of %s %q is a filesystem", ParameterTransport, transportNFS)
+	case nfs:
+		a.Filesystem = ""
+	case a.Type == v1alpha1.AccessMount && a.Mode == v1alpha1.ReadWriteMany:
+		return Access{}, invalidf("access mode %s with access type mount: on a block device a filesystem has one writer; use access type block, or %s %q",
+			csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER, ParameterTransport, transportNFS)
+	}
+	return a, nil
 }
 
 // parseCapabilities reads what a new volume must be able to do, which has to be
@@ -105,7 +117,9 @@ func parseFilesystem(name string) (v1alpha1.FilesystemType, error) {
 // another; its errors are ErrInvalid.
 func (a Access) Suits(volume v1alpha1.Slice) error {
 	made := Access{Type: volume.GetAccessType(), Mode: volume.GetAccessMode(), Filesystem: volume.GetFilesystem()}
-	switch {
+	switch a, err := a.Over(volume.GetTransport() == v1alpha1.TransportNFS); {
+	case err != nil:
+		return err
 	case a.Type != made.Type:
 		return invalidf("access type %s: the volume was made for %s", a.Type, made.Type)
 	case a.Filesystem != "" && a.Filesystem != made.Filesystem:

@@ -21,6 +21,8 @@ type Capacity struct {
 	Transport v1alpha1.Transport
 	// BlockSize in bytes of the volumes of a pool; 0 means the default.
 	BlockSize int32
+	// Pool is the name of the pools that count; empty means any.
+	Pool string
 	// Domain from which the volumes must be reachable; empty means any.
 	Domain v1alpha1.DomainName
 }
@@ -49,7 +51,7 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 			return Capacity{}, err
 		}
 	}
-	c := Capacity{Kind: p.kind, Backend: p.backend, Transport: p.transport, BlockSize: p.blockSize}
+	c := Capacity{Kind: p.kind, Backend: p.backend, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name}
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
 		domains, err := parseDomains("accessible", []*csi.Topology{t}, d.TopologyKey)
 		if err != nil {

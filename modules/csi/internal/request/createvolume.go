@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"errors"
 	"unicode"
 	"unicode/utf8"
@@ -47,8 +48,9 @@ type CreateVolume struct {
 	// BlockSize in bytes and Compression of a Volume's zvol; zero leaves them to ZFS.
 	BlockSize   int32
 	Compression string
+	OnPool      OnPool
 	Transport   v1alpha1.Transport
-	// Access has a filesystem exactly if its type is mount.
+	// Access has a filesystem exactly if a block device is mounted.
 	Access Access
 	// Source is nil for a volume that begins empty.
 	Source *Source
@@ -79,8 +81,9 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if access, err = p.complete(access); err != nil {
 		return CreateVolume{}, err
 	}
+	mounted := cmp.Or(filesystem.Type(access.Filesystem), filesystem.NFS)
 	for _, c := range r.GetVolumeCapabilities() {
-		if _, err := filesystem.ParseMountOptions(filesystem.Type(access.Filesystem), c.GetMount().GetMountFlags()); err != nil {
+		if _, err := filesystem.ParseMountOptions(mounted, c.GetMount().GetMountFlags()); err != nil {
 			return CreateVolume{}, invalidf("mount_flags: %w", err)
 		}
 	}
@@ -104,13 +107,18 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		Source: source,
 		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size,
 		Kind: p.kind, Backend: p.backend, VolumeManager: p.volumeManager, BlockSize: p.blockSize, Transport: p.transport,
-		Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
+		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Context: p.context,
 	}, nil
 }
 
 // complete joins what the parameters and the capabilities say about the use.
 func (p parameters) complete(a Access) (Access, error) {
+	nfs := p.transport == v1alpha1.TransportNFS
+	a, err := a.Over(nfs)
+	if err != nil || nfs {
+		return a, err
+	}
 	wanted, err := parseFilesystem(p.filesystem)
 	if err != nil {
 		return Access{}, err
@@ -181,6 +189,7 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		Filesystem    v1alpha1.FilesystemType `json:"filesystem,omitempty"`
 		BlockSize     int32                   `json:"blockSize,omitempty"`
 		Compression   string                  `json:"compression,omitempty"`
+		OnPool        OnPool                  `json:"onPool,omitzero"`
 		Thin          bool                    `json:"thin,omitempty"`
 		RateLimits    v1alpha1.RateLimits     `json:"rateLimits,omitzero"`
 		Source        string                  `json:"source,omitempty"`
@@ -188,7 +197,8 @@ func (c CreateVolume) Fingerprint() (string, error) {
 	}{
 		Size: c.Size, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
-		BlockSize: c.BlockSize, Compression: c.Compression, Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(),
+		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
+		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(),
 	})
 }
 

@@ -6,11 +6,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// protocols are the transports as a Volume names them.
-var protocols = map[v1alpha1.Transport]v1alpha1.EndpointProtocol{
-	v1alpha1.TransportTCP: v1alpha1.ProtocolNVMeTCP, v1alpha1.TransportRDMA: v1alpha1.ProtocolNVMeRDMA,
-}
-
 // Object is the one that asks for the volume, without a namespace.
 func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 	fingerprint, err := c.Fingerprint()
@@ -22,7 +17,10 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		v := &v1alpha1.Volume{ObjectMeta: named, Spec: v1alpha1.VolumeSpec{
 			Type:               v1alpha1.VolumeBlock,
 			Capacity:           c.Size,
-			Transport:          protocols[c.Transport],
+			Transport:          c.Transport.Protocol(),
+			Pool:               c.OnPool.Name,
+			Encryption:         c.OnPool.Encryption,
+			NFSExport:          c.OnPool.NFSExport,
 			AccessMode:         c.Access.Mode,
 			FSType:             c.Access.Filesystem,
 			VolBlockSize:       c.BlockSize,
@@ -32,6 +30,9 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 			Topology:           c.Topology,
 			RequestFingerprint: fingerprint,
 		}}
+		if v.Spec.NFSExport != nil {
+			v.Spec.Type = v1alpha1.VolumeFilesystem
+		}
 		if from := c.Source.reference(); from != nil {
 			v.Spec.SourceSnapshot, v.Spec.SourceVolume = from.Snapshot, from.Volume
 		}

@@ -13,12 +13,13 @@ import (
 // mkfs-options are declared in package volumecontext.
 const (
 	// ParameterTargetBackend is what the volume is made of, and what exports it: kernel
-	// (a partition), spdk (a logical volume) or zfs (a zvol).
+	// (a partition), spdk (a logical volume) or zfs (a zvol or dataset).
 	ParameterTargetBackend = "target-backend"
 	// ParameterVolumeManager is what cuts a drive: partition or lvol, which follows from
 	// the backend.
 	ParameterVolumeManager = "volume-manager"
-	// ParameterTransport is rdma, the default, or tcp.
+	// ParameterTransport is rdma, the default, or tcp; or nfs, which makes a volume of zfs
+	// a dataset that many nodes can write.
 	ParameterTransport = "transport"
 	// ParameterSPDKCoreMask is refused: a node has one target, whose cores the chart
 	// names.
@@ -40,18 +41,22 @@ const (
 	ParameterWriteMiBps = "w-mbytes-per-sec"
 	// ParameterFilesystem is ext4, the default, or xfs.
 	ParameterFilesystem = "csi.storage.k8s.io/fstype"
-	// ParameterPool is refused: volumes are placed on any pool that a StorageNode
-	// declares.
+	// ParameterPool is the name of the pools that volumes are placed on; default any.
 	ParameterPool = "pool"
 	// ParameterBlockSize is the volblocksize of a zvol in bytes, a power of two.
 	ParameterBlockSize = "blocksize"
-	// ParameterCompression is a zvol's, such as lz4, zstd-3 or off.
+	// ParameterEncryptionSecret has ZFS encrypt the volume: it names a Secret in the
+	// driver's namespace whose field "key" has 32 bytes.
+	ParameterEncryptionSecret = "encryption-secret"
+	// ParameterCompression is that of ZFS, such as lz4, zstd-3 or off.
 	ParameterCompression = "compression"
-	// ParameterNFSCIDRs is refused: this version exports nothing over NFS.
+	// ParameterNFSCIDRs are the networks from which attached nodes may mount, with commas
+	// between them; default any.
 	ParameterNFSCIDRs = "nfs-export-cidrs"
-	// ParameterNFSAccessMode is refused: this version exports nothing over NFS.
+	// ParameterNFSAccessMode is rw, the default, or ro.
 	ParameterNFSAccessMode = "nfs-access-mode"
-	// ParameterNFSRootSquash is refused: this version exports nothing over NFS.
+	// ParameterNFSRootSquash "false" lets root of a pod be root of the dataset, as chown
+	// and fsGroup need; default "true".
 	ParameterNFSRootSquash = "nfs-root-squash"
 	// ParameterAllowMultiWriter "true" is how a StorageClass asks for raw block
 	// volumes that several nodes write at once (design.md §6).
@@ -61,7 +66,7 @@ const (
 const (
 	backendSPDK      = string(v1alpha1.BackendSPDK)
 	backendZFS       = "zfs"
-	transportNFS     = "nfs"
+	transportNFS     = string(v1alpha1.TransportNFS)
 	defaultTransport = v1alpha1.TransportRDMA
 )
 
@@ -76,18 +81,19 @@ var sidecarKeys = []string{
 // owners names, for each parameter that not every backend has, the backend
 // that it belongs to.
 var owners = map[string]string{
-	ParameterSPDKCoreMask:   backendSPDK,
-	ParameterThin:           backendSPDK,
-	ParameterReadWriteIOPS:  backendSPDK,
-	ParameterReadWriteMiBps: backendSPDK,
-	ParameterReadMiBps:      backendSPDK,
-	ParameterWriteMiBps:     backendSPDK,
-	ParameterPool:           backendZFS,
-	ParameterBlockSize:      backendZFS,
-	ParameterCompression:    backendZFS,
-	ParameterNFSCIDRs:       backendZFS,
-	ParameterNFSAccessMode:  backendZFS,
-	ParameterNFSRootSquash:  backendZFS,
+	ParameterSPDKCoreMask:     backendSPDK,
+	ParameterThin:             backendSPDK,
+	ParameterReadWriteIOPS:    backendSPDK,
+	ParameterReadWriteMiBps:   backendSPDK,
+	ParameterReadMiBps:        backendSPDK,
+	ParameterWriteMiBps:       backendSPDK,
+	ParameterPool:             backendZFS,
+	ParameterEncryptionSecret: backendZFS,
+	ParameterBlockSize:        backendZFS,
+	ParameterCompression:      backendZFS,
+	ParameterNFSCIDRs:         backendZFS,
+	ParameterNFSAccessMode:    backendZFS,
+	ParameterNFSRootSquash:    backendZFS,
 }
 
 // ParameterKeys lists every parameter that a StorageClass may have.
@@ -107,6 +113,7 @@ type parameters struct {
 	backend          v1alpha1.TargetBackend
 	volumeManager    v1alpha1.VolumeManager
 	blockSize        int32
+	onPool           OnPool
 	attributes       v1alpha1.Attributes
 	thin             bool
 	transport        v1alpha1.Transport
@@ -133,7 +140,7 @@ func parseParameters(values map[string]string, defaultBackend v1alpha1.TargetBac
 	}
 	carve := p.setVolumeManager
 	if p.kind == v1alpha1.KindVolume {
-		carve = p.setZvol
+		carve = p.setPool
 	}
 	if err := carve(values); err != nil {
 		return parameters{}, err
@@ -206,14 +213,12 @@ func (p *parameters) setBackend(values map[string]string) error {
 func (p *parameters) setTransport(values map[string]string) error {
 	switch value, given := values[ParameterTransport]; {
 	case !given:
-	case value == string(v1alpha1.TransportRDMA), value == string(v1alpha1.TransportTCP):
+	case value == string(v1alpha1.TransportRDMA), value == string(v1alpha1.TransportTCP), value == transportNFS && p.kind == v1alpha1.KindVolume:
 		p.transport = v1alpha1.Transport(value)
-	case value == transportNFS && p.kind == v1alpha1.KindVolume:
-		return invalidf("parameter %s %q: this version exports no datasets, only zvols over %q or %q", ParameterTransport, value, v1alpha1.TransportRDMA, v1alpha1.TransportTCP)
 	case value == transportNFS:
 		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterTransport, value, ParameterTargetBackend, backendZFS, p.backend)
 	default:
-		return invalidf("parameter %s %s: want %q or %q", ParameterTransport, shown(value), v1alpha1.TransportRDMA, v1alpha1.TransportTCP)
+		return invalidf("parameter %s %s: want %q, %q or %q", ParameterTransport, shown(value), v1alpha1.TransportRDMA, v1alpha1.TransportTCP, transportNFS)
 	}
 	return nil
 }

@@ -3,8 +3,6 @@ package request
 import (
 	"regexp"
 	"strconv"
-
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Limits of a zvol's volblocksize in bytes; it is a power of two.
@@ -18,16 +16,10 @@ var compressions = regexp.MustCompile(`^(on|off|lz4|lzjb|zle|gzip(-[1-9])?|zstd(
 
 // setZvol reads how the zvol is made.
 func (p *parameters) setZvol(values map[string]string) error {
-	if v, given := values[ParameterVolumeManager]; given {
-		return invalidf("parameter %s %s: belongs to %s %q, not %q", ParameterVolumeManager, shown(v), ParameterTargetBackend, v1alpha1.BackendKernel, backendZFS)
-	}
 	for _, key := range []string{ParameterNFSCIDRs, ParameterNFSAccessMode, ParameterNFSRootSquash} {
 		if v, given := values[key]; given {
 			return invalidf("parameter %s %s: needs %s %q", key, shown(v), ParameterTransport, transportNFS)
 		}
-	}
-	if v, given := values[ParameterPool]; given {
-		return invalidf("parameter %s %s: this version places volumes on any ready pool", ParameterPool, shown(v))
 	}
 	if v, given := values[ParameterBlockSize]; given {
 		bytes, err := strconv.ParseInt(v, 10, 32)

@@ -2,6 +2,7 @@ package request_test
 
 import (
 	"errors"
+	"maps"
 	"strings"
 	"testing"
 
@@ -34,6 +35,18 @@ func TestAVolumeOfAPoolIsWhatWasAskedFor(t *testing.T) {
 			},
 			func(s *v1alpha1.VolumeSpec) {
 				s.Transport, s.VolBlockSize, s.Compression, s.FSType = v1alpha1.ProtocolNVMeRDMA, 8192, "zstd-3", v1alpha1.XFS
+			},
+		},
+		"a dataset": {
+			func(r *create) {
+				maps.Copy(r.Parameters, map[string]string{
+					"transport": "nfs", "pool": "tank", "encryption-secret": "key",
+					"nfs-export-cidrs": "fd00::/64, 10.0.0.0/24", "nfs-access-mode": "ro", "nfs-root-squash": "false",
+				})
+			},
+			func(s *v1alpha1.VolumeSpec) {
+				s.Type, s.Transport, s.Pool, s.Encryption = v1alpha1.VolumeFilesystem, v1alpha1.ProtocolNFS, "tank", &v1alpha1.Encryption{SecretName: "key"}
+				s.NFSExport = &v1alpha1.NFSExport{CIDRs: []string{"10.0.0.0/24", "fd00::/64"}, AccessMode: v1alpha1.NFSReadOnly, RootSquash: new(false)}
 			},
 		},
 		"a raw device for many": {
@@ -83,6 +96,8 @@ func TestFingerprintOfAVolumeOfAPoolCoversHowItIsMade(t *testing.T) {
 		t.Error("a retry has another fingerprint")
 	}
 	for name, change := range map[string]func(*create){
+		"pool":        func(r *create) { r.Parameters["pool"] = "tank" },
+		"key":         func(r *create) { r.Parameters["encryption-secret"] = "key" },
 		"block size":  func(r *create) { r.Parameters["blocksize"] = "4096" },
 		"compression": func(r *create) { r.Parameters["compression"] = "off" },
 		"filesystem":  func(r *create) { r.Parameters["csi.storage.k8s.io/fstype"] = "xfs" },
@@ -98,9 +113,9 @@ func TestWhatNoVolumeOfAPoolCanBeIsRefused(t *testing.T) {
 		key, value string
 		says       []string
 	}{
-		"a dataset":                    {"transport", "nfs", []string{`transport "nfs"`, "no datasets"}},
+		"a key in place of its Secret": {"encryption-secret", "K3Y=", []string{"encryption-secret: want the name"}},
 		"options of a dataset":         {"nfs-export-cidrs", "10.0.0.0/8", []string{"nfs-export-cidrs", `needs transport "nfs"`}},
-		"a certain pool":               {"pool", "tank", []string{`pool "tank"`, "any ready pool"}},
+		"a dataset as the pool":        {"pool", "tank/a", []string{`pool "tank/a"`, "name of a pool"}},
 		"a volume manager":             {"volume-manager", "partition", []string{"volume-manager", `target-backend "kernel"`}},
 		"SPDK's parameter":             {"spdk-core-mask", "0x3", []string{"spdk-core-mask", `target-backend "spdk"`}},
 		"a block size with a unit":     {"blocksize", "16k", []string{`blocksize "16k"`, "in bytes"}},
@@ -121,5 +136,23 @@ func TestWhatNoVolumeOfAPoolCanBeIsRefused(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestWhatNoDatasetCanBeIsRefused(t *testing.T) {
+	set := func(key, value string) func(*create) { return func(r *create) { r.Parameters[key] = value } }
+	for says, change := range map[string]func(*create){
+		`has "*"`:                    set("nfs-export-cidrs", "10.0.0.0/8,*"),
+		`has "10.0.0.1/8"`:           set("nfs-export-cidrs", "10.0.0.1/8"),
+		`nfs-access-mode "rw,async"`: set("nfs-access-mode", "rw,async"),
+		`nfs-root-squash "no"`:       set("nfs-root-squash", "no"),
+		`blocksize "4096"`:           set("blocksize", "4096"),
+		`ctrl-loss-tmo "5"`:          set("ctrl-loss-tmo", "5"),
+		"access type block":          func(r *create) { r.VolumeCapabilities = []*capability{block(writers)} },
+		`"soft" is not allowed`:      func(r *create) { r.VolumeCapabilities[0].GetMount().MountFlags = []string{"soft"} },
+	} {
+		if _, err := request.ParseCreateVolume(zvol(set("transport", "nfs"), change), defaults); !errors.Is(err, request.ErrInvalid) || !strings.Contains(err.Error(), says) {
+			t.Errorf("got %v, want %s", err, says)
+		}
 	}
 }

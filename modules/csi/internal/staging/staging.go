@@ -35,8 +35,9 @@ type Record struct {
 	// AttachmentID is the lifetime of the attachment that the stage relied on;
 	// a publish with another one is refused (design.md §6).
 	AttachmentID string
-	Identity     initiator.Identity
-	StagingPath  string
+	// Identity is that of the device; a dataset has none.
+	Identity    initiator.Identity
+	StagingPath string
 	// Block is a raw block volume: nothing is mounted at the staging path.
 	Block bool
 	State State

@@ -32,6 +32,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/claim"
 	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
+	"github.com/distort-io/distort/modules/manager/internal/imports"
 	"github.com/distort-io/distort/modules/manager/internal/metrics"
 	"github.com/distort-io/distort/modules/manager/internal/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/placement"
@@ -178,6 +179,9 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Heartbeats: heartbeats, Clock: clock, Namespace: o.Namespace, Recorder: recorder,
 			}
 			return r.SetupWithManager(mgr)
+		},
+		"imports": func() error {
+			return (&imports.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
 		},
 		"revocation": func() error {
 			return (&nodehealth.RevocationReconciler{Client: mgr.GetClient(), Recorder: recorder}).SetupWithManager(ctx, mgr)

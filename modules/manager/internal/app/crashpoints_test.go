@@ -285,6 +285,12 @@ func flows() []flow {
 			}),
 		},
 		{
+			name:  "import",
+			found: func(t *testing.T) { pool(t, "a", unit); create(t, volumeImport("legacy")) },
+			done:  adopted(volumeImport("legacy"), v1alpha1.ReasonAdopting, "waits for distort-agent on a"),
+		},
+		{name: "unimport", found: retainedAtTheLastMoment, done: leavesItsData},
+		{
 			name: "expire",
 			found: func(t *testing.T) {
 				create(t, lease("old", time.Now().Add(-time.Hour)), storageNode("old"))

@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -148,4 +149,20 @@ func TestTwoManagersWithoutElectionNeverOvercommitAPool(t *testing.T) {
 	if len(first.to("/volumes/")) == 0 || len(second.to("/volumes/")) == 0 {
 		t.Error("one manager wrote nothing: this was no competition")
 	}
+}
+
+func TestDatasetIsPlacedWhenThePoolOfItsNameServesNFS(t *testing.T) {
+	start(t)
+	owner, v := pool(t, "storage-0", taken(t, 100)), volume("v1", 1)
+	v.Spec.Type, v.Spec.Transport, v.Spec.Pool = v1alpha1.VolumeFilesystem, v1alpha1.ProtocolNFS, "tank"
+	v.Spec.NFSExport = &v1alpha1.NFSExport{CIDRs: []string{"10.0.0.0/24"}}
+	create(t, v)
+	eventually(t, "refuse it", func(ctx context.Context) error {
+		err := placedInPool(v, "")(ctx)
+		return errors.Join(err, conditionIs(v.Status.Conditions, v1alpha1.ConditionPlaced, metav1.ConditionFalse, v1alpha1.ReasonNoCandidate, "1 no nfs portal"))
+	})
+	alter(t, owner, func(o *v1alpha1.StorageNode) {
+		o.Status.Endpoints = []v1alpha1.Endpoint{{Protocol: v1alpha1.ProtocolNFS, Host: "10.0.0.1", Port: 2049}}
+	})
+	eventually(t, "place it", placedInPool(v, "storage-0"))
 }

@@ -27,6 +27,8 @@ func rights() []client.Object {
 				"nvmedevices/status", "nvmedeviceclaims/status", "nvmepartitions/status", "rdmastoragenodes/status",
 			}},
 			{APIGroups: group, Verbs: []string{"delete"}, Resources: []string{"nvmedevices"}},
+			{APIGroups: group, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"volumeimports", "volumeimports/status"}},
+			{APIGroups: group, Verbs: []string{"create", "delete"}, Resources: []string{"volumes"}},
 			{APIGroups: []string{""}, Verbs: []string{"list", "watch"}, Resources: []string{"persistentvolumes"}},
 			{APIGroups: []string{"events.k8s.io"}, Verbs: []string{"create", "patch"}, Resources: []string{"events"}},
 		}},

@@ -151,7 +151,7 @@ func empty(t *testing.T) {
 		ctx := context.Background()
 		for _, list := range []client.ObjectList{
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
-			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
+			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeImportList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
 		} {
 			if err := server.client.List(ctx, list); err != nil {
 				t.Fatalf("list %T: %v", list, err)
@@ -187,6 +187,8 @@ func objectsOf(list client.ObjectList) []client.Object {
 	case *v1alpha1.RDMAStorageNodeList:
 		objects = pointers(l.Items)
 	case *v1alpha1.StorageNodeList:
+		objects = pointers(l.Items)
+	case *v1alpha1.VolumeImportList:
 		objects = pointers(l.Items)
 	case *v1alpha1.VolumeList:
 		objects = pointers(l.Items)

@@ -28,6 +28,8 @@ type Drive struct {
 type Pool struct {
 	// GUID is the pool's identity.
 	GUID v1alpha1.PoolGUID
+	// Name is what it is called now.
+	Name string
 	// Refusal is why nothing can be placed on the pool; empty when it can.
 	Refusal Reason
 	// Free is the space left in bytes.
@@ -64,6 +66,8 @@ type Node struct {
 type Request struct {
 	// Pool is true for a volume that goes to a pool, and not to a drive.
 	Pool bool
+	// PoolName is what that pool must be called; empty means anything.
+	PoolName string
 	// Size in bytes that is taken: of a drive a multiple of capacity.Unit, of a pool
 	// capacity.Zvol.
 	Size      int64
@@ -225,6 +229,8 @@ func (p *Pool) refuses(node string, nodeRefusal Reason, request Request) Reason 
 		return nodeRefusal
 	case request.SourcePool != nil && *request.SourcePool != PoolID{node, p.GUID}:
 		return NotTheSourcePool
+	case request.PoolName != "" && request.PoolName != p.Name:
+		return eligibility.OtherPool
 	case p.Full:
 		return eligibility.TooManyVolumes
 	case p.Free < request.Size:

@@ -54,15 +54,12 @@ func reservedPool(v *v1alpha1.Volume, owner *v1alpha1.StorageNode) (*Placement, 
 
 // volumeRequest is what a Volume asks for, or why it cannot be had.
 func (l *Ledger) volumeRequest(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) (Request, string) {
-	request := Request{Pool: true, Size: shareOf(v).size, Backend: v.GetTargetBackend(), Transport: v.GetTransport()}
+	request := Request{Pool: true, PoolName: v.Spec.Pool, Size: shareOf(v).size, Backend: v.GetTargetBackend(), Transport: v.GetTransport()}
 	if v.Spec.Topology != nil {
 		request.Topology = *v.Spec.Topology
 	}
-	switch {
-	case v.Spec.Type != v1alpha1.VolumeBlock:
-		return request, fmt.Sprintf("this version places no volumes of type %s", v.Spec.Type)
-	case v.Spec.Provenance != v1alpha1.ProvenanceDynamic:
-		return request, fmt.Sprintf("this version places no volumes of provenance %s", v.Spec.Provenance)
+	if v.Spec.Provenance != v1alpha1.ProvenanceDynamic {
+		return request, fmt.Sprintf("a volume of provenance %s is not placed: it names its pool", v.Spec.Provenance)
 	}
 	var refusal string
 	request.SourcePool, refusal = l.sourcePool(v, snapshot)

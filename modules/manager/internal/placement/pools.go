@@ -69,14 +69,15 @@ func shareOf(v *v1alpha1.Volume) *share {
 	if v.Status.ActualCapacity > 0 {
 		s.made = zvolSize(v.Status.ActualCapacity, v.Spec.VolBlockSize)
 	}
-	if v.Status.State == v1alpha1.VolumeDestroyed {
+	// What was imported is in every sample.
+	if v.Status.State == v1alpha1.VolumeDestroyed || v.IsImported() {
 		s.size = 0
 	}
 	return s
 }
 
-// zvolSize is what a zvol takes in bytes. One whose size cannot be computed takes
-// everything, so that a mistake never looks like free space.
+// zvolSize is what a zvol takes in bytes, and a dataset at most. One whose size cannot be
+// computed takes everything, so that a mistake never looks like free space.
 func zvolSize(bytes int64, blockSize int32) int64 {
 	size, err := capacity.Zvol(bytes, int64(blockSize))
 	if err != nil {
@@ -138,7 +139,7 @@ func (l *Ledger) describePools(node *Node, object *v1alpha1.RDMAStorageNode, own
 	})
 	for _, guid := range owner.Spec.AuthoritativePoolGUIDs {
 		sample := sampleOf(owner, guid)
-		pool := Pool{GUID: guid, Free: max(0, sample.FreeBytes-taken[guid]), Full: waiting >= v1alpha1.MaxReservations}
+		pool := Pool{GUID: guid, Name: sample.Name, Free: max(0, sample.FreeBytes-taken[guid]), Full: waiting >= v1alpha1.MaxReservations}
 		switch {
 		case len(l.pools.declared[string(guid)]) > 1:
 			pool.Refusal = eligibility.DuplicatePool

@@ -204,11 +204,12 @@ func TestPoolThatTwoNodesDeclareIsNotUsed(t *testing.T) {
 	}
 }
 
-func TestVolumesThatThisVersionCannotPlace(t *testing.T) {
+func TestVolumesThatAPoolWithRoomDoesNotTake(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.Volume){
-		"dataset": func(v *v1alpha1.Volume) { v.Spec.Type = v1alpha1.VolumeFilesystem },
-		"import":  func(v *v1alpha1.Volume) { v.Spec.Provenance = v1alpha1.ProvenanceImported },
-		"restore": func(v *v1alpha1.Volume) { v.Spec.SourceSnapshot = &v1alpha1.SnapshotReference{Name: "s"} },
+		"dataset without nfsd": func(v *v1alpha1.Volume) { v.Spec.Transport = v1alpha1.ProtocolNFS },
+		"another pool":         func(v *v1alpha1.Volume) { v.Spec.Pool = "other" },
+		"import":               func(v *v1alpha1.Volume) { v.Spec.Provenance = v1alpha1.ProvenanceImported },
+		"restore":              func(v *v1alpha1.Volume) { v.Spec.SourceSnapshot = &v1alpha1.SnapshotReference{Name: "s"} },
 		"clone": func(v *v1alpha1.Volume) {
 			v.Spec.SourceVolume = &v1alpha1.VolumeReference{Kind: v1alpha1.KindVolume, Name: "s"}
 		},

@@ -11,6 +11,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
+// Create makes an object, unless there is one of its name.
+func Create(ctx context.Context, c client.Client, object client.Object) error {
+	return c.Create(ctx, object)
+}
+
 // Patch writes what differs from base outside of the status. The object becomes
 // what the API server answers.
 func Patch(ctx context.Context, c client.Client, object, base client.Object) error {

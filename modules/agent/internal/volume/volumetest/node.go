@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/carve/carvetest"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/nfs/nfstest"
 	"github.com/distort-io/distort/modules/agent/internal/pci"
 	"github.com/distort-io/distort/modules/agent/internal/pci/pcitest"
 	"github.com/distort-io/distort/modules/agent/internal/zfs/zfstest"
@@ -33,6 +34,8 @@ type Node struct {
 	Drive  *carvetest.Drive
 	// Pools are the node's ZFS, without any pool at first.
 	Pools *zfstest.Host
+	// NFS is its nfsd.
+	NFS *nfstest.Node
 	// SPDK and Sysfs are set where the node's volumes are SPDK's (NewSPDKNode).
 	SPDK  *spdkfake.Server
 	Sysfs *pcitest.Sysfs
@@ -66,6 +69,8 @@ func NewNode(name, serial string, size int64) *Node {
 	}
 	n.Drive.Runner().Observe(func() { n.Sites.note() })
 	n.Pools.Runner().Observe(func() { n.Sites.note() })
+	n.NFS = nfstest.NewNode(n.Pools.SetMounted)
+	n.NFS.Observe(func() { n.Sites.note() })
 	return n
 }
 
@@ -82,6 +87,7 @@ func (n *Node) Reboot() {
 	}
 	n.Drive.Reread()
 	n.Pools.Reboot()
+	n.NFS.Reboot()
 	n.mu.Lock()
 	clear(n.devices)
 	clear(n.zvols)

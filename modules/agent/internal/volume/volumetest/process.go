@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/media"
+	"github.com/distort-io/distort/modules/agent/internal/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/pci"
 	"github.com/distort-io/distort/modules/agent/internal/spdkdrive"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
@@ -43,6 +44,7 @@ type Process struct {
 	// SPDKDrives is nil on a node without SPDK.
 	SPDKDrives *spdkdrive.Host
 	Exporter   *volume.Exporter
+	Portals    volume.Portals
 	Manager    carve.VolumeManager
 	ZFS        *zfs.Manager
 	Target     nvmeof.Target
@@ -78,9 +80,11 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	if n.SPDK != nil {
 		p.bootSPDK(t, c)
 	}
+	server := nfs.New(n.NFS)
+	p.Backends[server.Name()], p.Portals = server, volume.WithNFS(volume.NewHostPortals(n, 4420, 4421), server)
 	if c != nil {
 		p.Client = &apiClient{Client: c, process: p}
-		p.Exporter = volume.NewExporter(p.Client, p.Backends, volume.NewHostPortals(n, 4420, 4421), p.Hardware)
+		p.Exporter = volume.NewExporter(p.Client, p.Backends, p.Portals, p.Hardware)
 	}
 	return p
 }
@@ -158,6 +162,7 @@ func (n *Node) Revive() {
 	n.Kernel.Revive()
 	n.Drive.Runner().Revive()
 	n.Pools.Runner().Revive()
+	n.NFS.Revive()
 	if n.SPDK != nil {
 		n.SPDK.Clear()
 		n.Sysfs.Revive()
@@ -194,7 +199,7 @@ func (p *Process) Kill() {
 func (p *Process) Dead() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if n := p.node; n.SPDK != nil && (n.SPDK.Killed() || n.Sysfs.Killed()) {
+	if n := p.node; n.NFS.Killed() || n.SPDK != nil && (n.SPDK.Killed() || n.Sysfs.Killed()) {
 		p.dead = true
 	}
 	return p.dead

@@ -11,7 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/api/capacity"
 )
 
-func (h *Host) zfs(_ context.Context, args []string, _ string) (stdout, stderr string, code int) {
+func (h *Host) zfs(_ context.Context, args []string, stdin string) (stdout, stderr string, code int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if len(args) == 0 {
@@ -22,11 +22,15 @@ func (h *Host) zfs(_ context.Context, args []string, _ string) (stdout, stderr s
 		return finish(h.list(args[1:]))
 	case "get":
 		return finish(h.get(args[1:]))
+	case "create":
+		return finish("", h.create(args[1:], stdin))
+	case "load-key":
+		return finish("", h.loadKey(args[1:], stdin))
 	case "destroy":
 		return finish(h.destroy(args[1:]))
 	}
 	change := map[string]func([]string) error{
-		"create": h.create, "set": h.set, "inherit": h.inherit, "snapshot": h.snapshot, "clone": h.clone, "promote": h.promote,
+		"set": h.set, "inherit": h.inherit, "snapshot": h.snapshot, "clone": h.clone, "promote": h.promote,
 		"hold": h.hold, "release": h.release,
 	}[args[0]]
 	if change == nil {
@@ -35,7 +39,7 @@ func (h *Host) zfs(_ context.Context, args []string, _ string) (stdout, stderr s
 	return finish("", change(args[1:]))
 }
 
-func (h *Host) create(args []string) error {
+func (h *Host) create(args []string, stdin string) error {
 	l, err := getopt(args, "pnPsuvV:b:o:")
 	if err != nil {
 		return err
@@ -94,6 +98,14 @@ func (h *Host) create(args []string) error {
 				return refuse("out of space")
 			}
 		}
+	}
+	if value, given := d.props["refreservation"]; given {
+		if err := p.reserve(d, value, refuse); err != nil {
+			return err
+		}
+	}
+	if err := d.encrypt(stdin, refuse); err != nil {
+		return err
 	}
 	h.add(p, d)
 	return nil
@@ -219,7 +231,8 @@ func (p *pool) reserve(d *dataset, value string, refuse func(string, ...any) err
 			return refuse("%v", err)
 		}
 	}
-	if n-max(d.reserved, d.used) > p.available() {
+	quota, _ := bytesOf(d.props["refquota"])
+	if n-max(d.reserved, d.used) > p.available() || quota > 0 && n > quota {
 		return refuse("out of space")
 	}
 	d.reserved = n
@@ -250,6 +263,8 @@ func (h *Host) resize(p *pool, d *dataset, value string, refuse func(string, ...
 	switch {
 	case d.kind != "volume":
 		return refuse("'volsize' does not apply to datasets of this type")
+	case d.key.locked():
+		return refuse("permission denied")
 	case err != nil:
 		return refuse("%v", err)
 	case n == 0:

@@ -53,6 +53,7 @@ type dataset struct {
 	volsize, block   int64
 	reserved, used   int64 // refreservation, referenced
 	origin           string
+	key              *key // nil unless it is encrypted
 	holds            map[string]bool
 	deferred         bool
 	device           string // of a volume, such as /dev/zd16
@@ -203,20 +204,27 @@ func (h *Host) SetOpen(paths map[string]bool) {
 	defer h.mu.Unlock()
 	for _, p := range h.pools {
 		for _, d := range p.sets {
-			d.open = d.kind == "volume" && paths[d.device]
+			if d.kind == "volume" {
+				d.open = paths[d.device]
+			}
 		}
 	}
 }
 
-// Reboot gives every zvol another device, as after a new start of the kernel.
+// Reboot gives every zvol another device and forgets mounts and keys, as after a new
+// start of the kernel.
 func (h *Host) Reboot() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(h.pools))) {
 		for _, set := range slices.Sorted(maps.Keys(h.pools[name].sets)) {
-			if d := h.pools[name].sets[set]; d.kind == "volume" {
+			d := h.pools[name].sets[set]
+			d.open = false
+			if d.kind == "volume" {
 				h.link(d)
-				d.open = false
+			}
+			if d.key != nil {
+				d.key.loaded = false
 			}
 		}
 	}
@@ -227,7 +235,7 @@ func (h *Host) Lookup(_ context.Context, name string) (zfs.Device, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	_, d := h.find(name)
-	if d == nil || d.kind != "volume" || d.unlinked > 0 {
+	if d == nil || d.kind != "volume" || d.unlinked > 0 || d.key.locked() {
 		if d != nil {
 			d.unlinked--
 		}

@@ -244,7 +244,8 @@ func (h *Host) get(args []string) (string, error) {
 // native are the properties that the model knows.
 var native = []string{
 	"name", "type", "guid", "used", "available", "referenced", "volsize", "volblocksize", "refreservation", "reservation", "quota", "refquota",
-	"origin", "clones", "userrefs", "defer_destroy", "mounted", "mountpoint", "canmount", "compression", "volmode", "creation", "logicalused", "keystatus", "encryption",
+	"origin", "clones", "userrefs", "defer_destroy", "mounted", "mountpoint", "canmount", "compression", "volmode", "creation", "logicalused",
+	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation",
 }
 
 // property is the value of a dataset's property, and where it comes from.
@@ -285,7 +286,9 @@ func (h *Host) property(d *dataset, name string) (value, source string) {
 		if head, _, _ := strings.Cut(d.name, "@"); p.sets[head].kind != "volume" {
 			return "-", "-"
 		}
-	case "volblocksize", "refreservation":
+	case "encryptionroot", "keystatus":
+		return d.key.property(name), "-"
+	case "volblocksize":
 		if !volume {
 			return "-", "-"
 		}

@@ -76,7 +76,7 @@ func (h *Host) clone(args []string) error {
 		return err
 	}
 	head, _, _ := strings.Cut(source, "@")
-	d := &dataset{name: name, kind: p.sets[head].kind, props: map[string]string{}, volsize: snap.volsize, block: snap.block, origin: source}
+	d := &dataset{name: name, kind: p.sets[head].kind, props: map[string]string{}, volsize: snap.volsize, block: snap.block, origin: source, key: p.sets[head].key}
 	for _, o := range l.values['o'] {
 		if err := d.take(o, refuse); err != nil {
 			return err
@@ -116,6 +116,9 @@ func (h *Host) promote(args []string) error {
 			return fail(1, "cannot promote '%s': conflicting snapshot '%s' from parent '%s'", name, id, origin.name)
 		}
 		moved = append(moved, s)
+	}
+	if d.key != nil && d.key.root == head {
+		d.key.root = name
 	}
 	d.origin, p.sets[head].origin = p.sets[head].origin, origin.name
 	for _, s := range moved {

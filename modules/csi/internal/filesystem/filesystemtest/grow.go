@@ -3,6 +3,7 @@ package filesystemtest
 import (
 	"io"
 	"slices"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -86,6 +87,9 @@ func (h *Host) Statfs(path string) (unix.Statfs_t, error) {
 	}
 	h.mu.Unlock()
 	device, found := h.Resolve(source)
+	if strings.Contains(source, ":/") {
+		device, found = Device{Medium: source, Size: 1 << 30}, true // of an NFS server
+	}
 	if !found {
 		return unix.Statfs_t{}, unix.EIO
 	}

@@ -1,12 +1,16 @@
 package filesystemtest
 
 import (
+	"hash/crc32"
+	"net"
 	"path/filepath"
 	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"golang.org/x/sys/unix"
 )
 
 // devNumber is the number of the file system that device nodes are on.
@@ -30,6 +34,13 @@ func (h *Host) Mount(source, target, fsType string, flags uintptr, data string) 
 			copied := h.mounts[from]
 			copied.Path = filepath.Clean(target)
 			h.mounts = append(h.mounts, copied) // flags of a bind are ignored
+			return nil
+		case fsType == string(filesystem.NFS):
+			if server, _, err := net.SplitHostPort(source); err != nil || !slices.Contains(strings.Split(data, ","), "addr="+server) {
+				return unix.EINVAL
+			}
+			number := blockdev.Number{Minor: 100 + crc32.ChecksumIEEE([]byte(source))>>13}
+			h.add(target, filesystem.Mount{Number: number, Root: "/", FSType: fsType, Source: source}, flags, blockdev.Number{})
 			return nil
 		case !isDevice:
 			return unix.ENOENT
@@ -112,8 +123,13 @@ func (h *Host) remount(target string, flags uintptr) error {
 }
 
 // Unmount implements filesystem.Mounter.
-func (h *Host) Unmount(target string) error {
-	return h.around("unmount "+target, func() error {
+func (h *Host) Unmount(target string) error { return h.unmount("unmount ", target) }
+
+// Abandon implements filesystem.Mounter.
+func (h *Host) Abandon(target string) error { return h.unmount("abandon ", target) }
+
+func (h *Host) unmount(how, target string) error {
+	return h.around(how+target, func() error {
 		i := h.at(target)
 		if i < 0 {
 			return unix.EINVAL
