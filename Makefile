@@ -12,6 +12,7 @@ GOTESTSUM_VERSION := v1.13.0
 PROMTOOL_VERSION := v0.316.0
 GORELEASER_VERSION := v2.15.1
 SYFT_VERSION := v1.57.2
+JAEGER_VERSION := v1.75.0
 
 BIN := $(CURDIR)/bin
 MODULES := api nvmeof manager agent csi
@@ -131,6 +132,11 @@ trace-test: ## Take a volume through its life with the real programs and check t
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -v ./e2e/traces
 
+.PHONY: jaeger-test
+jaeger-test: $(BIN)/jaeger ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
+	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
+	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$(BIN)/jaeger go test $(GO_TEST_FLAGS) -count=1 -v -run Jaeger ./e2e/traces
+
 .PHONY: bench
 bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10000 volumes that are there)
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
@@ -217,6 +223,7 @@ $(eval $(call tool,helm,helm.sh/helm/v3/cmd/helm,$(HELM_VERSION)))
 $(eval $(call tool,gotestsum,gotest.tools/gotestsum,$(GOTESTSUM_VERSION)))
 $(eval $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2,$(GORELEASER_VERSION)))
 $(eval $(call tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION)))
+$(eval $(call tool,jaeger,github.com/jaegertracing/jaeger/cmd/jaeger,$(JAEGER_VERSION)))
 # Without service discovery, which is most of Prometheus and nothing of promtool's tests.
 $(eval $(call tool,promtool,github.com/prometheus/prometheus/cmd/promtool,$(PROMTOOL_VERSION),-tags=remove_all_sd))
 

@@ -34,8 +34,13 @@ type system struct {
 func startSystem(t *testing.T) *system {
 	t.Helper()
 	s := &system{t: t, receiver: otlp.NewReceiver()}
-	overGRPC, overHTTP := s.receive()
-	s.System = programs.Start(t, programs.Options{
+	return s.start(s.receive())
+}
+
+// start starts programs that export their spans as these environments say.
+func (s *system) start(overGRPC, overHTTP []string) *system {
+	s.t.Helper()
+	s.System = programs.Start(s.t, programs.Options{
 		Env: overGRPC, ManagerEnv: overHTTP, Node: []string{"DISTORT_HELPER_SERIAL=" + serial},
 		Flags: map[string][]string{programs.Agent: {"--check-interval=1s", "--scan-interval=1s"}},
 	})
@@ -59,11 +64,12 @@ func (s *system) receive() (overGRPC, overHTTP []string) {
 	ended := make(chan error, 1)
 	go func() { ended <- s.receiver.Serve(ctx, listeners[0], listeners[1]) }()
 	t.Cleanup(func() { cancel(); must(t, <-ended) })
-	env := func(protocol string, l net.Listener) []string {
-		// The delay of batches, in milliseconds.
-		return []string{"OTEL_EXPORTER_OTLP_ENDPOINT=http://" + l.Addr().String(), "OTEL_EXPORTER_OTLP_PROTOCOL=" + protocol, "OTEL_BSP_SCHEDULE_DELAY=50"}
-	}
-	return env("grpc", listeners[0]), env("http/protobuf", listeners[1])
+	return exportTo("grpc", listeners[0].Addr().String()), exportTo("http/protobuf", listeners[1].Addr().String())
+}
+
+func exportTo(protocol, address string) []string {
+	// The delay of batches, in milliseconds.
+	return []string{"OTEL_EXPORTER_OTLP_ENDPOINT=http://" + address, "OTEL_EXPORTER_OTLP_PROTOCOL=" + protocol, "OTEL_BSP_SCHEDULE_DELAY=50"}
 }
 
 func must(t *testing.T, err error) {

@@ -187,7 +187,7 @@ func showDemo(ctx context.Context, out io.Writer, l *lab.Lab) error {
 	if err != nil {
 		return err
 	}
-	spans, stop, err := receiveSpans(ctx, l)
+	_, collector, err := l.StartHelper(collectorCommand)
 	if err != nil {
 		return err
 	}
@@ -196,7 +196,7 @@ func showDemo(ctx context.Context, out io.Writer, l *lab.Lab) error {
 	if err != nil && ctx.Err() == nil {
 		f.Diagnose(ctx, out)
 	}
-	return errors.Join(err, showTraces(ctx, out, l, spans), stop())
+	return errors.Join(err, showTraces(ctx, out, l, "http://"+collector))
 }
 
 func printNext(out io.Writer, l *lab.Lab) {

@@ -3,11 +3,17 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"net"
+	"net/http"
 	"os"
 	"path/filepath"
+	"strconv"
 	"time"
+
+	"github.com/spf13/cobra"
 
 	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/layout"
@@ -27,43 +33,63 @@ func traced() []string {
 	}
 }
 
-// receiveSpans takes the product's spans until stop is called.
-func receiveSpans(ctx context.Context, l *lab.Lab) (r *otlp.Receiver, stop func() error, err error) {
-	overHTTP, err := l.Listen(ctx, layout.TracesPort)
-	if err != nil {
-		return nil, nil, err
-	}
-	overGRPC, err := l.Listen(ctx, layout.TracesPortGRPC)
-	if err != nil {
-		overHTTP.Close()
-		return nil, nil, err
-	}
-	r = otlp.NewReceiver()
-	serving, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	ended := make(chan error, 1)
-	go func() { ended <- r.Serve(serving, overGRPC, overHTTP) }()
-	return r, func() error { cancel(); return <-ended }, nil
+// collectorCommand is the hidden command that takes the product's spans and shows them.
+const collectorCommand = "collector"
+
+func newCollector() *cobra.Command {
+	return &cobra.Command{Use: collectorCommand, Hidden: true, Args: cobra.NoArgs, RunE: func(cmd *cobra.Command, _ []string) error {
+		listen := func(port int) (net.Listener, error) {
+			return (&net.ListenConfig{}).Listen(cmd.Context(), "tcp", net.JoinHostPort(layout.HostAddress, strconv.Itoa(port)))
+		}
+		overGRPC, errGRPC := listen(layout.TracesPortGRPC)
+		overHTTP, errHTTP := listen(layout.TracesPort)
+		people, err := lab.Inherited()
+		if err := errors.Join(err, errGRPC, errHTTP); err != nil {
+			return err
+		}
+		r, ended := otlp.NewReceiver(), make(chan error, 2)
+		views := &http.Server{Handler: r.Views("The demo's traces"), ReadHeaderTimeout: time.Minute}
+		go func() { ended <- views.Serve(people) }()
+		go func() { ended <- r.Serve(cmd.Context(), overGRPC, overHTTP) }()
+		return <-ended
+	}}
 }
 
-// showTraces prints the trees and writes the page, which stays when the lab goes.
-func showTraces(ctx context.Context, out io.Writer, l *lab.Lab, r *otlp.Receiver) error {
-	patience, cancel := context.WithTimeout(ctx, lastSpans)
-	defer cancel()
+// showTraces prints the trees of the collector at that URL and writes its page, which
+// stays when the lab goes.
+func showTraces(ctx context.Context, out io.Writer, l *lab.Lab, collector string) error {
 	// More spans may come until then; there is nothing that says which is the last.
-	spans, _ := r.Wait(patience, func([]otlp.Span) bool { return false })
-	traces := otlp.Traces(spans)
-	fmt.Fprintf(out, "\nWhat the programs did, a trace for each phase (%d spans):\n", len(spans))
-	if err := otlp.WriteTree(out, traces); err != nil {
-		return err
+	select {
+	case <-time.After(lastSpans):
+	case <-ctx.Done():
 	}
+	fmt.Fprint(out, "\nWhat the programs did, a trace for each phase:\n")
 	var page bytes.Buffer
-	if err := otlp.WritePage(&page, "The demo's traces", traces); err != nil {
-		return fmt.Errorf("make the page of traces: %w", err)
+	if err := errors.Join(fetch(ctx, out, collector+"/tree"), fetch(ctx, &page, collector)); err != nil {
+		return fmt.Errorf("read the traces: %w", err)
 	}
 	path := filepath.Join(l.LogDir(), "traces.html")
 	if err := os.WriteFile(path, page.Bytes(), 0o644); err != nil {
 		return fmt.Errorf("write the page of traces: %w", err)
 	}
-	fmt.Fprintf(out, "\nas a page: %s\n\n", path)
+	fmt.Fprintf(out, "\nas a page: %s\n", path)
+	if os.Getenv(envKeep) != "" {
+		fmt.Fprintf(out, "with those that come while the lab is up: %s\n", collector)
+	}
+	fmt.Fprintln(out)
 	return nil
+}
+
+func fetch(ctx context.Context, to io.Writer, address string) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	_, err = io.Copy(to, response.Body)
+	return err
 }

@@ -32,7 +32,7 @@ type Lab interface {
 	// Guest gives access to a guest by its name.
 	Guest(name string) (*guestexec.Client, error)
 	// Explain says which boundary each volume did not pass.
-	Explain(ctx context.Context, out io.Writer) error
+	Explain(ctx context.Context, out io.Writer, flags ...string) error
 }
 
 // Flow works in one namespace of a running lab.

@@ -6,12 +6,10 @@ import (
 	"io"
 	"net"
 	"os"
-	"path/filepath"
 	"sync"
 
 	"github.com/distort-io/distort/e2e/internal/controlplane"
 	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/process"
 )
 
 const (
@@ -19,49 +17,28 @@ const (
 	RelayCommand = "relay"
 	// relayName is the relay in the record of processes.
 	relayName = "relay"
-	// listenerFD is the first descriptor after standard error.
-	listenerFD = 3
 )
 
 // startRelay makes the API server reachable from the host's own network: a
 // process in the lab's network gets a listening socket that was opened outside
 // of it, and passes connections on. The kubeconfig names that socket's port.
 func (l *Lab) startRelay(rec *record, credentials *controlplane.Credentials) error {
-	listener, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
-	if err != nil {
-		return fmt.Errorf("start the relay: %w", err)
-	}
-	defer listener.Close()
-	file, err := listener.File()
-	if err != nil {
-		return fmt.Errorf("start the relay: %w", err)
-	}
-	defer file.Close()
-	self, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("start the relay: %w", err)
-	}
-	var id process.Identity
-	err = l.namespace.Do(func() (err error) {
-		id, err = l.table.Start(filepath.Join(l.LogDir(), relayName+".log"), []*os.File{file}, self, RelayCommand,
-			fmt.Sprintf("%s:%d", layout.HostAddress, layout.APIPort))
-		return err
-	})
+	id, address, err := l.StartHelper(RelayCommand, fmt.Sprintf("%s:%d", layout.HostAddress, layout.APIPort))
 	if err != nil {
 		return err
 	}
 	if err := rec.started(relayName, id); err != nil {
 		return err
 	}
-	return credentials.WriteAdmin(l.Kubeconfig(), "https://"+listener.Addr().String())
+	return credentials.WriteAdmin(l.Kubeconfig(), "https://"+address)
 }
 
 // Relay passes connections on the inherited listener to the target until ctx
 // ends.
 func Relay(ctx context.Context, target string) error {
-	listener, err := net.FileListener(os.NewFile(listenerFD, "listener"))
+	listener, err := Inherited()
 	if err != nil {
-		return fmt.Errorf("relay: no listener was passed on: %w", err)
+		return fmt.Errorf("relay: %w", err)
 	}
 	stop := context.AfterFunc(ctx, func() { listener.Close() })
 	defer stop()

@@ -5,18 +5,18 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	collectorpb "go.opentelemetry.io/proto/otlp/collector/trace/v1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
-
-	collectorpb "go.opentelemetry.io/proto/otlp/collector/trace/v1"
 )
 
 // recorded is an export as the three programs made it in e2e/traces: a provisioning
@@ -152,5 +152,20 @@ func TestPageShowsEverythingAndNeedsNothing(t *testing.T) {
 	}
 	if n := strings.Count(text, "<details"); n != 7 {
 		t.Errorf("%d spans on the page, want 7", n)
+	}
+}
+
+func TestViewsGrowWithWhatIsReceived(t *testing.T) {
+	r := NewReceiver()
+	views := r.Views("Traces")
+	for _, want := range []bool{false, true} {
+		for _, path := range []string{"/", "/tree"} {
+			answer := httptest.NewRecorder()
+			views.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
+			if answer.Code != http.StatusOK || strings.Contains(answer.Body.String(), "CreateVolume") != want {
+				t.Errorf("%s with spans %t: %d %s", path, want, answer.Code, answer.Body)
+			}
+		}
+		r.add(read(recorded(t).GetResourceSpans()))
 	}
 }

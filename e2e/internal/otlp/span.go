@@ -11,6 +11,8 @@ import (
 	commonpb "go.opentelemetry.io/proto/otlp/common/v1"
 	resourcepb "go.opentelemetry.io/proto/otlp/resource/v1"
 	tracepb "go.opentelemetry.io/proto/otlp/trace/v1"
+
+	"github.com/distort-io/distort/modules/api/tracing/waterfall"
 )
 
 // Span is one received span. IDs are in hexadecimal.
@@ -34,12 +36,7 @@ type Span struct {
 type Attribute struct{ Key, Value string }
 
 // Link is another span that has to do with this one.
-type Link struct {
-	TraceID string
-	ID      string
-	// Relation is what that span is to this one, such as "first attempt".
-	Relation string
-}
+type Link = waterfall.Link
 
 // Attribute returns the value of an attribute, "" when there is none.
 func (s *Span) Attribute(key string) string {

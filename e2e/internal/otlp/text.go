@@ -6,6 +6,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/distort-io/distort/modules/api/tracing/waterfall"
 )
 
 // extent is when the first span of a trace began, and how long it took until the
@@ -49,10 +51,10 @@ func (t Trace) Title() string {
 func WriteTree(w io.Writer, traces []Trace) error {
 	for _, t := range traces {
 		begin, length := t.extent()
-		fmt.Fprintf(w, "\n%s  %s  trace %s\n", t.Title(), brief(length), t.ID)
+		fmt.Fprintf(w, "\n%s  %s  trace %s\n", t.Title(), waterfall.Brief(length), t.ID)
 		table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 		t.Walk(func(s *Span, depth int) {
-			fmt.Fprintf(table, "  +%s\t%s\t%s%s\t%s\t%s\n", brief(s.Start.Sub(begin)), brief(s.Duration()), strings.Repeat("  ", depth), s.Name, s.Service, remark(s))
+			fmt.Fprintf(table, "  +%s\t%s\t%s%s\t%s\t%s\n", waterfall.Brief(s.Start.Sub(begin)), waterfall.Brief(s.Duration()), strings.Repeat("  ", depth), s.Name, s.Service, remark(s))
 		})
 		if err := table.Flush(); err != nil {
 			return err
@@ -73,15 +75,4 @@ func remark(s *Span) string {
 		}
 	}
 	return strings.Join(parts, "; ")
-}
-
-// brief is a duration as a person reads it.
-func brief(d time.Duration) string {
-	switch {
-	case d < time.Millisecond:
-		return d.Round(time.Microsecond).String()
-	case d < time.Second:
-		return d.Round(time.Millisecond).String()
-	}
-	return d.Round(10 * time.Millisecond).String()
 }

@@ -45,6 +45,8 @@ type System struct {
 	// API speaks with the API server as an administrator, Config is how.
 	API    client.WithWatch
 	Config *rest.Config
+	// Kubeconfig is Config as a file.
+	Kubeconfig string
 	// CSI is the connection to distort-csi.
 	CSI *grpc.ClientConn
 
@@ -79,7 +81,7 @@ func Start(t *testing.T, o Options) *System {
 	config.QPS = -1
 	api, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	must(t, err)
-	s := &System{t: t, API: api, Config: config, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]*os.Process{}}
+	s := &System{t: t, API: api, Config: config, Kubeconfig: kubeconfig, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]*os.Process{}}
 	must(t, api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Namespace}}))
 	must(t, api.Create(t.Context(), &storagev1.CSINode{
 		ObjectMeta: metav1.ObjectMeta{Name: Consumer},
@@ -141,11 +143,17 @@ func build(t *testing.T) string {
 
 // free is a loopback address for a program's metrics.
 func (s *System) free(program string) string {
+	s.metrics[program] = FreeAddress(s.t)
+	return s.metrics[program]
+}
+
+// FreeAddress is one of the loopback at which nobody listens now.
+func FreeAddress(t *testing.T) string {
+	t.Helper()
 	var config net.ListenConfig
-	l, err := config.Listen(s.t.Context(), "tcp", "127.0.0.1:0")
-	must(s.t, err)
+	l, err := config.Listen(t.Context(), "tcp", "127.0.0.1:0")
+	must(t, err)
 	defer l.Close()
-	s.metrics[program] = l.Addr().String()
 	return l.Addr().String()
 }
 
@@ -174,6 +182,18 @@ func (s *System) Order(text string) {
 	s.t.Helper()
 	_, err := fmt.Fprintln(s.agent, text)
 	must(s.t, err)
+}
+
+// Kubectl runs kubectl-distort and returns what it prints.
+func (s *System) Kubectl(args ...string) string {
+	s.t.Helper()
+	command := exec.CommandContext(s.t.Context(), "go", append([]string{"run", "./modules/manager/cmd/kubectl-distort", "--kubeconfig=" + s.Kubeconfig}, args...)...)
+	command.Dir = repository(s.t)
+	out, err := command.CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("kubectl distort %v: %v\n%s", args, err, out)
+	}
+	return string(out)
 }
 
 // PID is the process of a program.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -32,7 +33,7 @@ func TestContentOfAVolumeIsNeverFormattedOver(t *testing.T) {
 	t.Run("a volume that is not blank at its first use", func(t *testing.T) {
 		device := provision(t, f, storage, "fresh", class)
 		output(t, storage, "mkfs.ext4", "-q", "-F", "-U", foreignUUID, device)
-		refused(t, f, "fresh", "FailedPrecondition", "not blank", "ext4")
+		refused(t, l, f, "fresh", "FailedPrecondition", "not blank", "ext4")
 		if uuid := output(t, storage, "blkid", "-p", "-o", "value", "-s", "UUID", device); uuid != foreignUUID {
 			t.Errorf("the filesystem on %s is %s now, was %s", device, uuid, foreignUUID)
 		}
@@ -46,7 +47,7 @@ func TestContentOfAVolumeIsNeverFormattedOver(t *testing.T) {
 		// The unmount writes to the device once more, after the pod is gone.
 		suite.Must(t, f.WaitDetached(ctx, "used"))
 		output(t, storage, "wipefs", "--all", device)
-		refused(t, f, "used", "FailedPrecondition", "recorded filesystem is ext4")
+		refused(t, l, f, "used", "FailedPrecondition", "recorded filesystem is ext4")
 		if text := output(t, storage, "wipefs", device); text != "" {
 			t.Errorf("%s was formatted: %s", device, text)
 		}
@@ -62,7 +63,7 @@ func TestContentOfAVolumeIsNeverFormattedOver(t *testing.T) {
 		output(t, storage, "debugfs", "-w", "-R", "clri <11>", device)
 		// debugfs leaves that in the cache of its node, which the target goes past.
 		output(t, storage, "blockdev", "--flushbufs", device)
-		refused(t, f, "damaged", "FailedPrecondition", "filesystem is damaged", "e2fsck")
+		refused(t, l, f, "damaged", "FailedPrecondition", "filesystem is damaged", "e2fsck")
 		if code := output(t, storage, "sh", "-c", `blockdev --flushbufs "$0"; e2fsck -n -f "$0" >/dev/null 2>&1; echo $?`, device); code != "4" {
 			t.Errorf("e2fsck ends with %s, want 4: the damage is as it was", code)
 		}
@@ -83,13 +84,14 @@ func provision(t *testing.T, f *flow.Flow, storage *guestexec.Client, name, clas
 }
 
 // refused starts a pod that must not get its volume.
-func refused(t *testing.T, f *flow.Flow, name string, parts ...string) {
+func refused(t *testing.T, l *lab.Lab, f *flow.Flow, name string, parts ...string) {
 	t.Helper()
 	pod := name + "-refused"
 	suite.Must(t, f.CreatePod(t.Context(), flow.Pod{Name: pod, Image: prepare.WorkloadImage, Claim: name, Node: layout.Consumers()[0]}))
 	message, err := f.WaitEvent(t.Context(), "Pod", pod, "FailedMount", parts...)
 	suite.Must(t, err)
 	t.Log(message)
+	suite.MustBreakAt(t, l, name, "mount", parts[1])
 	suite.Must(t, f.DeletePod(t.Context(), pod))
 }
 

@@ -17,7 +17,8 @@ import (
 const namespace = "e2e-badinput"
 
 func TestRequestsAreRefused(t *testing.T) {
-	f := suite.Flow(t, suite.Open(t), namespace)
+	l := suite.Open(t)
+	f := suite.Flow(t, l, namespace)
 	ctx := t.Context()
 	cases := []struct {
 		name       string
@@ -51,6 +52,8 @@ func TestRequestsAreRefused(t *testing.T) {
 			t.Log(message)
 		})
 	}
+	suite.MustBreakAt(t, l, "misspelt", "pvc", "transprot")
+	suite.MustBreakAt(t, l, "no-such-room", "placement", "64Gi")
 	for _, c := range cases {
 		suite.Must(t, f.DeleteClaim(ctx, c.name))
 		suite.Must(t, f.DeleteClass(ctx, c.claim.Class))

@@ -180,13 +180,7 @@ func encrypted(t *testing.T, w *world) {
 		"target-backend": "zfs", "transport": "rdma", "encryption-secret": keySecret,
 	}}))
 	suite.Must(t, w.CreateClaim(ctx, flow.Claim{Name: sealed, Class: secretClass, Size: "64Mi"}))
-	suite.Must(t, flow.Eventually(ctx, "explain names the key", time.Minute, func(ctx context.Context) (string, error) {
-		var said strings.Builder
-		if err := w.lab.Explain(ctx, &said); err != nil || strings.Contains(said.String(), v1alpha1.ReasonKeyMissing) {
-			return "", err
-		}
-		return "it says: " + said.String(), nil
-	}))
+	suite.MustBreakAt(t, w.lab, sealed, "storage", v1alpha1.ReasonKeyMissing)
 	suite.Must(t, w.Client().Create(ctx, key()))
 	source, err := w.WaitPoolBound(ctx, sealed)
 	suite.Must(t, err)

@@ -25,3 +25,14 @@ func PoolNode(node *v1alpha1.RDMAStorageNode, owner *v1alpha1.StorageNode) Reaso
 	}
 	return ""
 }
+
+// Unreserved is the space in bytes of a pool that no volume has or is about to get.
+func Unreserved(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus) int64 {
+	free := pool.FreeBytes
+	for _, r := range owner.Status.Reservations {
+		if r.PoolGUID == pool.GUID {
+			free = max(0, free-r.Size)
+		}
+	}
+	return free
+}

@@ -312,6 +312,10 @@ type NVMePartitionStatus struct {
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+	// Verdict is condition Broken. distort-manager writes it, and so it stands beside the
+	// list that distort-agent writes as a whole.
+	// +optional
+	Verdict *metav1.Condition `json:"verdict,omitempty"`
 }
 
 // NVMePartition is a volume of the device family: a slice of one drive,
@@ -330,6 +334,7 @@ type NVMePartitionStatus struct {
 // +kubebuilder:printcolumn:name="Node",type=string,JSONPath=`.spec.nodeName`
 // +kubebuilder:printcolumn:name="Drive",type=string,JSONPath=`.spec.parentDeviceSerialNumber`
 // +kubebuilder:printcolumn:name="NQN",type=string,JSONPath=`.status.nqn`,priority=1
+// +kubebuilder:printcolumn:name="Broken",type=string,JSONPath=`.status.verdict.reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type NVMePartition struct {
 	metav1.TypeMeta   `json:",inline"`

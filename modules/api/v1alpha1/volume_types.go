@@ -314,6 +314,10 @@ type VolumeStatus struct {
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+	// Verdict is condition Broken. distort-manager writes it, and so it stands beside the
+	// list that distort-agent writes as a whole.
+	// +optional
+	Verdict *metav1.Condition `json:"verdict,omitempty"`
 }
 
 // Volume is a volume of the pool family: a zvol or dataset of one ZFS pool.
@@ -331,6 +335,7 @@ type VolumeStatus struct {
 // +kubebuilder:printcolumn:name="Node",type=string,JSONPath=`.spec.ownerNode`
 // +kubebuilder:printcolumn:name="Pool",type=string,JSONPath=`.spec.poolGUID`,priority=1
 // +kubebuilder:printcolumn:name="Dataset",type=string,JSONPath=`.status.datasetPath`,priority=1
+// +kubebuilder:printcolumn:name="Broken",type=string,JSONPath=`.status.verdict.reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type Volume struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -68,6 +68,16 @@ spec:
                 maxLength: 36
                 pattern: ^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$
                 type: string
+              clientAddresses:
+                description: |-
+                  ClientAddresses are those of the host to which a dataset is exported; volumes
+                  over NVMe-oF have none.
+                items:
+                  maxLength: 45
+                  type: string
+                maxItems: 8
+                type: array
+                x-kubernetes-list-type: atomic
               hostNQN:
                 description: HostNQN is the host's NQN (identity.HostNQN).
                 maxLength: 60
@@ -251,8 +261,8 @@ spec:
                     format: date-time
                     type: string
                   source:
-                    description: 'Source is where it was read: configfs, or an SPDK
-                      call.'
+                    description: 'Source is where it was read: configfs, an SPDK call,
+                      or the tables of nfsd.'
                     maxLength: 253
                     type: string
                 required:

@@ -59,10 +59,17 @@ spec:
               VolumeImportSpec is written by an administrator and never changes, but for
               the deletion policy.
             properties:
+              accessMode:
+                default: ReadWriteOnce
+                description: AccessMode is who may use the volume at once.
+                enum:
+                - ReadWriteOnce
+                - ReadWriteOncePod
+                - ReadOnlyMany
+                - ReadWriteMany
+                type: string
               dataset:
-                description: |-
-                  Dataset is the path of the zvol or dataset below the pool, without the
-                  pool's name.
+                description: Dataset is the zvol or dataset.
                 maxLength: 200
                 pattern: ^[A-Za-z0-9][A-Za-z0-9_.:-]*(/[A-Za-z0-9][A-Za-z0-9_.:-]*)*$
                 type: string
@@ -75,6 +82,27 @@ spec:
                 - Delete
                 - Retain
                 type: string
+              encryption:
+                description: Encryption names the key of an encrypted dataset.
+                properties:
+                  secretName:
+                    description: |-
+                      SecretName names a Secret in the driver's namespace whose field "key" has the 32
+                      bytes of the key. distort-agent reads it when ZFS needs it.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                required:
+                - secretName
+                type: object
+              fsType:
+                description: |-
+                  FSType is the filesystem that a zvol holds; absent for a raw one. An imported zvol
+                  is never formatted.
+                enum:
+                - ext4
+                - xfs
+                type: string
               nfsExport:
                 description: NFSExport says who may mount a dataset of type filesystem.
                 properties:
@@ -86,7 +114,9 @@ spec:
                     - rw
                     type: string
                   cidrs:
-                    description: CIDRs are the networks of the clients.
+                    description: |-
+                      CIDRs are the networks from which nodes may mount. The dataset is exported to the
+                      addresses that its attached nodes have in them, and to no others.
                     items:
                       maxLength: 49
                       type: string
@@ -148,9 +178,26 @@ spec:
               rule: (self.type == 'filesystem') == (self.transport == 'nfs')
             - message: nfsExport must be set for type filesystem and absent for block
               rule: (self.type == 'filesystem') == has(self.nfsExport)
+            - message: fsType is immutable
+              rule: has(self.fsType) == has(oldSelf.fsType) && (!has(self.fsType)
+                || self.fsType == oldSelf.fsType)
+            - message: encryption is immutable
+              rule: has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption)
+                || self.encryption == oldSelf.encryption)
+            - message: accessMode is immutable
+              rule: self.accessMode == oldSelf.accessMode
+            - message: fsType needs type block and an accessMode of one node
+              rule: '!has(self.fsType) || (self.type == ''block'' && self.accessMode
+                in [''ReadWriteOnce'', ''ReadWriteOncePod''])'
           status:
             description: VolumeImportStatus is written by distort-manager.
             properties:
+              capacity:
+                description: |-
+                  Capacity in bytes: of a zvol its size; of a dataset its refquota or, without one,
+                  what it held and could take when it was adopted.
+                format: int64
+                type: integer
               conditions:
                 description: Conditions are Adopted.
                 items:
@@ -211,6 +258,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              volumeHandle:
+                description: VolumeHandle is what a PersistentVolume says in spec.csi.volumeHandle
+                  to use it.
+                type: string
               volumeName:
                 description: VolumeName is the Volume that stands for the dataset.
                 type: string

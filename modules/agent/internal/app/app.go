@@ -42,6 +42,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 )
 
 // component is the name in events.
@@ -194,7 +195,11 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName,
 		Backends: node.exports, Locators: node.carvers, Exporter: exporter, Started: gate, Restored: restore.Done(), Delay: delay, Tracer: tracer,
 	}
-	metrics.Node(metrics.Source{Cache: mgr.GetClient(), Strangers: check.Strangers})
+	measured := metrics.Source{Cache: mgr.GetClient(), Strangers: check.Strangers, Sessions: check.Sessions}
+	if host.SPDK != nil {
+		measured.Traffic = lvol.New(host.SPDK.Client).Stats
+	}
+	metrics.Node(measured)
 	if err := partitions.SetupWithManager(mgr, check); err != nil {
 		return nil, fmt.Errorf("set up the partition controller: %w", err)
 	}

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/distort-io/distort/modules/agent/internal/metrics"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 )
@@ -172,5 +175,35 @@ func TestRateLimitsOutliveSPDK(t *testing.T) {
 	a.mustSettle()
 	if p := volumeOf(w); w.lvol(p).Limits != (lvol.Limits{}) || p.Status.RateLimits != (v1alpha1.RateLimits{}) || len(a.events()) != 1 {
 		t.Errorf("limits that were lifted: %+v", p.Status)
+	}
+}
+
+func TestSessionsAndTrafficAreToldOfEachVolume(t *testing.T) {
+	w := newSPDKWorld(t)
+	overwritten(w)
+	a := w.boot()
+	a.mustSettle()
+	found, err := a.verifier().Verify(t.Context(), w.slices())
+	w.must(err)
+	metrics.Node(metrics.Source{
+		Cache: w.api, Strangers: func() ([]string, bool) { return nil, false }, Sessions: func() map[string]int { return found.Sessions },
+		Traffic: w.node.Lvols().Stats,
+	})
+	families, err := ctrlmetrics.Registry.Gather()
+	w.must(err)
+	got := map[string]float64{}
+	for _, f := range families {
+		for _, m := range f.GetMetric() {
+			key := f.GetName()
+			for _, label := range m.GetLabel() {
+				key += " " + label.GetValue()
+			}
+			got[key] = m.GetCounter().GetValue() + m.GetGauge().GetValue()
+		}
+	}
+	for key, want := range map[string]float64{"distort_agent_volume_sessions": 1, "distort_agent_lvol_operations_total write": 2} {
+		if n := got[key+" "+volumeOf(w).Name]; n != want {
+			t.Errorf("%s is %v, want %v", key, n, want)
+		}
 	}
 }

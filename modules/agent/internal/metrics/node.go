@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 )
 
 // collectTimeout bounds the reading of the cache.
@@ -30,6 +31,10 @@ type Source struct {
 	// Strangers are what the target has although no object asks for it; false
 	// before the first look.
 	Strangers func() ([]string, bool)
+	// Sessions counts the connected hosts by the name of the volume.
+	Sessions func() map[string]int
+	// Traffic reads the I/O of logical volumes by their UUIDs; nil on a node without SPDK.
+	Traffic func(context.Context) (map[string]lvol.Stats, error)
 }
 
 // collector reads the cache when it is asked, and so costs no request.
@@ -42,7 +47,7 @@ func Node(from Source) { node.source.Store(&from) }
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{drives, exports, hosts, strangers} {
+	for _, desc := range []*prometheus.Desc{drives, exports, hosts, strangers, sessions, operations, transferred, latency} {
 		to <- desc
 	}
 }
@@ -60,6 +65,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	}); err != nil {
 		to <- prometheus.NewInvalidMetric(drives, err)
 	}
+	source.collectVolumes(ctx, to)
 }
 
 func (s *Source) collect(ctx context.Context, gauge func(*prometheus.Desc, float64, ...string)) error {

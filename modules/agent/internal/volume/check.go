@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -31,9 +32,8 @@ type Check struct {
 	broken   map[v1alpha1.VolumeKind]chan event.GenericEvent
 	changed  func()
 	now      chan struct{}
-	// strangers are those of the last look, nil before the first.
-	strangers atomic.Pointer[[]string]
-	unseen    atomic.Pointer[string]
+	// last is what the last look found, nil before the first.
+	last atomic.Pointer[Verification]
 }
 
 // NewCheck returns a Check. A nil delay means 30 to 60 seconds, at random. changed
@@ -54,20 +54,18 @@ func (c *Check) Broken(kind v1alpha1.VolumeKind) <-chan event.GenericEvent { ret
 // Strangers are what the target has although no object asks for it, sorted; false
 // before the first look.
 func (c *Check) Strangers() ([]string, bool) {
-	if list := c.strangers.Load(); list != nil {
-		return *list, true
+	if last := c.last.Load(); last != nil {
+		return last.Strangers, true
 	}
 	return nil, false
 }
 
 // Unseen says what of the target the looks do not show, whatever there is; empty when
 // they show everything.
-func (c *Check) Unseen() string {
-	if text := c.unseen.Load(); text != nil {
-		return *text
-	}
-	return ""
-}
+func (c *Check) Unseen() string { return ptr.Deref(c.last.Load(), Verification{}).Unseen }
+
+// Sessions are those of the last look; see Verification.
+func (c *Check) Sessions() map[string]int { return ptr.Deref(c.last.Load(), Verification{}).Sessions }
 
 // Now asks for a look at once: a target may have changed as a whole.
 func (c *Check) Now() {
@@ -108,12 +106,10 @@ func (c *Check) once(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	last, known := c.Strangers()
-	if blind := c.unseen.Swap(&found.Unseen); !known || *blind != found.Unseen || !slices.Equal(found.Strangers, last) {
+	if last := c.last.Swap(&found); last == nil || last.Unseen != found.Unseen || !slices.Equal(found.Strangers, last.Strangers) {
 		if len(found.Strangers) > 0 {
 			logger.Info("the target has what no object asks for; it is left alone", "strangers", found.Strangers)
 		}
-		c.strangers.Store(&found.Strangers)
 		c.changed()
 	}
 	for _, s := range all {

@@ -23,6 +23,8 @@ type Verification struct {
 	Strangers []string
 	// Unseen says what could not be looked at on this node, whatever there is.
 	Unseen string
+	// Sessions counts the connected hosts by the name of the volume, where the target shows them.
+	Sessions map[string]int
 }
 
 // Verifier compares the exports of this node in bulk: one read of each backend,
@@ -39,7 +41,7 @@ func NewVerifier(e *Exporter, f Finder) *Verifier { return &Verifier{exporter: e
 // yet by this process are left to their own reconciliation.
 func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verification, error) {
 	observed := map[v1alpha1.TargetBackend]export.Observation{}
-	out := Verification{Broken: map[types.UID][]string{}}
+	out := Verification{Broken: map[types.UID][]string{}, Sessions: map[string]int{}}
 	var unseen []string
 	unread := map[v1alpha1.TargetBackend]error{}
 	for name, backend := range v.exporter.backends {
@@ -81,6 +83,9 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 				out.Broken[s.GetUID()] = []string{err.Error()}
 			}
 			continue
+		}
+		if count, shown := o.Sessions(s.GetUID()); shown {
+			out.Sessions[s.GetName()] = count
 		}
 		differences, guests, err := v.differences(ctx, s, last, o, device, at)
 		if err != nil {

@@ -40,6 +40,9 @@ spec:
       name: Dataset
       priority: 1
       type: string
+    - jsonPath: .status.verdict.reason
+      name: Broken
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -80,13 +83,30 @@ spec:
                 - ReadOnlyMany
                 - ReadWriteMany
                 type: string
+              adopts:
+                description: Adopts is what an imported volume stands for.
+                properties:
+                  dataset:
+                    description: Dataset is the one that was there.
+                    maxLength: 200
+                    pattern: ^[A-Za-z0-9][A-Za-z0-9_.:-]*(/[A-Za-z0-9][A-Za-z0-9_.:-]*)*$
+                    type: string
+                  importName:
+                    description: ImportName is the VolumeImport that asks for it.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                required:
+                - dataset
+                - importName
+                type: object
               capacity:
                 description: |-
-                  Capacity in bytes, a multiple of 4 MiB for a dynamic volume. It may grow; a
-                  growth that was not possible is withdrawn by setting it back, at most to
-                  status.actualCapacity.
+                  Capacity in bytes, a multiple of 4 MiB; 0 for an imported volume, which stays as
+                  large as it is. It may grow; a growth that was not possible is withdrawn by setting
+                  it back, at most to status.actualCapacity.
                 format: int64
-                minimum: 1
+                minimum: 0
                 type: integer
               compression:
                 description: |-
@@ -101,6 +121,19 @@ spec:
                 - Delete
                 - Retain
                 type: string
+              encryption:
+                description: Encryption names the key of a volume that ZFS encrypts.
+                properties:
+                  secretName:
+                    description: |-
+                      SecretName names a Secret in the driver's namespace whose field "key" has the 32
+                      bytes of the key. distort-agent reads it when ZFS needs it.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                required:
+                - secretName
+                type: object
               fsType:
                 description: FSType is the filesystem on a block volume; absent for
                   a raw one.
@@ -125,7 +158,9 @@ spec:
                     - rw
                     type: string
                   cidrs:
-                    description: CIDRs are the networks of the clients.
+                    description: |-
+                      CIDRs are the networks from which nodes may mount. The dataset is exported to the
+                      addresses that its attached nodes have in them, and to no others.
                     items:
                       maxLength: 49
                       type: string
@@ -149,6 +184,13 @@ spec:
                   and NetworkDomain.
                 maxLength: 253
                 minLength: 1
+                type: string
+              pool:
+                description: |-
+                  Pool is the name that the pool must have on which the volume is placed; absent
+                  means any.
+                maxLength: 128
+                pattern: ^[A-Za-z][A-Za-z0-9_.:-]*$
                 type: string
               poolGUID:
                 description: PoolGUID is the pool.
@@ -335,6 +377,19 @@ spec:
             - message: requestFingerprint must be set for provenance Dynamic and absent
                 for Imported
               rule: (self.provenance == 'Dynamic') == has(self.requestFingerprint)
+            - message: pool is immutable
+              rule: has(self.pool) == has(oldSelf.pool) && (!has(self.pool) || self.pool
+                == oldSelf.pool)
+            - message: encryption is immutable
+              rule: has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption)
+                || self.encryption == oldSelf.encryption)
+            - message: adopts is immutable
+              rule: has(self.adopts) == has(oldSelf.adopts) && (!has(self.adopts)
+                || self.adopts == oldSelf.adopts)
+            - message: provenance Imported needs adopts and capacity 0, and Dynamic
+                neither
+              rule: (self.provenance == 'Imported') == has(self.adopts) && has(self.adopts)
+                == (self.capacity == 0)
           status:
             description: VolumeStatus is written by distort-agent.
             properties:
@@ -421,7 +476,8 @@ spec:
                 maxLength: 20
                 type: string
               datasetPath:
-                description: DatasetPath is the zvol or dataset, below <pool>/distort.
+                description: DatasetPath is the zvol or dataset, below <pool>/distort
+                  unless it was imported.
                 type: string
               deviceGUID:
                 type: string
@@ -516,6 +572,61 @@ spec:
                   TargetNQN, PortalHost, PortalPort and DeviceGUID are the NVMe-oF export: the
                   subsystem, the first of Portals, and the UUID of the namespace.
                 type: string
+              verdict:
+                description: |-
+                  Verdict is condition Broken. distort-manager writes it, and so it stands beside the
+                  list that distort-agent writes as a whole.
+                properties:
+                  lastTransitionTime:
+                    description: |-
+                      lastTransitionTime is the last time the condition transitioned from one status to another.
+                      This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                    format: date-time
+                    type: string
+                  message:
+                    description: |-
+                      message is a human readable message indicating details about the transition.
+                      This may be an empty string.
+                    maxLength: 32768
+                    type: string
+                  observedGeneration:
+                    description: |-
+                      observedGeneration represents the .metadata.generation that the condition was set based upon.
+                      For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                      with respect to the current state of the instance.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  reason:
+                    description: |-
+                      reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                      Producers of specific condition types may define expected values and meanings for this field,
+                      and whether the values are considered a guaranteed API.
+                      The value should be a CamelCase string.
+                      This field may not be empty.
+                    maxLength: 1024
+                    minLength: 1
+                    pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                    type: string
+                  status:
+                    description: status of the condition, one of True, False, Unknown.
+                    enum:
+                    - "True"
+                    - "False"
+                    - Unknown
+                    type: string
+                  type:
+                    description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                    maxLength: 316
+                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                    type: string
+                required:
+                - lastTransitionTime
+                - message
+                - reason
+                - status
+                - type
+                type: object
             type: object
         required:
         - spec

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -29,18 +30,7 @@ func (i *Inventory) poolFree(ctx context.Context, node string, guid v1alpha1.Poo
 	if at < 0 {
 		return 0, false, nil
 	}
-	return unreserved(owner, &owner.Status.Pools[at]), true, nil
-}
-
-// unreserved is the space of a pool that no volume has or is about to get.
-func unreserved(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus) int64 {
-	free := pool.FreeBytes
-	for _, r := range owner.Status.Reservations {
-		if r.PoolGUID == pool.GUID {
-			free = max(0, free-r.Size)
-		}
-	}
-	return free
+	return eligibility.Unreserved(owner, &owner.Status.Pools[at]), true, nil
 }
 
 // countPools adds the pools of a node.
@@ -56,7 +46,7 @@ func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map
 		if want.Pool != "" && pool.Name != want.Pool {
 			continue
 		}
-		free := largestZvol(unreserved(owner, pool), want.BlockSize)
+		free := largestZvol(eligibility.Unreserved(owner, pool), want.BlockSize)
 		room.Total += free
 		room.Largest = max(room.Largest, free)
 	}

@@ -37,6 +37,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/placement"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
+	"github.com/distort-io/distort/modules/manager/internal/verdict"
 )
 
 // leaderElectionID is the name of the Lease that the working replica holds.
@@ -182,6 +183,9 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"imports": func() error {
 			return (&imports.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
+		},
+		"verdict": func() error {
+			return (&verdict.Reconciler{Client: mgr.GetClient(), Namespace: o.Namespace, Clock: clock}).SetupWithManager(ctx, mgr)
 		},
 		"revocation": func() error {
 			return (&nodehealth.RevocationReconciler{Client: mgr.GetClient(), Recorder: recorder}).SetupWithManager(ctx, mgr)

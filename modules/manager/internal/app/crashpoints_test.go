@@ -289,6 +289,7 @@ func flows() []flow {
 			found: func(t *testing.T) { pool(t, "a", unit); create(t, volumeImport("legacy")) },
 			done:  adopted(volumeImport("legacy"), v1alpha1.ReasonAdopting, "waits for distort-agent on a"),
 		},
+		{name: "verdict", found: func(t *testing.T) { unexported(t, time.Minute) }, done: brokenAt(v1alpha1.ReasonExport, "no address")},
 		{name: "unimport", found: retainedAtTheLastMoment, done: leavesItsData},
 		{
 			name: "expire",

@@ -20,6 +20,12 @@ func judgeAccess(s *Snapshot) Finding {
 	if len(pods) == 0 && !s.unreadable(KindPod) {
 		return Finding{State: Unused, Message: "ready; no pod uses it"}
 	}
+	// Without the pods, the attachments tell who is to be admitted.
+	for i := range s.Attachments {
+		if f := s.admission(&s.Attachments[i]); f != nil && len(pods) == 0 {
+			return *f
+		}
+	}
 	return s.forEach(pods, s.accessOf)
 }
 
@@ -75,7 +81,7 @@ func (s *Snapshot) accessOf(pod *corev1.Pod) Finding {
 	}
 	switch {
 	case own != nil:
-	case s.Partition == nil:
+	case s.Slice() == nil:
 		return unknown(KindPartition)
 	case s.unreadable(KindAttachment):
 		return unknown(KindAttachment)
@@ -112,7 +118,7 @@ func (s *Snapshot) admission(a *v1alpha1.NVMeVolumeAttachment) *Finding {
 // attached, nil when it has or when nothing tells. Its name follows from the
 // volume.
 func (s *Snapshot) attached(pod *corev1.Pod) *Finding {
-	if s.unreadable(KindVolumeAttachment) || s.Volume == nil && s.Partition == nil {
+	if s.unreadable(KindVolumeAttachment) || s.Volume == nil && s.Slice() == nil {
 		return nil
 	}
 	var f Finding
@@ -140,10 +146,10 @@ func (s *Snapshot) attached(pod *corev1.Pod) *Finding {
 }
 
 func (s *Snapshot) singleWriter() bool {
-	if s.Partition == nil {
+	if s.Slice() == nil {
 		return false
 	}
-	switch s.Partition.Spec.AccessMode {
+	switch s.Slice().GetAccessMode() {
 	case v1alpha1.ReadWriteOnce, v1alpha1.ReadWriteOncePod:
 		return true
 	}

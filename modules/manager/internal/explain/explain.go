@@ -181,8 +181,9 @@ func Age(d time.Duration) string {
 
 // Sort orders verdicts by their subjects.
 func Sort(verdicts []Verdict) {
+	kinds := []string{SubjectClaim, SubjectPartition, SubjectPooled}
 	slices.SortFunc(verdicts, func(a, b Verdict) int {
-		return cmp.Or(cmp.Compare(a.Subject.Kind, b.Subject.Kind)*-1,
+		return cmp.Or(slices.Index(kinds, a.Subject.Kind)-slices.Index(kinds, b.Subject.Kind),
 			cmp.Compare(a.Subject.Namespace, b.Subject.Namespace), cmp.Compare(a.Subject.Name, b.Subject.Name))
 	})
 }

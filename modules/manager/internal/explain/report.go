@@ -24,6 +24,7 @@ var stageSigns = []sign{
 	{"not found in the list of registered CSI drivers", Connection, CSINode},
 	{"target refused the connection", Access, Agent},
 	{"target is unreachable", Connection, CSINode},
+	{"NFS server does not serve the mount", Connection, CSINode},
 	{"not supported by this host", Connection, CSINode},
 	{"subsystem is connected by somebody else", Connection, CSINode},
 	{"namespaces seen: ", Connection, CSINode},
@@ -79,7 +80,7 @@ func plain(message string) string {
 // provisioning is what csi-provisioner last reported of a claim that has no
 // volume; nil when it reported no failure, or when the volume object itself tells.
 func (s *Snapshot) provisioning() (*corev1.Event, sign) {
-	if s.Claim == nil || s.Claim.Spec.VolumeName != "" || s.Partition != nil && s.Partition.DeletionTimestamp == nil {
+	if s.Claim == nil || s.Claim.Spec.VolumeName != "" || s.Slice() != nil && s.Slice().GetDeletionTimestamp() == nil {
 		return nil, sign{}
 	}
 	e := s.latest(s.Claim.UID, func(e *corev1.Event) bool { return e.Reason == "ProvisioningFailed" })

@@ -27,7 +27,7 @@ func judgeClaim(s *Snapshot) Finding {
 		return judgePending(s)
 	case s.unreadable(KindClaim):
 		return unknown(KindClaim)
-	case s.Partition != nil:
+	case s.Slice() != nil:
 		return judgeClaimless(s)
 	}
 	return broken(Owner{Component: User}, fmt.Sprintf("PersistentVolumeClaim %s/%s does not exist", s.Subject.Namespace, s.Subject.Name),
@@ -51,16 +51,16 @@ func judgeBound(s *Snapshot) Finding {
 }
 
 func judgePending(s *Snapshot) Finding {
-	c, p := s.Claim, s.Partition
+	c, p := s.Claim, s.Slice()
 	if f := s.provisioningFailed(Claim); f != nil {
 		return *f
 	}
-	if p != nil && p.DeletionTimestamp == nil {
-		if meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionExported) {
-			return s.waiting(Owner{Component: CSIController}, transition(p.Status.Conditions, v1alpha1.ConditionExported, c.CreationTimestamp.Time),
+	if p != nil && p.GetDeletionTimestamp() == nil {
+		if meta.IsStatusConditionTrue(p.GetConditions(), v1alpha1.ConditionExported) {
+			return s.waiting(Owner{Component: CSIController}, transition(p.GetConditions(), v1alpha1.ConditionExported, c.CreationTimestamp.Time),
 				"the volume is exported and the claim is not bound to it yet")
 		}
-		return passed("asked for as NVMePartition %s", p.Name)
+		return passed("asked for as %s %s", p.GetReference().Kind, p.GetName())
 	}
 	if e, _ := s.provisioning(); e != nil {
 		return passed("asked for, and refused later")
@@ -114,21 +114,21 @@ func (s *Snapshot) scheduling(pod *corev1.Pod) Finding {
 // judgeClaimless judges a partition that no claim stands for: one that is being
 // deleted, or that was left behind.
 func judgeClaimless(s *Snapshot) Finding {
-	p := s.Partition
+	p := s.Slice()
 	owner := Owner{Component: Manager}
-	if p.Spec.NodeName != "" {
-		owner = Owner{Component: Agent, Node: p.Spec.NodeName}
+	if p.GetTargetNode() != "" {
+		owner = Owner{Component: Agent, Node: p.GetTargetNode()}
 	}
-	object := name(KindPartition, p.Namespace, p.Name)
-	if p.DeletionTimestamp != nil {
+	object := NameOf(p)
+	if p.GetDeletionTimestamp() != nil {
 		if f := s.agentDead(); f != nil {
 			return *f
 		}
 		if f := s.revocation(); f != nil {
 			return *f
 		}
-		f := s.waiting(owner, p.DeletionTimestamp.Time, object+" is being deleted")
-		if e := falseCondition(object, p.Status.Conditions, v1alpha1.ConditionExported); e != nil && (e.Reason == v1alpha1.ReasonDeleting || e.Reason == v1alpha1.ReasonHostsConnected) {
+		f := s.waiting(owner, p.GetDeletionTimestamp().Time, object+" is being deleted")
+		if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionExported); e != nil && (e.Reason == v1alpha1.ReasonDeleting || e.Reason == v1alpha1.ReasonHostsConnected || e.Reason == v1alpha1.ReasonHasDependants) {
 			f.Evidence = append(f.Evidence, *e)
 			f.Message += ": " + e.Message
 		}
@@ -137,10 +137,12 @@ func judgeClaimless(s *Snapshot) Finding {
 	switch {
 	case s.Volume != nil && s.Volume.Spec.PersistentVolumeReclaimPolicy == corev1.PersistentVolumeReclaimDelete:
 		return judgeReleased(s)
+	case p.IsImported():
+		return Finding{State: Unused, Reason: "Imported", Message: "imported; no claim uses it"}
 	case s.Volume != nil || s.unreadable(KindVolume):
 		return Finding{State: Unused, Reason: "Released", Message: "kept by its PersistentVolume; no claim uses it"}
 	}
-	return s.waiting(Owner{Component: CSIController}, p.CreationTimestamp.Time, object+" has no PersistentVolume and no claim")
+	return s.waiting(Owner{Component: CSIController}, p.GetCreationTimestamp().Time, object+" has no PersistentVolume and no claim")
 }
 
 // judgeReleased judges a volume whose claim is gone and that is to be deleted.

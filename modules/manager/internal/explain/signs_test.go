@@ -15,7 +15,7 @@ func TestSignsAreWordsOfTheCSIDriver(t *testing.T) {
 		t.Skip("the module of distort-csi is not beside this one")
 	}
 	var text strings.Builder
-	for _, pattern := range []string{"initiator/*.go", "formatonce/*.go", "controller/*.go"} {
+	for _, pattern := range []string{"initiator/*.go", "formatonce/*.go", "filesystem/*.go", "controller/*.go"} {
 		files, err := filepath.Glob(filepath.Join(source, pattern))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("no source at %s: %v", pattern, err)

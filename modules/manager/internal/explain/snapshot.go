@@ -26,6 +26,9 @@ type Snapshot struct {
 
 	Partition *v1alpha1.NVMePartition
 	Device    *v1alpha1.NVMeDevice
+	// Pooled and its Owner stand in place of those two for a volume of a pool.
+	Pooled *v1alpha1.Volume
+	Owner  *v1alpha1.StorageNode
 	// Target is the storage node that the partition is on, Lease its agent's.
 	Target *v1alpha1.RDMAStorageNode
 	Lease  *coordinationv1.Lease
@@ -53,6 +56,8 @@ const (
 	KindVolume           = "PersistentVolume"
 	KindPartition        = "NVMePartition"
 	KindDevice           = "NVMeDevice"
+	KindPooled           = "Volume"
+	KindOwner            = "StorageNode"
 	KindTarget           = "RDMAStorageNode"
 	KindLease            = "Lease"
 	KindAttachment       = "NVMeVolumeAttachment"
@@ -62,6 +67,22 @@ const (
 	KindNode             = "Node"
 	KindEvent            = "Event"
 )
+
+// Slice is the object of the volume, of whichever kind; nil when there is none.
+func (s *Snapshot) Slice() v1alpha1.Slice {
+	switch {
+	case s.Partition != nil:
+		return s.Partition
+	case s.Pooled != nil:
+		return s.Pooled
+	}
+	return nil
+}
+
+// NameOf is how findings name the object of a volume.
+func NameOf(s v1alpha1.Slice) string {
+	return name(string(s.GetReference().Kind), s.GetNamespace(), s.GetName())
+}
 
 // unreadable tells whether something of the kind could not be read.
 func (s *Snapshot) unreadable(kind string) bool {

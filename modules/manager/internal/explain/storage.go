@@ -2,6 +2,8 @@ package explain
 
 import (
 	"fmt"
+	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,7 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -21,45 +22,47 @@ func judgePlacement(s *Snapshot) Finding {
 	if f := s.provisioningFailed(Placement); f != nil {
 		return *f
 	}
-	p := s.Partition
+	p := s.Slice()
 	if p == nil {
-		return s.partitionMissing()
+		return s.sliceMissing()
 	}
-	object := name(KindPartition, p.Namespace, p.Name)
+	object := NameOf(p)
 	if s.Volume != nil {
-		if h, err := s.handle(); err == nil && h.UID != string(p.UID) {
+		if h, err := s.handle(); err == nil && h.UID != string(p.GetUID()) {
 			return broken(Owner{Component: CSIController}, fmt.Sprintf("%s is another volume than the one that %s was bound to", object, s.Volume.Name),
-				Evidence{Object: object, Reason: "Recreated", Message: fmt.Sprintf("its UID is %s, the volume's is %s", p.UID, h.UID), Since: at(p.CreationTimestamp.Time)})
+				Evidence{Object: object, Reason: "Recreated", Message: fmt.Sprintf("its UID is %s, the volume's is %s", p.GetUID(), h.UID), Since: at(p.GetCreationTimestamp().Time)})
 		}
 	}
-	switch e := falseCondition(object, p.Status.Conditions, v1alpha1.ConditionPlaced); {
-	case p.DeletionTimestamp != nil && s.Claim != nil:
+	switch e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionPlaced); {
+	case p.GetDeletionTimestamp() != nil && s.Claim != nil:
 		return broken(Owner{Component: CSIController}, object+" is being deleted under its claim",
-			Evidence{Object: object, Reason: "Deleting", Message: fmt.Sprintf("waits for %s", strings.Join(p.Finalizers, ", ")), Since: at(p.DeletionTimestamp.Time)})
-	case p.Spec.NodeName != "":
-		return passed("on node %s, drive %s", p.Spec.NodeName, p.Spec.ParentDeviceSerialNumber)
+			Evidence{Object: object, Reason: "Deleting", Message: fmt.Sprintf("waits for %s", strings.Join(p.GetFinalizers(), ", ")), Since: at(p.GetDeletionTimestamp().Time)})
+	case p.GetTargetNode() != "":
+		return passed("on node %s, %s", p.GetTargetNode(), s.medium())
 	case e != nil:
 		f := broken(Owner{Component: Manager}, e.Message, *e)
 		f.Next = capacityCommand
 		return f
 	}
-	return s.waiting(Owner{Component: Manager}, p.CreationTimestamp.Time, "not placed yet")
+	return s.waiting(Owner{Component: Manager}, p.GetCreationTimestamp().Time, "not placed yet")
 }
 
-// partitionMissing is the finding when there is no object of the volume.
-func (s *Snapshot) partitionMissing() Finding {
-	if s.unreadable(KindPartition) {
-		return unknown(KindPartition)
+// sliceMissing is the finding when there is no object of the volume.
+func (s *Snapshot) sliceMissing() Finding {
+	for _, kind := range []string{KindPartition, KindPooled} {
+		if s.unreadable(kind) {
+			return unknown(kind)
+		}
 	}
 	if e, _ := s.provisioning(); e != nil {
 		return passed("was done when the failure was reported")
 	}
+	object := name(KindPartition, s.Namespace, s.volumeName())
 	if s.Volume != nil {
-		if h, err := s.handle(); err == nil && h.Kind != handle.NVMePartition {
-			return Finding{State: Unknown, Reason: "UnknownKind", Message: fmt.Sprintf("the volume is a %s, which this version does not explain", h.Kind)}
+		if h, err := s.handle(); err == nil {
+			object = name(string(h.Kind), h.Namespace, h.Name)
 		}
 	}
-	object := name(KindPartition, s.Namespace, s.volumeName())
 	return broken(Owner{Component: CSIController}, object+" of the claim does not exist", Evidence{Object: object, Reason: "NotFound"})
 }
 
@@ -68,16 +71,16 @@ func judgeStorage(s *Snapshot) Finding {
 	if f := s.provisioningFailed(Storage); f != nil {
 		return *f
 	}
-	p := s.Partition
+	p := s.Slice()
 	if p == nil {
-		return s.partitionMissing()
+		return s.sliceMissing()
 	}
 	if f := s.agentDead(); f != nil {
 		return *f
 	}
-	owner := Owner{Component: Agent, Node: p.Spec.NodeName}
-	object := name(KindPartition, p.Namespace, p.Name)
-	if e := falseCondition(object, p.Status.Conditions, v1alpha1.ConditionClaimAuthorized); e != nil {
+	owner := Owner{Component: Agent, Node: p.GetTargetNode()}
+	object := NameOf(p)
+	if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionClaimAuthorized); e != nil {
 		if e.Reason == v1alpha1.ReasonClaimMismatch {
 			owner = Owner{Component: Manager}
 		}
@@ -88,13 +91,16 @@ func judgeStorage(s *Snapshot) Finding {
 			return brokenBy(owner, e)
 		}
 	}
-	if e := falseCondition(object, p.Status.Conditions, v1alpha1.ConditionProvisioned); e != nil {
+	if e := s.poolNotReady(); e != nil {
 		return brokenBy(owner, e)
 	}
-	if meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionProvisioned) {
-		f := passed("%s on drive %s", resource.NewQuantity(p.Status.AllocatedCapacity, resource.BinarySI), p.Spec.ParentDeviceSerialNumber)
+	if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionProvisioned); e != nil {
+		return brokenBy(owner, e)
+	}
+	if meta.IsStatusConditionTrue(p.GetConditions(), v1alpha1.ConditionProvisioned) {
+		f := passed("%s on %s", resource.NewQuantity(p.GetActualSize(), resource.BinarySI), s.medium())
 		// A volume that cannot grow works as before.
-		if e := falseCondition(object, p.Status.Conditions, v1alpha1.ConditionResized); e != nil {
+		if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionResized); e != nil {
 			f.Note = fmt.Sprintf("cannot grow: %s: %s", e.Reason, e.Message)
 		}
 		return f
@@ -104,7 +110,27 @@ func judgeStorage(s *Snapshot) Finding {
 			return brokenBy(owner, e)
 		}
 	}
-	return s.waiting(owner, transition(p.Status.Conditions, v1alpha1.ConditionPlaced, p.CreationTimestamp.Time), "not carved yet")
+	return s.waiting(owner, transition(p.GetConditions(), v1alpha1.ConditionPlaced, p.GetCreationTimestamp().Time), "not carved yet")
+}
+
+// medium is the drive or pool of the volume.
+func (s *Snapshot) medium() string {
+	if s.Pooled != nil {
+		return "pool " + string(s.Pooled.Spec.PoolGUID)
+	}
+	return "drive " + s.Partition.Spec.ParentDeviceSerialNumber
+}
+
+// poolNotReady is evidence that the node cannot read the volume's pool.
+func (s *Snapshot) poolNotReady() *Evidence {
+	if s.Owner == nil || slices.ContainsFunc(s.Owner.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == s.Pooled.Spec.PoolGUID && p.Ready }) {
+		return nil
+	}
+	e := falseCondition(name(KindOwner, "", s.Owner.Name), s.Owner.Status.Conditions, v1alpha1.ConditionReady)
+	if e != nil && e.Reason == v1alpha1.ReasonDisabled {
+		return nil // that keeps new volumes away, and no more
+	}
+	return e
 }
 
 // agentDead is the finding when the storage node's agent is gone or has just
@@ -193,23 +219,26 @@ func judgeExport(s *Snapshot) Finding {
 	if f := s.provisioningFailed(Export); f != nil {
 		return *f
 	}
-	p := s.Partition
+	p := s.Slice()
 	if p == nil {
-		return s.partitionMissing()
+		return s.sliceMissing()
 	}
-	owner := Owner{Component: Agent, Node: p.Spec.NodeName}
-	object := name(KindPartition, p.Namespace, p.Name)
-	if e := falseCondition(object, p.Status.Conditions, v1alpha1.ConditionExported); e != nil {
+	owner := Owner{Component: Agent, Node: p.GetTargetNode()}
+	object := NameOf(p)
+	if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionExported); e != nil {
 		return brokenBy(owner, e)
 	}
-	if meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionExported) {
-		portals := make([]string, 0, len(p.Status.Portals))
-		for _, portal := range p.Status.Portals {
+	if meta.IsStatusConditionTrue(p.GetConditions(), v1alpha1.ConditionExported) {
+		if v := s.Pooled; v != nil && v.Status.ExportPath != "" {
+			return passed("%s over NFS", net.JoinHostPort(v.Status.NFSServer, v.Status.ExportPath))
+		}
+		portals := make([]string, 0, len(p.GetPortals()))
+		for _, portal := range p.GetPortals() {
 			portals = append(portals, portalText(portal))
 		}
-		return passed("%s at %s", p.Status.NQN, strings.Join(portals, ", "))
+		return passed("%s at %s", p.GetNQN(), strings.Join(portals, ", "))
 	}
-	return s.waiting(owner, transition(p.Status.Conditions, v1alpha1.ConditionProvisioned, p.CreationTimestamp.Time), "not exported yet")
+	return s.waiting(owner, transition(p.GetConditions(), v1alpha1.ConditionProvisioned, p.GetCreationTimestamp().Time), "not exported yet")
 }
 
 func portalText(p v1alpha1.Portal) string {
@@ -222,10 +251,10 @@ func portalText(p v1alpha1.Portal) string {
 
 // targetNode is the storage node of the volume; empty when it is not known.
 func (s *Snapshot) targetNode() string {
-	if s.Partition == nil {
+	if s.Slice() == nil {
 		return ""
 	}
-	return s.Partition.Spec.NodeName
+	return s.Slice().GetTargetNode()
 }
 
 // nodeNotReady is evidence that Kubernetes holds the node for not ready.

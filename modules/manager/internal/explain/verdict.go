@@ -48,7 +48,7 @@ const Patience = 5 * time.Minute
 
 // Subject is what is explained.
 type Subject struct {
-	// Kind is pvc, or nvmepartition for a volume without a claim.
+	// Kind is pvc, or nvmepartition or volume for one without a claim.
 	Kind      string `json:"kind"`
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
@@ -58,10 +58,11 @@ type Subject struct {
 const (
 	SubjectClaim     = "pvc"
 	SubjectPartition = "nvmepartition"
+	SubjectPooled    = "volume"
 )
 
 // String is "pvc demo/data".
-func (s Subject) String() string { return s.Kind + " " + s.Namespace + "/" + s.Name }
+func (s Subject) String() string { return name(s.Kind, s.Namespace, s.Name) }
 
 // Evidence is one observation that a finding rests on.
 type Evidence struct {

@@ -8,6 +8,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -22,6 +23,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 		&corev1.PersistentVolumeList{}, &corev1.PodList{}, &corev1.NodeList{}, &corev1.EventList{},
 		&storagev1.StorageClassList{}, &storagev1.VolumeAttachmentList{}, &coordinationv1.LeaseList{},
 		&v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceList{}, &v1alpha1.RDMAStorageNodeList{}, &v1alpha1.NVMeVolumeAttachmentList{},
+		&v1alpha1.VolumeList{}, &v1alpha1.StorageNodeList{},
 	)
 	if err != nil {
 		return nil, err
@@ -32,7 +34,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 		return nil, fmt.Errorf("list PersistentVolumeClaims: %w", err)
 	}
 	var all []explain.Snapshot
-	claimed := map[client.ObjectKey]bool{}
+	claimed := map[types.UID]bool{}
 	for i := range claims.Items {
 		claim := &claims.Items[i]
 		v := inner.start(explain.SubjectClaim, client.ObjectKeyFromObject(claim))
@@ -45,7 +47,9 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 		case err != nil:
 			return nil, err
 		}
-		claimed[v.partitionKey()] = true
+		if slice := s.Slice(); slice != nil {
+			claimed[slice.GetUID()] = true
+		}
 		all = append(all, s)
 	}
 	if namespace != "" {
@@ -58,27 +62,26 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 // surelyOurs tells whether something says that the claim is of the driver.
 func (v *visit) surelyOurs() bool {
 	claim := v.s.Claim
-	return v.s.Volume != nil || v.s.Class != nil || v.s.Partition != nil ||
+	return v.s.Volume != nil || v.s.Class != nil || v.s.Slice() != nil ||
 		claim.Annotations["volume.kubernetes.io/storage-provisioner"] == v1alpha1.DriverName
 }
 
 // claimless are the volumes whose claim is gone or never came.
-func (g *Gatherer) claimless(ctx context.Context, claimed map[client.ObjectKey]bool) ([]explain.Snapshot, error) {
+func (g *Gatherer) claimless(ctx context.Context, claimed map[types.UID]bool) ([]explain.Snapshot, error) {
 	var partitions v1alpha1.NVMePartitionList
-	if err := g.Reader.List(ctx, &partitions); missing(err) {
-		return nil, nil
-	} else if err != nil {
-		return nil, fmt.Errorf("list NVMePartitions: %w", err)
+	var pooled v1alpha1.VolumeList
+	for _, list := range []client.ObjectList{&partitions, &pooled} {
+		if err := g.Reader.List(ctx, list); err != nil && !missing(err) {
+			return nil, fmt.Errorf("list volumes: %w", err)
+		}
 	}
 	var all []explain.Snapshot
-	for i := range partitions.Items {
-		p := &partitions.Items[i]
-		if claimed[client.ObjectKeyFromObject(p)] {
+	for _, p := range (&Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
+		if claimed[p.GetUID()] {
 			continue
 		}
-		v := g.start(explain.SubjectPartition, client.ObjectKeyFromObject(p))
-		v.s.Partition = p
-		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: p.Name}, &corev1.PersistentVolume{})
+		v := g.startAt(p)
+		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: p.GetName()}, &corev1.PersistentVolume{})
 		s, err := v.finish(ctx)
 		if err != nil {
 			return nil, err

@@ -1,6 +1,7 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -17,8 +18,8 @@ func (g *Gatherer) Events(ctx context.Context, s explain.Snapshot) ([]corev1.Eve
 	if s.Claim != nil {
 		objects = append(objects, s.Claim)
 	}
-	if s.Partition != nil {
-		objects = append(objects, s.Partition)
+	if s.Slice() != nil {
+		objects = append(objects, s.Slice())
 	}
 	for i := range s.Attachments {
 		objects = append(objects, &s.Attachments[i])
@@ -29,7 +30,7 @@ func (g *Gatherer) Events(ctx context.Context, s explain.Snapshot) ([]corev1.Eve
 	var all []corev1.Event
 	for _, o := range objects {
 		var events corev1.EventList
-		err := g.Reader.List(ctx, &events, client.InNamespace(o.GetNamespace()), client.MatchingFields{fieldRegarding: string(o.GetUID())})
+		err := g.Reader.List(ctx, &events, client.InNamespace(cmp.Or(o.GetNamespace(), corev1.NamespaceDefault)), client.MatchingFields{fieldRegarding: string(o.GetUID())})
 		if missing(err) {
 			continue
 		}

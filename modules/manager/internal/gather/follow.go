@@ -1,10 +1,12 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -26,50 +28,74 @@ func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 		if v.err == nil && !v.ours() {
 			return explain.Snapshot{}, fmt.Errorf("PersistentVolumeClaim %s/%s: %w", claim.Namespace, claim.Name, ErrNotOurs)
 		}
-		v.s.Partition = read(ctx, v, explain.KindPartition, v.partitionKey(), &v1alpha1.NVMePartition{})
+		v.readSlice(ctx)
 	}
-	v.followPartition(ctx)
+	v.followSlice(ctx)
+	var components corev1.PodList
+	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})
+	v.s.Components = components.Items
 	v.followPods(ctx)
 	return v.s, v.err
 }
 
-// partitionKey names the volume's object: as the volume's handle says, else as
-// csi-provisioner and distort-csi name it after the claim.
-func (v *visit) partitionKey() client.ObjectKey {
+// readSlice reads the volume's object: as the volume's handle says, else of whichever
+// kind there is one under the name that csi-provisioner and distort-csi give it.
+func (v *visit) readSlice(ctx context.Context) {
+	h := handle.Handle{Namespace: v.g.Namespace, Name: identity.VolumeName("pvc-" + string(v.s.Claim.UID))}
 	if v.s.Volume != nil && v.s.Volume.Spec.CSI != nil {
-		h, err := handle.Parse(v.s.Volume.Spec.CSI.VolumeHandle)
-		if err != nil || h.Kind != handle.NVMePartition {
-			return client.ObjectKey{}
+		var err error
+		if h, err = handle.Parse(v.s.Volume.Spec.CSI.VolumeHandle); err != nil {
+			return
 		}
-		return client.ObjectKey{Namespace: h.Namespace, Name: h.Name}
 	}
-	return client.ObjectKey{Namespace: v.g.Namespace, Name: partitionName(v.s.Claim)}
+	if h.Kind != handle.Volume {
+		v.s.Partition = read(ctx, v, explain.KindPartition, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, &v1alpha1.NVMePartition{})
+	}
+	if h.Kind != handle.NVMePartition && v.s.Partition == nil {
+		v.s.Pooled = read(ctx, v, explain.KindPooled, client.ObjectKey{Name: h.Name}, &v1alpha1.Volume{})
+	}
 }
 
-func partitionName(claim *corev1.PersistentVolumeClaim) string {
-	return identity.VolumeName("pvc-" + string(claim.UID))
+// startAt begins a visit at the object of a volume.
+func (g *Gatherer) startAt(s v1alpha1.Slice) *visit {
+	v := g.start(strings.ToLower(string(s.GetReference().Kind)), client.ObjectKeyFromObject(s))
+	v.s.Partition, _ = s.(*v1alpha1.NVMePartition)
+	v.s.Pooled, _ = s.(*v1alpha1.Volume)
+	return v
 }
 
-// followPartition reads the drive, the storage node with its agent, and the
+// Slice is the snapshot of a volume as far as DISTORT's own objects go: claims and pods
+// count as not readable. A Reader that is a cache has an index FieldTargetNode.
+func (g *Gatherer) Slice(ctx context.Context, s v1alpha1.Slice) (explain.Snapshot, error) {
+	v := g.startAt(s)
+	v.s.Unreadable = []explain.Unreadable{{Kind: explain.KindClaim}, {Kind: explain.KindPod}, {Kind: explain.KindComponent}}
+	v.followSlice(ctx)
+	return v.s, v.err
+}
+
+// followSlice reads the drive or pool, the storage node with its agent, and the
 // attachments.
-func (v *visit) followPartition(ctx context.Context) {
-	p := v.s.Partition
-	if p != nil && p.Spec.NodeName != "" {
-		node := p.Spec.NodeName
+func (v *visit) followSlice(ctx context.Context) {
+	s := v.s.Slice()
+	if s == nil || s.GetTargetNode() == "" {
+		return
+	}
+	node := s.GetTargetNode()
+	if p := v.s.Partition; p != nil {
 		v.s.Device = read(ctx, v, explain.KindDevice, client.ObjectKey{Name: identity.DeviceName(node, p.Spec.ParentDeviceSerialNumber)}, &v1alpha1.NVMeDevice{})
-		v.s.Target = read(ctx, v, explain.KindTarget, client.ObjectKey{Name: node}, &v1alpha1.RDMAStorageNode{})
-		v.s.Lease = read(ctx, v, explain.KindLease, client.ObjectKey{Namespace: v.g.Namespace, Name: v1alpha1.LeaseNamePrefix + node}, &coordinationv1.Lease{})
-		var attachments v1alpha1.NVMeVolumeAttachmentList
-		v.list(ctx, explain.KindAttachment, "", &attachments, client.InNamespace(p.Namespace), client.MatchingFields{fieldTargetNode: node})
-		for _, a := range attachments.Items {
-			if a.Spec.VolumeRef.UID == p.UID {
-				v.s.Attachments = append(v.s.Attachments, a)
-			}
+	} else {
+		v.s.Owner = read(ctx, v, explain.KindOwner, client.ObjectKey{Name: node}, &v1alpha1.StorageNode{})
+	}
+	v.s.Target = read(ctx, v, explain.KindTarget, client.ObjectKey{Name: node}, &v1alpha1.RDMAStorageNode{})
+	v.s.Lease = read(ctx, v, explain.KindLease, client.ObjectKey{Namespace: v.g.Namespace, Name: v1alpha1.LeaseNamePrefix + node}, &coordinationv1.Lease{})
+	var attachments v1alpha1.NVMeVolumeAttachmentList
+	v.list(ctx, explain.KindAttachment, "", &attachments, client.InNamespace(cmp.Or(s.GetNamespace(), v.g.Namespace)),
+		client.MatchingFields{FieldTargetNode: node}, client.UnsafeDisableDeepCopy)
+	for _, a := range attachments.Items {
+		if a.Spec.VolumeRef.UID == s.GetUID() {
+			v.s.Attachments = append(v.s.Attachments, a)
 		}
 	}
-	var components corev1.PodList
-	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})
-	v.s.Components = components.Items
 }
 
 // followPods reads the nodes and their VolumeAttachments, and the warnings.
@@ -92,8 +118,8 @@ func (v *visit) followPods(ctx context.Context) {
 		}
 	}
 	nodes := consumers
-	if v.s.Partition != nil {
-		nodes = distinct(append(nodes, v.s.Partition.Spec.NodeName))
+	if s := v.s.Slice(); s != nil {
+		nodes = distinct(append(nodes, s.GetTargetNode()))
 	}
 	for _, node := range nodes {
 		if n := read(ctx, v, explain.KindNode, client.ObjectKey{Name: node}, &corev1.Node{}); n != nil {
@@ -125,10 +151,18 @@ func (v *visit) volumeHandle() string {
 	switch {
 	case v.s.Volume != nil && v.s.Volume.Spec.CSI != nil:
 		return v.s.Volume.Spec.CSI.VolumeHandle
-	case v.s.Partition != nil:
-		return v.s.Partition.Status.VolumeHandle
+	case v.s.Slice() != nil:
+		return handleOf(v.s.Slice())
 	}
 	return ""
+}
+
+// handleOf is the CSI volume ID; empty for a partition that its agent has not seen.
+func handleOf(s v1alpha1.Slice) string {
+	if p, ok := s.(*v1alpha1.NVMePartition); ok {
+		return p.Status.VolumeHandle
+	}
+	return handle.Handle{Kind: handle.Volume, Name: s.GetName(), UID: string(s.GetUID())}.String()
 }
 
 // attachmentName is the name that Kubernetes gives a VolumeAttachment

@@ -21,6 +21,7 @@ type Inventory struct {
 	Devices     []v1alpha1.NVMeDevice
 	Claims      []v1alpha1.NVMeDeviceClaim
 	Partitions  []v1alpha1.NVMePartition
+	Pooled      []v1alpha1.Volume
 	Attachments []v1alpha1.NVMeVolumeAttachment
 	// Leases are those in the driver's namespace.
 	Leases  []coordinationv1.Lease
@@ -42,6 +43,7 @@ func (g *Gatherer) Storage(ctx context.Context) (*Inventory, error) {
 		devices    v1alpha1.NVMeDeviceList
 		claims     v1alpha1.NVMeDeviceClaimList
 		partitions v1alpha1.NVMePartitionList
+		pooled     v1alpha1.VolumeList
 		volumes    corev1.PersistentVolumeList
 	)
 	for _, needed := range []client.ObjectList{&devices, &partitions} {
@@ -50,12 +52,13 @@ func (g *Gatherer) Storage(ctx context.Context) (*Inventory, error) {
 		}
 	}
 	v.list(ctx, explain.KindTarget, "", &targets)
-	v.list(ctx, "StorageNode", "", &owners)
+	v.list(ctx, explain.KindOwner, "", &owners)
+	v.list(ctx, explain.KindPooled, "", &pooled)
 	v.list(ctx, "NVMeDeviceClaim", "", &claims)
 	v.list(ctx, explain.KindVolume, "", &volumes)
 	return &Inventory{
 		Targets: targets.Items, Owners: owners.Items, Devices: devices.Items, Claims: claims.Items, Partitions: partitions.Items,
-		Volumes: volumes.Items, Unreadable: v.s.Unreadable,
+		Pooled: pooled.Items, Volumes: volumes.Items, Unreadable: v.s.Unreadable,
 	}, v.err
 }
 
@@ -83,19 +86,32 @@ func (g *Gatherer) Everything(ctx context.Context) (*Inventory, error) {
 	return i, v.err
 }
 
-// VolumeOf is the PersistentVolume of a partition, nil when none is known.
-func (i *Inventory) VolumeOf(p *v1alpha1.NVMePartition) *corev1.PersistentVolume {
+// Slices are the volumes of drives and of pools.
+func (i *Inventory) Slices() []v1alpha1.Slice {
+	all := make([]v1alpha1.Slice, 0, len(i.Partitions)+len(i.Pooled))
+	for j := range i.Partitions {
+		all = append(all, &i.Partitions[j])
+	}
+	for j := range i.Pooled {
+		all = append(all, &i.Pooled[j])
+	}
+	return all
+}
+
+// VolumeOf is the PersistentVolume of a volume, nil when none is known.
+func (i *Inventory) VolumeOf(p v1alpha1.Slice) *corev1.PersistentVolume {
+	id := handleOf(p)
 	for j := range i.Volumes {
 		csi := i.Volumes[j].Spec.CSI
-		if csi != nil && csi.Driver == v1alpha1.DriverName && p.Status.VolumeHandle != "" && csi.VolumeHandle == p.Status.VolumeHandle {
+		if csi != nil && csi.Driver == v1alpha1.DriverName && id != "" && csi.VolumeHandle == id {
 			return &i.Volumes[j]
 		}
 	}
 	return nil
 }
 
-// ClaimOf is the claim of a partition, false when none is known.
-func (i *Inventory) ClaimOf(p *v1alpha1.NVMePartition) (client.ObjectKey, bool) {
+// ClaimOf is the claim of a volume, false when none is known.
+func (i *Inventory) ClaimOf(p v1alpha1.Slice) (client.ObjectKey, bool) {
 	v := i.VolumeOf(p)
 	if v == nil || v.Spec.ClaimRef == nil {
 		return client.ObjectKey{}, false
@@ -103,8 +119,8 @@ func (i *Inventory) ClaimOf(p *v1alpha1.NVMePartition) (client.ObjectKey, bool) 
 	return client.ObjectKey{Namespace: v.Spec.ClaimRef.Namespace, Name: v.Spec.ClaimRef.Name}, true
 }
 
-// PodsOf are the pods that use a partition's claim and have not ended.
-func (i *Inventory) PodsOf(p *v1alpha1.NVMePartition) []*corev1.Pod {
+// PodsOf are the pods that use a volume's claim and have not ended.
+func (i *Inventory) PodsOf(p v1alpha1.Slice) []*corev1.Pod {
 	claim, ok := i.ClaimOf(p)
 	if !ok {
 		return nil

@@ -108,7 +108,7 @@ func (p *preloaded) List(ctx context.Context, list client.ObjectList, options ..
 const (
 	fieldRegarding  = "involvedObject.uid"
 	fieldType       = "type"
-	fieldTargetNode = "spec.targetNode"
+	FieldTargetNode = "spec.targetNode"
 )
 
 func fieldsOf(object client.Object) fields.Set {
@@ -116,7 +116,7 @@ func fieldsOf(object client.Object) fields.Set {
 	case *corev1.Event:
 		return fields.Set{fieldRegarding: string(o.InvolvedObject.UID), fieldType: o.Type}
 	case *v1alpha1.NVMeVolumeAttachment:
-		return fields.Set{fieldTargetNode: o.Spec.TargetNode}
+		return fields.Set{FieldTargetNode: o.Spec.TargetNode}
 	}
 	return nil
 }

@@ -2,6 +2,8 @@ package kubectl
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -86,28 +88,31 @@ func (s *session) clientset() (kubernetes.Interface, error) {
 }
 
 // outputFlag adds -o, whose values are text and json.
-func outputFlag(command *cobra.Command) *format {
-	f := format("text")
-	command.Flags().VarP(&f, "output", "o", "text or json")
-	return &f
+func outputFlag(command *cobra.Command, more ...string) *format {
+	f := &format{value: "text", known: append([]string{"text", "json"}, more...)}
+	command.Flags().VarP(f, "output", "o", strings.Join(f.known, " or "))
+	return f
 }
 
 // format is how a command writes.
-type format string
+type format struct {
+	value string
+	known []string
+}
 
 // String implements pflag.Value.
-func (f *format) String() string { return string(*f) }
+func (f *format) String() string { return f.value }
 
 // Type implements pflag.Value.
 func (f *format) Type() string { return "format" }
 
 // Set implements pflag.Value.
 func (f *format) Set(value string) error {
-	if value != "text" && value != "json" {
-		return fmt.Errorf("must be text or json")
+	if !slices.Contains(f.known, value) {
+		return fmt.Errorf("must be %s", strings.Join(f.known, " or "))
 	}
-	*f = format(value)
+	f.value = value
 	return nil
 }
 
-func (f *format) json() bool { return *f == "json" }
+func (f *format) json() bool { return f.value == "json" }

@@ -12,26 +12,14 @@ func (p *printer) tree(t overview.Tree) {
 	rows := [][]cell{titles("NODE / DRIVE / VOLUME", "STATE", "CLAIM", "BACKEND", "TOTAL", "RESERVED", "FREE", "LARGEST", "USE")}
 	for _, n := range t.Nodes {
 		rows = append(rows, row(n.Name, state(n.State, n.Cordoned), "", "", n.Space))
+		media := len(n.Drives) + len(n.Pools)
 		for i, d := range n.Drives {
-			branch, below := "├─ ", "│  "
-			if i == len(n.Drives)-1 && len(n.Pools) == 0 {
-				branch, below = "└─ ", "   "
-			}
-			rows = append(rows, driveRow(branch+d.Serial, d))
-			for j, v := range d.Volumes {
-				leaf := "├─ "
-				if j == len(d.Volumes)-1 {
-					leaf = "└─ "
-				}
-				rows = append(rows, volumeRow(below+leaf, v))
-			}
+			branch, below := fork(i, media)
+			rows = append(append(rows, driveRow(branch+d.Serial, d)), volumeRows(below, d.Volumes)...)
 		}
 		for i, pool := range n.Pools {
-			branch := "├─ "
-			if i == len(n.Pools)-1 {
-				branch = "└─ "
-			}
-			rows = append(rows, poolRow(branch, pool))
+			branch, below := fork(len(n.Drives)+i, media)
+			rows = append(append(rows, poolRow(branch, pool)), volumeRows(below, pool.Volumes)...)
 		}
 	}
 	rows = append(rows, row("all claimed drives", cell{}, "", "", t.Space))
@@ -84,6 +72,23 @@ func driveRow(name string, d overview.Drive) []cell {
 	return r
 }
 
+// fork draws the i-th of n branches, and what stands before the rows below it.
+func fork(i, n int) (branch, below string) {
+	if i == n-1 {
+		return "└─ ", "   "
+	}
+	return "├─ ", "│  "
+}
+
+func volumeRows(below string, all []overview.Volume) [][]cell {
+	var rows [][]cell
+	for i, v := range all {
+		leaf, _ := fork(i, len(all))
+		rows = append(rows, volumeRow(below+leaf, v))
+	}
+	return rows
+}
+
 func volumeRow(branch string, v overview.Volume) []cell {
 	name, status := v.Claim, cell{}
 	if name == "" {
@@ -100,7 +105,7 @@ func poolRow(branch string, pool overview.Pool) []cell {
 	if pool.Ready {
 		status = cell{"Ready", good}
 	}
-	return []cell{plain(branch + "pool " + pool.Name), status, plain(""), plain("zfs"), plain(""), plain(""), plain(size(pool.Free))}
+	return row(branch+"pool "+pool.Name, status, "", "zfs", pool.Space)
 }
 
 // plan writes what an action does.

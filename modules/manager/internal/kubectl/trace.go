@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/tracing"
+	"github.com/distort-io/distort/modules/api/tracing/waterfall"
 	"github.com/distort-io/distort/modules/manager/internal/explain"
 	"github.com/distort-io/distort/modules/manager/internal/jaeger"
 	"github.com/distort-io/distort/modules/manager/internal/timeline"
@@ -47,12 +48,15 @@ With --jaeger-url the spans of all programs come from Jaeger, a tree for each ph
 of the volume's life. Without it, the timeline of conditions and Events is shown,
 and the IDs under which traces can be found.`,
 		Example: `  kubectl distort trace data -n demo
-  kubectl distort trace pvc/data --jaeger-url http://localhost:16686`,
+  kubectl distort trace pvc/data --jaeger-url http://localhost:16686 -o html >data.html`,
 		Args: oneOf("claim or pod"),
 	}
 	command.Flags().StringVar(&address, "jaeger-url", "", "address of Jaeger's page, whose query API is asked")
-	output := outputFlag(command)
+	output := outputFlag(command, "html")
 	command.RunE = func(command *cobra.Command, args []string) error {
+		if output.value == "html" && address == "" {
+			return errors.New("--output html: needs --jaeger-url, which has the spans")
+		}
 		var source *jaeger.Client
 		if address != "" {
 			var err error
@@ -75,6 +79,9 @@ and the IDs under which traces can be found.`,
 				return err
 			}
 			histories = append(histories, h)
+		}
+		if output.value == "html" {
+			return waterfall.Write(command.OutOrStdout(), args[0], waterfalls(histories))
 		}
 		p := newPrinter(command.OutOrStdout())
 		if output.json() {
@@ -107,10 +114,10 @@ func phasesOf(s explain.Snapshot) []phase {
 			phases = append(phases, phase{Name: name, TraceID: id})
 		}
 	}
-	if s.Partition == nil {
+	if s.Slice() == nil {
 		return nil
 	}
-	add("provision", s.Partition, tracing.Begin)
+	add("provision", s.Slice(), tracing.Begin)
 	for i := range s.Attachments {
 		a := &s.Attachments[i]
 		add("attach to "+a.Spec.NodeID, a, tracing.Begin)
@@ -118,8 +125,8 @@ func phasesOf(s explain.Snapshot) []phase {
 			add("detach from "+a.Spec.NodeID, a, tracing.End)
 		}
 	}
-	if s.Partition.DeletionTimestamp != nil {
-		add("delete", s.Partition, tracing.End)
+	if s.Slice().GetDeletionTimestamp() != nil {
+		add("delete", s.Slice(), tracing.End)
 	}
 	return phases
 }
@@ -138,7 +145,7 @@ func (h *history) ask(ctx context.Context, s explain.Snapshot, source *jaeger.Cl
 			h.Phases[i].Trace = &trace
 		}
 	}
-	found, err := source.Find(ctx, "distort-csi-node", "distort.volume", s.Partition.Name, s.Partition.CreationTimestamp.Time, s.Now)
+	found, err := source.Find(ctx, "distort-csi-node", "distort.volume", s.Slice().GetName(), s.Slice().GetCreationTimestamp().Time, s.Now)
 	if err != nil {
 		return err
 	}
@@ -178,7 +185,7 @@ func (p *printer) trace(t jaeger.Trace) {
 	var rows [][]cell
 	t.Walk(func(s *jaeger.Span, depth int) {
 		row := []cell{
-			{"+" + brief(s.Start.Sub(begin)), faint}, plain(brief(s.Duration)), plain(s.Service), plain(strings.Repeat("  ", depth) + s.Name), {s.Failure, bad},
+			{"+" + waterfall.Brief(s.Start.Sub(begin)), faint}, plain(waterfall.Brief(s.Duration)), plain(s.Service), plain(strings.Repeat("  ", depth) + s.Name), {s.Failure, bad},
 		}
 		if links := len(s.Links); links > 0 {
 			row = append(row, cell{"links to " + strings.Join(s.Links, ", "), faint})
@@ -206,22 +213,9 @@ func (p *printer) timeline(entries []timeline.Entry) {
 			said += fmt.Sprintf(" (%d times)", e.Count)
 		}
 		rows = append(rows, []cell{
-			{e.Time.Format(time.RFC3339), faint}, {"+" + brief(e.Time.Sub(begin)), faint}, plain(e.Kind + " " + e.Name), what, plain(strings.TrimSuffix(said, ": ")),
+			{e.Time.Format(time.RFC3339), faint}, {"+" + waterfall.Brief(e.Time.Sub(begin)), faint}, plain(e.Kind + " " + e.Name), what, plain(strings.TrimSuffix(said, ": ")),
 		})
 	}
 	p.printf("\n")
 	p.table("  ", rows)
-}
-
-// brief is a duration with three digits or so.
-func brief(d time.Duration) string {
-	switch {
-	case d < time.Millisecond:
-		return d.Round(time.Microsecond).String()
-	case d < time.Second:
-		return d.Round(time.Millisecond).String()
-	case d < time.Minute:
-		return d.Round(10 * time.Millisecond).String()
-	}
-	return d.Round(time.Second).String()
 }

@@ -114,6 +114,8 @@ func TestTraceFromJaegerIsATree(t *testing.T) {
 	if strings.Join(lines, "\n") != strings.Join(want, "\n") {
 		t.Errorf("tree\n%s\nwant\n%s", strings.Join(lines, "\n"), strings.Join(want, "\n"))
 	}
+	term.run(t, "trace", "data", "-n", ns, "-o", "html").ended(t, 2, "needs --jaeger-url")
+	term.run(t, "trace", "data", "-n", ns, "--jaeger-url", jaeger.URL+"/jaeger", "-o", "html").ended(t, 0, "<!doctype html>", ">again<", "left:92.308%;width:7.692%")
 	r = term.run(t, "trace", "data", "-n", ns, "--jaeger-url", jaeger.URL+"/jaeger", "-o", "json")
 	r.ended(t, 0)
 	var got struct {

@@ -2,13 +2,14 @@ package overview
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/drive"
 	"github.com/distort-io/distort/modules/manager/internal/explain"
@@ -66,13 +67,15 @@ type Drive struct {
 
 // Pool is a ZFS pool of a node.
 type Pool struct {
-	Name  string `json:"name"`
-	GUID  string `json:"guid"`
-	Ready bool   `json:"ready"`
-	Free  int64  `json:"freeBytes"`
+	Name    string   `json:"name"`
+	GUID    string   `json:"guid"`
+	Ready   bool     `json:"ready"`
+	Volumes []Volume `json:"volumes,omitempty"`
+	// Space is that of its volumes, and what is left; what others keep there is not in it.
+	Space
 }
 
-// Volume is what is placed on a drive.
+// Volume is what is placed on a drive or pool.
 type Volume struct {
 	Partition string `json:"partition"`
 	// Claim is "namespace/name" of the PersistentVolumeClaim.
@@ -94,7 +97,7 @@ func Build(i *gather.Inventory) Tree {
 		node(i.Targets[j].Name).State = stateOf(&i.Targets[j])
 	}
 	for j := range i.Owners {
-		describeOwner(node(i.Owners[j].Name), &i.Owners[j])
+		describeOwner(i, node(i.Owners[j].Name), &i.Owners[j])
 	}
 	tree := Tree{Nodes: []Node{}, Unreadable: i.Unreadable}
 	for j := range i.Devices {
@@ -137,14 +140,22 @@ func stateOf(target *v1alpha1.RDMAStorageNode) string {
 	return c.Reason
 }
 
-func describeOwner(n *Node, owner *v1alpha1.StorageNode) {
+func describeOwner(i *gather.Inventory, n *Node, owner *v1alpha1.StorageNode) {
 	n.Domain = string(owner.Spec.NetworkDomain)
 	n.Cordoned = v1alpha1.Cordoned(owner)
 	if n.State == "Ready" && owner.Spec.Enabled != nil && !*owner.Spec.Enabled {
 		n.State = v1alpha1.ReasonDisabled
 	}
 	for _, p := range owner.Status.Pools {
-		n.Pools = append(n.Pools, Pool{Name: p.Name, GUID: string(p.GUID), Ready: p.Ready, Free: p.FreeBytes})
+		pool := Pool{Name: p.Name, GUID: string(p.GUID), Ready: p.Ready, Space: Space{Free: eligibility.Unreserved(owner, &p)}}
+		for j := range i.Pooled {
+			if v := &i.Pooled[j]; v.Spec.OwnerNode == owner.Name && v.Spec.PoolGUID == p.GUID {
+				bytes := max(v.GetSize(), v.GetActualSize())
+				pool.Volumes, pool.Reserved = append(pool.Volumes, volumeOf(i, v, bytes)), pool.Reserved+bytes
+			}
+		}
+		pool.Total, pool.Largest = pool.Reserved+pool.Free, new(pool.Free)
+		n.Pools = append(n.Pools, pool)
 	}
 }
 
@@ -164,7 +175,7 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 	for j := range i.Partitions {
 		p := &i.Partitions[j]
 		if p.Spec.NodeName == device.Spec.NodeName && p.Spec.ParentDeviceSerialNumber == device.Spec.SerialNumber {
-			v := volumeOf(i, p)
+			v := volumeOf(i, p, eligibility.ShareOf(p).Size)
 			d.Volumes = append(d.Volumes, v)
 			reserved[p.UID] = max(reserved[p.UID], v.Bytes)
 		}
@@ -183,12 +194,8 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 	return d
 }
 
-func volumeOf(i *gather.Inventory, p *v1alpha1.NVMePartition) Volume {
-	bytes := max(p.Spec.Size, p.Status.AllocatedCapacity)
-	if rounded, err := capacity.RoundUp(bytes); err == nil {
-		bytes = rounded
-	}
-	v := Volume{Partition: p.Namespace + "/" + p.Name, Bytes: bytes, Deleting: p.DeletionTimestamp != nil}
+func volumeOf(i *gather.Inventory, p v1alpha1.Slice, bytes int64) Volume {
+	v := Volume{Partition: path.Join(p.GetNamespace(), p.GetName()), Bytes: bytes, Deleting: p.GetDeletionTimestamp() != nil}
 	if claim, ok := i.ClaimOf(p); ok {
 		v.Claim = claim.String()
 	}

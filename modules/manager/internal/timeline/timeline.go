@@ -39,9 +39,10 @@ func Of(s explain.Snapshot, events []corev1.Event) []Entry {
 	if s.Volume != nil {
 		l.life(explain.KindVolume, s.Volume)
 	}
-	if s.Partition != nil {
-		l.life(explain.KindPartition, s.Partition)
-		l.conditions(explain.KindPartition, s.Partition.Name, s.Partition.Status.Conditions)
+	if slice := s.Slice(); slice != nil {
+		kind := string(slice.GetReference().Kind)
+		l.life(kind, slice)
+		l.conditions(kind, slice.GetName(), slice.GetConditions())
 	}
 	for i := range s.Attachments {
 		a := &s.Attachments[i]

@@ -38,7 +38,7 @@ func RemoveDevice(i *gather.Inventory, serial string) (*Plan, error) {
 }
 
 // release adds what keeps the drive's claim.
-func (p *Plan) release(d *v1alpha1.NVMeDevice, volumes []*v1alpha1.NVMePartition) {
+func (p *Plan) release(d *v1alpha1.NVMeDevice, volumes []v1alpha1.Slice) {
 	ref := d.Status.ClaimRef
 	switch {
 	case ref == nil && len(volumes) == 0:
@@ -48,7 +48,7 @@ func (p *Plan) release(d *v1alpha1.NVMeDevice, volumes []*v1alpha1.NVMePartition
 	case ref != nil:
 		names := make([]string, 0, len(volumes))
 		for _, v := range volumes {
-			names = append(names, v.Name)
+			names = append(names, v.GetName())
 		}
 		p.refuse("NVMeDeviceClaim "+ref.Namespace+"/"+ref.Name, "is not released while partitions are on the drive: %s", strings.Join(names, ", "))
 	}

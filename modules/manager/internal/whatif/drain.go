@@ -31,7 +31,7 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 	moved := map[*corev1.Pod]bool{}
 	for j := range i.Attachments {
 		a := &i.Attachments[j]
-		v := partitionOf(i, a)
+		v := sliceOf(i, a)
 		if a.Spec.NodeID != node || v == nil {
 			continue
 		}
@@ -62,7 +62,7 @@ func known(i *gather.Inventory, node string) bool {
 }
 
 // whileDown is what the users of a stored volume notice while its node is down.
-func whileDown(i *gather.Inventory, v *v1alpha1.NVMePartition) string {
+func whileDown(i *gather.Inventory, v v1alpha1.Slice) string {
 	seconds := -1
 	if pv := i.VolumeOf(v); pv != nil {
 		if n, err := strconv.Atoi(pv.Spec.CSI.VolumeAttributes[lossTimeout]); err == nil {

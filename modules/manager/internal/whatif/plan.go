@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"time"
 
@@ -69,8 +70,8 @@ func (p *Plan) refuse(object, format string, args ...any) {
 }
 
 // affect adds a volume. Without pods nobody notices.
-func (p *Plan) affect(i *gather.Inventory, v *v1alpha1.NVMePartition, role Role, pods []*corev1.Pod, outage string) {
-	impact := Impact{Partition: v.Namespace + "/" + v.Name, Bytes: max(v.Spec.Size, v.Status.AllocatedCapacity), Role: role, Outage: outage}
+func (p *Plan) affect(i *gather.Inventory, v v1alpha1.Slice, role Role, pods []*corev1.Pod, outage string) {
+	impact := Impact{Partition: path.Join(v.GetNamespace(), v.GetName()), Bytes: max(v.GetSize(), v.GetActualSize()), Role: role, Outage: outage}
 	if claim, ok := i.ClaimOf(v); ok {
 		impact.Claim = claim.String()
 	}
@@ -89,15 +90,12 @@ func (p *Plan) sorted() *Plan {
 	return p
 }
 
-// stored lists the partitions of a node, or of one drive of it.
-func stored(i *gather.Inventory, node, serial string) []*v1alpha1.NVMePartition {
-	var found []*v1alpha1.NVMePartition
-	for j := range i.Partitions {
-		if p := &i.Partitions[j]; p.Spec.NodeName == node && (serial == "" || p.Spec.ParentDeviceSerialNumber == serial) {
-			found = append(found, p)
-		}
-	}
-	return found
+// stored lists the volumes of a node, or of one drive of it.
+func stored(i *gather.Inventory, node, serial string) []v1alpha1.Slice {
+	return slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool {
+		p, onDrive := s.(*v1alpha1.NVMePartition)
+		return s.GetTargetNode() != node || serial != "" && (!onDrive || p.Spec.ParentDeviceSerialNumber != serial)
+	})
 }
 
 func target(i *gather.Inventory, node string) *v1alpha1.RDMAStorageNode {
@@ -109,10 +107,10 @@ func target(i *gather.Inventory, node string) *v1alpha1.RDMAStorageNode {
 	return nil
 }
 
-func partitionOf(i *gather.Inventory, a *v1alpha1.NVMeVolumeAttachment) *v1alpha1.NVMePartition {
-	for j := range i.Partitions {
-		if i.Partitions[j].UID == a.Spec.VolumeRef.UID {
-			return &i.Partitions[j]
+func sliceOf(i *gather.Inventory, a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Slice {
+	for _, s := range i.Slices() {
+		if s.GetUID() == a.Spec.VolumeRef.UID {
+			return s
 		}
 	}
 	return nil

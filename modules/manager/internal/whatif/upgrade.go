@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/explain"
 	"github.com/distort-io/distort/modules/manager/internal/gather"
 )
 
@@ -18,15 +19,15 @@ func UpgradeAgent(i *gather.Inventory, now time.Time, node string) (*Plan, error
 	p := plan(i, "upgrade-agent", node)
 	for _, v := range stored(i, node, "") {
 		outage := "none: the kernel serves it without the agent"
-		if v.Spec.TargetBackend == v1alpha1.BackendSPDK {
+		if v.GetTargetBackend() == v1alpha1.BackendSPDK {
 			outage = "I/O waits while the SPDK target starts again"
 		}
 		p.affect(i, v, Stored, i.PodsOf(v), outage)
 		switch {
-		case v.DeletionTimestamp != nil:
-			p.refuse("NVMePartition "+v.Namespace+"/"+v.Name, "is being deleted: that waits for the new agent")
-		case !meta.IsStatusConditionTrue(v.Status.Conditions, v1alpha1.ConditionExported):
-			p.refuse("NVMePartition "+v.Namespace+"/"+v.Name, "is not exported: that waits for the new agent")
+		case v.GetDeletionTimestamp() != nil:
+			p.refuse(explain.NameOf(v), "is being deleted: that waits for the new agent")
+		case !meta.IsStatusConditionTrue(v.GetConditions(), v1alpha1.ConditionExported):
+			p.refuse(explain.NameOf(v), "is not exported: that waits for the new agent")
 		}
 	}
 	for j := range i.Attachments {

@@ -1,0 +1,87 @@
+package traces
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/container-storage-interface/spec/lib/go/csi"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// envJaeger names Jaeger's program; `make jaeger-test` sets it.
+const envJaeger = "DISTORT_JAEGER"
+
+// jaegerConfig keeps spans in memory, and listens at these addresses and no others.
+const jaegerConfig = `yaml:
+receivers: {otlp: {protocols: {grpc: {endpoint: %q}, http: {endpoint: %q}}}}
+exporters: {jaeger_storage_exporter: {trace_storage: spans}}
+extensions:
+  jaeger_storage: {backends: {spans: {memory: {max_traces: 1000}}}}
+  jaeger_query: {storage: {traces: spans}, http: {endpoint: %q}, grpc: {endpoint: "127.0.0.1:0"}}
+service:
+  extensions: [jaeger_storage, jaeger_query]
+  pipelines: {traces: {receivers: [otlp], exporters: [jaeger_storage_exporter]}}
+  telemetry: {metrics: {level: none}, logs: {level: warn}}`
+
+func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
+	if os.Getenv(envJaeger) == "" {
+		t.Skip("run `make jaeger-test`, which builds Jaeger and sets " + envJaeger)
+	}
+	overGRPC, overHTTP, query := programs.FreeAddress(t), programs.FreeAddress(t), programs.FreeAddress(t)
+	jaeger := exec.CommandContext(t.Context(), os.Getenv(envJaeger), "--config", fmt.Sprintf(jaegerConfig, overGRPC, overHTTP, query))
+	jaeger.Stderr, jaeger.Env = t.Output(), []string{"OTEL_TRACES_SAMPLER=always_off"} // no spans of its own
+	must(t, jaeger.Start())
+	t.Cleanup(func() { _ = jaeger.Wait() }) // killed with the test's context
+
+	s := (&system{t: t}).start(exportTo("grpc", overGRPC), exportTo("http/protobuf", overHTTP))
+	s.claimDrive()
+	s.Order("use " + slice)
+	if _, err := s.createVolume(3 * time.Second); err == nil {
+		t.Fatal("a slice that is in use was exported")
+	}
+	s.Order("free " + slice)
+	created, err := s.createVolume(time.Minute)
+	must(t, err)
+	id := created.GetVolume().GetVolumeId()
+	_, err = csi.NewControllerClient(s.csi).ControllerPublishVolume(t.Context(), &csi.ControllerPublishVolumeRequest{VolumeId: id, NodeId: consumer, VolumeCapability: block()})
+	must(t, err)
+	s.bind("data", id)
+
+	for output, want := range map[string]string{
+		"text": `CreateVolume.*manager +place.*agent +carve.*agent +export +slice is in use.*CreateVolume +links to.*attach to consumer-1.*PublishVolume.*agent +grant`,
+		"html": `^<!doctype html>.*class="failed".*>place <.*>carve <.*>again<.*>grant <`,
+	} {
+		var got string
+		err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Minute, true, func(context.Context) (bool, error) {
+			got = s.Kubectl("trace", "data", "-n", namespace, "--jaeger-url", "http://"+query, "-o", output)
+			return regexp.MatchString("(?s)"+want, got)
+		})
+		if err != nil {
+			t.Errorf("%v: want %s in\n%s", err, want, got)
+		}
+	}
+}
+
+// bind makes a claim for a volume.
+func (s *system) bind(claim, handle string) {
+	size, modes := corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("64Mi")}, []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce}
+	must(s.t, s.api.Create(s.t.Context(), &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: volumeName}, Spec: corev1.PersistentVolumeSpec{
+		Capacity: size, AccessModes: modes,
+		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: handle}},
+	}}))
+	must(s.t, s.api.Create(s.t.Context(), &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: claim},
+		Spec:       corev1.PersistentVolumeClaimSpec{VolumeName: volumeName, AccessModes: modes, Resources: corev1.VolumeResourceRequirements{Requests: size}},
+	}))
+}

@@ -1,0 +1,17 @@
+package v1alpha1
+
+// Condition Broken, status.verdict of an NVMePartition or Volume: the first boundary that
+// the volume has not passed for half a minute, in the words of `kubectl distort explain`.
+// A volume that is well has none. What goes wrong on the node of a pod only that command
+// sees. Written by distort-manager.
+const (
+	ConditionBroken = "Broken"
+	// ReasonPlacement (retryable): no drive or pool takes the volume.
+	ReasonPlacement = "Placement"
+	// ReasonStorage (retryable): its agent, its drive or pool, or its slice is not there.
+	ReasonStorage = "Storage"
+	// ReasonExport (retryable): the target does not serve it.
+	ReasonExport = "Export"
+	// ReasonAccess (retryable): a host cannot be admitted, or cannot be fenced.
+	ReasonAccess = "Access"
+)
