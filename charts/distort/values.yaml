@@ -110,7 +110,7 @@ spdk:
 
 csiController:
   replicas: 1
-  # Let a VolumeAttributesClass change the compression of zvols. The sidecars must read
+  # Let a VolumeAttributesClass change compression and rate limits. The sidecars must read
   # them by the API of storage.k8s.io that the cluster has: csi-resizer from 2.0 and
   # csi-provisioner from 6.0 on for Kubernetes 1.36 and later.
   volumeAttributesClasses: false
@@ -226,7 +226,7 @@ storageClasses:
       target-backend: zfs
       transport: tcp
 
-# VolumeSnapshots of volumes on ZFS pools. The cluster needs the CRDs and the
+# VolumeSnapshots of volumes of pools and of SPDK. The cluster needs the CRDs and the
 # snapshot-controller of external-snapshotter, which are not part of this chart.
 snapshots:
   # Run csi-snapshotter beside the CSI controller.

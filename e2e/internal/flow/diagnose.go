@@ -32,7 +32,7 @@ func (f *Flow) Diagnose(ctx context.Context, out io.Writer) {
 		title string
 		print func(context.Context, io.Writer) error
 	}{
-		{"kubectl distort explain --all", f.lab.Explain},
+		{"kubectl distort explain --all", func(ctx context.Context, out io.Writer) error { return f.lab.Explain(ctx, out) }},
 		{"objects along the way of a volume", f.printObjects},
 		{"pods", f.printPods},
 		{"last events", f.printEvents},
