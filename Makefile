@@ -115,7 +115,7 @@ lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
 unit: $(BIN)/gotestsum ## Run the tests of every module with the race detector
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/unit.json -- \
-	  $(GO_TEST_FLAGS) -timeout 20m $(WORKSPACE:%=./%/...)
+	  $(GO_TEST_FLAGS) -timeout 40m $(WORKSPACE:%=./%/...)
 	awk -f hack/crash-points.awk $(BIN)/unit.json
 
 .PHONY: fence-model

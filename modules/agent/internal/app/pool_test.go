@@ -525,6 +525,7 @@ func TestStorageNodeTellsItsPoolsAndAddresses(t *testing.T) {
 	st := w.storageNode().Status
 	if diff := cmp.Diff([]v1alpha1.Endpoint{
 		{Protocol: v1alpha1.ProtocolNVMeTCP, Host: "10.0.0.1", Port: 4420}, {Protocol: v1alpha1.ProtocolNVMeRDMA, Host: "10.0.1.1", Port: 4421},
+		{Protocol: v1alpha1.ProtocolNFS, Host: "10.0.0.1", Port: 2049},
 	}, st.Endpoints); diff != "" {
 		t.Errorf("endpoints (-want +got):\n%s", diff)
 	}

@@ -20,7 +20,7 @@ func (r *Reconciler) adopt(ctx context.Context, s *scope) (zfs.Volume, error) {
 	case errors.Is(err, zfs.ErrNotFound):
 		return refuse(v1alpha1.ReasonDatasetNotFound, waitForHost, fmt.Errorf("pool %s has no dataset %s", s.pool, s.volume.Spec.Adopts.Dataset))
 	case errors.Is(err, zfs.ErrForeign):
-		return refuse(v1alpha1.ReasonDatasetTypeMismatch, needsPerson, fmt.Errorf("type %s: %s is a %s", s.volume.Spec.Type, z.Dataset, zfs.Noun(z.Filesystem)))
+		return refuse(v1alpha1.ReasonDatasetTypeMismatch, needsPerson, fmt.Errorf("type %s: %s is no %s", s.volume.Spec.Type, s.volume.Spec.Adopts.Dataset, s.noun()))
 	case err != nil:
 		return zfs.Volume{}, err
 	}

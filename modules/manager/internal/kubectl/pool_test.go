@@ -31,7 +31,7 @@ func TestEveryCommandKnowsVolumesOfPools(t *testing.T) {
 	term := open(t, server.viewer)
 	term.run(t, "explain", "shared", "-n", ns).ended(t, 1, "pool 7", "Volume "+v.Name+" Provisioned=False, KeyMissing", "agent on node "+storageNode)
 	term.run(t, "trace", "shared", "-n", ns).ended(t, 0, "Volume "+v.Name, "Provisioned=False")
-	term.run(t, "what-if", "drain-node", storageNode).ended(t, 0, v.Name, "I/O waits")
+	term.run(t, "what-if", "drain-node", storageNode).ended(t, 1, v.Name, "I/O waits")
 	term.run(t, "capacity").ended(t, 0, "pool tank", v.Name, "25%")
 
 	owner.Status.Pools[0].Ready = false

@@ -105,7 +105,12 @@ func (h *Host) Write(nsid uint32, data string) error {
 	return nil
 }
 
-func (c *command) land(h *Host) { c.bdev.writes = append(c.bdev.writes, Write{h.nqn, c.data}) }
+func (c *command) land(h *Host) {
+	c.bdev.writes = append(c.bdev.writes, Write{h.nqn, c.data})
+	if l := c.bdev.lvol; l != nil {
+		l.writes = c.bdev.writes // which outlives the process
+	}
+}
 
 // Complete lets all writes in flight reach their media, whatever became of those
 // who sent them.

@@ -199,18 +199,10 @@ func lvolSnapshot(x *call) {
 		x.refuse(errInval)
 	default:
 		snap := &lvol{store: l.store, uuid: x.server.newUUID(), name: in.Name, snapshot: true, thin: l.thin,
-			clusters: l.clusters, allocated: l.allocated, parent: l.parent, writes: x.content(l)}
+			clusters: l.clusters, allocated: l.allocated, parent: l.parent, writes: slices.Clone(l.writes)}
 		l.thin, l.allocated, l.parent = true, 0, snap
 		x.made(snap)
 	}
-}
-
-// content is what has been written to the volume so far.
-func (x *call) content(l *lvol) []Write {
-	if b := x.server.process.bdev(l.uuid); b != nil {
-		return slices.Clone(b.writes)
-	}
-	return nil
 }
 
 func lvolClone(x *call) {
@@ -231,7 +223,7 @@ func lvolClone(x *call) {
 	case !validName(in.Name):
 		x.refuse(errInval)
 	default:
-		x.made(&lvol{store: snap.store, uuid: x.server.newUUID(), name: in.Name, thin: true, clusters: snap.clusters, parent: snap, writes: x.content(snap)})
+		x.made(&lvol{store: snap.store, uuid: x.server.newUUID(), name: in.Name, thin: true, clusters: snap.clusters, parent: snap, writes: slices.Clone(snap.writes)})
 	}
 }
 

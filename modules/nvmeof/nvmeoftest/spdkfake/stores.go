@@ -49,7 +49,7 @@ func (p *process) load(b *bdev, st *store) {
 func (p *process) unload(st *store) {
 	for _, l := range st.lvols {
 		if b := p.bdev(l.uuid); b != nil {
-			l.writes = b.writes
+
 			p.unregister(b)
 		}
 	}
