@@ -145,8 +145,8 @@ func (m *Manager) findSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Sna
 	err = fmt.Errorf("%w: snapshot %s", ErrNotFound, s.ID)
 	var foreign Snapshot
 	for _, got := range all {
-		switch _, id, _ := strings.Cut(got.Name, "@"); {
-		case id != s.ID:
+		switch of, id, _ := strings.Cut(got.Name, "@"); {
+		case id != s.ID, !p.holds(of): // whoever takes snapshots of a whole pool has those of the parents
 		case got.UID != s.UID:
 			foreign, err = got, fmt.Errorf("%w: property %s of %s is %q, not %q", ErrForeign, UIDProperty, got.Name, got.UID, s.UID)
 		case s.GUID != "" && got.GUID != s.GUID:

@@ -163,7 +163,7 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		"cores of a target": {func(r *create) {
 			r.Parameters["target-backend"], r.Parameters["spdk-core-mask"] = "spdk", "0x3"
 		}, []string{"spdk-core-mask", `"0x3"`, "one target for each node"}},
-		"an unknown transport":        {parameter("transport", "fc"), []string{"transport", `"fc"`, `want "rdma" or "tcp"`}},
+		"an unknown transport":        {parameter("transport", "fc"), []string{"transport", `"fc"`, `want "rdma", "tcp" or "nfs"`}},
 		"nfs without its backend":     {parameter("transport", "nfs"), []string{`"nfs"`, `needs target-backend "zfs"`}},
 		"an unknown volume manager":   {parameter("volume-manager", "lvm"), []string{"volume-manager", `"lvm"`, `want "partition"`}},
 		"a parameter of zfs":          {parameter("compression", "lz4"), []string{"compression", `"lz4"`, `target-backend "zfs"`}},

@@ -138,9 +138,10 @@ func TestAccessSuitsVolumesThatWereMadeForIt(t *testing.T) {
 // ask for several writers and for a check of the filesystem.
 func TestParameterKeysAreThoseOfTheContract(t *testing.T) {
 	want := []string{
-		"allow-multi-writer", "blocksize", "check-filesystem", "compression", "csi.storage.k8s.io/fstype", "ctrl-loss-tmo", "fast-io-fail-tmo",
+		"allow-multi-writer", "blocksize", "check-filesystem", "compression", "csi.storage.k8s.io/fstype", "ctrl-loss-tmo", "encryption-secret", "fast-io-fail-tmo",
 		"keep-alive-tmo", "mkfs-options", "nfs-access-mode", "nfs-export-cidrs", "nfs-root-squash", "nr-io-queues", "pool",
-		"queue-size", "reconnect-delay", "spdk-core-mask", "target-backend", "transport", "volume-manager",
+		"queue-size", "r-mbytes-per-sec", "reconnect-delay", "rw-ios-per-sec", "rw-mbytes-per-sec",
+		"spdk-core-mask", "target-backend", "thin-provision", "transport", "volume-manager", "w-mbytes-per-sec",
 	}
 	if diff := cmp.Diff(want, request.ParameterKeys()); diff != "" {
 		t.Error(diff)

@@ -49,7 +49,6 @@ func (p *process) load(b *bdev, st *store) {
 func (p *process) unload(st *store) {
 	for _, l := range st.lvols {
 		if b := p.bdev(l.uuid); b != nil {
-
 			p.unregister(b)
 		}
 	}
