@@ -66,7 +66,7 @@ func TestMeasure(t *testing.T) {
 		}
 		b.result.Memory = append(b.result.Memory, memory{volumes, b.rss()})
 	}
-	b.rest(there)
+	b.rest(there, time.Minute, *idle)
 	b.restart(there)
 	must(t, b.result.write(t, *doc))
 }
@@ -174,10 +174,9 @@ func (b *bench) rss() map[string]int64 {
 	return out
 }
 
-// settle waits until nothing was written for some seconds: what was measured before may
+// settle waits until nothing was written for so long: what was measured before may
 // still be looked at.
-func (b *bench) settle() {
-	const quiet = 10 * time.Second
+func (b *bench) settle(quiet time.Duration) {
 	last, since := count(b.t, b.system).writes(), time.Now()
 	must(b.t, wait.PollUntilContextTimeout(b.t.Context(), time.Second, 5*time.Minute, false, func(context.Context) (bool, error) {
 		if now := count(b.t, b.system).writes(); now != last {
@@ -187,9 +186,9 @@ func (b *bench) settle() {
 	}))
 }
 
-// rest does nothing for a while.
-func (b *bench) rest(volumes int) {
-	b.settle()
+// rest does nothing for a while, once the last scan of the drives has told of the calls.
+func (b *bench) rest(volumes int, scan, idle time.Duration) {
+	b.settle(scan)
 	used := map[string]time.Duration{}
 	for _, program := range []string{programs.Manager, programs.CSI, programs.Agent} {
 		used[program] = -b.system.Usage(program).CPU
@@ -197,7 +196,7 @@ func (b *bench) rest(volumes int) {
 	before := count(b.t, b.system)
 	began := time.Now()
 	select {
-	case <-time.After(*idle):
+	case <-time.After(idle):
 	case <-b.t.Context().Done():
 	}
 	for program := range maps.Clone(used) {

@@ -3,6 +3,7 @@ package instant
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/distort-io/distort/modules/agent/internal/carve"
@@ -33,7 +34,7 @@ func (d *drive) partitions() []inventory.Partition {
 	out := make([]inventory.Partition, 0, len(d.volumes))
 	for _, v := range d.volumes {
 		out = append(out, inventory.Partition{
-			Number: v.Number, Name: fmt.Sprintf("%sp%d", d.inventory.Name, v.Number), Path: v.DevicePath, Dev: v.Dev,
+			Number: v.Number, Name: path.Base(v.DevicePath), Path: v.DevicePath, Dev: v.Dev,
 			StartBytes: v.StartBytes, SizeBytes: v.SizeBytes,
 		})
 	}

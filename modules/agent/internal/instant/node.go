@@ -15,7 +15,7 @@ import (
 // concurrent use.
 type Node struct {
 	mu      sync.Mutex
-	drives  []*drive
+	scan    inventory.Scan
 	byName  map[string]*drive
 	bySer   map[string]*drive
 	changes map[string]uint64 // by serial number
@@ -28,7 +28,7 @@ func New(drives int, bytes int64) *Node {
 	n := &Node{byName: map[string]*drive{}, bySer: map[string]*drive{}, changes: map[string]uint64{}, exports: map[string]nvmeof.Subsystem{}}
 	for i := range drives {
 		d := newDrive(i, bytes)
-		n.drives = append(n.drives, d)
+		n.scan = inventory.Scan{Complete: true, Drives: append(n.scan.Drives, d.inventory)}
 		n.byName[d.inventory.Name], n.bySer[d.inventory.Serial] = d, d
 	}
 	return n
@@ -39,11 +39,7 @@ func Serial(index int) string { return fmt.Sprintf("INSTANT-%04d", index) }
 
 // Scan implements volume.Drives.
 func (n *Node) Scan(context.Context) inventory.Scan {
-	scan := inventory.Scan{Complete: true}
-	for _, d := range n.drives {
-		scan.Drives = append(scan.Drives, d.inventory)
-	}
-	return scan
+	return n.scan
 }
 
 // Partitions implements volume.Drives.

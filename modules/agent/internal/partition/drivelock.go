@@ -39,11 +39,11 @@ func (r *Reconciler) takeDrive(ctx context.Context, s *scope) error {
 		fmt.Errorf("drive %s is used by backend %s; it can change to %s only while it holds no partition", d.Name, d.Status.ActiveBackend, want)}
 }
 
-// device reads the object of a drive, with our own last write.
+// device reads the object of a drive, with our own last write. Nobody may change it.
 func (r *Reconciler) device(ctx context.Context, serial string) (*v1alpha1.NVMeDevice, error) {
 	d := &v1alpha1.NVMeDevice{}
 	name := types.NamespacedName{Name: r.deviceName(serial)}
-	if err := r.Client.Get(ctx, name, d); err != nil {
+	if err := r.Client.Get(ctx, name, d, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("read NVMeDevice %s: %w", name.Name, err)
 	}
 	return r.devices.Latest(d), nil

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -70,6 +71,10 @@ func (r *Reporter) inspect(ctx context.Context, s *sight, have *v1alpha1.NVMeDev
 	s.found, s.timeouts = p.found, p.timeouts
 }
 
+// untracked has the API server stop noting who wrote which field of an object. Of a drive
+// it would note each reservation, and go through all of them with each placement.
+var untracked = client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"managedFields":[{}]}}`))
+
 // reportDrive makes the drive's object as the sight says.
 func (r *Reporter) reportDrive(ctx context.Context, s *sight, have *v1alpha1.NVMeDevice) error {
 	if have == nil {
@@ -82,6 +87,9 @@ func (r *Reporter) reportDrive(ctx context.Context, s *sight, have *v1alpha1.NVM
 		}
 		if err := r.Client.Create(ctx, have); err != nil {
 			return fmt.Errorf("create NVMeDevice %s for drive %q: %w", have.Name, s.serial, err)
+		}
+		if err := r.Client.Patch(ctx, have, untracked); err != nil {
+			return fmt.Errorf("clear managedFields of NVMeDevice %s: %w", have.Name, err)
 		}
 		log.FromContext(ctx).Info("drive is new", "device", have.Name, "serial", s.serial, "pciAddress", have.Spec.PCIAddress)
 	} else if len(s.drives) == 1 {

@@ -139,10 +139,11 @@ func (r *Reporter) Reconcile(ctx context.Context, req reconcile.Request) (reconc
 	return reconcile.Result{RequeueAfter: r.Delay()}, nil
 }
 
-// ownDevices returns the objects of this node's drives, by serial number.
+// ownDevices returns the objects of this node's drives by serial number, as the cache
+// has them: nobody may change them.
 func (r *Reporter) ownDevices(ctx context.Context) (map[string]*v1alpha1.NVMeDevice, error) {
 	var all v1alpha1.NVMeDeviceList
-	if err := r.Client.List(ctx, &all); err != nil {
+	if err := r.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list NVMeDevices: %w", err)
 	}
 	out := map[string]*v1alpha1.NVMeDevice{}

@@ -149,7 +149,7 @@ func (e *Exporter) unused(s v1alpha1.Slice, devicePath string) error {
 // desired reads what the export has to be.
 func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath string, at Portals) (export.Volume, error) {
 	now := v1alpha1.NewSlice(s.GetReference().Kind)
-	switch err := e.cache.Get(ctx, client.ObjectKeyFromObject(s), now); {
+	switch err := e.cache.Get(ctx, client.ObjectKeyFromObject(s), now, client.UnsafeDisableDeepCopy); {
 	case apierrors.IsNotFound(err):
 		return export.Volume{}, fmt.Errorf("%w: %s", ErrGone, Name(s))
 	case err != nil:

@@ -55,8 +55,9 @@ func (f Finders) Survey(ctx context.Context) func(v1alpha1.Slice) (string, error
 	}
 }
 
-// Slices lists all volumes of this node. The cache holds no others.
+// Slices lists all volumes of this node as the cache has them: nobody may change them.
 func Slices(ctx context.Context, cache client.Reader, which ...client.ListOption) ([]v1alpha1.Slice, error) {
+	which = append(which, client.UnsafeDisableDeepCopy)
 	var partitions v1alpha1.NVMePartitionList
 	if err := cache.List(ctx, &partitions, which...); err != nil {
 		return nil, fmt.Errorf("list partitions of this node: %w", err)

@@ -70,6 +70,7 @@ func (g *Gate) settle() {
 	for k := range g.seen {
 		delete(g.pending, k)
 	}
+	clear(g.seen) // or each volume would cost as much as all before it
 	if len(g.pending) == 0 {
 		g.seen = nil
 		close(g.open)

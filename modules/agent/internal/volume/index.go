@@ -67,10 +67,11 @@ func awaitedSource(o client.Object) []string {
 	return nil
 }
 
-// OnDrive returns the partitions that are placed on the drive with this serial number.
+// OnDrive returns the partitions that are placed on the drive with this serial number, as
+// the cache has them: nobody may change them.
 func OnDrive(ctx context.Context, cache client.Reader, serial string) ([]v1alpha1.NVMePartition, error) {
 	var all v1alpha1.NVMePartitionList
-	if err := cache.List(ctx, &all, client.MatchingFields{byDrive: serial}); err != nil {
+	if err := cache.List(ctx, &all, client.MatchingFields{byDrive: serial}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list partitions of drive %q: %w", serial, err)
 	}
 	return all.Items, nil

@@ -38,7 +38,9 @@ func (m *Memory[T]) Note(before, after T) {
 	if m.last == nil {
 		m.last = map[types.NamespacedName]entry[T]{}
 	}
-	m.last[key] = entry[T]{after.GetUID(), base, after.DeepCopyObject().(T)}
+	kept := after.DeepCopyObject().(T)
+	kept.SetManagedFields(nil) // as in the cache
+	m.last[key] = entry[T]{after.GetUID(), base, kept}
 }
 
 // Latest returns the object as it was written when what the cache has is older,

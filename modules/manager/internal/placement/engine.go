@@ -134,7 +134,7 @@ func (r rank) betterThan(other rank) bool {
 // why.
 func Decide(now time.Time, request Request, nodes []*Node) *Placement {
 	var best rank
-	var chosen *Placement
+	var chosen Placement
 	for _, node := range nodes {
 		refused := node.refuses(now, request)
 		if refused != "" {
@@ -149,8 +149,8 @@ func Decide(now time.Time, request Request, nodes []*Node) *Placement {
 				pool := &node.Pools[i]
 				if pool.refuses(node.Name, refused, request) == "" {
 					candidate := rank{preference, pool.Free - request.Size, false, node.Name, string(pool.GUID)}
-					if chosen == nil || candidate.betterThan(best) {
-						best, chosen = candidate, &Placement{DriveID: DriveID{Node: node.Name}, Pool: pool.GUID, Domain: node.Domain}
+					if chosen.Node == "" || candidate.betterThan(best) {
+						best, chosen = candidate, Placement{DriveID: DriveID{Node: node.Name}, Pool: pool.GUID, Domain: node.Domain}
 					}
 				}
 			}
@@ -163,12 +163,15 @@ func Decide(now time.Time, request Request, nodes []*Node) *Placement {
 			}
 			near := slices.Contains(drive.Near, request.Transport)
 			candidate := rank{preference, drive.Free - request.Size, near, node.Name, drive.Device}
-			if chosen == nil || candidate.betterThan(best) {
-				best, chosen = candidate, &Placement{DriveID: DriveID{node.Name, drive.Serial}, Device: drive.Device, Claim: drive.Claim}
+			if chosen.Node == "" || candidate.betterThan(best) {
+				best, chosen = candidate, Placement{DriveID: DriveID{node.Name, drive.Serial}, Device: drive.Device, Claim: drive.Claim}
 			}
 		}
 	}
-	return chosen
+	if chosen.Node == "" {
+		return nil
+	}
+	return &chosen
 }
 
 // Explain lists the drives or pools that cannot hold a request, with the reason of

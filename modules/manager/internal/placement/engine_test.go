@@ -250,6 +250,7 @@ func BenchmarkDecide(b *testing.B) {
 	}
 	request := Request{Size: 5 * unit, Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP}
 	b.Run("decide", func(b *testing.B) {
+		b.ReportAllocs()
 		for b.Loop() {
 			Decide(now, request, nodes)
 		}
