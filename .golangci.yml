@@ -21,6 +21,8 @@ linters:
     - unused
     - wastedassign
   settings:
+    misspell:
+      ignore-rules: [exportfs]
     depguard:
       rules:
         api:

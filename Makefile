@@ -147,6 +147,13 @@ page-test: ## Look at the trace page of the demo in a headless Chromium (part of
 	go run ./e2e/cmd/lab prepare --only browser
 	DISTORT_CHROMIUM=chromium-headless-shell go test $(GO_TEST_FLAGS) -count=1 -v -run InABrowser ./e2e/internal/otlp
 
+.PHONY: pictures
+pictures: ## Make docs/traces.png of the page that the last make demo left
+	go run ./e2e/cmd/lab prepare --only browser
+	page=$${DISTORT_LAB_DIR:-$${DISTORT_CACHE:-$$HOME/.cache/distort}/lab}/logs/traces.html; ls "$$page"; \
+	chromium-headless-shell $$([ $$EUID != 0 ] || echo --no-sandbox) --disable-gpu --disable-background-networking --hide-scrollbars \
+	  --window-size=1200,1400 --screenshot=docs/traces.png "file://$$page"
+
 .PHONY: docs-test
 docs-test: ## Check the commands and manifests of docs: names, kinds, rules, and the tutorial beside the demo (part of make test)
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \

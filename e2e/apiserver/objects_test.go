@@ -171,6 +171,7 @@ func completeObjects() []client.Object {
 	n.Status.Conditions = condition(v1alpha1.ConditionReady)
 	v := placedVolume()
 	v.Status = v1alpha1.VolumeStatus{State: v1alpha1.VolumeReadyToPublish, DatasetPath: "tank/distort/vol-1"}
+	p.Status.Verdict, v.Status.Verdict = &condition(v1alpha1.ConditionBroken)[0], &condition(v1alpha1.ConditionBroken)[0]
 	s := snapshot()
 	s.Status = v1alpha1.SnapshotStatus{ReadyToUse: true, Size: 64 * mib}
 	i := blockImport()

@@ -135,7 +135,7 @@ func TestAccessSuitsVolumesThatWereMadeForIt(t *testing.T) {
 }
 
 // TestParameterKeysAreThoseOfTheContract is design.md §7's list, and those that
-// ask for several writers and for a check of the filesystem.
+// ask for several writers, a check of the filesystem, a key, rate limits and thin volumes.
 func TestParameterKeysAreThoseOfTheContract(t *testing.T) {
 	want := []string{
 		"allow-multi-writer", "blocksize", "check-filesystem", "compression", "csi.storage.k8s.io/fstype", "ctrl-loss-tmo", "encryption-secret", "fast-io-fail-tmo",

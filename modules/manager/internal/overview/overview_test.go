@@ -98,7 +98,7 @@ func TestBuild(t *testing.T) {
 				{Serial: "S3", Device: "b-S3", State: v1alpha1.ReasonForeignSignature, Space: overview.Space{Total: 8 * gib}},
 			}},
 			{Name: "c", State: v1alpha1.ReasonDisabled, Domain: "east"},
-			{Name: "p", State: "no agent", Pools: []overview.Pool{{Name: "tank", GUID: "7", Ready: true, Space: overview.Space{Total: gib, Free: gib, Largest: new(int64(gib))}}}},
+			{Name: "p", State: "no agent", Pools: []overview.Pool{{Name: "tank", GUID: "7", Ready: true, Space: overview.Space{Total: gib, Free: gib, Largest: new(gib)}}}},
 		},
 	}
 	if diff := cmp.Diff(want, overview.Build(i), cmpopts.EquateEmpty()); diff != "" {
