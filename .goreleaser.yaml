@@ -1,10 +1,9 @@
 # One configuration for every module's train. MODULE names the module that is
 # released (nvmeof, manager, agent, csi) at its version of versions.yaml; api has no
 # program, its release is its tag. hack/publish runs goreleaser with it, under a local
-# tag vX.Y.Z, as goreleaser reads no prefixed one, and publishes what is in dist/ under
-# the tag modules/<module>/vX.Y.Z. `make release-snapshot` builds the same without
-# goreleaser, a registry or Docker; `make verify` compares this file with versions.yaml,
-# the chart and the programs that there are.
+# tag vX.Y.Z, as goreleaser reads no prefixed one. `make release-rehearsal` tries all
+# trains; `make verify` compares this file with versions.yaml, the chart and the
+# programs that there are.
 version: 2
 project_name: distort
 env:
@@ -69,12 +68,12 @@ builds:
     goarch: [amd64, arm64]
     skip: '{{ ne .Env.MODULE "csi" }}'
 
-# The manager needs nothing but itself.
+# The bases have the tools that a program runs: hack/base-layer.
 kos:
   - id: distort-manager
     build: distort-manager
     repositories: ["{{ .Env.REGISTRY }}/distort-manager"]
-    base_image: gcr.io/distroless/static-debian12:nonroot
+    base_image: "{{ .Env.REGISTRY }}/distort-manager-base:v{{ .Version }}"
     user: "65532:65532"
     tags: ["v{{ .Version }}"]
     bare: true
@@ -83,27 +82,29 @@ kos:
     creation_time: "{{ .CommitTimestamp }}"
     ko_data_creation_time: "{{ .CommitTimestamp }}"
     disable: '{{ ne .Env.MODULE "manager" }}'
-
-# Agent and CSI driver run tools of the host's kind: partitioning, probing, file
-# systems. hack/images/Dockerfile puts them beneath.
-dockers_v2:
   - id: distort-agent
-    ids: [distort-agent]
-    dockerfile: hack/images/Dockerfile
-    images: ["{{ .Env.REGISTRY }}/distort-agent"]
+    build: distort-agent
+    repositories: ["{{ .Env.REGISTRY }}/distort-agent"]
+    base_image: "{{ .Env.REGISTRY }}/distort-agent-base:v{{ .Version }}"
+    user: "0:0"
     tags: ["v{{ .Version }}"]
+    bare: true
+    sbom: spdx
     platforms: [linux/amd64, linux/arm64]
-    build_args: {PROGRAM: distort-agent}
-    sbom: "true"
+    creation_time: "{{ .CommitTimestamp }}"
+    ko_data_creation_time: "{{ .CommitTimestamp }}"
     disable: '{{ ne .Env.MODULE "agent" }}'
   - id: distort-csi
-    ids: [distort-csi]
-    dockerfile: hack/images/Dockerfile
-    images: ["{{ .Env.REGISTRY }}/distort-csi"]
+    build: distort-csi
+    repositories: ["{{ .Env.REGISTRY }}/distort-csi"]
+    base_image: "{{ .Env.REGISTRY }}/distort-csi-base:v{{ .Version }}"
+    user: "0:0"
     tags: ["v{{ .Version }}"]
+    bare: true
+    sbom: spdx
     platforms: [linux/amd64, linux/arm64]
-    build_args: {PROGRAM: distort-csi}
-    sbom: "true"
+    creation_time: "{{ .CommitTimestamp }}"
+    ko_data_creation_time: "{{ .CommitTimestamp }}"
     disable: '{{ ne .Env.MODULE "csi" }}'
 
 archives:

@@ -12,6 +12,7 @@ GOTESTSUM_VERSION := v1.13.0
 PROMTOOL_VERSION := v0.316.0
 GORELEASER_VERSION := v2.15.1
 SYFT_VERSION := v1.57.2
+CRANE_VERSION := v0.21.6
 JAEGER_VERSION := v1.75.0
 
 BIN := $(CURDIR)/bin
@@ -138,9 +139,14 @@ jaeger-test: $(BIN)/jaeger ## Export the programs' spans to a real Jaeger, and r
 	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$(BIN)/jaeger go test $(GO_TEST_FLAGS) -count=1 -v -run Jaeger ./e2e/traces
 
 .PHONY: bench
-bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10000 volumes that are there)
+bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10k,100k volumes that are there)
+	go test -run NONE -bench 'Decide|Call' -benchmem ./modules/manager/internal/placement ./modules/nvmeof/spdk/lvol
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
+
+.PHONY: bench-data
+bench-data: ## Measure in the lab a volume beside one made by hand, and staging by size; write docs/performance-data.md
+	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed
 
 .PHONY: page-test
 page-test: ## Look at the trace page of the demo in a headless Chromium (part of make test)
@@ -204,15 +210,16 @@ release-verify: ## Fail when boundaries are crossed or versions, chart, changelo
 release-apidiff: fetch ## Fail on a break of the Go API since the last tags that no version tells of (BASE=revision: since that)
 	go run ./hack/tools/cmd/release apidiff$(if $(BASE), --base=$(BASE))
 
+# RELEASE_TOOLS= takes them from the PATH instead of compiling them.
+RELEASE_TOOLS ?= $(BIN)/goreleaser $(BIN)/syft $(BIN)/crane
+
 .PHONY: release-publish
-release-publish: $(BIN)/goreleaser $(BIN)/syft $(BIN)/helm ## Publish TAG, which exists and is checked out (the release workflow does this)
+release-publish: $(RELEASE_TOOLS) $(BIN)/helm ## Publish TAG, which exists and is checked out (the release workflow does this)
 	PATH=$(BIN):$$PATH hack/publish $(TAG)
 
-.PHONY: release-snapshot
-release-snapshot: $(BIN)/helm ## Build programs, images and chart as a release would into dist/, without registry, Docker or goreleaser
-	go run ./hack/tools/cmd/modules snapshot --dir dist/programs
-	go run ./e2e/cmd/lab images --programs dist/programs --out dist/images
-	$(BIN)/helm package $(CHART) --destination dist
+.PHONY: release-rehearsal
+release-rehearsal: $(RELEASE_TOOLS) $(BIN)/helm ## Release every train of HEAD to a registry on the loopback, check what came out, and leave it in dist/
+	PATH=$(BIN):$$PATH hack/rehearse
 
 ##@ Tools
 
@@ -230,6 +237,7 @@ $(eval $(call tool,helm,helm.sh/helm/v3/cmd/helm,$(HELM_VERSION)))
 $(eval $(call tool,gotestsum,gotest.tools/gotestsum,$(GOTESTSUM_VERSION)))
 $(eval $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2,$(GORELEASER_VERSION)))
 $(eval $(call tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION)))
+$(eval $(call tool,crane,github.com/google/go-containerregistry/cmd/crane,$(CRANE_VERSION)))
 $(eval $(call tool,jaeger,github.com/jaegertracing/jaeger/cmd/jaeger,$(JAEGER_VERSION)))
 # Without service discovery, which is most of Prometheus and nothing of promtool's tests.
 $(eval $(call tool,promtool,github.com/prometheus/prometheus/cmd/promtool,$(PROMTOOL_VERSION),-tags=remove_all_sd))

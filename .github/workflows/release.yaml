@@ -40,12 +40,14 @@ jobs:
         with:
           go-version: 1.26.x
           cache: false
-      # Images of agent and CSI driver are built for two architectures.
-      - uses: docker/setup-qemu-action@c7c53464625b32c7a7e944ae62b3e17d2b600130 # v3.7.0
-      - uses: docker/setup-buildx-action@8d2750c68a42422c14e847fe6c8ac0403b4cbd6f # v3.12.0
+      - run: sudo apt-get update && sudo apt-get install --yes debian-archive-keyring
       - run: echo "$GITHUB_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
         env:
           GITHUB_TOKEN: ${{ github.token }}
       - run: make release-publish TAG="$GITHUB_REF_NAME"
+      - run: |
+          shopt -s nullglob
+          gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file dist/notes.md \
+            --latest=${{ startsWith(github.ref_name, 'charts/') }} dist/files/*
         env:
           GITHUB_TOKEN: ${{ github.token }}

@@ -51,15 +51,15 @@ func buildProduct(ctx context.Context, w *Workshop, dir string) error {
 			return err
 		}
 		reference := imagePrefix + name + productTag
-		if err := image.write(filepath.Join(dir, imageFile(reference)), reference, program, "", tools); err != nil {
+		if err := image.write(filepath.Join(dir, imageFile(reference)), reference, program, tools); err != nil {
 			return err
 		}
 	}
 	return w.buildProgram(ctx, filepath.Join(dir, Explainer), "manager")
 }
 
-// write writes the image with a program of that architecture.
-func (i productImage) write(file, reference, program, architecture string, tools oci.Layer) error {
+// write writes the image with a program.
+func (i productImage) write(file, reference, program string, tools oci.Layer) error {
 	inside := "/distort-" + i.module
 	layer, err := oci.BuildLayer(file+".layer", []oci.Entry{{Path: inside, Source: program}})
 	if err != nil {
@@ -70,7 +70,7 @@ func (i productImage) write(file, reference, program, architecture string, tools
 		layers = []oci.Layer{tools, layer}
 	}
 	_, err = oci.Write(file, oci.Image{
-		Architecture: architecture, Reference: reference, Layers: layers, Entrypoint: []string{inside}, User: i.user, Env: []string{productPath},
+		Reference: reference, Layers: layers, Entrypoint: []string{inside}, User: i.user, Env: []string{productPath},
 	})
 	return errors.Join(err, os.Remove(layer.Path))
 }

@@ -21,7 +21,7 @@ func New() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(list(), tidy(), check(), standaloneCommand(), snapshot())
+	root.AddCommand(list(), tidy(), check(), standaloneCommand())
 	return root
 }
 
@@ -99,24 +99,5 @@ func standaloneCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&short, "build-only", false, "build and vet, tests included, without running them")
-	return cmd
-}
-
-func snapshot() *cobra.Command {
-	var o release.SnapshotOptions
-	cmd := &cobra.Command{
-		Use:   "snapshot [module...]",
-		Short: "Build the programs of .goreleaser.yaml as a release would, without publishing anything",
-		RunE: func(cmd *cobra.Command, modules []string) error {
-			tree, err := repo.Open(".")
-			if err != nil {
-				return err
-			}
-			o.Modules, o.Out = modules, cmd.OutOrStdout()
-			return release.Snapshot(cmd.Context(), tree, o)
-		},
-	}
-	cmd.Flags().StringVar(&o.Dir, "dir", "dist/programs", "folder for the programs, made anew")
-	cmd.Flags().StringSliceVar(&o.Architectures, "arch", nil, "only these architectures")
 	return cmd
 }

@@ -111,8 +111,8 @@ func other(module string) string { return fmt.Sprintf("{{ ne .Env.MODULE %q }}",
 // checkImages compares the images with those of the chart.
 func (f facts) checkImages(say func(string, ...any)) {
 	made := map[string]image{}
-	for _, i := range append(slices.Clone(f.config.Kos), f.config.DockersV2...) {
-		for _, name := range append(slices.Clone(i.Repositories), i.Images...) {
+	for _, i := range f.config.Kos {
+		for _, name := range i.Repositories {
 			made[strings.Replace(name, "{{ .Env.REGISTRY }}/", registry, 1)] = i
 		}
 	}
@@ -127,7 +127,7 @@ func (f facts) checkImages(say func(string, ...any)) {
 		}
 		delete(made, used.Repository)
 		program := "distort-" + module
-		if i.ID != program || (i.Build != program && !slices.Equal(i.IDs, []string{program})) {
+		if i.ID != program || i.Build != program {
 			say("%s: image %s is not made of %s", configFile, used.Repository, program)
 		}
 		if i.Disable != other(module) {

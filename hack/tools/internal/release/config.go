@@ -1,6 +1,6 @@
 // Package release holds what is said about releases in several places together:
 // .goreleaser.yaml, versions.yaml, the chart, the changelogs and the programs
-// that there are. It also builds the programs as a release would.
+// that there are.
 package release
 
 import (
@@ -23,33 +23,29 @@ const (
 
 // config is what this package reads of .goreleaser.yaml.
 type config struct {
-	Builds    []build        `json:"builds"`
-	Kos       []image        `json:"kos"`
-	DockersV2 []image        `json:"dockers_v2"`
-	SBOMs     []any          `json:"sboms"`
-	Checksum  map[string]any `json:"checksum"`
+	Builds   []build        `json:"builds"`
+	Kos      []image        `json:"kos"`
+	SBOMs    []any          `json:"sboms"`
+	Checksum map[string]any `json:"checksum"`
 }
 
 type build struct {
-	ID      string   `json:"id"`
-	Dir     string   `json:"dir"`
-	Main    string   `json:"main"`
-	Binary  string   `json:"binary"`
-	Env     []string `json:"env"`
-	Flags   []string `json:"flags"`
-	Ldflags []string `json:"ldflags"`
-	GOOS    []string `json:"goos"`
-	GOARCH  []string `json:"goarch"`
-	Skip    string   `json:"skip"`
+	ID     string   `json:"id"`
+	Dir    string   `json:"dir"`
+	Main   string   `json:"main"`
+	Binary string   `json:"binary"`
+	Env    []string `json:"env"`
+	Flags  []string `json:"flags"`
+	GOOS   []string `json:"goos"`
+	GOARCH []string `json:"goarch"`
+	Skip   string   `json:"skip"`
 }
 
-// image is an entry of kos or of dockers_v2.
+// image is an entry of kos.
 type image struct {
 	ID           string   `json:"id"`
 	Build        string   `json:"build"`
-	IDs          []string `json:"ids"`
 	Repositories []string `json:"repositories"`
-	Images       []string `json:"images"`
 	Tags         []string `json:"tags"`
 	Platforms    []string `json:"platforms"`
 	SBOM         string   `json:"sbom"`

@@ -32,7 +32,7 @@ func Run(ctx context.Context, tree *repo.Tree, opts Options) error {
 		return err
 	}
 	defer os.RemoveAll(proxy)
-	env, err := Proxy(ctx, tree, proxy)
+	env, err := serveSiblings(ctx, tree, proxy)
 	if err != nil {
 		return err
 	}
@@ -71,9 +71,9 @@ func runModule(ctx context.Context, tree *repo.Tree, dir string, env []string, o
 	return g.run(ctx, "test", "./...")
 }
 
-// Proxy publishes the tree in a proxy of its own, in dir, and returns the
+// serveSiblings publishes the tree in a proxy of its own, in dir, and returns the
 // environment with which the go command takes the siblings from there.
-func Proxy(ctx context.Context, tree *repo.Tree, dir string) ([]string, error) {
+func serveSiblings(ctx context.Context, tree *repo.Tree, dir string) ([]string, error) {
 	if err := publish(tree, dir); err != nil {
 		return nil, err
 	}
