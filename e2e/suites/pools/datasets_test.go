@@ -97,8 +97,9 @@ func datasetCopied(t *testing.T, w *world) {
 // for ever, by that descriptor and by its name, whatever it is told.
 const (
 	inDataset = `cd "$(findmnt -n -f -t nfs4 -o TARGET)"; `
-	writer    = inDataset + `setsid sh -c 'echo $$ >/run/writer; exec 3>>log; flock 3; while :; do echo x >&3; echo y >>log; sleep 0.3; done' >/dev/null 2>&1 &`
-	tryLock   = inDataset + `exec 3>>log; if flock -n 3; then echo free; fi`
+	writer    = inDataset + `setsid sh -c 'echo $$ >/run/writer; exec 3>>log; flock 3; while :; do echo x >&3; echo y >>log; sleep 0.3; done' >/dev/null 2>&1 &
+until [ -s /run/writer ]; do sleep 1; done`
+	tryLock = inDataset + `exec 3>>log; if flock -n 3; then echo free; fi`
 )
 
 // The node is detached behind the back of its kubelet, as one that is taken for dead, and
