@@ -27,6 +27,8 @@ func statusOf(s *scope) v1alpha1.NVMePartitionStatus {
 	if s.slice != nil {
 		st.AllocatedCapacity = s.slice.SizeBytes
 		st.Backend = volume.Identity(*s.slice)
+		// A store was zeroed as a whole. Of a partition only samples were read.
+		st.Zeroed = s.slice.StoreUUID != "" && p.Spec.Source == nil
 		st.Filesystem = cmp.Or(st.Filesystem, s.filesystem)
 	}
 	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)

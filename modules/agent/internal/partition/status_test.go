@@ -137,3 +137,14 @@ func TestLongMessagesAreBounded(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANewLogicalVolumeIsKnownToReadZero(t *testing.T) {
+	s := at(3, v1alpha1.NVMePartitionStatus{}, nil)
+	partition := statusOf(s).Zeroed
+	s.slice.StoreUUID = "5e"
+	lvol := statusOf(s).Zeroed
+	s.partition.Spec.Source = &v1alpha1.VolumeSource{}
+	if clone := statusOf(s).Zeroed; partition || !lvol || clone {
+		t.Errorf("zeroed: partition %t, logical volume %t, clone %t", partition, lvol, clone)
+	}
+}
