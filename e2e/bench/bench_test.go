@@ -11,8 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/e2e/internal/programs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -48,15 +50,12 @@ func TestMeasure(t *testing.T) {
 		t.Skip("`make bench` measures")
 	}
 	scales, many := numbers(t, "scale", *scale), numbers(t, "callers", *callers)
-	drives := (slices.Max(scales)+perCaller(slices.Max(many)))/volumesPerDrive + 2
-	s := programs.Start(t, programs.Options{
-		Node: []string{"DISTORT_HELPER_DRIVES=" + strconv.Itoa(drives)}, Fsync: true,
-		// One agent stands for a whole cluster of them.
-		Flags: map[string][]string{programs.Agent: {"--kube-api-qps=2000", "--kube-api-burst=2000"}, programs.Manager: {"--kube-api-qps=2000", "--kube-api-burst=2000"}},
-	})
-	b := &bench{t: t, system: s, product: newDriver(s.CSI), floor: newFloor(t, s)}
-	b.claim(drives)
-	b.result.Machine = machine(t)
+	found := result{Machine: machine(t), Crowd: crowd{Others: slices.Max(scales)}}
+	if !t.Run("spans", found.measureSpans) || !t.Run("crowd", found.Crowd.measure) {
+		return
+	}
+	b := start(t, (slices.Max(scales)+perCaller(slices.Max(many)))/volumesPerDrive+2, nil)
+	b.floor, b.result = newFloor(t, b.system), found
 	there := 0
 	for _, volumes := range scales {
 		b.fill(volumes - there)
@@ -71,11 +70,25 @@ func TestMeasure(t *testing.T) {
 	must(t, b.result.write(t, *doc))
 }
 
+// start runs the programs with that further environment and so many claimed drives.
+func start(t *testing.T, drives int, env []string) *bench {
+	t.Helper()
+	// One agent stands for a whole cluster of them.
+	unlimited := []string{"--kube-api-qps=2000", "--kube-api-burst=2000"}
+	s := programs.Start(t, programs.Options{
+		Node: []string{"DISTORT_HELPER_DRIVES=" + strconv.Itoa(drives)}, Fsync: true, Env: env, ManagerEnv: env,
+		Flags: map[string][]string{programs.Agent: unlimited, programs.Manager: unlimited},
+	})
+	b := &bench{t: t, system: s, product: newDriver(s.CSI)}
+	b.claim(drives)
+	return b
+}
+
 func numbers(t *testing.T, flag, text string) []int {
 	t.Helper()
 	var out []int
 	for field := range strings.SplitSeq(text, ",") {
-		n, err := strconv.Atoi(strings.TrimSpace(field))
+		n, err := strconv.Atoi(strings.Replace(strings.TrimSpace(field), "k", "000", 1))
 		if err != nil || n < 1 {
 			t.Fatalf("-%s=%s: %q must be a number from 1", flag, text, field)
 		}
@@ -109,6 +122,10 @@ func (b *bench) claim(drives int) {
 		}
 		return usable == drives, nil
 	}))
+	programs.Until(b.system, &v1alpha1.RDMAStorageNodeList{}, "the storage node is ready", func(n *v1alpha1.RDMAStorageNode) bool {
+		return meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionReady) && ptr.Deref(n.Status.FreeCapacity, 0) > 0
+	})
+	b.settle(2 * time.Second)
 }
 
 // more are names that no volume has had.

@@ -6,11 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
-
 	"github.com/distort-io/distort/e2e/internal/programs"
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // costs are the requests for the objects of one volume in each phase (design.md §9): no
@@ -39,10 +35,6 @@ func TestRequestsAreCountedExactly(t *testing.T) {
 	})
 	b := &bench{t: t, system: s, product: newDriver(s.CSI)}
 	b.claim(2)
-	programs.Until(s, &v1alpha1.RDMAStorageNodeList{}, "the storage node is ready", func(n *v1alpha1.RDMAStorageNode) bool {
-		return meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionReady) && ptr.Deref(n.Status.FreeCapacity, 0) > 0
-	})
-	b.settle(2 * time.Second)
 	b.fill(many)
 	b.settle(2 * time.Second)
 

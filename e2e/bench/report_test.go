@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/figures"
+	"github.com/distort-io/distort/e2e/internal/otlp"
 	"github.com/distort-io/distort/e2e/internal/programs"
 	"github.com/distort-io/distort/e2e/internal/repo"
 )
@@ -24,6 +25,8 @@ type result struct {
 	Memory  []memory
 	Idle    idleness
 	Restart restart
+	Crowd   crowd
+	Traces  []otlp.Trace
 }
 
 // row is one phase, with so many volumes there and so many callers.
@@ -137,7 +140,7 @@ fsync), with storage that answers at once, so that what is measured is the contr
 plane. In turns with them ran two floors: the same API writes of the same objects by
 parties that do nothing else and are woken by watches, and the same with a caller that
 looks each second, as many drivers do. Times are those of the machine; the ratios are
-what counts.
+what counts. See also [the data path](performance-data.md) and [why it costs what it does](explanation/cost.md).
 
 Measured on %s. One agent stands for all storage
 nodes, and has all volumes: what is linear in the volumes of one node is linear here.
@@ -158,6 +161,8 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	b.WriteString(figures.Table(rows))
 	b.WriteString("\n## Requests of each call\n\nThose for DISTORT's own objects, as the API server counted them, at the most volumes and callers.\n\n")
 	b.WriteString(r.requestsTable())
+	b.WriteString("\n## Where the time goes\n\nMedians of the spans of single calls. Between the spans are writes to the API server and their way through watches.\n\n")
+	b.WriteString(r.spansTable())
 	b.WriteString("\n## Growth\n\nHow the 99th percentile grows with the volumes that are there: 0 is flat, 1 is linear.\n\n")
 	b.WriteString(r.growthTable())
 	b.WriteString("\n## Memory, idleness, restart\n\n")
@@ -238,11 +243,7 @@ func (r *result) growthTable() string {
 func (r *result) targets() string {
 	rows := [][]string{{"target", "measured", "met"}}
 	add := func(target string, met bool, format string, args ...any) {
-		word := "**no**"
-		if met {
-			word = "yes"
-		}
-		rows = append(rows, []string{target, fmt.Sprintf(format, args...), word})
+		rows = append(rows, []string{target, fmt.Sprintf(format, args...), figures.Met(met)})
 	}
 	for _, row := range r.Rows {
 		who := fmt.Sprintf("%s, %d volumes, %d callers", row.Phase, row.Volumes, row.Callers)
@@ -270,6 +271,8 @@ func (r *result) targets() string {
 		last := r.Memory[len(r.Memory)-1]
 		add(fmt.Sprintf("manager's memory ≤ 90 MiB: %d volumes", last.Volumes), last.Bytes[programs.Manager] <= 90<<20, "%d MiB", last.Bytes[programs.Manager]>>20)
 	}
+	grown := float64(r.Crowd.Beside) / float64(r.Crowd.Alone)
+	add(fmt.Sprintf("agent's memory ≤ 1.05 × as alone: %d volumes of its own, %d of others", volumesPerDrive, r.Crowd.Others), grown <= 1.05, "%s", times(grown))
 	for _, program := range slices.Sorted(maps.Keys(r.Idle.CPU)) {
 		used := r.Idle.CPU[program].Seconds() * float64(time.Minute) / float64(r.Idle.For)
 		add(fmt.Sprintf("idle ≤ 0.1 s each minute: %s, %d volumes", program, r.Idle.Volumes), used <= .1, "%.2f s", used)

@@ -44,7 +44,7 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 	must(t, jaeger.Start())
 	t.Cleanup(func() { _ = jaeger.Wait() }) // killed with the test's context
 
-	s := (&system{t: t}).start(exportTo("grpc", overGRPC), exportTo("http/protobuf", overHTTP))
+	s := (&system{t: t}).start(programs.ExportTo("grpc", overGRPC), programs.ExportTo("http/protobuf", overHTTP))
 	s.claimDrive()
 	s.Order("use " + slice)
 	if _, err := s.createVolume(3 * time.Second); err == nil {

@@ -1,8 +1,6 @@
 package traces
 
 import (
-	"context"
-	"net"
 	"testing"
 
 	"google.golang.org/grpc"
@@ -34,7 +32,7 @@ type system struct {
 func startSystem(t *testing.T) *system {
 	t.Helper()
 	s := &system{t: t, receiver: otlp.NewReceiver()}
-	return s.start(s.receive())
+	return s.start(programs.Receive(t, s.receiver))
 }
 
 // start starts programs that export their spans as these environments say.
@@ -46,30 +44,6 @@ func (s *system) start(overGRPC, overHTTP []string) *system {
 	})
 	s.api, s.csi = s.API, s.CSI
 	return s
-}
-
-// receive starts the receiver and returns the environments of programs that
-// export to it.
-func (s *system) receive() (overGRPC, overHTTP []string) {
-	t := s.t
-	t.Helper()
-	var listeners [2]net.Listener
-	for i := range listeners {
-		var config net.ListenConfig
-		l, err := config.Listen(t.Context(), "tcp", "127.0.0.1:0")
-		must(t, err)
-		listeners[i] = l
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- s.receiver.Serve(ctx, listeners[0], listeners[1]) }()
-	t.Cleanup(func() { cancel(); must(t, <-ended) })
-	return exportTo("grpc", listeners[0].Addr().String()), exportTo("http/protobuf", listeners[1].Addr().String())
-}
-
-func exportTo(protocol, address string) []string {
-	// The delay of batches, in milliseconds.
-	return []string{"OTEL_EXPORTER_OTLP_ENDPOINT=http://" + address, "OTEL_EXPORTER_OTLP_PROTOCOL=" + protocol, "OTEL_BSP_SCHEDULE_DELAY=50"}
 }
 
 func must(t *testing.T, err error) {

@@ -33,3 +33,11 @@ func Table(rows [][]string) string {
 	}
 	return b.String()
 }
+
+// Met is the cell that says whether a target is met.
+func Met(met bool) string {
+	if met {
+		return "yes"
+	}
+	return "**no**"
+}

@@ -20,6 +20,7 @@ const (
 	StepPackages  = "packages"
 	StepProduct   = "product"
 	StepZFS       = "zfs"
+	StepFio       = "fio"
 	StepAttacher  = "attacher"
 )
 
@@ -42,6 +43,7 @@ func Catalogue() []Step {
 		kernelStep(), onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()), guestTreeStep(), initrdStep(), rootDiskStep(), labDiskStep(), baseStep(),
 		productStep(), imageDiskStep(StepImageDisk, "disk with all container images", "base-images", "product"),
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", "base-images"), helmStep(),
+		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 	)
 }
 

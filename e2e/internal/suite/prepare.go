@@ -14,6 +14,7 @@ import (
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
 	"pools":   {prepare.StepZFS, prepare.StepAttacher, prepare.StepHelm},
+	"speed":   {prepare.StepZFS, prepare.StepFio},
 	"volumes": {prepare.StepHelm},
 }
 

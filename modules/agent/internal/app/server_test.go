@@ -3,6 +3,7 @@ package app_test
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -27,8 +29,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/volume/volumetest"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-
-	"github.com/go-logr/logr"
 )
 
 // cluster is an API server with the product's CRDs.
@@ -87,6 +87,20 @@ type running struct {
 	flying sync.RWMutex
 	mu     sync.Mutex
 	writes []string
+	// heard is all that it was sent for its lists and watches.
+	heard strings.Builder
+}
+
+func (r *running) Write(p []byte) (int, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.heard.Write(p)
+}
+
+func (r *running) heardOf(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return strings.Contains(r.heard.String(), name)
 }
 
 // start runs the agent of the node until stop.
@@ -97,7 +111,14 @@ func (c *cluster) start(t *testing.T, node *volumetest.Node) *running {
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
 			if request.Method == http.MethodGet {
-				return next.RoundTrip(request)
+				response, err := next.RoundTrip(request)
+				if err == nil {
+					response.Body = struct {
+						io.Reader
+						io.Closer
+					}{io.TeeReader(response.Body, r), response.Body}
+				}
+				return response, err
 			}
 			r.flying.RLock()
 			defer r.flying.RUnlock()
@@ -262,6 +283,23 @@ func (c *cluster) isReady(t *testing.T, node *volumetest.Node) func() bool {
 
 func TestAgentOnAnAPIServer(t *testing.T) {
 	c := newCluster(t)
+
+	t.Run("nothing of another node is sent", func(t *testing.T) {
+		here, there := volumetest.NewNode("at-home", "HOME1", driveSize), volumetest.NewNode("abroad", "ABROAD1", driveSize)
+		agent := c.start(t, here)
+		c.start(t, there)
+		// Watches keep the order: what came of the other node came before its own.
+		for _, node := range []*volumetest.Node{there, here} {
+			c.claimDrive(t, node)
+			p := c.provision(t, node, node.Name+"-1")
+			at := node.Attachment(p, consumer)
+			c.create(t, at)
+			eventually(t, "granted", c.isGranted(t, at))
+		}
+		if own, other := agent.heardOf(here.Name), agent.heardOf(there.Name); !own || other {
+			t.Errorf("the agent heard of its own node: %t, of the other: %t", own, other)
+		}
+	})
 
 	t.Run("a volume's whole life in the fewest writes", func(t *testing.T) {
 		node := volumetest.NewNode("life", "LIFE1", driveSize)

@@ -104,9 +104,12 @@ func vanished(err error) bool {
 
 func (s *sysfs) classDir(class string) string { return filepath.Join(s.root, "class", class) }
 
+// All of sysfs is read through these; a test counts their calls.
+var readFile, readDir = os.ReadFile, os.ReadDir
+
 // entries lists a directory; one that is not there is empty.
 func entries(dir string) ([]fs.DirEntry, error) {
-	list, err := os.ReadDir(dir)
+	list, err := readDir(dir)
 	if vanished(err) {
 		return nil, nil
 	}
@@ -115,7 +118,7 @@ func entries(dir string) ([]fs.DirEntry, error) {
 
 // attribute reads one attribute; one that is not there is empty.
 func attribute(dir, name string) (string, error) {
-	text, err := os.ReadFile(filepath.Join(dir, name))
+	text, err := readFile(filepath.Join(dir, name))
 	if vanished(err) {
 		return "", nil
 	}
