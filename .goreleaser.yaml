@@ -6,8 +6,6 @@
 # programs that there are.
 version: 2
 project_name: distort
-env:
-  - REGISTRY={{ envOrDefault "REGISTRY" "ghcr.io/distort-io" }}
 
 # Siblings come by their versions from the module proxy, as for every user:
 # `go version -m` names no (devel).
@@ -68,12 +66,13 @@ builds:
     goarch: [amd64, arm64]
     skip: '{{ ne .Env.MODULE "csi" }}'
 
-# The bases have the tools that a program runs: hack/base-layer.
+# A base has the tools that its program runs (hack/base-layer). Names of images take no
+# template: hack/publish fills them in.
 kos:
   - id: distort-manager
     build: distort-manager
-    repositories: ["{{ .Env.REGISTRY }}/distort-manager"]
-    base_image: "{{ .Env.REGISTRY }}/distort-manager-base:v{{ .Version }}"
+    repositories: ["@REGISTRY@/distort-manager"]
+    base_image: "@BASE@"
     user: "65532:65532"
     tags: ["v{{ .Version }}"]
     bare: true
@@ -84,8 +83,8 @@ kos:
     disable: '{{ ne .Env.MODULE "manager" }}'
   - id: distort-agent
     build: distort-agent
-    repositories: ["{{ .Env.REGISTRY }}/distort-agent"]
-    base_image: "{{ .Env.REGISTRY }}/distort-agent-base:v{{ .Version }}"
+    repositories: ["@REGISTRY@/distort-agent"]
+    base_image: "@BASE@"
     user: "0:0"
     tags: ["v{{ .Version }}"]
     bare: true
@@ -96,8 +95,8 @@ kos:
     disable: '{{ ne .Env.MODULE "agent" }}'
   - id: distort-csi
     build: distort-csi
-    repositories: ["{{ .Env.REGISTRY }}/distort-csi"]
-    base_image: "{{ .Env.REGISTRY }}/distort-csi-base:v{{ .Version }}"
+    repositories: ["@REGISTRY@/distort-csi"]
+    base_image: "@BASE@"
     user: "0:0"
     tags: ["v{{ .Version }}"]
     bare: true

@@ -113,7 +113,7 @@ func (f facts) checkImages(say func(string, ...any)) {
 	made := map[string]image{}
 	for _, i := range f.config.Kos {
 		for _, name := range i.Repositories {
-			made[strings.Replace(name, "{{ .Env.REGISTRY }}/", registry, 1)] = i
+			made[strings.Replace(name, "@REGISTRY@/", registry, 1)] = i
 		}
 	}
 	for module, used := range f.chart.images() {
