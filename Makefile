@@ -166,6 +166,11 @@ docs-test: ## Check the commands and manifests of docs: names, kinds, rules, and
 	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -v -run 'Pages|Exist|Document|Tutorial|Manifests|Link|Reference' \
 	  ./e2e/docs ./e2e/apiserver ./e2e/internal/repo ./hack/tools/internal/reference ./modules/csi/internal/request
 
+.PHONY: site
+site: ## Make a site of docs, with navigation and search, in dist/site
+	go run ./e2e/cmd/lab prepare --only mkdocs
+	PYTHONDONTWRITEBYTECODE=1 mkdocs build
+
 .PHONY: csi-sanity
 csi-sanity: ## Run csi-sanity against distort-csi (part of make test)
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \

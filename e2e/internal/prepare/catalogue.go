@@ -44,6 +44,7 @@ func Catalogue() []Step {
 		productStep(), imageDiskStep(StepImageDisk, "disk with all container images", "base-images", "product"),
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", "base-images"), helmStep(),
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
+		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 	)
 }
 
