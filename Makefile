@@ -134,9 +134,9 @@ trace-test: ## Take a volume through its life with the real programs and check t
 	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -v ./e2e/traces
 
 .PHONY: jaeger-test
-jaeger-test: $(BIN)/jaeger ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
+jaeger-test: $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$(BIN)/jaeger go test $(GO_TEST_FLAGS) -count=1 -v -run Jaeger ./e2e/traces
+	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$< go test $(GO_TEST_FLAGS) -count=1 -v -run Jaeger ./e2e/traces
 
 .PHONY: bench
 bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10k,100k volumes that are there)
@@ -243,9 +243,14 @@ $(eval $(call tool,gotestsum,gotest.tools/gotestsum,$(GOTESTSUM_VERSION)))
 $(eval $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2,$(GORELEASER_VERSION)))
 $(eval $(call tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION)))
 $(eval $(call tool,crane,github.com/google/go-containerregistry/cmd/crane,$(CRANE_VERSION)))
-$(eval $(call tool,jaeger,github.com/jaegertracing/jaeger/cmd/jaeger,$(JAEGER_VERSION)))
 # Without service discovery, which is most of Prometheus and nothing of promtool's tests.
 $(eval $(call tool,promtool,github.com/prometheus/prometheus/cmd/promtool,$(PROMTOOL_VERSION),-tags=remove_all_sd))
+
+# go install refuses the replace line of Jaeger's go.mod: it is built as another module's tool.
+$(BIN)/jaeger-%:
+	dir=$$(mktemp -d); trap 'rm -rf "$$dir"' EXIT; cd "$$dir"; export GOWORK=off CGO_ENABLED=0; go mod init tool; \
+	$(CURDIR)/hack/retry go get -tool github.com/jaegertracing/jaeger/cmd/jaeger@$*; \
+	go build -trimpath -o $@ github.com/jaegertracing/jaeger/cmd/jaeger
 
 # Everything after it finds the modules in Go's cache: one place has to bear a
 # network that fails.
