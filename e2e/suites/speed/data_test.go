@@ -26,7 +26,7 @@ drive=/dev/$(lsblk -dno NAME,SERIAL | sed -n "s/ *$3 *$//p")
 echo 1 >$s/attr_allow_any_host; echo $drive >$s/namespaces/1/device_path; echo 1 >$s/namespaces/1/enable
 echo $1 >$p/addr_trtype; echo ipv4 >$p/addr_adrfam; echo $2 >$p/addr_traddr; echo 4499 >$p/addr_trsvcid
 ln -s $PWD/$s $p/subsystems/`
-	unexport = inNvmet + `rm $p/$s; rmdir $p $s/namespaces/1 $s; blkdiscard -q -f -z -o 64M -l 64M $drive`
+	unexport = inNvmet + `rm $p/$s; rmdir $p $s/namespaces/1 $s; blkdiscard -f -z -o 64M -l 64M $drive`
 	connect  = `echo nqn=` + handNQN + `,transport=$1,traddr=$2,trsvcid=4499 >/dev/nvme-fabrics`
 	// deviceOf gets the model.
 	deviceOf = `timeout 60 sh -c 'until lsblk -dpno NAME,MODEL | grep " $0"; do sleep 1; done' "$1" | cut -d ' ' -f 1`

@@ -37,7 +37,7 @@ is exported by writes to configfs and connected by one to /dev/nvme-fabrics. The
 ## Staging by size
 
 The first NodeStageVolume of a zvol (connect, probe, mkfs.ext4, mount), the median of %d.
-The target is 1.5 times at most.
+The target is 1.5 times at most. ext4 has a descriptor for each 128 MiB, whatever is left unwritten.
 
 %s
 A partition is not known to read zero throughout, so there mkfs.ext4 zeroes all inode
