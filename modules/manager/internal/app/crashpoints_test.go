@@ -27,12 +27,15 @@ var errDead = errors.New("this manager is dead")
 // it is sent, or just after it was taken and before the answer. Events are not
 // counted: nothing depends on them.
 type crash struct {
-	at    int // counts from 1
+	// tried counts the deaths so far at each place in the code; it dies at the first write
+	// beyond them. The order of writes would not do: controllers run side by side.
+	tried map[string]int
 	after bool
 	dead  chan struct{}
 
 	mu     sync.Mutex
-	writes int
+	writes map[string]int
+
 	// effect at which it died.
 	effect string
 }
@@ -46,18 +49,18 @@ func (c *crash) wrap(next http.RoundTripper) http.RoundTripper {
 			return nil, errDead
 		default:
 		}
-		dies := false
+		effect := ""
 		if changesOurs(request) {
-			c.writes++
-			dies = c.writes == c.at
+			effect = caller()
+			c.writes[effect]++
 		}
-		if !dies {
+		if c.writes[effect] <= c.tried[effect] {
 			c.mu.Unlock()
 			return next.RoundTrip(request)
 		}
 		defer c.mu.Unlock()
 		defer close(c.dead)
-		c.effect = caller()
+		c.effect = effect
 		if c.after {
 			response, err := next.RoundTrip(request)
 			if err != nil {
@@ -340,8 +343,9 @@ func TestCrashPoints(t *testing.T) {
 		t.Run(f.name, func(t *testing.T) {
 			points, leaks, doubleUses := 0, 0, 0
 			for _, after := range []bool{false, true} {
+				tried := map[string]int{}
 				for at := 1; ; at++ {
-					c := &crash{at: at, after: after, dead: make(chan struct{})}
+					c := &crash{tried: maps.Clone(tried), writes: map[string]int{}, after: after, dead: make(chan struct{})}
 					var found findings
 					if !t.Run(fmt.Sprintf("write %d, after it %v", at, after), func(t *testing.T) { f.dies(t, c, &found) }) {
 						t.Logf("died at %s", c.effect)
@@ -350,6 +354,7 @@ func TestCrashPoints(t *testing.T) {
 						break // the flow has no more writes
 					}
 					reached[c.effect] = true
+					tried[c.effect]++
 					points, leaks, doubleUses = points+1, leaks+len(found.leaks), doubleUses+len(found.doubleUses)
 				}
 			}
