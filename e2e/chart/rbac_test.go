@@ -113,7 +113,7 @@ func TestRights(t *testing.T) {
 	}{
 		{"manager", "patch", ours, "nvmepartitions", namespace, "", true},
 		{"manager", "patch", ours, "volumes", "", "", true},
-		{"manager", "create", ours, "volumes", "", "", false},
+		{"manager", "create", ours, "volumes", "", "", true}, // of a VolumeImport
 		{"manager", "patch", ours, "storagenodes", "", "", false},
 		{"manager", "delete", ours, "nvmedevices", "", "", true},
 		{"manager", "update", "coordination.k8s.io", "leases", namespace, "distort-manager", true},
