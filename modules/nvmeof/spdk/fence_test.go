@@ -49,9 +49,7 @@ func TestFenceWaitsForWhatIsInFlight(t *testing.T) {
 
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
-				first := make(chan error, 1)
-				go func() { first <- fence(ctx, target(t, fake)) }()
-				awaitFence(t, fake, first, what)
+				first := beginFence(t, fake, what, func() error { return fence(ctx, target(t, fake)) })
 				cancel()
 				if err := <-first; !errors.Is(err, nvmeof.ErrDrainTimeout) {
 					t.Errorf("given up with a write in flight: %v, want ErrDrainTimeout", err)
@@ -59,17 +57,17 @@ func TestFenceWaitsForWhatIsInFlight(t *testing.T) {
 				if _, err := fake.Connect(hostNew, volume, portA); err == nil {
 					t.Error("the next host was admitted while the old one writes")
 				}
-				done := make(chan error, 1)
-				again := func() { done <- fence(t.Context(), target(t, fake)) }
+				var err error
+				again := func() error { return fence(t.Context(), target(t, fake)) }
 				if what == "remove" { // SPDK refuses a second one in the middle of the first
 					fake.Complete()
-					again()
+					err = again()
 				} else {
-					go again()
-					awaitFence(t, fake, done, what)
+					done := beginFence(t, fake, what, again)
 					fake.Complete()
+					err = <-done
 				}
-				if err := <-done; err != nil {
+				if err != nil {
 					t.Fatal(err)
 				}
 				landed := fake.Writes("A")
@@ -85,21 +83,24 @@ func TestFenceWaitsForWhatIsInFlight(t *testing.T) {
 	}
 }
 
-// awaitFence waits until the fence has called SPDK often enough to be waiting, and
-// fails if it ends.
-func awaitFence(t *testing.T, fake *spdkfake.Server, done <-chan error, what string) {
+// beginFence starts the fence, waits until it has called SPDK often enough to be
+// waiting, and fails if it ends before that.
+func beginFence(t *testing.T, fake *spdkfake.Server, what string, fence func() error) <-chan error {
 	t.Helper()
 	calls := map[string]int{"remove": 2}[what] // SPDK itself waits then
 	if calls == 0 {
 		calls = 12
 	}
-	for before := fake.Calls(); fake.Calls() < before+calls; runtime.Gosched() {
+	before, done := fake.Calls(), make(chan error, 1)
+	go func() { done <- fence() }()
+	for ; fake.Calls() < before+calls; runtime.Gosched() {
 		select {
 		case err := <-done:
 			t.Fatalf("ended with a write in flight: %v", err)
 		default:
 		}
 	}
+	return done
 }
 
 // TestHostThatNobodyAdmitted is connected and not on the list: SPDK disconnects it
