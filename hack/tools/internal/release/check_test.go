@@ -31,11 +31,11 @@ func TestCheckNames(t *testing.T) {
 		"tag of an image":          {"charts/distort/values.yaml", "distort-csi, tag: v0.1.0", "distort-csi, tag: v0.2.0", `images.csi.tag is "v0.2.0"`},
 		"name of an image":         {"charts/distort/values.yaml", "distort-io/distort-agent,", "distort-io/agent,", "nothing makes ghcr.io/distort-io/agent"},
 		"version of a module":      {"versions.yaml", "modules/csi: v0.1.0", "modules/csi: v0.2.0", `images.csi.tag is "v0.1.0"`},
-		"changelog of the chart":   {"charts/distort/CHANGELOG.md", "## [Unreleased] 0.1.0", "## [0.2.0] - 2026-12-01", "charts/distort/CHANGELOG.md"},
+		"changelog of the chart":   {"charts/distort/CHANGELOG.md", "## [Unreleased]", "## [0.2.0] - 2026-12-01", "charts/distort/CHANGELOG.md"},
 		"replacement of go.work":   {"go.work", "modules/nvmeof v0.1.0", "modules/nvmeof v0.0.9", "go.work: replaces github.com/distort-io/distort/modules/nvmeof v0.0.9"},
 		"requirement of tests":     {"e2e/go.mod", "modules/api v0.1.0", "modules/api v0.0.9", "e2e/go.mod: requires github.com/distort-io/distort/modules/api v0.0.9"},
 		"what is no version":       {"versions.yaml", "modules/csi: v0.1.0", "modules/csi: v0.1", `modules/csi is "v0.1", want vX.Y.Z`},
-		"coming version":           {"modules/api/CHANGELOG.md", "[Unreleased] 0.1.0", "[Unreleased] 0.3.0", "modules/api/CHANGELOG.md"},
+		"coming version":           {"modules/api/CHANGELOG.md", "[Unreleased]", "[Unreleased] 0.3.0", "modules/api/CHANGELOG.md"},
 		"heading of a changelog":   {"modules/agent/CHANGELOG.md", "## [Unreleased]", "## Next", `"## Next" is neither`},
 		"program without build":    {".goreleaser.yaml", "main: ./cmd/distort-csi", "main: ./cmd/other", "no build of modules/csi/cmd/distort-csi"},
 		"build without program":    {".goreleaser.yaml", "main: ./cmd/distort-csi", "main: ./cmd/other", "modules/csi/cmd/other, which is no program"},
@@ -48,7 +48,7 @@ func TestCheckNames(t *testing.T) {
 		"one architecture":         {".goreleaser.yaml", "goarch: [amd64, arm64]", "goarch: [amd64]", "want linux/[amd64 arm64]"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := copied(t)
+			dir := atFirstVersion(t)
 			file := filepath.Join(dir, c.file)
 			raw, err := os.ReadFile(file)
 			if err != nil {
