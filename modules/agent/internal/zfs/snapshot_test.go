@@ -272,3 +272,17 @@ func TestSnapshotsOfOthersAreLeftAlone(t *testing.T) {
 	run(t, h, "list", block+"@"+snap.ID)
 	run(t, h, "list", block+"/a-copy@"+snap.ID)
 }
+
+// An agent that dies at each change must get further each time.
+func TestAFinishedCloneIsOnlyRead(t *testing.T) {
+	h, m, p := family(t)
+	before := len(h.Runner().Calls())
+	if _, err := m.Clone(t.Context(), p, snap, clone); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range h.Runner().Calls()[before:] {
+		if c.Args[0] != "get" && c.Args[0] != "list" {
+			t.Errorf("ran %v", c)
+		}
+	}
+}

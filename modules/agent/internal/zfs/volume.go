@@ -73,6 +73,8 @@ type Volume struct {
 	// SizeBytes of a filesystem is what it may hold and has reserved.
 	SizeBytes int64
 	BlockSize int64
+	// Sparse tells that a zvol has reserved less than its size.
+	Sparse bool
 	// EncryptionRoot is the dataset whose key opens it, "" when it is not encrypted;
 	// Locked tells that this key is not loaded.
 	EncryptionRoot string
@@ -131,8 +133,12 @@ func (d dataset) volume() (Volume, error) {
 		v.SizeBytes = min(quota, reserved)
 		return v, err
 	}
-	var err error
-	v.SizeBytes, v.BlockSize, err = d.numbers("volsize", "volblocksize")
+	size, reserved, err := d.numbers("volsize", "refreservation")
+	if err != nil {
+		return v, err
+	}
+	v.SizeBytes, v.Sparse = size, reserved < size
+	v.BlockSize, err = d.number("volblocksize")
 	return v, err
 }
 
