@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -121,7 +122,7 @@ func podReady(pod *corev1.Pod) bool {
 func podProblem(pod *corev1.Pod) (reason, message string) {
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil {
-			return w.Reason, fmt.Sprintf("container %s waits: %s", c.Name, w.Message)
+			return w.Reason, fmt.Sprintf("container %s waits: %s", c.Name, cmp.Or(w.Message, w.Reason))
 		}
 		if t := c.State.Terminated; t != nil {
 			return t.Reason, fmt.Sprintf("container %s ended with exit code %d", c.Name, t.ExitCode)
