@@ -60,6 +60,7 @@ func TestPools(t *testing.T) {
 		{"a pool that becomes another one stops every change and no I/O", unowned("below", becomeAnother, becomeItself)},
 		{"a source goes before what was made of it", sourceFirst},
 		{"a volume waits for its only snapshot", snapshotKeeps},
+		{"an agent that is killed at every change of the pool loses and leaves nothing", killed},
 		{"another pool of the same name is left alone", replaced},
 	})
 }
