@@ -31,8 +31,8 @@ func (r *result) spansTable() string {
 	begins, takes := map[place]figures.Sample{}, map[place]figures.Sample{}
 	for _, trace := range r.Traces {
 		var root *otlp.Span
-		trace.Walk(func(s *otlp.Span, depth int) {
-			if depth == 0 {
+		trace.Walk(func(s *otlp.Span, _ int) {
+			if root == nil { // the call; in a later phase the agent's spans are roots too
 				root = s
 			}
 			p := place{root.Name, s.Service, s.Name}
