@@ -2,6 +2,7 @@ package pools
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"testing"
 
@@ -73,6 +74,12 @@ func killed(t *testing.T, w *world) {
 	t.Logf("agents died at %v", changes)
 	if len(changes) < 7 {
 		t.Error("want a death at least for the growth, and for making and deleting each volume")
+	}
+	// After these the agent has more to do on the pool: a clone and a deletion are half done.
+	for _, change := range []string{`"clone"`, `"promote"`} {
+		if !slices.Contains(changes, change) {
+			t.Errorf("no agent died at %s", change)
+		}
 	}
 	suite.Must(t, w.DeleteClass(ctx, nfsClass))
 	w.sh(t, w.node, `zfs destroy "$1"`, pool+"/distort/fs")
