@@ -118,6 +118,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 		Controller:             config.Controller{SkipNameValidation: &skipNames},
 		Metrics:                server.Options{BindAddress: o.MetricsBindAddress},
 		HealthProbeBindAddress: o.HealthProbeBindAddress,
+		PprofBindAddress:       o.PprofBindAddress,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("make the manager: %w", err)
