@@ -26,8 +26,11 @@ func inventoryRefusals() []refusal {
 	return []refusal{
 		keep("spec", "nodeName is immutable", device, func(d *aDevice) { d.Spec.NodeName = "storage-b" }),
 		keep("spec", "serialNumber is immutable", device, func(d *aDevice) { d.Spec.SerialNumber = "OTHER" }),
-		keepStatus("status", "claimRef is immutable while the drive has reservations", reservedDevice, func(d *aDevice) { d.Status.ClaimRef = nil }),
-		keepStatus("status", "claimRef is immutable while the drive has reservations", reservedDevice, func(d *aDevice) { d.Status.ClaimRef.UID = uidB }),
+		keepStatus("status", "claimRef is immutable while the drive has reservations or a tally", reservedDevice, func(d *aDevice) { d.Status.ClaimRef = nil }),
+		keepStatus("status", "claimRef is immutable while the drive has reservations or a tally", reservedDevice, func(d *aDevice) { d.Status.ClaimRef.UID = uidB }),
+		keepStatus("status", "claimRef is immutable while the drive has reservations or a tally", reservedDevice, func(d *aDevice) {
+			d.Status.ClaimRef, d.Status.Reservations, d.Status.Tally = nil, nil, v1alpha1.Tally{Count: 1, Digest: "1"}
+		}),
 		keepStatus("status.reservations[1]", "Duplicate value", reservedDevice, func(d *aDevice) {
 			d.Status.Reservations = append(d.Status.Reservations, d.Status.Reservations[0])
 		}),

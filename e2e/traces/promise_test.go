@@ -98,7 +98,7 @@ func (s *system) settled() {
 	}
 	programs.Until(s.System, &v1alpha1.NVMeDeviceList{}, fmt.Sprintf("%d volumes of %d bytes are counted", len(all.Items), used), func(d *v1alpha1.NVMeDevice) bool {
 		free := d.Status.FreeCapacity
-		return free != nil && *free == d.Spec.TotalCapacity-used && len(d.Status.Reservations) == len(all.Items)
+		return free != nil && *free == d.Spec.TotalCapacity-used && len(d.Status.Reservations)+int(d.Status.Tally.Count) == len(all.Items)
 	})
 }
 

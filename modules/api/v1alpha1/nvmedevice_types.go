@@ -118,8 +118,19 @@ type Reservation struct {
 	TargetBackend TargetBackend `json:"targetBackend"`
 }
 
+// Tally stands for a set of partitions, in the same few bytes however many they are.
+type Tally struct {
+	// Count is how many they are.
+	// +kubebuilder:validation:Minimum=1
+	Count int32 `json:"count"`
+	// Digest tells the set from any other: the exclusive or of the first eight bytes
+	// of the SHA-256 of each partition's UID, in hexadecimal.
+	// +kubebuilder:validation:MaxLength=16
+	Digest string `json:"digest"`
+}
+
 // NVMeDeviceStatus is who owns the drive and what is left of it.
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.claimRef) || (has(self.claimRef) && self.claimRef == oldSelf.claimRef) || !has(self.reservations) || size(self.reservations) == 0",message="claimRef is immutable while the drive has reservations"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.claimRef) || (has(self.claimRef) && self.claimRef == oldSelf.claimRef) || (!has(self.tally) && (!has(self.reservations) || size(self.reservations) == 0))",message="claimRef is immutable while the drive has reservations or a tally"
 type NVMeDeviceStatus struct {
 	// State tells whether the drive can be claimed. Written by distort-manager.
 	// +optional
@@ -132,18 +143,21 @@ type NVMeDeviceStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	FreeCapacity *int64 `json:"freeCapacity,omitempty"`
-	// Reservations are the partitions that have space on the drive, in the order
-	// of their UIDs. A reservation is written, under the resourceVersion that the
-	// decision was made with, before the partition is placed; so there is no
-	// placed partition without one, and whoever adds one has seen all others. It
-	// goes when its partition is gone or is placed elsewhere. Written by
-	// distort-manager.
+	// Reservations are the partitions that were last given space on the drive, in
+	// the order of their UIDs. A reservation is written, under the resourceVersion
+	// that the decision was made with, before the partition is placed; a later write
+	// moves it to Tally. It also goes when its partition is gone or is placed
+	// elsewhere. Written by distort-manager.
 	// +kubebuilder:validation:MaxItems=1024
 	// The API server refuses a second one of the same UID.
 	// +listType=map
 	// +listMapKey=uid
 	// +optional
 	Reservations []Reservation `json:"reservations,omitempty"`
+	// Tally stands for the other partitions on the drive; absent when there is none.
+	// Whoever adds a reservation has seen them all. Written by distort-manager.
+	// +optional
+	Tally Tally `json:"tally,omitzero"`
 	// LargestFreeExtent is the largest contiguous space in bytes that one new
 	// partition could get, as distort-agent last saw it: partitions that are
 	// placed but not carved yet are still to come out of it, and what was carved
@@ -163,6 +177,9 @@ type NVMeDeviceStatus struct {
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
+
+// Occupied tells whether some partition has space on the drive, or is about to get it.
+func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s.Tally.Count > 0 }
 
 // NVMeDevice is a local NVMe drive of a storage node.
 //

@@ -244,12 +244,11 @@ spec:
                 type: integer
               reservations:
                 description: |-
-                  Reservations are the partitions that have space on the drive, in the order
-                  of their UIDs. A reservation is written, under the resourceVersion that the
-                  decision was made with, before the partition is placed; so there is no
-                  placed partition without one, and whoever adds one has seen all others. It
-                  goes when its partition is gone or is placed elsewhere. Written by
-                  distort-manager.
+                  Reservations are the partitions that were last given space on the drive, in
+                  the order of their UIDs. A reservation is written, under the resourceVersion
+                  that the decision was made with, before the partition is placed; a later write
+                  moves it to Tally. It also goes when its partition is gone or is placed
+                  elsewhere. Written by distort-manager.
                   The API server refuses a second one of the same UID.
                 items:
                   description: Reservation is the space on a drive that one partition
@@ -304,12 +303,33 @@ spec:
                 - Claimed
                 - Unavailable
                 type: string
+              tally:
+                description: |-
+                  Tally stands for the other partitions on the drive; absent when there is none.
+                  Whoever adds a reservation has seen them all. Written by distort-manager.
+                properties:
+                  count:
+                    description: Count is how many they are.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                  digest:
+                    description: |-
+                      Digest tells the set from any other: the exclusive or of the first eight bytes
+                      of the SHA-256 of each partition's UID, in hexadecimal.
+                    maxLength: 16
+                    type: string
+                required:
+                - count
+                - digest
+                type: object
             type: object
             x-kubernetes-validations:
-            - message: claimRef is immutable while the drive has reservations
+            - message: claimRef is immutable while the drive has reservations or a
+                tally
               rule: '!has(oldSelf.claimRef) || (has(self.claimRef) && self.claimRef
-                == oldSelf.claimRef) || !has(self.reservations) || size(self.reservations)
-                == 0'
+                == oldSelf.claimRef) || (!has(self.tally) && (!has(self.reservations)
+                || size(self.reservations) == 0))'
         required:
         - spec
         type: object

@@ -140,8 +140,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 	heartbeats := heartbeat.NewTracker(clock)
 	recorder := tracing.Events(mgr.GetEventRecorder(leaderElectionID))
 	ledger := placement.NewLedger(placement.LedgerOptions{
-		Clock: clock, Heartbeats: heartbeats, Live: mgr.GetAPIReader(),
-		DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain),
+		Clock: clock, Heartbeats: heartbeats, DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain),
 	})
 	if err := ledger.Watch(ctx, mgr.GetCache()); err != nil {
 		return fmt.Errorf("watch the inventory: %w", err)

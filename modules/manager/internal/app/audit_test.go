@@ -98,6 +98,7 @@ func (w *world) audit() findings {
 // reservations.
 func (w *world) partitionsOn(d *v1alpha1.NVMeDevice, f *findings) int64 {
 	var used int64
+	var unlisted int32
 	reserved := slices.Clone(d.Status.Reservations)
 	for i := range w.partitions.Items {
 		p := &w.partitions.Items[i]
@@ -108,13 +109,19 @@ func (w *world) partitionsOn(d *v1alpha1.NVMeDevice, f *findings) int64 {
 		used += size
 		at := slices.IndexFunc(reserved, func(r v1alpha1.Reservation) bool { return r.UID == p.UID })
 		if at < 0 {
-			f.doubleUse("partition %s is on drive %s without a reservation", p.Name, d.Name)
+			unlisted++
 			continue
 		}
 		if reserved[at].Size != size {
 			f.leak("drive %s reserves %d bytes for partition %s of %d", d.Name, reserved[at].Size, p.Name, size)
 		}
 		reserved = slices.Delete(reserved, at, at+1)
+	}
+	switch counted := d.Status.Tally.Count; {
+	case unlisted > counted:
+		f.doubleUse("%d partitions are on drive %s without a reservation, and its tally has %d", unlisted, d.Name, counted)
+	case unlisted < counted:
+		f.leak("the tally of drive %s has %d partitions for %d", d.Name, counted, unlisted)
 	}
 	for _, r := range reserved {
 		f.leak("drive %s reserves for partition %s, which is not on it", d.Name, r.Name)

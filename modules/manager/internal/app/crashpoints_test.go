@@ -319,9 +319,11 @@ func flows() []flow {
 				if err := server.client.Update(t.Context(), grown); err != nil {
 					t.Fatal(err)
 				}
-				create(t, onDrive(former, d)) // by a version without reservations
+				create(t, onDrive(former, d)) // by hand
 				remove(t, former)             // and the agent has yet to act on it
-				alter(t, d, func(d *v1alpha1.NVMeDevice) { d.Status.FreeCapacity = ptr.To(99 * unit) })
+				alter(t, d, func(d *v1alpha1.NVMeDevice) {
+					d.Status.FreeCapacity, d.Status.Tally = ptr.To(99*unit), v1alpha1.Tally{Count: 3, Digest: "1"} // of some that are gone
+				})
 				alter(t, storageNode("a"), func(n *v1alpha1.RDMAStorageNode) { n.Status.FreeCapacity = ptr.To(99 * unit) })
 			},
 			done: freeIs("a", 10),

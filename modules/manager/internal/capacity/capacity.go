@@ -7,6 +7,7 @@ package capacity
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -36,6 +37,8 @@ type Request struct{ Device, Node, Owner string }
 type Ledger interface {
 	// Plan for the status of a device; false when there is no such device.
 	Plan(device string) (placement.Plan, bool)
+	// Confirm ends the doubt of a plan, unless one of these partitions was not seen yet.
+	Confirm(plan placement.Plan, there []v1alpha1.NVMePartition) bool
 	// Wrote takes note of a device as it is after an own write.
 	Wrote(device *v1alpha1.NVMeDevice)
 	// Unsettled lists the partitions that a device reserves for and that are not
@@ -78,7 +81,12 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 func (r *Reconciler) Reconcile(ctx context.Context, request Request) (reconcile.Result, error) {
 	switch {
 	case request.Device != "":
-		return reconcile.Result{}, r.device(ctx, request.Device)
+		err := r.device(ctx, request.Device)
+		if errors.Is(err, errBehind) {
+			// A watch that begins anew never tells of what came and went meanwhile.
+			return reconcile.Result{RequeueAfter: Coalesce}, nil
+		}
+		return reconcile.Result{}, err
 	case request.Owner != "":
 		return reconcile.Result{}, r.owner(ctx, request.Owner)
 	}

@@ -2,12 +2,14 @@ package capacity
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/placement"
 	"github.com/distort-io/distort/modules/manager/internal/write"
 )
 
@@ -27,11 +29,13 @@ func (r *Reconciler) device(ctx context.Context, name string) error {
 		}
 	}
 	plan, known := r.Ledger.Plan(name)
-	if !known || !plan.Due() {
+	switch {
+	case known && plan.Doubtful:
+		return r.confirm(ctx, plan)
+	case !known || !plan.Due:
 		return nil
 	}
-	device := plan.Device.DeepCopy()
-	device.Status.Reservations, device.Status.FreeCapacity = plan.Reservations, plan.Free
+	device := plan.Applied()
 	if err := write.Status(ctx, r.Client, device, plan.Device); err != nil {
 		if write.IgnoreLost(err) == nil {
 			return nil
@@ -39,6 +43,22 @@ func (r *Reconciler) device(ctx context.Context, name string) error {
 		return fmt.Errorf("write the reservations of drive %s: %w", name, err)
 	}
 	r.Ledger.Wrote(device)
+	return nil
+}
+
+// errBehind: the watch has not shown all partitions of a drive yet.
+var errBehind = errors.New("the watch of partitions is behind")
+
+// confirm asks the API server what is on a drive whose tally another manager wrote.
+func (r *Reconciler) confirm(ctx context.Context, plan placement.Plan) error {
+	var there v1alpha1.NVMePartitionList
+	drive := client.MatchingFields{"spec.nodeName": plan.Device.Spec.NodeName, "spec.parentDeviceSerialNumber": plan.Device.Spec.SerialNumber}
+	if err := r.Live.List(ctx, &there, drive); err != nil {
+		return fmt.Errorf("list the partitions on drive %s: %w", plan.Device.Name, err)
+	}
+	if !r.Ledger.Confirm(plan, there.Items) {
+		return errBehind
+	}
 	return nil
 }
 

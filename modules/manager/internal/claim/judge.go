@@ -143,7 +143,7 @@ func rank(device *v1alpha1.NVMeDevice, holders []placement.Holder) int {
 
 // vacant tells whether no partition is on a device, or about to be.
 func vacant(device *v1alpha1.NVMeDevice, holders []placement.Holder) bool {
-	return len(device.Status.Reservations) == 0 &&
+	return !device.Status.Occupied() &&
 		!slices.ContainsFunc(holders, func(h placement.Holder) bool { return h.Node == device.Spec.NodeName })
 }
 

@@ -77,7 +77,7 @@ func (r *Reconciler) close(claim *v1alpha1.NVMeDeviceClaim) []client.ObjectKey {
 // yet: the next write of its reservations brings another call. The optimistic lock
 // refuses a release when a reservation is made meanwhile.
 func (r *Reconciler) free(ctx context.Context, device *v1alpha1.NVMeDevice) (bool, error) {
-	if len(device.Status.Reservations) > 0 {
+	if device.Status.Occupied() {
 		return false, nil
 	}
 	return true, r.assign(ctx, device, nil)

@@ -7,14 +7,16 @@
 //
 // # Never more than there is
 //
-// A decision is only a wish until it is reserved: NVMeDevice.status.reservations
-// lists every partition that has space on the drive. The list is changed under the
-// resourceVersion that the plan was made from (Ledger.Plan, written by package
-// capacity together with freeCapacity), and a partition is placed only after its
-// reservation was written. So
+// A decision is only a wish until it is in NVMeDevice.status.reservations. The list is
+// changed under the resourceVersion that the plan was made from (Ledger.Plan, written by
+// package capacity together with freeCapacity), and a partition is placed only after its
+// reservation was written. The next write moves it to status.tally, so that a write costs
+// the same on a full drive as on an empty one. A manager writes only when it has seen all
+// that the tally stands for: it wrote the tally, or comes to the same by what its watch
+// showed, or has asked the API server (Ledger.Confirm). So
 //
-//   - every placed partition is in the list, and whoever adds one has seen all
-//     others: two managers that are active at once cannot give the same space
+//   - every placed partition is in the list or the tally, and whoever adds one has seen
+//     all others: two managers that are active at once cannot give the same space
 //     away, however far their watches lag behind and however long one of them was
 //     stopped between two steps;
 //   - the decisions that gather while a drive is being written share the next
@@ -27,7 +29,7 @@
 // decided at once, and one patch of the partition won) or is gone. Both are final,
 // so managers cannot disagree about them. That a partition is gone is known from
 // its watch, or by a read from the API server of one that no watch ever showed. A
-// reservation of a partition that exists is never dropped, because another
+// reservation of a partition that is not placed yet is never dropped, because another
 // manager may be about to act on it.
 //
 // Pools are the same with StorageNode.status.reservations, which lists the Volumes
@@ -35,7 +37,4 @@
 // when the sample in the same object has reached its accountedGeneration: the write
 // that drops it holds under that object's version, so no manager ever sees a Volume
 // in neither.
-//
-// A new leader reads every partition once from the API server before its first
-// decision, for those that a version without reservations placed.
 package placement

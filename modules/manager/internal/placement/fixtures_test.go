@@ -1,7 +1,6 @@
 package placement
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -9,8 +8,6 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
@@ -105,15 +102,8 @@ func reserve(t *testing.T, l *Ledger, device string) *v1alpha1.NVMeDevice {
 	if !known {
 		t.Fatalf("no plan for device %s", device)
 	}
-	d := planned(plan)
+	d := plan.Applied()
 	l.Wrote(d)
-	return d
-}
-
-// planned is the device as it is after the plan was written.
-func planned(plan Plan) *v1alpha1.NVMeDevice {
-	d := plan.Device.DeepCopy()
-	d.Status.Reservations, d.Status.FreeCapacity = plan.Reservations, plan.Free
 	return d
 }
 
@@ -160,24 +150,4 @@ func free(t *testing.T, l *Ledger, device string) int64 {
 		return -1
 	}
 	return *plan.Free
-}
-
-// synced is the registration of a watch that has caught up.
-type synced struct {
-	toolscache.ResourceEventHandlerRegistration
-}
-
-func (synced) HasSynced() bool { return true }
-
-// listing answers a list of partitions, and lets something happen before that.
-type listing struct {
-	client.Reader
-	items  []v1alpha1.NVMePartition
-	during func()
-}
-
-func (r listing) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
-	r.during()
-	list.(*v1alpha1.NVMePartitionList).Items = r.items
-	return nil
 }

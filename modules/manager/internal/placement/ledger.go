@@ -23,13 +23,8 @@ type Ledger struct {
 	clock         func() time.Time
 	beats         *heartbeat.Tracker
 	defaultDomain v1alpha1.DomainName
-	live          client.Reader
-
-	catchUp  sync.Mutex
-	caughtUp bool
 
 	mu            sync.Mutex
-	departed      map[types.UID]struct{} // partitions that went while the Ledger catches up; else nil
 	registrations []toolscache.ResourceEventHandlerRegistration
 	devices       map[string]*v1alpha1.NVMeDevice
 	byNode        index
@@ -40,9 +35,10 @@ type Ledger struct {
 	owners        map[string]*v1alpha1.StorageNode
 	placed        map[types.UID]*location
 	byDrive       map[DriveID]map[types.UID]*location
-	placedIn      index                  // nodes by the serial number of drives with partitions
-	reservedOn    index                  // devices by the UID of a partition that they reserve for
-	gone          map[types.UID]struct{} // partitions that some device still reserves for
+	placedIn      index                     // nodes by the serial number of drives with partitions
+	reservedOn    index                     // devices by the UID of a partition that they reserve for
+	gone          map[types.UID]struct{}    // partitions that some device still reserves for
+	seen          map[string]v1alpha1.Tally // by device, the last of which every partition was seen
 	decided       map[types.UID]*decision
 	decidedFor    map[string]map[types.UID]*decision // by device
 	sent          map[types.UID]string               // resourceVersions that placements replaced
@@ -61,19 +57,17 @@ type LedgerOptions struct {
 	Heartbeats *heartbeat.Tracker
 	// DefaultDomain is the network domain of a node that no StorageNode describes.
 	DefaultDomain v1alpha1.DomainName
-	// Live reads from the API server and not from a cache.
-	Live client.Reader
 }
 
 // NewLedger makes an empty Ledger.
 func NewLedger(o LedgerOptions) *Ledger {
 	return &Ledger{
-		clock: o.Clock, beats: o.Heartbeats, defaultDomain: o.DefaultDomain, live: o.Live,
+		clock: o.Clock, beats: o.Heartbeats, defaultDomain: o.DefaultDomain,
 		devices: map[string]*v1alpha1.NVMeDevice{}, byNode: index{}, bySerial: index{},
 		claims: map[types.UID]*v1alpha1.NVMeDeviceClaim{}, closed: map[types.UID]bool{},
 		nodes: map[string]*v1alpha1.RDMAStorageNode{}, owners: map[string]*v1alpha1.StorageNode{},
 		placed: map[types.UID]*location{}, byDrive: map[DriveID]map[types.UID]*location{}, placedIn: index{},
-		reservedOn: index{}, gone: map[types.UID]struct{}{},
+		reservedOn: index{}, gone: map[types.UID]struct{}{}, seen: map[string]v1alpha1.Tally{},
 		decided: map[types.UID]*decision{}, decidedFor: map[string]map[types.UID]*decision{},
 		sent: map[types.UID]string{}, waiting: map[types.UID]client.ObjectKey{}, subscribers: map[int]func(Change){},
 		pools: newPools(),

@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"testing"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
 )
@@ -51,6 +49,16 @@ func (s *apiServer) dropPartition(p *v1alpha1.NVMePartition) {
 	s.partitionEvents = append(s.partitionEvents, partitionEvent{p, true})
 }
 
+// on lists the partitions that are placed on a drive.
+func (s *apiServer) on(d *v1alpha1.NVMeDevice) (there []v1alpha1.NVMePartition) {
+	for _, p := range s.partitions {
+		if p.Spec.ParentDeviceSerialNumber == d.Spec.SerialNumber {
+			there = append(there, *p)
+		}
+	}
+	return there
+}
+
 // process is a model of a manager: a Ledger that sees the events late, each kind
 // at its own pace, two queues, and requests on their way.
 type process struct {
@@ -59,6 +67,7 @@ type process struct {
 	devices, seen     int // events of devices and partitions that were delivered
 	cache             map[string]*v1alpha1.NVMePartition
 	place, write      map[string]bool
+	slowness          int // of its watch of partitions; 1 is as fast as the others
 	requests          []request
 	beingWritten      map[string]bool
 	beingPlaced       map[string]bool
@@ -72,7 +81,7 @@ type request struct {
 
 func newProcess(s *apiServer) *process {
 	m := &process{
-		server: s, cache: map[string]*v1alpha1.NVMePartition{}, place: map[string]bool{}, write: map[string]bool{},
+		server: s, slowness: 1, cache: map[string]*v1alpha1.NVMePartition{}, place: map[string]bool{}, write: map[string]bool{},
 		beingWritten: map[string]bool{}, beingPlaced: map[string]bool{},
 		ledger: NewLedger(LedgerOptions{Clock: fixed, Heartbeats: heartbeat.NewTracker(fixed), DefaultDomain: "default"}),
 	}
@@ -170,7 +179,17 @@ func (m *process) reconcileDevice(name string) {
 		}
 	}
 	plan, known := m.ledger.Plan(name)
-	if !known || !plan.Due() {
+	if plan.Doubtful {
+		there := m.server.on(plan.Device)
+		m.beingWritten[name] = true
+		m.requests = append(m.requests, request{send: func() {}, answer: func() {
+			delete(m.beingWritten, name)
+			if !m.ledger.Confirm(plan, there) {
+				m.write[name] = true
+			}
+		}})
+	}
+	if !known || !plan.Due {
 		return
 	}
 	m.beingWritten[name] = true
@@ -178,7 +197,7 @@ func (m *process) reconcileDevice(name string) {
 	m.requests = append(m.requests, request{
 		send: func() {
 			if m.server.devices[name].ResourceVersion == plan.Device.ResourceVersion {
-				answered = m.server.putDevice(planned(plan))
+				answered = m.server.putDevice(plan.Applied())
 				m.reservationWrites++
 			}
 		},
@@ -197,7 +216,7 @@ func (m *process) step(random *rand.Rand) bool {
 	case 0:
 		return m.deliver(true, false)
 	case 1:
-		return m.deliver(false, true)
+		return m.deliver(false, random.IntN(m.slowness) == 0)
 	case 2:
 		for _, name := range slices.Sorted(maps.Keys(m.place)) {
 			if !m.beingPlaced[name] {
@@ -236,7 +255,7 @@ func (m *process) idle() bool {
 func TestManagersNeverOvercommit(t *testing.T) {
 	sizes := map[string]int64{"d1": 20 * unit, "d2": 31 * unit, "d3": 7 * unit}
 	deaths, late, writes, created := 0, 0, 0, 0
-	for seed := range uint64(40) {
+	for seed := range uint64(100) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		s := &apiServer{devices: map[string]*v1alpha1.NVMeDevice{}, partitions: map[string]*v1alpha1.NVMePartition{}}
 		for i, name := range slices.Sorted(maps.Keys(sizes)) {
@@ -272,6 +291,7 @@ func TestManagersNeverOvercommit(t *testing.T) {
 				writes += managers[i].reservationWrites
 				zombies = append(zombies, managers[i].requests...)
 				managers[i] = newProcess(s)
+				managers[i].slowness = 1 + 9*random.IntN(2)
 				deaths++
 			case n < 10 && len(zombies) > 0:
 				zombies[0].send()
@@ -300,25 +320,21 @@ func TestManagersNeverOvercommit(t *testing.T) {
 	}
 }
 
-// settled checks that the drives reserve for exactly the partitions that are
+// settled checks that the drives account for exactly the partitions that are
 // placed on them, and that none waits that would fit.
 func settled(t *testing.T, seed uint64, s *apiServer) {
 	t.Helper()
 	fresh := newProcess(s)
 	for name, d := range s.devices {
-		var want []v1alpha1.Reservation
-		left := d.Spec.TotalCapacity
-		for _, p := range s.partitions {
-			if p.Spec.ParentDeviceSerialNumber == d.Spec.SerialNumber {
-				want = append(want, aReservation(p.Name, p.Spec.Size))
-				left -= p.Spec.Size
+		var want tally
+		left, there := d.Spec.TotalCapacity, s.on(d)
+		for _, p := range there {
+			if left -= p.Spec.Size; !slices.Contains(d.Status.Reservations, aReservation(p.Name, p.Spec.Size)) {
+				want.add(p.UID)
 			}
 		}
-		slices.SortFunc(want, func(a, b v1alpha1.Reservation) int {
-			return compareKeys(client.ObjectKey{Name: a.Name}, client.ObjectKey{Name: b.Name})
-		})
-		if !slices.Equal(want, d.Status.Reservations) || *d.Status.FreeCapacity != left {
-			t.Fatalf("seed %d: drive %s reserves %+v with %d bytes free, want %+v and %d", seed, name, d.Status.Reservations, *d.Status.FreeCapacity, want, left)
+		if d.Status.Tally != want.sum() || int(want.count)+len(d.Status.Reservations) != len(there) || *d.Status.FreeCapacity != left {
+			t.Fatalf("seed %d: drive %s says %+v, want %d partitions and %d bytes free", seed, name, d.Status, len(there), left)
 		}
 	}
 	for _, p := range s.partitions {

@@ -69,36 +69,11 @@ func (l *Ledger) hasSynced() bool {
 	return len(l.registrations) > 0
 }
 
-// WaitReady waits until the Ledger knows every placement that was made before
-// the call, by whichever process. It is called once this process leads.
+// WaitReady waits until the Ledger knows what the cache knew at its start.
 func (l *Ledger) WaitReady(ctx context.Context) error {
 	if !toolscache.WaitForCacheSync(ctx.Done(), l.hasSynced) {
 		return fmt.Errorf("wait for the inventory: %w", context.Cause(ctx))
 	}
-	l.catchUp.Lock()
-	defer l.catchUp.Unlock()
-	if l.caughtUp {
-		return nil
-	}
-	l.mu.Lock()
-	l.departed = map[types.UID]struct{}{}
-	l.mu.Unlock()
-	var partitions v1alpha1.NVMePartitionList
-	if err := l.live.List(ctx, &partitions); err != nil {
-		return fmt.Errorf("list partitions that a former leader may have placed: %w", err)
-	}
-	l.apply(func() Change {
-		var change Change
-		for i := range partitions.Items {
-			// The watch may be ahead of the list.
-			if _, departed := l.departed[partitions.Items[i].UID]; !departed {
-				change.merge(l.locate(&partitions.Items[i]))
-			}
-		}
-		l.departed = nil
-		return change
-	})
-	l.caughtUp = true
 	return nil
 }
 
@@ -114,6 +89,7 @@ func (l *Ledger) deviceGone(device *v1alpha1.NVMeDevice) {
 		}
 		change := l.compare(device.Name, known.Status.Reservations, nil)
 		delete(l.devices, device.Name)
+		delete(l.seen, device.Name)
 		l.byNode.remove(known.Spec.NodeName, device.Name)
 		l.bySerial.remove(known.Spec.SerialNumber, device.Name)
 		for uid, d := range l.decidedFor[device.Name] {
@@ -202,7 +178,7 @@ func (l *Ledger) locate(p *v1alpha1.NVMePartition) Change {
 	l.put(at)
 	delete(l.waiting, p.UID)
 	delete(l.sent, p.UID)
-	// Where it is not reserved it has to be, and where it is not placed it must not.
+	// Where it is placed it has to count, and elsewhere it must not be reserved.
 	change.Devices = append(change.Devices, l.reservedOn.names(string(p.UID))...)
 	for _, device := range l.on(at.drive) {
 		change.merge(l.rebuildDrive(device))
@@ -212,14 +188,7 @@ func (l *Ledger) locate(p *v1alpha1.NVMePartition) Change {
 	return change
 }
 
-func (l *Ledger) partitionGone(p *v1alpha1.NVMePartition) {
-	l.apply(func() Change {
-		if l.departed != nil {
-			l.departed[p.UID] = struct{}{}
-		}
-		return l.forget(p.UID)
-	})
-}
+func (l *Ledger) partitionGone(p *v1alpha1.NVMePartition) { l.Gone(p.UID) }
 
 // forget drops everything about a partition that is gone.
 func (l *Ledger) forget(uid types.UID) Change {

@@ -207,6 +207,9 @@ func (r *Reconciler) letGo(ctx context.Context, p v1alpha1.Slice) error {
 func (r *Reconciler) place(ctx context.Context, p v1alpha1.Slice, placement *Placement, began time.Time) error {
 	base := copyOf(p)
 	where := placement.put(p)
+	// One empty entry ends the API server's record of who owns which field. Nobody applies to
+	// these objects, and it would be two fifths of each in etcd and in every watch.
+	p.SetManagedFields([]metav1.ManagedFieldsEntry{{}})
 	work := telemetry.Work{Name: "place", Object: base, Phase: tracing.Begin, Began: began, Place: placement.Node + ", " + where}
 	failed := func(err error) error {
 		work.Err = err

@@ -1,51 +1,11 @@
 package placement
 
 import (
-	"cmp"
-	"slices"
-
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
-	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// Plan is what the status of a device should say.
-type Plan struct {
-	// Device is the state of the device that the plan was made from. The plan
-	// holds under its resourceVersion alone. It must not be changed.
-	Device *v1alpha1.NVMeDevice
-	// Reservations of all partitions on the drive.
-	Reservations []v1alpha1.Reservation
-	// Free is the space in bytes that is left; nil for a drive that is not
-	// claimed, and so gives nothing.
-	Free *int64
-}
-
-// Due tells whether the device does not say so yet.
-func (p Plan) Due() bool {
-	return !ptr.Equal(p.Device.Status.FreeCapacity, p.Free) || !slices.Equal(p.Device.Status.Reservations, p.Reservations)
-}
-
-// Plan makes the plan for a device; false when there is no such device.
-func (l *Ledger) Plan(device string) (Plan, bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	d := l.devices[device]
-	if d == nil {
-		return Plan{}, false
-	}
-	plan := Plan{Device: d}
-	if d.Status.ClaimRef != nil {
-		plan.Free = ptr.To(l.freeOf(d))
-	}
-	l.each(d, func(a *assignment) {
-		plan.Reservations = append(plan.Reservations, v1alpha1.Reservation{ObjectReference: a.partition, Size: a.Size, TargetBackend: a.Backend})
-	})
-	slices.SortFunc(plan.Reservations, func(a, b v1alpha1.Reservation) int { return cmp.Compare(a.UID, b.UID) })
-	return plan, true
-}
 
 // Unsettled lists the reservations on a device whose partitions are not placed
 // as far as the Ledger knows. Each is about to be placed, or gone.
@@ -71,13 +31,14 @@ func (l *Ledger) Gone(uid types.UID) {
 	l.apply(func() Change { return l.forget(uid) })
 }
 
-// Wrote takes note of a device as the API server answered to an own write. The
+// Wrote takes note of a device as the API server answered to the write of a Plan. The
 // caller must not change it any more.
 func (l *Ledger) Wrote(device *v1alpha1.NVMeDevice) {
 	l.apply(func() Change {
 		if known := l.devices[device.Name]; known == nil || known.UID != device.UID {
 			return Change{}
 		}
+		l.seen[device.Name] = device.Status.Tally
 		return l.learn(device)
 	})
 }

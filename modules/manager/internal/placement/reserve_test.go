@@ -103,13 +103,13 @@ func TestReservationIsDroppedWhenItsPartition(t *testing.T) {
 			told := changes(l)
 			tc.event(l)
 			plan, _ := l.Plan("d1")
-			if dropped := len(plan.Reservations) == 0; dropped != tc.drops {
+			if dropped := !plan.Applied().Status.Occupied(); dropped != tc.drops {
 				t.Fatalf("planned reservations %+v, want them dropped %v", plan.Reservations, tc.drops)
 			}
 			if tc.drops && !slices.Contains(told.Devices, "d1") {
 				t.Errorf("told of devices %v, want d1 to be written", told.Devices)
 			}
-			l.Wrote(planned(plan))
+			l.Wrote(plan.Applied())
 			if len(l.gone) != 0 {
 				t.Errorf("remembers %v although no device reserves for them", l.gone)
 			}
@@ -194,14 +194,14 @@ func TestOlderStateOfADeviceChangesNothing(t *testing.T) {
 	}
 }
 
-func TestPartitionsOfAFormerVersionAreReservedFor(t *testing.T) {
+func TestAPartitionThatWasPlacedByHandIsCounted(t *testing.T) {
 	l := newLedger(fixed, 4*unit)
 	p := placed(aPartition("p", 3*unit), &Placement{DriveID: DriveID{"n1", "serial-d1"}}, "2")
 	told := changes(l)
 	l.partitionSeen(p)
 	plan, _ := l.Plan("d1")
-	if !plan.Due() || !slices.Contains(told.Devices, "d1") || len(plan.Reservations) != 1 || *plan.Free != unit {
-		t.Errorf("plan %+v, told %+v: want the placed partition reserved for", plan, told)
+	if !plan.Due || !slices.Contains(told.Devices, "d1") || plan.Tally.Count != 1 || *plan.Free != unit {
+		t.Errorf("plan %+v, told %+v: want the placed partition in the tally", plan, told)
 	}
 }
 
@@ -243,19 +243,6 @@ func TestFragmentation(t *testing.T) {
 	mustPlace(t, l, aPartition("fits", 4*unit))
 }
 
-func TestSlowListDoesNotBringBackWhatTheWatchSawGo(t *testing.T) {
-	p := placed(aPartition("p", unit), &Placement{DriveID: DriveID{"n1", "serial-d1"}}, "2")
-	l := newLedger(fixed, 4*unit)
-	l.registrations = append(l.registrations, synced{})
-	l.live = listing{items: []v1alpha1.NVMePartition{*p}, during: func() { l.partitionGone(p) }}
-	if err := l.WaitReady(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if got := free(t, l, "d1"); got != 4*unit {
-		t.Errorf("%d units free, want 4: the partition is gone", got/unit)
-	}
-}
-
 func TestDecisionsThatGatherDuringAWriteShareTheNext(t *testing.T) {
 	l := newLedger(fixed, 9*unit)
 	mustDecide(t, l, aPartition("first", unit))
@@ -264,14 +251,14 @@ func TestDecisionsThatGatherDuringAWriteShareTheNext(t *testing.T) {
 		mustDecide(t, l, aPartition(name, unit))
 	}
 	told := changes(l)
-	l.Wrote(planned(underWay))
+	l.Wrote(underWay.Applied())
 	if len(told.Decide) != 1 || !slices.Contains(told.Reserve, "d1") {
 		t.Fatalf("told to place %v and to reserve on %v, want the first to be placed and d1 to be written again", told.Decide, told.Reserve)
 	}
 	if device := reserve(t, l, "d1"); len(device.Status.Reservations) != 4 || len(told.Decide) != 4 {
 		t.Errorf("%d reservations after two writes, told to place %v, want 4", len(device.Status.Reservations), told.Decide)
 	}
-	if plan, _ := l.Plan("d1"); plan.Due() {
+	if plan, _ := l.Plan("d1"); plan.Due {
 		t.Errorf("the plan %+v is due although it was written", plan)
 	}
 }

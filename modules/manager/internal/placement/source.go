@@ -36,7 +36,7 @@ func (s *ledgerSource[request]) Start(ctx context.Context, queue workqueue.Typed
 	return nil
 }
 
-// WaitForSync waits until the Ledger knows all earlier placements.
+// WaitForSync waits until the Ledger knows the inventory.
 func (s *ledgerSource[request]) WaitForSync(ctx context.Context) error {
 	return s.ledger.WaitReady(ctx)
 }
