@@ -36,6 +36,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/metrics"
 	"github.com/distort-io/distort/modules/manager/internal/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/placement"
+	"github.com/distort-io/distort/modules/manager/internal/slim"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
 	"github.com/distort-io/distort/modules/manager/internal/verdict"
 )
@@ -105,7 +106,8 @@ func New(ctx context.Context, cfg *rest.Config, o Options, clock func() time.Tim
 			ByObject: map[client.Object]cache.ByObject{
 				&coordinationv1.Lease{}:          {Namespaces: map[string]cache.Config{o.Namespace: {}}},
 				&v1alpha1.NVMeVolumeAttachment{}: {Namespaces: map[string]cache.Config{o.Namespace: {}}},
-				&corev1.PersistentVolume{}:       {Transform: metrics.KeepHandle},
+				&corev1.PersistentVolume{}:       {Transform: slim.PersistentVolume},
+				&v1alpha1.NVMePartition{}:        {Transform: slim.Partition},
 			},
 		},
 		Controller:             config.Controller{SkipNameValidation: &skipNames},

@@ -5,12 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/explain"
+	"github.com/distort-io/distort/modules/manager/internal/slim"
 )
 
 // want is what a verdict must say. Since is how long ago; Says and Next are parts
@@ -435,6 +437,23 @@ func check(t *testing.T, tc broken) {
 		t.Error("broken without evidence")
 	}
 	checkSteps(t, v)
+	checkSlim(t, *s)
+}
+
+// checkSlim checks that what the manager caches of a partition is enough for its verdict.
+func checkSlim(t *testing.T, s explain.Snapshot) {
+	t.Helper()
+	if s.Partition == nil {
+		return
+	}
+	s.Claim, s.Volume, s.Pods = nil, nil, nil
+	s.Unreadable = []explain.Unreadable{{Kind: explain.KindClaim}, {Kind: explain.KindPod}}
+	want := explain.Explain(s).Finding
+	cached, err := slim.Partition(s.Partition.DeepCopy())
+	s.Partition = cached.(*v1alpha1.NVMePartition)
+	if diff := cmp.Diff(want, explain.Explain(s).Finding); err != nil || diff != "" {
+		t.Errorf("from the manager's cache (-want +got): %v\n%s", err, diff)
+	}
 }
 
 // checkSteps checks that the steps agree with the verdict: each boundary once,

@@ -6,7 +6,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,20 +20,6 @@ const unclaimedAfter = 15 * time.Minute
 
 var unclaimed = prometheus.NewDesc("distort_manager_volumes_without_persistent_volume",
 	"Volumes that take space, that nobody deletes and that no PersistentVolume speaks of for a quarter of an hour.", nil, nil)
-
-// KeepHandle leaves of a PersistentVolume in a cache what is needed to know which
-// volume it speaks of.
-func KeepHandle(o any) (any, error) {
-	v, ok := o.(*corev1.PersistentVolume)
-	if !ok {
-		return o, nil
-	}
-	kept := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: v.Name, UID: v.UID, ResourceVersion: v.ResourceVersion}}
-	if csi := v.Spec.CSI; csi != nil && csi.Driver == v1alpha1.DriverName {
-		kept.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: csi.Driver, VolumeHandle: csi.VolumeHandle}
-	}
-	return kept, nil
-}
 
 // countUnclaimed counts the volumes whose claim went away while they were made, or
 // whose provisioner ended before it made the PersistentVolume (known faults CV1, CV2).

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/slim"
 )
 
 const uid = "11111111-1111-4111-8111-111111111111"
@@ -69,7 +70,7 @@ func TestVolumesThatNobodySpeaksOfAreCounted(t *testing.T) {
 			}
 			cached := make([]client.Object, 0, len(c.objects))
 			for _, o := range c.objects {
-				kept, err := KeepHandle(o)
+				kept, err := slim.PersistentVolume(o)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -130,11 +130,10 @@ func (r rank) betterThan(other rank) bool {
 // whose NUMA node has a portal of the transport, then the first by name. Space
 // goes before the NUMA node, so that the drives of a node fill evenly; as long as
 // they do, the near ones come first in every round. The same snapshot always gives
-// the same decision; nil means that nothing can hold the volume, and Explain says
+// the same decision; false means that nothing can hold the volume, and Explain says
 // why.
-func Decide(now time.Time, request Request, nodes []*Node) *Placement {
+func Decide(now time.Time, request Request, nodes []*Node) (chosen Placement, found bool) {
 	var best rank
-	var chosen Placement
 	for _, node := range nodes {
 		refused := node.refuses(now, request)
 		if refused != "" {
@@ -168,10 +167,7 @@ func Decide(now time.Time, request Request, nodes []*Node) *Placement {
 			}
 		}
 	}
-	if chosen.Node == "" {
-		return nil
-	}
-	return &chosen
+	return chosen, chosen.Node != ""
 }
 
 // Explain lists the drives or pools that cannot hold a request, with the reason of

@@ -146,13 +146,8 @@ func TestDecide(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := Decide(now, tc.request, tc.nodes)
-			device := ""
-			if got != nil {
-				device = got.Device
-			}
-			if device != tc.device {
-				t.Errorf("chose drive %q, want %q", device, tc.device)
+			if got, _ := Decide(now, tc.request, tc.nodes); got.Device != tc.device {
+				t.Errorf("chose drive %q, want %q", got.Device, tc.device)
 			}
 			rejected := map[string]Reason{}
 			for _, r := range Explain(now, tc.request, tc.nodes) {
@@ -173,8 +168,8 @@ func TestDecide(t *testing.T) {
 }
 
 func TestDecisionNamesTheClaimOfTheDrive(t *testing.T) {
-	got := Decide(now, Request{Size: unit, Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP}, []*Node{node("a", aDrive("a1", unit))})
-	want := &Placement{
+	got, _ := Decide(now, Request{Size: unit, Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP}, []*Node{node("a", aDrive("a1", unit))})
+	want := Placement{
 		DriveID: DriveID{"a", "serial-a1"}, Device: "a1",
 		Claim: v1alpha1.ObjectReference{Namespace: "default", Name: "claim-a1", UID: "uid"},
 	}
@@ -218,13 +213,13 @@ func TestDecideNeverOvercommits(t *testing.T) {
 		}
 		for range 50 {
 			request := Request{Size: (1 + random.Int64N(6)) * unit, Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP}
-			placement := Decide(now, request, nodes)
+			placement, found := Decide(now, request, nodes)
 			fits := false
 			for _, n := range nodes {
 				for i := range n.Drives {
 					d := &n.Drives[i]
 					fits = fits || d.Free >= request.Size
-					if placement != nil && placement.Device == d.Device {
+					if found && placement.Device == d.Device {
 						d.Free -= request.Size
 						if d.Free < 0 {
 							t.Fatalf("seed %d: drive %s is over-committed by %d bytes", seed, d.Device, -d.Free)
@@ -232,10 +227,18 @@ func TestDecideNeverOvercommits(t *testing.T) {
 					}
 				}
 			}
-			if fits != (placement != nil) {
-				t.Fatalf("seed %d: placed %v although a drive fits is %v", seed, placement != nil, fits)
+			if fits != found {
+				t.Fatalf("seed %d: placed %v although a drive fits is %v", seed, found, fits)
 			}
 		}
+	}
+}
+
+func TestADecisionAllocatesNothing(t *testing.T) {
+	nodes := []*Node{node("a", aDrive("a1", unit), aDrive("a2", 2*unit))}
+	request := Request{Size: unit, Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP}
+	if got := testing.AllocsPerRun(100, func() { Decide(now, request, nodes) }); got > 0 {
+		t.Errorf("%v allocations", got)
 	}
 }
 

@@ -172,16 +172,14 @@ func (l *Ledger) rebuildDrive(device *v1alpha1.NVMeDevice) Change {
 	if !known {
 		return l.rebuild(name)
 	}
-	before := l.snapshot[at]
-	i, known := slices.BinarySearchFunc(before.Drives, device.Name, func(d Drive, name string) int { return strings.Compare(d.Device, name) })
+	node := l.snapshot[at]
+	i, known := slices.BinarySearchFunc(node.Drives, device.Name, func(d Drive, name string) int { return strings.Compare(d.Device, name) })
 	if !known {
 		return l.rebuild(name)
 	}
-	after := *before
-	after.Drives = slices.Clone(before.Drives)
-	after.Drives[i] = l.describe(device, l.nodes[name])
-	l.snapshot[at] = &after
-	return driveDifference(&after, false, &before.Drives[i], &after.Drives[i])
+	before := node.Drives[i]
+	node.Drives[i] = l.describe(device, l.nodes[name])
+	return driveDifference(node, false, &before, &node.Drives[i])
 }
 
 // rebuildSerial rebuilds every drive with this serial number.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/slim"
 )
 
 func TestLedgerRefuses(t *testing.T) {
@@ -382,5 +383,17 @@ func TestSnapshotsTakeSpaceOfTheirDrive(t *testing.T) {
 	l.partitionSeen(s)
 	if attempt := l.Place(aPartition("p", 2*unit), nil); !strings.Contains(attempt.Refusal, string(eligibility.NoSpace)) {
 		t.Errorf("%+v", attempt)
+	}
+}
+
+func TestWhatIsCachedOfAPartitionIsEnoughToAccountForIt(t *testing.T) {
+	p := aPartition("p", unit)
+	p = placed(p, mustPlace(t, newLedger(fixed, 9*unit), p), "2")
+	p.Status = v1alpha1.NVMePartitionStatus{NQN: "nqn", AllocatedCapacity: 2 * unit, SnapshotCapacity: 4 * unit, Conditions: []metav1.Condition{
+		{Type: v1alpha1.ConditionProvisioned, Status: metav1.ConditionTrue}, {Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue},
+	}}
+	o, err := slim.Partition(p.DeepCopy())
+	if cached := o.(*v1alpha1.NVMePartition); err != nil || cached.Status.NQN != "" || *locationOf(cached) != *locationOf(p) {
+		t.Errorf("cached %+v: %v; want no more and no less than %+v", cached, err, locationOf(p))
 	}
 }

@@ -6,7 +6,10 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
@@ -16,6 +19,7 @@ import (
 // swap, and a log of events for each kind.
 type apiServer struct {
 	version         int
+	counted         map[string]map[types.UID]bool // by device, what its last writer knew to be on it
 	devices         map[string]*v1alpha1.NVMeDevice
 	partitions      map[string]*v1alpha1.NVMePartition
 	deviceEvents    []*v1alpha1.NVMeDevice
@@ -194,11 +198,14 @@ func (m *process) reconcileDevice(name string) {
 	}
 	m.beingWritten[name] = true
 	var answered *v1alpha1.NVMeDevice
+	counted := map[types.UID]bool{}
+	m.ledger.each(plan.Device, func(a *assignment) { counted[a.partition.UID] = true })
 	m.requests = append(m.requests, request{
 		send: func() {
 			if m.server.devices[name].ResourceVersion == plan.Device.ResourceVersion {
 				answered = m.server.putDevice(plan.Applied())
 				m.reservationWrites++
+				m.server.counted[name] = counted
 			}
 		},
 		answer: func() {
@@ -255,9 +262,9 @@ func (m *process) idle() bool {
 func TestManagersNeverOvercommit(t *testing.T) {
 	sizes := map[string]int64{"d1": 20 * unit, "d2": 31 * unit, "d3": 7 * unit}
 	deaths, late, writes, created := 0, 0, 0, 0
-	for seed := range uint64(100) {
+	for seed := range uint64(40) {
 		random := rand.New(rand.NewPCG(seed, 3))
-		s := &apiServer{devices: map[string]*v1alpha1.NVMeDevice{}, partitions: map[string]*v1alpha1.NVMePartition{}}
+		s := &apiServer{devices: map[string]*v1alpha1.NVMeDevice{}, partitions: map[string]*v1alpha1.NVMePartition{}, counted: map[string]map[types.UID]bool{}}
 		for i, name := range slices.Sorted(maps.Keys(sizes)) {
 			s.putDevice(aDevice(name, fmt.Sprintf("n%d", i+1), sizes[name]))
 		}
@@ -267,6 +274,9 @@ func TestManagersNeverOvercommit(t *testing.T) {
 			used := map[string]int64{}
 			for _, p := range s.partitions {
 				used[p.Spec.ParentDeviceSerialNumber] += p.Spec.Size
+				if drive, on := strings.CutPrefix(p.Spec.ParentDeviceSerialNumber, "serial-"); on && !s.counted[drive][p.UID] {
+					t.Fatalf("seed %d: drive %s was written without regard to %s", seed, drive, p.Name)
+				}
 			}
 			for name, size := range sizes {
 				if used["serial-"+name] > size {

@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -40,7 +41,7 @@ func (l *Ledger) Place(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot) A
 		request, refusal := l.request(p, snapshot)
 		if refusal == "" {
 			now := l.clock()
-			if placement := Decide(now, request, l.snapshot); placement != nil {
+			if placement, found := Decide(now, request, l.snapshot); found {
 				delete(l.waiting, p.UID)
 				l.decide(&decision{device: placement.Device, assignment: assignment{
 					partition: v1alpha1.ObjectReference{Namespace: p.Namespace, Name: p.Name, UID: p.UID}, claim: placement.Claim.UID,
@@ -167,9 +168,11 @@ func (l *Ledger) NodeSpace(node string) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	var sum int64
-	for name := range l.byNode[node] {
-		if l.devices[name].Status.ClaimRef != nil {
-			sum += l.freeOf(l.devices[name])
+	if at, known := l.position(node); known {
+		for i := range l.snapshot[at].Drives {
+			if d := &l.snapshot[at].Drives[i]; d.Claim.UID != "" {
+				sum += d.Free
+			}
 		}
 	}
 	return sum
@@ -189,11 +192,5 @@ func keyOf(ref v1alpha1.ObjectReference) client.ObjectKey {
 }
 
 func compareKeys(a, b client.ObjectKey) int {
-	switch {
-	case a.String() < b.String():
-		return -1
-	case a.String() > b.String():
-		return 1
-	}
-	return 0
+	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 }

@@ -25,7 +25,7 @@ func (l *Ledger) PlaceVolume(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) At
 		request, refusal := l.volumeRequest(v, snapshot)
 		if refusal == "" {
 			now := l.clock()
-			if placement := Decide(now, request, l.snapshot); placement != nil {
+			if placement, found := Decide(now, request, l.snapshot); found {
 				delete(l.pools.waiting, v.UID)
 				l.pools.decided[v.UID] = &share{name: v.Name, uid: v.UID, pool: PoolID{placement.Node, placement.Pool}, size: request.Size}
 				change := l.rebuild(placement.Node)

@@ -93,12 +93,12 @@ func TestDecidePools(t *testing.T) {
 	} {
 		r := request
 		r.Topology = c.topology
-		switch got := Decide(now, r, c.nodes); {
-		case got == nil && c.want == "":
+		switch got, found := Decide(now, r, c.nodes); {
+		case !found && c.want == "":
 			if said := Message(r, Explain(now, r, c.nodes)); said != c.message {
 				t.Errorf("%s: %q, want %q", name, said, c.message)
 			}
-		case got == nil, got.Pool != c.want:
+		case got.Pool != c.want:
 			t.Errorf("%s: %+v, want pool %q", name, got, c.want)
 		}
 	}

@@ -1,0 +1,66 @@
+// Package slim leaves of the objects that there is one of for each volume what
+// distort-manager reads of them: its cache has those of the whole cluster. The functions
+// are transforms of a cache. What they leave out is never lost, as package write sends
+// differences only.
+package slim
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// well stands for the conditions of every partition that nothing is wrong with.
+var well = []metav1.Condition{
+	{Type: v1alpha1.ConditionProvisioned, Status: metav1.ConditionTrue},
+	{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue},
+}
+
+// Partition leaves of an NVMePartition that is exported and well where it is, what it
+// takes there, and its verdict. Any other keeps all but its managedFields.
+func Partition(o any) (any, error) {
+	p, ok := o.(*v1alpha1.NVMePartition)
+	if !ok {
+		return o, nil
+	}
+	p.ManagedFields = nil
+	if !isWell(p) {
+		return p, nil
+	}
+	return &v1alpha1.NVMePartition{
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: p.Namespace, Name: p.Name, UID: p.UID, ResourceVersion: p.ResourceVersion, CreationTimestamp: p.CreationTimestamp,
+		},
+		Spec: v1alpha1.NVMePartitionSpec{
+			Size: p.Spec.Size, TargetBackend: p.Spec.TargetBackend, AccessMode: p.Spec.AccessMode,
+			NodeName: p.Spec.NodeName, ParentDeviceSerialNumber: p.Spec.ParentDeviceSerialNumber, ClaimRef: p.Spec.ClaimRef,
+		},
+		Status: v1alpha1.NVMePartitionStatus{
+			State: p.Status.State, AllocatedCapacity: p.Status.AllocatedCapacity, SnapshotCapacity: p.Status.SnapshotCapacity,
+			Conditions: well, Verdict: p.Status.Verdict,
+		},
+	}, nil
+}
+
+func isWell(p *v1alpha1.NVMePartition) bool {
+	untrue := func(c metav1.Condition) bool { return !meta.IsStatusConditionTrue(p.Status.Conditions, c.Type) }
+	return p.Spec.NodeName != "" && p.DeletionTimestamp == nil &&
+		!slices.ContainsFunc(well, untrue) && !slices.ContainsFunc(p.Status.Conditions, untrue)
+}
+
+// PersistentVolume leaves of one which volume it speaks of.
+func PersistentVolume(o any) (any, error) {
+	v, ok := o.(*corev1.PersistentVolume)
+	if !ok {
+		return o, nil
+	}
+	kept := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: v.Name, UID: v.UID, ResourceVersion: v.ResourceVersion}}
+	if csi := v.Spec.CSI; csi != nil && csi.Driver == v1alpha1.DriverName {
+		kept.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: csi.Driver, VolumeHandle: csi.VolumeHandle}
+	}
+	return kept, nil
+}
