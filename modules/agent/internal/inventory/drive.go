@@ -95,9 +95,9 @@ var (
 // Find returns the drive with exactly this serial number.
 func (s Scan) Find(serial string) (Drive, error) {
 	var found []Drive
-	for _, d := range s.Drives {
-		if d.Serial == serial {
-			found = append(found, d)
+	for i := range s.Drives {
+		if s.Drives[i].Serial == serial {
+			found = append(found, s.Drives[i])
 		}
 	}
 	switch len(found) {

@@ -43,7 +43,7 @@ type Locator struct {
 	manager carve.VolumeManager
 
 	mu   sync.Mutex
-	seen map[place]carve.Volume
+	seen map[string]map[string]carve.Volume // by serial number and UUID
 }
 
 // place names a partition across reboots.
@@ -51,7 +51,7 @@ type place struct{ serial, uuid string }
 
 // NewLocator returns a Locator.
 func NewLocator(drives Drives, manager carve.VolumeManager) *Locator {
-	return &Locator{drives: drives, manager: manager, seen: map[place]carve.Volume{}}
+	return &Locator{drives: drives, manager: manager, seen: map[string]map[string]carve.Volume{}}
 }
 
 // PartitionUUID is the identity of the partition's slice on its drive: the
@@ -169,7 +169,9 @@ func sliceOf(p *v1alpha1.NVMePartition) carve.Slice {
 // back that it is gone: another look from here would wait behind every deletion on
 // the same drive.
 func (l *Locator) Delete(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) error {
-	l.Forget(d.Serial)
+	l.mu.Lock()
+	delete(l.seen[d.Serial], PartitionUUID(p))
+	l.mu.Unlock()
 	return l.manager.Delete(ctx, d, PartitionUUID(p))
 }
 
@@ -180,11 +182,7 @@ func (l *Locator) Release(context.Context, string) (bool, error) { return true, 
 func (l *Locator) Forget(serial string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for at := range l.seen {
-		if at.serial == serial {
-			delete(l.seen, at)
-		}
-	}
+	delete(l.seen, serial)
 }
 
 func (l *Locator) remember(serial string, v carve.Volume) {
@@ -193,13 +191,16 @@ func (l *Locator) remember(serial string, v carve.Volume) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.seen[place{serial, v.UUID}] = v
+	if l.seen[serial] == nil {
+		l.seen[serial] = map[string]carve.Volume{}
+	}
+	l.seen[serial][v.UUID] = v
 }
 
 func (l *Locator) recall(at place) (carve.Volume, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	v, ok := l.seen[at]
+	v, ok := l.seen[at.serial][at.uuid]
 	return v, ok
 }
 
