@@ -69,12 +69,13 @@ func (r *Reporter) reportNodeStatus(ctx context.Context, have *v1alpha1.RDMAStor
 	} else {
 		meta.RemoveStatusCondition(&want.Status.Conditions, v1alpha1.ConditionSPDKReady)
 	}
+	stillReady := meta.IsStatusConditionTrue(have.Status.Conditions, v1alpha1.ConditionReady) && r.Now().Sub(r.began) < startGrace
 	for _, c := range []metav1.Condition{
 		scanCondition(v1alpha1.ConditionSysfsInventoryReady, scan.Complete, scan.Problems),
 		scanCondition(v1alpha1.ConditionRDMAInventoryReady, portals.Complete, portals.Problems),
 		// SPDK's drives are in the same scan.
 		scanCondition(v1alpha1.ConditionNVMeInventoryReady, scan.Complete, scan.Problems),
-		readyCondition(r.Ready(), len(want.Spec.Portals)),
+		readyCondition(r.Ready() || stillReady, len(want.Spec.Portals)),
 	} {
 		r.setCondition(&want.Status.Conditions, want.Generation, c)
 	}

@@ -35,6 +35,9 @@ const (
 	// ours yet is probed with every scan, but not more often than mediaPause.
 	mediaPeriod = 5 * time.Minute
 	mediaPause  = 20 * time.Second
+	// startGrace is how long a node that is Ready stays so while its agent starts. It was
+	// so without any agent a moment ago, and to say otherwise has all its volumes judged.
+	startGrace = 10 * time.Second
 	// scanTimeout bounds one scan and its probes, probeTimeout each look at one
 	// medium.
 	scanTimeout  = time.Minute
@@ -91,6 +94,8 @@ type Config struct {
 // Reporter is a reconciler with a single request: this node.
 type Reporter struct {
 	Config
+	// began is when it first looked.
+	began time.Time
 	// By serial number.
 	probes  map[string]probe
 	surveys map[string]survey
@@ -123,6 +128,9 @@ func (r *Reporter) Reconcile(ctx context.Context, req reconcile.Request) (reconc
 	if req != r.request() {
 		return reconcile.Result{}, nil
 	}
+	if r.began.IsZero() {
+		r.began = r.Now()
+	}
 	scanCtx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
 	scan := r.Hardware.Scan(scanCtx)
@@ -135,6 +143,9 @@ func (r *Reporter) Reconcile(ctx context.Context, req reconcile.Request) (reconc
 	}
 	if err != nil {
 		return reconcile.Result{}, err
+	}
+	if !r.Ready() {
+		return reconcile.Result{RequeueAfter: min(r.Delay(), startGrace)}, nil
 	}
 	return reconcile.Result{RequeueAfter: r.Delay()}, nil
 }

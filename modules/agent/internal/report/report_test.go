@@ -150,7 +150,7 @@ func (w *world) look(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if res.RequeueAfter != 45*time.Second {
+	if w.started && res.RequeueAfter != 45*time.Second || !w.started && res.RequeueAfter != startGrace {
 		t.Errorf("next look after %s", res.RequeueAfter)
 	}
 	return w.writes
@@ -412,6 +412,22 @@ func TestNodeIsReadyOnlyAfterTheFirstLookAtAllTargets(t *testing.T) {
 	w.started = true
 	w.look(t)
 	want(t, w.node(t).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonAgentReady, "")
+}
+
+func TestNodeStaysReadyThroughAShortStart(t *testing.T) {
+	w := newWorld(t)
+	w.look(t)
+	next, err := New(w.Config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.Reporter, w.started, w.clock = next, false, w.clock.Add(time.Minute)
+	if got := w.look(t); len(got) > 0 {
+		t.Errorf("an agent that starts wrote %v", got)
+	}
+	w.clock = w.clock.Add(startGrace)
+	w.look(t)
+	want(t, w.node(t).Status.Conditions, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonAgentStarting, "")
 }
 
 func TestReadyComesBackAfterTheManagerSaidThatWeAreGone(t *testing.T) {

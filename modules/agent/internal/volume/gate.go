@@ -6,12 +6,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 )
 
 // Gate opens when every volume that existed at the start was looked at once:
-// until then this node's targets may not be rebuilt, and its RDMAStorageNode is
-// not Ready (design.md §4, Restart). A volume that cannot be exported does not
+// until then this node's targets may not be rebuilt, and its RDMAStorageNode does
+// not become Ready (design.md §4, Restart). A volume that cannot be exported does not
 // keep the gate shut; its own conditions say so.
 type Gate struct {
 	mu      sync.Mutex
@@ -89,6 +90,9 @@ func (g *Gate) Watch(cache client.Reader) manager.Runnable {
 			keys = append(keys, client.ObjectKeyFromObject(s))
 		}
 		g.expect(keys)
+		if Await(ctx, g.open) == nil {
+			log.FromContext(ctx).Info("looked at every volume", "volumes", len(keys))
+		}
 		return nil
 	})
 }
