@@ -24,12 +24,19 @@ var (
 	measure = flag.Bool("measure", false, "measure, and write docs/performance.md and its plot")
 	scale   = flag.String("scale", "100,10000", "how many volumes are there meanwhile, one figure after the other")
 	callers = flag.String("callers", "1,32,100", "how many calls are made at a time")
-	idle    = flag.Duration("idle", time.Minute, "how long nothing is done, to see what that costs")
+	idle    = flag.Duration("idle", 2*time.Minute, "how long nothing is done, to see what that costs")
 	doc     = flag.String("doc", "docs", "folder of performance.md, below the repository's root")
 )
 
 // volumesPerDrive is how many volumes a drive is given at most; its table has 128.
 const volumesPerDrive = 100
+
+// leastDrives is how many drives there are at least: with fewer, the callers of a small run
+// would share writes that those of a large one cannot.
+const leastDrives = 100
+
+// aftermath is how long the writes that no caller waits for take to come.
+const aftermath = 700 * time.Millisecond
 
 // turns is how often product and floor take turns in one measurement.
 const turns = 3
@@ -41,7 +48,6 @@ type bench struct {
 	product *driver
 	floor   *floor
 	names   int
-	result  result
 }
 
 // TestMeasure is the benchmark.
@@ -50,24 +56,23 @@ func TestMeasure(t *testing.T) {
 		t.Skip("`make bench` measures")
 	}
 	scales, many := numbers(t, "scale", *scale), numbers(t, "callers", *callers)
-	found := result{Machine: machine(t), Crowd: crowd{Others: slices.Max(scales)}}
+	found := result{Machine: machine(t), Crowd: crowd{Others: min(slices.Max(scales), statedFor)}}
 	if !t.Run("spans", found.measureSpans) || !t.Run("crowd", found.Crowd.measure) {
 		return
 	}
-	b := start(t, (slices.Max(scales)+perCaller(slices.Max(many)))/volumesPerDrive+2, nil)
-	b.floor, b.result = newFloor(t, b.system), found
-	there := 0
 	for _, volumes := range scales {
-		b.fill(volumes - there)
-		there = volumes
-		for _, n := range many {
-			b.phases(volumes, n)
-		}
-		b.result.Memory = append(b.result.Memory, memory{volumes, b.rss()})
+		t.Run(strconv.Itoa(volumes), func(t *testing.T) {
+			b := start(t, max(leastDrives, (volumes+perCaller(slices.Max(many)))/volumesPerDrive+2), nil)
+			b.floor = newFloor(t, b.system)
+			b.fill(volumes)
+			b.settle(time.Minute)
+			for _, n := range many {
+				found.Rows = append(found.Rows, b.phases(volumes, n)...)
+			}
+			found.Sizes = append(found.Sizes, size{volumes, b.rss(), b.rest(time.Minute, *idle), b.restart()})
+			must(t, found.write(t, *doc))
+		})
 	}
-	b.rest(there, time.Minute, *idle)
-	b.restart(there)
-	must(t, b.result.write(t, *doc))
 }
 
 // start runs the programs with that further environment and so many claimed drives.
@@ -97,8 +102,9 @@ func numbers(t *testing.T, flag, text string) []int {
 	return out
 }
 
-// perCaller is how many calls are measured with so many callers.
-func perCaller(callers int) int { return max(30, 6*callers) }
+// perCaller is how many calls are measured with so many callers: enough for the 99th
+// percentile not to be the slowest.
+func perCaller(callers int) int { return max(300, 6*callers) }
 
 // claim gives all drives to DISTORT and waits until they can be used.
 func (b *bench) claim(drives int) {
@@ -109,7 +115,7 @@ func (b *bench) claim(drives int) {
 			Spec:       v1alpha1.NVMeDeviceClaimSpec{SerialNumber: fmt.Sprintf("INSTANT-%04d", i)},
 		}))
 	}
-	must(t, wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
+	must(t, wait.PollUntilContextTimeout(t.Context(), 500*time.Millisecond, 5*time.Minute, true, func(ctx context.Context) (bool, error) {
 		var devices v1alpha1.NVMeDeviceList
 		if err := b.system.API.List(ctx, &devices); err != nil {
 			return false, err
@@ -140,22 +146,19 @@ func (b *bench) more(n int) []string {
 
 // fill makes volumes that stay.
 func (b *bench) fill(n int) {
-	if n <= 0 {
-		return
-	}
 	m, err := run(b.t.Context(), 64, b.more(n), b.product.calls()[0])
 	must(b.t, err)
 	b.t.Logf("%d volumes made in %s, %.0f each second", n, m.Elapsed.Round(time.Millisecond), m.rate())
 }
 
 // phases measures each phase of a volume's life.
-func (b *bench) phases(volumes, callers int) {
+func (b *bench) phases(volumes, callers int) (all []*row) {
 	n := perCaller(callers) / turns * turns
 	rows := map[string]*row{}
 	for _, phase := range []string{create, publish, unpublish, remove} {
 		r := &row{Volumes: volumes, Callers: callers, Phase: phase}
 		rows[phase] = r
-		b.result.Rows = append(b.result.Rows, r)
+		all = append(all, r)
 	}
 	for range turns {
 		names := b.more(n / turns)
@@ -165,6 +168,7 @@ func (b *bench) phases(volumes, callers int) {
 			m, err := run(b.t.Context(), callers, names, c)
 			must(b.t, err)
 			r.Product.add(m)
+			b.pause(aftermath) // or the floor would pay for them
 			r.requests(count(b.t, b.system).since(before))
 			m, err = run(b.t.Context(), callers, names, b.floor.calls()[i])
 			must(b.t, err)
@@ -178,9 +182,10 @@ func (b *bench) phases(volumes, callers int) {
 		must(b.t, err)
 		rows[c.phase].Polling.add(m)
 	}
-	for _, phase := range []string{create, publish, unpublish, remove} {
-		b.t.Log(rows[phase])
+	for _, r := range all {
+		b.t.Log(r)
 	}
+	return all
 }
 
 func (b *bench) rss() map[string]int64 {
@@ -204,7 +209,7 @@ func (b *bench) settle(quiet time.Duration) {
 }
 
 // rest does nothing for a while, once the last scan of the drives has told of the calls.
-func (b *bench) rest(volumes int, scan, idle time.Duration) {
+func (b *bench) rest(scan, idle time.Duration) idleness {
 	b.settle(scan)
 	used := map[string]time.Duration{}
 	for _, program := range []string{programs.Manager, programs.CSI, programs.Agent} {
@@ -212,32 +217,39 @@ func (b *bench) rest(volumes int, scan, idle time.Duration) {
 	}
 	before := count(b.t, b.system)
 	began := time.Now()
-	select {
-	case <-time.After(idle):
-	case <-b.t.Context().Done():
-	}
+	b.pause(idle)
 	for program := range maps.Clone(used) {
 		used[program] += b.system.Usage(program).CPU
 	}
-	b.result.Idle = idleness{Volumes: volumes, For: time.Since(began), CPU: used, Requests: count(b.t, b.system).since(before)}
-	b.t.Logf("idle: %+v", b.result.Idle)
+	return idleness{For: time.Since(began), CPU: used, Requests: count(b.t, b.system).since(before)}
+}
+
+func (b *bench) pause(d time.Duration) {
+	select {
+	case <-time.After(d):
+	case <-b.t.Context().Done():
+	}
 }
 
 // restart starts another agent on the same node, and waits until it has looked at all
-// volumes.
-func (b *bench) restart(volumes int) {
-	looked := func() (float64, error) {
-		return b.system.Counter(programs.Agent, "controller_runtime_reconcile_total", "controller", "partition")
-	}
-	before, err := looked()
-	must(b.t, err)
-	requests := count(b.t, b.system)
+// volumes. It must change none of them.
+func (b *bench) restart() restart {
+	logged, requests := len(b.system.Log(programs.Agent)), count(b.t, b.system)
+	said := func(what string) int { return strings.Count(b.system.Log(programs.Agent)[logged:], what) }
 	began := time.Now()
 	b.system.Order("restart")
-	must(b.t, wait.PollUntilContextTimeout(b.t.Context(), 50*time.Millisecond, 5*time.Minute, true, func(context.Context) (bool, error) {
-		now, err := looked()
-		return err == nil && now-before >= float64(volumes), nil // it does not answer while it ends
+	must(b.t, wait.PollUntilContextTimeout(b.t.Context(), 20*time.Millisecond, 5*time.Minute, true, func(context.Context) (bool, error) {
+		return said("looked at every volume") > 0, nil
 	}))
-	b.result.Restart = restart{Volumes: volumes, Took: time.Since(began), Requests: count(b.t, b.system).since(requests)}
-	b.t.Logf("restart: %+v", b.result.Restart)
+	took := time.Since(began)
+	b.settle(2 * time.Second)
+	found := restart{Took: took, Requests: count(b.t, b.system).since(requests)}
+	const changed = "export changed"
+	if !strings.Contains(b.system.Log(programs.Agent)[:logged], changed) {
+		b.t.Errorf("the agent made exports without saying %q", changed)
+	}
+	if said(changed) > 0 || found.Requests.ofVolumes().writes() > 0 {
+		b.t.Errorf("an agent that was started anew changed %d exports and asked for %v", said(changed), found.Requests)
+	}
+	return found
 }

@@ -59,12 +59,10 @@ func TestRequestsAreCountedExactly(t *testing.T) {
 		t.Errorf("want for each volume: %v", owed)
 	}
 
-	b.rest(many, 2*time.Second, 3*time.Second)
-	if got := b.result.Idle.Requests.ofVolumes(); len(got) > 0 {
+	if got := b.rest(2*time.Second, 3*time.Second).Requests.ofVolumes(); len(got) > 0 {
 		t.Errorf("idle programs asked for %v", got)
 	}
-	b.restart(many)
-	if got := b.result.Restart.Requests.ofVolumes(); got.writes() > 0 {
+	if got := b.restart().Requests; got.writes() > 0 {
 		t.Errorf("an agent that was started anew asked for %v", got)
 	}
 }

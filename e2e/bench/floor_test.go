@@ -134,25 +134,23 @@ func (f *floor) place(ctx context.Context, e watch.Event) {
 	}
 	go func() {
 		placed := p.DeepCopy()
+		placed.ManagedFields = []metav1.ManagedFieldsEntry{{}}
 		placed.Spec.NodeName, placed.Spec.ParentDeviceSerialNumber = programs.Storage, "S"
 		placed.Spec.ClaimRef = &v1alpha1.ObjectReference{Namespace: programs.Namespace, Name: "drive", UID: p.UID}
 		f.note(f.api.Patch(ctx, placed, client.MergeFrom(p)))
 	}()
 }
 
-// serve are the agent's writes: one status, and one finalizer at the end.
+// serve are the agent's writes: one status, and at the end the evidence of a fence and
+// the finalizer.
 func (f *floor) serve(ctx context.Context, e watch.Event) {
 	o, ok := e.Object.(client.Object)
 	if !ok || e.Type == watch.Deleted {
 		return
 	}
 	if o.GetDeletionTimestamp() != nil {
-		if len(o.GetFinalizers()) > 0 {
-			go func() {
-				before := o.DeepCopyObject().(client.Object)
-				o.SetFinalizers(nil)
-				f.note(client.IgnoreNotFound(f.api.Patch(ctx, o, client.MergeFrom(before))))
-			}()
+		if a, ok := o.(*v1alpha1.NVMeVolumeAttachment); len(o.GetFinalizers()) > 0 && (!ok || a.Status.Revocation == nil) {
+			go f.release(ctx, o)
 		}
 		return
 	}
@@ -177,13 +175,29 @@ func (f *floor) serve(ctx context.Context, e watch.Event) {
 	}
 }
 
+func (f *floor) release(ctx context.Context, o client.Object) {
+	if a, ok := o.(*v1alpha1.NVMeVolumeAttachment); ok {
+		before := a.DeepCopy()
+		a.Status.Revocation = &v1alpha1.RevocationEvidence{Observed: a.Spec.HostNQN, Source: "configfs", ObservedAt: metav1.Now(), Agent: programs.Storage}
+		f.note(client.IgnoreNotFound(f.api.Status().Patch(ctx, a, client.MergeFrom(before))))
+	}
+	before := o.DeepCopyObject().(client.Object)
+	o.SetFinalizers(nil)
+	f.note(client.IgnoreNotFound(f.api.Patch(ctx, o, client.MergeFrom(before))))
+}
+
 func condition(kind, reason string) metav1.Condition {
-	return metav1.Condition{Type: kind, Status: metav1.ConditionTrue, Reason: reason, LastTransitionTime: metav1.Now()}
+	return metav1.Condition{
+		Type: kind, Status: metav1.ConditionTrue, Reason: reason, LastTransitionTime: metav1.Now(),
+		ObservedGeneration: 1, Message: "what was made was read back and is right",
+	}
 }
 
 // exportedStatus is as large as a real one.
 func exportedStatus() v1alpha1.NVMePartitionStatus {
+	const uuid = "33333333-3333-4333-8333-333333333333"
 	return v1alpha1.NVMePartitionStatus{
+		NamespaceUUID: uuid, NamespaceNGUID: uuid, VolumeHandle: "partition:distort-system:pvc-bench-000001:" + uuid, Backend: &v1alpha1.BackendIdentity{PartitionUUID: uuid},
 		State: v1alpha1.PartitionExported, ExternalID: "vol-0123456789abcdef0123456789abcdef",
 		AllocatedCapacity: volumeBytes, NQN: "nqn.2026-02.io.distort:volume-vol-0123456789abcdef0123456789abcdef",
 		Portals: []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},

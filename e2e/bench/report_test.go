@@ -22,9 +22,7 @@ import (
 type result struct {
 	Machine string
 	Rows    []*row
-	Memory  []memory
-	Idle    idleness
-	Restart restart
+	Sizes   []size
 	Crowd   crowd
 	Traces  []otlp.Trace
 }
@@ -39,20 +37,26 @@ type row struct {
 	Requests requests
 }
 
-type memory struct {
+// size is what so many volumes cost by being there.
+type size struct {
 	Volumes int
-	Bytes   map[string]int64 // by program
+	Memory  map[string]int64 // in bytes, by program
+	Idle    idleness
+	Restart restart
 }
 
 type idleness struct {
-	Volumes  int
 	For      time.Duration
 	CPU      map[string]time.Duration // by program
 	Requests requests
 }
 
+// perMinute is the seconds of a processor that a program takes.
+func (i idleness) perMinute(program string) float64 {
+	return i.CPU[program].Seconds() / i.For.Minutes()
+}
+
 type restart struct {
-	Volumes  int
 	Took     time.Duration
 	Requests requests
 }
@@ -137,7 +141,7 @@ func (r *result) page() string {
 
 Made by `+"`make bench`"+`: the three programs against a real kube-apiserver and etcd (with
 fsync), with storage that answers at once, so that what is measured is the control
-plane. In turns with them ran two floors: the same API writes of the same objects by
+plane. In turns with them ran two floors: the same writes of a volume's own objects by
 parties that do nothing else and are woken by watches, and the same with a caller that
 looks each second, as many drivers do. Times are those of the machine; the ratios are
 what counts. See also [the data path](performance-data.md) and [why it costs what it does](explanation/cost.md).
@@ -150,11 +154,11 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 ## Calls
 
 `, r.Machine)
-	rows := [][]string{{"call", "volumes there", "callers", "p50", "p99", "calls/s", "p50 to floor", "rate to floor", "faster than looking each second"}}
+	rows := [][]string{{"call", "volumes there", "callers", "p50", "p99", "calls/s", "p99 of floor", "p50 to floor", "rate to floor", "faster than looking each second"}}
 	for _, row := range r.Rows {
 		rows = append(rows, []string{
 			row.Phase, fmt.Sprint(row.Volumes), fmt.Sprint(row.Callers), ms(row.Product.Quantile(.5)), ms(row.Product.Quantile(.99)),
-			fmt.Sprintf("%.0f", row.Product.rate()), times(row.toFloor()), fmt.Sprintf("%.0f %%", 100*row.Product.rate()/row.Floor.rate()),
+			fmt.Sprintf("%.0f", row.Product.rate()), ms(row.Floor.Quantile(.99)), times(row.toFloor()), fmt.Sprintf("%.0f %%", 100*row.Product.rate()/row.Floor.rate()),
 			times(ratio(row.Polling.Quantile(.5), row.Product.Quantile(.5))),
 		})
 	}
@@ -163,22 +167,10 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	b.WriteString(r.requestsTable())
 	b.WriteString("\n## Where the time goes\n\nMedians of the spans of single calls. Between the spans are writes to the API server and their way through watches.\n\n")
 	b.WriteString(r.spansTable())
-	b.WriteString("\n## Growth\n\nHow the 99th percentile grows with the volumes that are there: 0 is flat, 1 is linear.\n\n")
+	b.WriteString("\n## Growth\n\nThe exponent by which times grow with the volumes that are there: 0 is flat, 1 is linear.\nThe floor shows what the API server adds by itself as it fills.\n\n")
 	b.WriteString(r.growthTable())
-	b.WriteString("\n## Memory, idleness, restart\n\n")
-	memoryRows := [][]string{{"volumes", "manager", "csi", "agent, with its storage in memory"}}
-	for _, m := range r.Memory {
-		mib := func(program string) string { return fmt.Sprintf("%d MiB", m.Bytes[program]>>20) }
-		memoryRows = append(memoryRows, []string{fmt.Sprint(m.Volumes), mib(programs.Manager), mib(programs.CSI), mib(programs.Agent)})
-	}
-	b.WriteString(figures.Table(memoryRows))
-	perMinute := func(program string) string {
-		return fmt.Sprintf("%.2f s", r.Idle.CPU[program].Seconds()*float64(time.Minute)/float64(r.Idle.For))
-	}
-	fmt.Fprintf(&b, "\nIdle with %d volumes, each minute takes %s of a processor for the manager, %s for csi and %s for the agent; in %s there were %.0f writes of DISTORT's objects.\n",
-		r.Idle.Volumes, perMinute(programs.Manager), perMinute(programs.CSI), perMinute(programs.Agent), r.Idle.For.Round(time.Second), r.Idle.Requests.writes())
-	fmt.Fprintf(&b, "\nAn agent that is started anew with %d volumes of its own has looked at each after %.1f s, with %.0f writes.\n",
-		r.Restart.Volumes, r.Restart.Took.Seconds(), r.Restart.Requests.writes())
+	b.WriteString("\n## Memory, idleness, restart\n\nThe agent has its drives and its target in memory too. A restart lasts until it has looked at every volume.\n\n")
+	b.WriteString(r.sizesTable())
 	b.WriteString("\n## Against the targets\n\n")
 	b.WriteString(r.targets())
 	return b.String()
@@ -198,51 +190,70 @@ func (r *result) requestsTable() string {
 	return figures.Table(rows)
 }
 
-// growth are the exponents of the 99th percentile, by phase and callers.
-func (r *result) growth() map[string]map[int]float64 {
-	points := map[string]map[int][]figures.Point{}
-	for _, row := range r.Rows {
-		if points[row.Phase] == nil {
-			points[row.Phase] = map[int][]figures.Point{}
-		}
-		points[row.Phase][row.Callers] = append(points[row.Phase][row.Callers], figures.Point{X: float64(row.Volumes), Y: float64(row.Product.Quantile(.99))})
-	}
-	out := map[string]map[int]float64{}
-	for phase, byCallers := range points {
-		out[phase] = map[int]float64{}
-		for callers, p := range byCallers {
-			out[phase][callers] = figures.Exponent(p)
+// series are the rows of one phase and number of callers, a row for each size.
+type series []*row
+
+// series has none when one size alone was measured.
+func (r *result) series() (all []series) {
+	for _, first := range r.Rows {
+		s := slices.DeleteFunc(slices.Clone(r.Rows), func(o *row) bool { return o.Phase != first.Phase || o.Callers != first.Callers })
+		if len(s) > 1 && s[0] == first {
+			all = append(all, s)
 		}
 	}
-	return out
+	return all
+}
+
+// growth are the exponents of a quantile.
+func (s series) growth(q float64) (product, floor float64) {
+	var products, floors []figures.Point
+	for _, row := range s {
+		products = append(products, figures.Point{X: float64(row.Volumes), Y: float64(row.Product.Quantile(q))})
+		floors = append(floors, figures.Point{X: float64(row.Volumes), Y: float64(row.Floor.Quantile(q))})
+	}
+	return figures.Exponent(products), figures.Exponent(floors)
 }
 
 func (r *result) growthTable() string {
-	growth := r.growth()
-	head := []string{"call"}
-	many := slices.Sorted(maps.Keys(growth[create]))
-	for _, n := range many {
-		head = append(head, fmt.Sprintf("%d callers", n))
-	}
-	rows := [][]string{head}
-	for _, phase := range []string{create, publish, unpublish, remove} {
-		line := []string{phase}
-		for _, n := range many {
-			text := "one size alone"
-			if e := growth[phase][n]; !math.IsNaN(e) {
-				text = fmt.Sprintf("%+.3f", e)
-			}
-			line = append(line, text)
+	rows := [][]string{{"call", "callers", "p50", "p50 of floor", "p99", "p99 of floor"}}
+	for _, s := range r.series() {
+		line := []string{s[0].Phase, fmt.Sprint(s[0].Callers)}
+		for _, q := range []float64{.5, .99} {
+			product, floor := s.growth(q)
+			line = append(line, fmt.Sprintf("%+.3f", product), fmt.Sprintf("%+.3f", floor))
 		}
 		rows = append(rows, line)
 	}
 	return figures.Table(rows)
 }
 
+func (r *result) sizesTable() string {
+	rows := [][]string{{"volumes", "manager", "csi", "agent", "writes when idle", "restart of the agent"}}
+	for _, s := range r.Sizes {
+		line := []string{fmt.Sprint(s.Volumes)}
+		for _, program := range []string{programs.Manager, programs.CSI, programs.Agent} {
+			line = append(line, fmt.Sprintf("%d MiB, %.2f s a minute", s.Memory[program]>>20, s.Idle.perMinute(program)))
+		}
+		rows = append(rows, append(line, fmt.Sprintf("%.0f in %s", s.Idle.Requests.writes(), s.Idle.For.Round(time.Second)), s.Restart.String()))
+	}
+	return figures.Table(rows)
+}
+
+func (r restart) String() string {
+	return fmt.Sprintf("%.1f s, %.0f writes", r.Took.Seconds(), r.Requests.writes())
+}
+
+// statedFor is the number of volumes for which there are limits of memory and restart.
+const statedFor = 10000
+
 // targets says which of the limits are met.
 func (r *result) targets() string {
 	rows := [][]string{{"target", "measured", "met"}}
+	reached := 0
 	add := func(target string, met bool, format string, args ...any) {
+		if met {
+			reached++
+		}
 		rows = append(rows, []string{target, fmt.Sprintf(format, args...), figures.Met(met)})
 	}
 	for _, row := range r.Rows {
@@ -259,27 +270,28 @@ func (r *result) targets() string {
 			add("p99 < 2 s: "+who, p99 < 2*time.Second, "%s", ms(p99))
 		}
 	}
-	growth := r.growth()
-	for _, phase := range []string{create, publish, unpublish, remove} {
-		for _, n := range slices.Sorted(maps.Keys(growth[phase])) {
-			if e := growth[phase][n]; !math.IsNaN(e) {
-				add(fmt.Sprintf("growth of p99 ≤ 0.05: %s, %d callers", phase, n), e <= .05, "%+.3f", e)
-			}
+	for _, s := range r.series() {
+		who := fmt.Sprintf("%s, %d callers", s[0].Phase, s[0].Callers)
+		e, _ := s.growth(.99)
+		add("growth of p99 ≤ 0.05: "+who, e <= .05, "%+.3f", e)
+		if at := slices.IndexFunc(s, func(r *row) bool { return r.Volumes == statedFor }); at > 0 {
+			more := ratio(s[at].Product.Quantile(.99), s[0].Product.Quantile(.99))
+			add(fmt.Sprintf("p99 at %d ≤ 1.2 × at %d: %s", statedFor, s[0].Volumes, who), more <= 1.2, "%s", times(more))
 		}
-	}
-	if len(r.Memory) > 0 {
-		last := r.Memory[len(r.Memory)-1]
-		add(fmt.Sprintf("manager's memory ≤ 90 MiB: %d volumes", last.Volumes), last.Bytes[programs.Manager] <= 90<<20, "%d MiB", last.Bytes[programs.Manager]>>20)
 	}
 	grown := float64(r.Crowd.Beside) / float64(r.Crowd.Alone)
 	add(fmt.Sprintf("agent's memory ≤ 1.05 × as alone: %d volumes of its own, %d of others", volumesPerDrive, r.Crowd.Others), grown <= 1.05, "%s", times(grown))
-	for _, program := range slices.Sorted(maps.Keys(r.Idle.CPU)) {
-		used := r.Idle.CPU[program].Seconds() * float64(time.Minute) / float64(r.Idle.For)
-		add(fmt.Sprintf("idle ≤ 0.1 s each minute: %s, %d volumes", program, r.Idle.Volumes), used <= .1, "%.2f s", used)
+	for _, s := range r.Sizes {
+		for _, program := range slices.Sorted(maps.Keys(s.Idle.CPU)) {
+			used := s.Idle.perMinute(program)
+			add(fmt.Sprintf("idle ≤ 0.1 s each minute: %s, %d volumes", program, s.Volumes), used <= .1, "%.2f s", used)
+		}
+		if bytes := s.Memory[programs.Manager]; s.Volumes == statedFor {
+			add(fmt.Sprintf("manager's memory ≤ 90 MiB: %d volumes", s.Volumes), bytes <= 90<<20, "%.1f MiB", float64(bytes)/(1<<20))
+			add(fmt.Sprintf("restart ≤ 3 s without a write: %d volumes", s.Volumes), s.Restart.Took <= 3*time.Second && s.Restart.Requests.writes() == 0, "%s", s.Restart)
+		}
 	}
-	add(fmt.Sprintf("restart ≤ 3 s without a write: %d volumes", r.Restart.Volumes), r.Restart.Took <= 3*time.Second && r.Restart.Requests.writes() == 0,
-		"%.1f s, %.0f writes", r.Restart.Took.Seconds(), r.Restart.Requests.writes())
-	return figures.Table(rows)
+	return fmt.Sprintf("%d of %d are met. [Why the others are not](explanation/cost.md#what-misses-its-target).\n\n%s", reached, len(rows)-1, figures.Table(rows))
 }
 
 // TestPageSaysWhatWasMeasured, and which target was missed.
@@ -295,13 +307,15 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 				Floor: sample(80 * time.Millisecond), Polling: sample(3 * time.Second), Requests: requests{"POST nvmepartitions": 2},
 			})
 		}
-		r.Memory = append(r.Memory, memory{volumes, map[string]int64{programs.Manager: 91 << 20, programs.CSI: 1 << 20, programs.Agent: 1 << 20}})
+		r.Sizes = append(r.Sizes, size{
+			volumes, map[string]int64{programs.Manager: 91 << 20},
+			idleness{time.Minute, map[string]time.Duration{programs.Manager: 50 * time.Millisecond}, requests{"LIST nvmedevices": 1}},
+			restart{2 * time.Second, requests{"PATCH nvmedevices/status": 1}},
+		})
 	}
-	r.Idle = idleness{10000, time.Minute, map[string]time.Duration{programs.Manager: 50 * time.Millisecond}, requests{"LIST nvmedevices": 1}}
-	r.Restart = restart{10000, 2 * time.Second, requests{"PATCH nvmedevices/status": 1}}
 	page := r.page()
 	for _, text := range []string{
-		"a machine", "1.00 POST nvmepartitions", "+1.000", "0 writes of DISTORT's objects", "after 2.0 s, with 1 writes",
+		"a machine", "1.00 POST nvmepartitions", "+1.000", "0 in 1m0s", "2.0 s, 1 writes", "10 of 29 are met",
 		"1.25 ×", "125.00 ×", "91 MiB",
 	} {
 		if !strings.Contains(page, text) {

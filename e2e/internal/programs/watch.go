@@ -1,7 +1,6 @@
 package programs
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -19,7 +18,7 @@ import (
 // output is a log in memory.
 type output struct {
 	mu   sync.Mutex
-	text bytes.Buffer
+	text strings.Builder
 }
 
 func (o *output) Write(p []byte) (int, error) {
@@ -83,27 +82,6 @@ func (s *System) serve(program string) (string, error) {
 		err = fmt.Errorf("metrics of %s: %s: %s", program, response.Status, body)
 	}
 	return string(body), err
-}
-
-// Counter sums up a counter of a program, of those with that value of a label. It is
-// an error that the program does not answer.
-func (s *System) Counter(program, name, label, value string) (float64, error) {
-	s.t.Helper()
-	served, err := s.serve(program)
-	if err != nil {
-		return 0, err
-	}
-	sum := 0.0
-	for line := range strings.Lines(served) {
-		if !strings.HasPrefix(line, name+"{") || !strings.Contains(line, label+`="`+value+`"`) {
-			continue
-		}
-		fields := strings.Fields(line)
-		n, err := strconv.ParseFloat(fields[len(fields)-1], 64)
-		must(s.t, err)
-		sum += n
-	}
-	return sum, nil
 }
 
 // Usage is what a process has cost.
