@@ -9,13 +9,16 @@ import (
 	"github.com/distort-io/distort/e2e/internal/programs"
 )
 
+// event tells of a change; no caller waits for it.
+const event = "POST events"
+
 // costs are the requests for the objects of one volume in each phase (design.md §9): no
 // GET, no LIST and no conflict.
 var costs = map[string]requests{
-	create:    {"POST nvmepartitions": 1, "PATCH nvmepartitions": 1, "PATCH nvmepartitions/status": 1},
-	publish:   {"POST nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1},
-	unpublish: {"DELETE nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1, "PATCH nvmevolumeattachments": 1},
-	remove:    {"DELETE nvmepartitions": 1, "PATCH nvmepartitions": 1},
+	create:    {"POST nvmepartitions": 1, "PATCH nvmepartitions": 1, "PATCH nvmepartitions/status": 1, event: 1},
+	publish:   {"POST nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1, event: 1},
+	unpublish: {"DELETE nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1, "PATCH nvmevolumeattachments": 1, event: 1},
+	remove:    {"DELETE nvmepartitions": 1, "PATCH nvmepartitions": 1, event: 1},
 }
 
 // ofVolumes leaves out the writes of the inventory, which volumes share as they come.

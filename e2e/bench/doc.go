@@ -8,5 +8,5 @@
 // that looks each second, as other drivers do. What counts are the ratios: times are
 // those of the machine.
 //
-// `make bench` writes docs/performance.md. Without -measure the package tests nothing.
+// `make bench` writes docs/performance.md. Without -measure the package tests the counts alone.
 package bench

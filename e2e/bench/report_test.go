@@ -163,7 +163,7 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 		})
 	}
 	b.WriteString(figures.Table(rows))
-	b.WriteString("\n## Requests of each call\n\nThose for DISTORT's own objects, as the API server counted them, at the most volumes and callers.\n\n")
+	b.WriteString("\n## Requests of each call\n\nThose for DISTORT's own objects and for Events, as the API server counted them, at the most volumes and callers.\n\n")
 	b.WriteString(r.requestsTable())
 	b.WriteString("\n## Where the time goes\n\nMedians of the spans of single calls. Between the spans are writes to the API server and their way through watches.\n\n")
 	b.WriteString(r.spansTable())
@@ -241,57 +241,6 @@ func (r *result) sizesTable() string {
 
 func (r restart) String() string {
 	return fmt.Sprintf("%.1f s, %.0f writes", r.Took.Seconds(), r.Requests.writes())
-}
-
-// statedFor is the number of volumes for which there are limits of memory and restart.
-const statedFor = 10000
-
-// targets says which of the limits are met.
-func (r *result) targets() string {
-	rows := [][]string{{"target", "measured", "met"}}
-	reached := 0
-	add := func(target string, met bool, format string, args ...any) {
-		if met {
-			reached++
-		}
-		rows = append(rows, []string{target, fmt.Sprintf(format, args...), figures.Met(met)})
-	}
-	for _, row := range r.Rows {
-		who := fmt.Sprintf("%s, %d volumes, %d callers", row.Phase, row.Volumes, row.Callers)
-		switch row.Callers {
-		case 1:
-			add("p50 ≤ 2.5 × the floor: "+who, row.toFloor() <= 2.5, "%.2f ×", row.toFloor())
-			faster := ratio(row.Polling.Quantile(.5), row.Product.Quantile(.5))
-			add("≥ 20 × faster than looking each second: "+who, faster >= 20, "%.0f ×", faster)
-		case 100:
-			rate := row.Product.rate() / row.Floor.rate()
-			add("rate ≥ 70 % of the floor: "+who, rate >= .7, "%.0f %%", 100*rate)
-			p99 := row.Product.Quantile(.99)
-			add("p99 < 2 s: "+who, p99 < 2*time.Second, "%s", ms(p99))
-		}
-	}
-	for _, s := range r.series() {
-		who := fmt.Sprintf("%s, %d callers", s[0].Phase, s[0].Callers)
-		e, _ := s.growth(.99)
-		add("growth of p99 ≤ 0.05: "+who, e <= .05, "%+.3f", e)
-		if at := slices.IndexFunc(s, func(r *row) bool { return r.Volumes == statedFor }); at > 0 {
-			more := ratio(s[at].Product.Quantile(.99), s[0].Product.Quantile(.99))
-			add(fmt.Sprintf("p99 at %d ≤ 1.2 × at %d: %s", statedFor, s[0].Volumes, who), more <= 1.2, "%s", times(more))
-		}
-	}
-	grown := float64(r.Crowd.Beside) / float64(r.Crowd.Alone)
-	add(fmt.Sprintf("agent's memory ≤ 1.05 × as alone: %d volumes of its own, %d of others", volumesPerDrive, r.Crowd.Others), grown <= 1.05, "%s", times(grown))
-	for _, s := range r.Sizes {
-		for _, program := range slices.Sorted(maps.Keys(s.Idle.CPU)) {
-			used := s.Idle.perMinute(program)
-			add(fmt.Sprintf("idle ≤ 0.1 s each minute: %s, %d volumes", program, s.Volumes), used <= .1, "%.2f s", used)
-		}
-		if bytes := s.Memory[programs.Manager]; s.Volumes == statedFor {
-			add(fmt.Sprintf("manager's memory ≤ 90 MiB: %d volumes", s.Volumes), bytes <= 90<<20, "%.1f MiB", float64(bytes)/(1<<20))
-			add(fmt.Sprintf("restart ≤ 3 s without a write: %d volumes", s.Volumes), s.Restart.Took <= 3*time.Second && s.Restart.Requests.writes() == 0, "%s", s.Restart)
-		}
-	}
-	return fmt.Sprintf("%d of %d are met. [Why the others are not](explanation/cost.md#what-misses-its-target).\n\n%s", reached, len(rows)-1, figures.Table(rows))
 }
 
 // TestPageSaysWhatWasMeasured, and which target was missed.

@@ -9,14 +9,15 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
+	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/distort-io/distort/e2e/internal/programs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// requests are those that the API server has answered for the product's kinds, by
-// "verb resource", with "409 resource" for conflicts.
+// requests are those that the API server has answered for the product's kinds and for
+// Events, by "verb resource", with "409 resource" for conflicts.
 type requests map[string]float64
 
 // count reads them from the API server's own metrics.
@@ -37,7 +38,7 @@ func parse(t *testing.T, text []byte) requests {
 	out := requests{}
 	for _, m := range families["apiserver_request_total"].GetMetric() {
 		label := labels(m)
-		if label["group"] != v1alpha1.GroupVersion.Group || label["verb"] == "WATCH" {
+		if label["group"] != v1alpha1.GroupVersion.Group && label["group"] != eventsv1.GroupName || label["verb"] == "WATCH" {
 			continue
 		}
 		what := label["resource"]
