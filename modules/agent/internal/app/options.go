@@ -58,7 +58,6 @@ type Options struct {
 	MetricsBindAddress string
 	// PprofBindAddress serves /debug/pprof; empty turns it off.
 	PprofBindAddress string
-
 	// LogLevel is the least level that is logged.
 	LogLevel slog.Level
 }
@@ -144,7 +143,6 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress, "address of /healthz and /readyz, 0 for none")
 	flags.StringVar(&o.MetricsBindAddress, "metrics-bind-address", o.MetricsBindAddress, "address of /metrics, 0 for none")
 	flags.StringVar(&o.PprofBindAddress, "pprof-bind-address", "", "address of /debug/pprof, which asks for no credentials; default none")
-
 	flags.TextVar(&o.LogLevel, "log-level", o.LogLevel, "least level that is logged: DEBUG, INFO, WARN or ERROR")
 	if err := flags.Parse(args); err != nil {
 		return Options{}, err

@@ -31,7 +31,6 @@ type Options struct {
 	MetricsBindAddress string
 	// PprofBindAddress serves /debug/pprof; empty turns it off.
 	PprofBindAddress string
-
 	// Kubeconfig is a file; empty means the pod's own service account, or KUBECONFIG.
 	Kubeconfig string
 	// KubeAPIQPS and KubeAPIBurst limit the requests to the API server.
@@ -65,7 +64,6 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress, "address of /healthz and /readyz, 0 for none")
 	flags.StringVar(&o.MetricsBindAddress, "metrics-bind-address", o.MetricsBindAddress, "address of /metrics, 0 for none")
 	flags.StringVar(&o.PprofBindAddress, "pprof-bind-address", "", "address of /debug/pprof, which asks for no credentials; default none")
-
 	flags.StringVar(&o.Kubeconfig, "kubeconfig", o.Kubeconfig, "kubeconfig file; without it KUBECONFIG or the pod's service account")
 	flags.Float32Var(&o.KubeAPIQPS, "kube-api-qps", o.KubeAPIQPS, "requests per second to the API server")
 	flags.IntVar(&o.KubeAPIBurst, "kube-api-burst", o.KubeAPIBurst, "requests to the API server that may come at once")
