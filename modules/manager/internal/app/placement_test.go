@@ -38,6 +38,9 @@ func TestPartitionIsPlacedInOneWrite(t *testing.T) {
 	if get(t, p); len(p.Status.Conditions) != 0 {
 		t.Errorf("conditions %+v, want none: they are the agent's", p.Status.Conditions)
 	}
+	if len(p.ManagedFields) != 0 {
+		t.Errorf("managedFields %+v, want them cleared by the placement", p.ManagedFields)
+	}
 }
 
 func TestPartitionWithoutRoomSaysWhyAndIsPlacedWhenThereIsRoom(t *testing.T) {

@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 
@@ -63,4 +64,16 @@ func TestTheTallyOfAnotherManagerIsDoubtedUntil(t *testing.T) {
 			t.Errorf("confirmed %v, plan %+v: want its space given", confirmed, plan)
 		}
 	})
+}
+
+func TestADeletionLeavesTheTallyAlsoWhenItFreesNothing(t *testing.T) {
+	l, all := filled(t, 2)
+	all[1].Spec.Size = 9 * unit // asks to grow beyond the drive
+	l.partitionSeen(&all[1])
+	reserve(t, l, "d1")
+	told := changes(l)
+	l.partitionGone(&all[0])
+	if plan, _ := l.Plan("d1"); !plan.Due || !slices.Contains(told.Devices, "d1") {
+		t.Errorf("due %v, told of devices %v: want d1 to be written", plan.Due, told.Devices)
+	}
 }

@@ -1,7 +1,7 @@
-// Package slim leaves of the objects that there is one of for each volume what
-// distort-manager reads of them: its cache has those of the whole cluster. The functions
-// are transforms of a cache. What they leave out is never lost, as package write sends
-// differences only.
+// Package slim has the transforms that keep distort-manager's cache small: it holds objects
+// for every volume of the cluster, and reads a few fields of each. Whoever reads another
+// field adds it here. What is left out is never lost, as package write sends differences
+// only.
 package slim
 
 import (
@@ -20,8 +20,8 @@ var well = []metav1.Condition{
 	{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue},
 }
 
-// Partition leaves of an NVMePartition that is exported and well where it is, what it
-// takes there, and its verdict. Any other keeps all but its managedFields.
+// Partition trims a healthy NVMePartition to its place, its size and its verdict. Any other
+// loses only its managedFields.
 func Partition(o any) (any, error) {
 	p, ok := o.(*v1alpha1.NVMePartition)
 	if !ok {
@@ -52,7 +52,7 @@ func isWell(p *v1alpha1.NVMePartition) bool {
 		!slices.ContainsFunc(well, untrue) && !slices.ContainsFunc(p.Status.Conditions, untrue)
 }
 
-// PersistentVolume leaves of one which volume it speaks of.
+// PersistentVolume trims one to its volume handle.
 func PersistentVolume(o any) (any, error) {
 	v, ok := o.(*corev1.PersistentVolume)
 	if !ok {
