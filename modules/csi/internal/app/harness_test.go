@@ -81,10 +81,7 @@ func (r *recorder) Run(_ context.Context, name string, args ...string) ([]byte, 
 
 func newHost(t *testing.T) *host {
 	t.Helper()
-	kernel, err := initiatortest.New(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	kernel := initiatortest.New(t)
 	h := &host{kernel: kernel, commands: &recorder{}}
 	h.filesystems = filesystemtest.New(func(path string) (filesystemtest.Device, bool) {
 		nqn, number, found := kernel.Resolve(path)

@@ -37,10 +37,7 @@ func exported() initiatortest.Volume {
 
 func onKernel(t *testing.T, volumes ...initiatortest.Volume) (*initiatortest.Kernel, *initiator.Initiator) {
 	t.Helper()
-	k, err := initiatortest.New(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	k := initiatortest.New(t)
 	for _, v := range volumes {
 		must(t, k.Export(v))
 	}

@@ -86,10 +86,7 @@ func (r *records) around(op string, effect func() error) error {
 
 func newHost(t *testing.T) *host {
 	t.Helper()
-	h := &host{t: t, dir: t.TempDir(), recorder: &formatoncetest.Recorder{}}
-	var err error
-	h.kernel, err = initiatortest.New(t.TempDir())
-	h.must(err)
+	h := &host{t: t, dir: t.TempDir(), kernel: initiatortest.New(t), recorder: &formatoncetest.Recorder{}}
 	h.fs = filesystemtest.New(func(path string) (filesystemtest.Device, bool) {
 		nqn, number, found := h.kernel.Resolve(path)
 		return filesystemtest.Device{Medium: nqn, Number: number, Size: h.kernel.Size(path)}, found

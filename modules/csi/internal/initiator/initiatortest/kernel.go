@@ -15,9 +15,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"golang.org/x/sys/unix"
 )
 
 // Volume is one subsystem with one namespace at the (imagined) target.
@@ -58,6 +60,7 @@ type Kernel struct {
 	next        int                   // last instance number used
 	nextMinor   uint32
 	written     []string
+	halted      bool
 }
 
 type controller struct {
@@ -91,17 +94,25 @@ type head struct {
 
 var _ initiator.Kernel = (*Kernel)(nil)
 
-// New returns a kernel whose sysfs is below dir.
-func New(dir string) (*Kernel, error) {
+// New returns a kernel whose sysfs is in a directory of the test. It halts when the
+// test ends: the initiator abandons writes that hang, and one that comes through
+// later must not fill the directory while that is removed.
+func New(t testing.TB) *Kernel {
+	t.Helper()
 	k := &Kernel{
-		root: dir, volumes: map[string]Volume{}, subsystems: map[string]*subsystem{}, hosts: map[string]string{},
+		root: t.TempDir(), volumes: map[string]Volume{}, subsystems: map[string]*subsystem{}, hosts: map[string]string{},
 	}
 	for _, class := range []string{"nvme", "nvme-subsystem"} {
 		if err := os.MkdirAll(filepath.Join(k.Sysfs(), "class", class), 0o755); err != nil {
-			return nil, err
+			t.Fatal(err)
 		}
 	}
-	return k, nil
+	t.Cleanup(func() {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		k.halted = true
+	})
+	return k
 }
 
 // Sysfs is the root of the tree.

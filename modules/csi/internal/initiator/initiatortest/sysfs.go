@@ -8,11 +8,16 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 )
 
 // sync makes heads and the tree follow controllers and volumes.
 func (k *Kernel) sync() error {
+	if k.halted {
+		return unix.ESHUTDOWN
+	}
 	wanted := map[string]bool{} // NQNs with a controller
 	for _, c := range k.controllers {
 		nqn := c.options["nqn"]
