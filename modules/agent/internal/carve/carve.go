@@ -50,6 +50,14 @@ type Survey struct {
 	LargestFree int64
 }
 
+// Eraser is a drive that is open for zeroing. To close it is dear: udev then has the
+// kernel read the drive's table again, and probes every partition (udev(7), option watch).
+type Eraser interface {
+	// Zero makes the length bytes from offset on read as zeros, durably.
+	Zero(ctx context.Context, offset, length int64) error
+	Close() error
+}
+
 // VolumeManager cuts drives into volumes. Changes of one drive happen one at a
 // time. When the context ends, a method returns, but the drive stays locked until
 // what it started has really ended.

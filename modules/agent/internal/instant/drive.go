@@ -116,6 +116,9 @@ func (n *Node) Create(_ context.Context, at inventory.Drive, s carve.Slice) (car
 	if err != nil {
 		return carve.Volume{}, err
 	}
+	if !d.labelled {
+		return carve.Volume{}, carve.ErrNotInitialised
+	}
 	if i := d.index(s.UUID); i >= 0 {
 		return d.volumes[i], nil
 	}

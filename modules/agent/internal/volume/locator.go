@@ -127,10 +127,13 @@ func (l *Locator) Find(ctx context.Context, p *v1alpha1.NVMePartition, d invento
 // Make makes sure that the partition's slice exists, on a drive that is blank or
 // DISTORT's own. It may be smaller than asked for; see Grow.
 func (l *Locator) Make(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) (carve.Volume, error) {
-	if err := l.manager.Init(ctx, d); err != nil {
-		return carve.Volume{}, err
-	}
 	v, err := l.create(ctx, d, sliceOf(p))
+	if errors.Is(err, carve.ErrNotInitialised) {
+		if err := l.manager.Init(ctx, d); err != nil {
+			return carve.Volume{}, err
+		}
+		v, err = l.create(ctx, d, sliceOf(p))
+	}
 	if errors.Is(err, carve.ErrConflict) {
 		// An agent that died made it before the volume was asked to grow.
 		if made, found := l.Find(ctx, p, d); found == nil && made.SizeBytes < p.Spec.Size {

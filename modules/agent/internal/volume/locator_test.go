@@ -1,39 +1,71 @@
 package volume_test
 
 import (
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/carve/carvetest"
 	"github.com/distort-io/distort/modules/agent/internal/instant"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
+func carved(t *testing.T, l *volume.Locator, d inventory.Drive, uid types.UID) *v1alpha1.NVMePartition {
+	t.Helper()
+	p := &v1alpha1.NVMePartition{
+		ObjectMeta: metav1.ObjectMeta{UID: uid}, Spec: v1alpha1.NVMePartitionSpec{Size: capacity.Unit, ParentDeviceSerialNumber: d.Serial},
+	}
+	if _, err := l.Make(t.Context(), p, d); err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
 func TestADeletionCastsNoDoubtOnTheOtherSlicesOfTheDrive(t *testing.T) {
 	node := instant.New(1, 1<<30)
 	l, drive := volume.NewLocator(node, node), node.Scan(t.Context()).Drives[0]
-	carved := func(uid types.UID) *v1alpha1.NVMePartition {
-		p := &v1alpha1.NVMePartition{
-			ObjectMeta: metav1.ObjectMeta{UID: uid}, Spec: v1alpha1.NVMePartitionSpec{Size: capacity.Unit, ParentDeviceSerialNumber: drive.Serial},
-		}
-		if _, err := l.Make(t.Context(), p, drive); err != nil {
-			t.Fatal(err)
-		}
-		return p
-	}
-	goes, stays := carved("goes"), carved("stays")
+	goes, stays := carved(t, l, drive, "goes"), carved(t, l, drive, "stays")
 	if err := l.Delete(t.Context(), goes, drive); err != nil {
 		t.Fatal(err)
 	}
-	carved("in its place")
+	carved(t, l, drive, "in its place")
 	device := l.Survey(t.Context())
 	if _, err := device(stays); err != nil {
 		t.Error(err)
 	}
 	if path, err := device(goes); err == nil {
 		t.Errorf("the deleted slice is found at %s", path)
+	}
+}
+
+// The fake's udev shows the kernel a partition again when the drive is closed before
+// the entry is gone; that would take a second partx.
+func TestProgramsOfASliceAreCounted(t *testing.T) {
+	d := carvetest.NewDrive("FAKE0001", 1<<30)
+	l, before := volume.NewLocator(nil, d.Manager(t)), 0
+	ran := func() string {
+		var names []string
+		for _, c := range d.Runner().Calls()[before:] {
+			names = append(names, c.Name)
+		}
+		before += len(names)
+		return strings.Join(names, " ")
+	}
+	carved(t, l, d.Inventory(), "first")
+	ran()
+	p := carved(t, l, d.Inventory(), "second")
+	if got, want := ran(), "blkid wipefs sfdisk sfdisk sfdisk partx"; got != want {
+		t.Errorf("making it ran %q, want %q", got, want)
+	}
+	if err := l.Delete(t.Context(), p, d.Inventory()); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := ran(), "blkid wipefs sfdisk partx sfdisk sfdisk"; got != want {
+		t.Errorf("deleting it ran %q, want %q", got, want)
 	}
 }

@@ -164,6 +164,9 @@ func TestFindRevealsASliceThatTheKernelDoesNotKnow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if err := dying.Manager.Init(t.Context(), d); err != nil {
+		t.Fatal(err)
+	}
 	for n := 0; len(node.Slices()) == 0; n++ {
 		node.Drive.Runner().KillAfter(n)
 		_, _ = locator.Make(t.Context(), p, d)

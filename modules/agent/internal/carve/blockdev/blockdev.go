@@ -2,6 +2,7 @@
 package blockdev
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 )
 
@@ -79,25 +81,29 @@ func (Host) IsZero(ctx context.Context, path string, offset, length int64) (bool
 		if err != nil {
 			return false, fmt.Errorf("read %d bytes at %d of %s: %w", len(b), offset, path, err)
 		}
-		for _, c := range b[:n] {
-			if c != 0 {
-				return false, nil
-			}
+		if bytes.Count(b[:n], []byte{0}) != n {
+			return false, nil
 		}
 		offset += int64(n)
 	}
 	return true, nil
 }
 
-// Zero makes the length bytes from offset on read as zeros, durably. The kernel
-// lets the drive do it where the drive can (BLKZEROOUT); otherwise zeros are
-// written.
-func (Host) Zero(ctx context.Context, path string, offset, length int64) error {
+// Eraser opens the device for zeroing.
+func (Host) Eraser(path string) (carve.Eraser, error) {
 	f, err := open(path, unix.O_WRONLY)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer f.Close()
+	return eraser{f}, nil
+}
+
+type eraser struct{ *os.File }
+
+// Zero implements carve.Eraser. The kernel lets the drive do it where the drive can
+// (BLKZEROOUT); otherwise zeros are written.
+func (e eraser) Zero(ctx context.Context, offset, length int64) error {
+	f, path := e.File, e.Name()
 	buf, free, err := alignedBuffer()
 	if err != nil {
 		return err
@@ -121,7 +127,7 @@ func (Host) Zero(ctx context.Context, path string, offset, length int64) error {
 	if err := f.Sync(); err != nil {
 		return fmt.Errorf("flush %s: %w", path, err)
 	}
-	return f.Close()
+	return nil
 }
 
 func open(path string, flags int) (*os.File, error) {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/carve/blockdev"
 )
 
@@ -25,9 +26,19 @@ func file(t *testing.T, size int) string {
 	return path
 }
 
+func eraser(t *testing.T, path string) carve.Eraser {
+	t.Helper()
+	e, err := blockdev.Host{}.Eraser(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = e.Close() })
+	return e
+}
+
 func TestZeroTouchesItsRegionOnly(t *testing.T) {
 	path := file(t, 4*mib)
-	if err := (blockdev.Host{}).Zero(t.Context(), path, mib, 2*mib+4096); err != nil {
+	if err := eraser(t, path).Zero(t.Context(), mib, 2*mib+4096); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(path)
@@ -78,7 +89,7 @@ func TestContextEndStopsBetweenChunks(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	path := file(t, mib)
-	if err := (blockdev.Host{}).Zero(ctx, path, 0, mib); !errors.Is(err, context.Canceled) {
+	if err := eraser(t, path).Zero(ctx, 0, mib); !errors.Is(err, context.Canceled) {
 		t.Errorf("Zero = %v", err)
 	}
 	if _, err := (blockdev.Host{}).IsZero(ctx, path, 0, mib); !errors.Is(err, context.Canceled) {

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/distort-io/distort/modules/agent/internal/carve"
 	"github.com/distort-io/distort/modules/agent/internal/command/commandtest"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 )
@@ -182,9 +183,24 @@ func (d *Drive) IsZero(_ context.Context, path string, offset, length int64) (bo
 	return true, nil
 }
 
-// Zero zeroes a region of the whole drive. It counts as a call of the Runner, so
-// that a kill can fall on it.
-func (d *Drive) Zero(_ context.Context, path string, offset, length int64) error {
+// Eraser opens the whole drive for zeroing.
+func (d *Drive) Eraser(path string) (carve.Eraser, error) { return eraser{d, path}, nil }
+
+type eraser struct {
+	drive *Drive
+	path  string
+}
+
+// Close implements carve.Eraser, with what udev does then.
+func (e eraser) Close() error {
+	e.drive.Reread()
+	return nil
+}
+
+// Zero implements carve.Eraser. It counts as a call of the Runner, so that a kill can
+// fall on it.
+func (e eraser) Zero(_ context.Context, offset, length int64) error {
+	d, path := e.drive, e.path
 	done, err := d.runner.Step()
 	if err != nil {
 		return err

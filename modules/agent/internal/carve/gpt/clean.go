@@ -2,6 +2,7 @@ package gpt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/distort-io/distort/modules/agent/internal/carve"
@@ -22,13 +23,22 @@ func (m *Manager) clean(ctx context.Context, d inventory.Drive, e entry) error {
 	if err != nil || blank {
 		return err
 	}
-	return m.erase(ctx, d, e)
+	return m.erasing(d, func(open carve.Eraser) error { return m.erase(ctx, d, open, e) })
+}
+
+// erasing keeps the drive open for zeroing while do runs.
+func (m *Manager) erasing(d inventory.Drive, do func(carve.Eraser) error) error {
+	open, err := m.blocks.Eraser(d.Path)
+	if err != nil {
+		return fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	return errors.Join(do(open), open.Close())
 }
 
 // erase zeroes a whole region, which nobody can have open: the kernel does not
 // know it. The places that isBlank looks at come last: a region of which only a
 // part was zeroed before a kill does not look blank to the next run.
-func (m *Manager) erase(ctx context.Context, d inventory.Drive, e entry) error {
+func (m *Manager) erase(ctx context.Context, d inventory.Drive, open carve.Eraser, e entry) error {
 	probes := probesOf(e)
 	var rest []span
 	for i := 1; i < len(probes); i++ {
@@ -37,7 +47,7 @@ func (m *Manager) erase(ctx context.Context, d inventory.Drive, e entry) error {
 		}
 	}
 	for _, s := range append(rest, probes...) {
-		if err := m.blocks.Zero(ctx, d.Path, s.start, s.size()); err != nil {
+		if err := open.Zero(ctx, s.start, s.size()); err != nil {
 			return fmt.Errorf("drive %q: zero the region of partition %s: %w", d.Serial, e.UUID, err)
 		}
 	}

@@ -58,22 +58,9 @@ func (m *Manager) delete(ctx context.Context, d inventory.Drive, uuid string) er
 	if err := m.hide(ctx, d, e); err != nil {
 		return err
 	}
-	// All of it, whatever it reads like: the next volume is another user's.
-	for e.Size > m.step {
-		tail := entry{UUID: e.UUID, Start: e.end() - m.step, Size: m.step}
-		if err := m.erase(ctx, d, tail); err != nil {
-			return err
-		}
-		if t, e, err = m.resize(ctx, d, t, e, e.Size-m.step); err != nil {
-			return err
-		}
-	}
-	if err := m.erase(ctx, d, e); err != nil {
+	// Open until the entry is gone, or udev would show the kernel the partition again.
+	if err := m.erasing(d, func(open carve.Eraser) error { return m.remove(ctx, d, open, t, &e) }); err != nil {
 		return err
-	}
-	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--quiet", "--delete", "--", d.Path, strconv.Itoa(e.Number))
-	if _, err := m.run.Run(ctx, cmd); err != nil {
-		return fmt.Errorf("drive %q: delete partition %s: %w", d.Serial, uuid, err)
 	}
 	after, err := m.read(ctx, d)
 	if err != nil {
@@ -84,6 +71,29 @@ func (m *Manager) delete(ctx context.Context, d inventory.Drive, uuid string) er
 	}
 	// udev may have read the table again in between and told the kernel.
 	return m.hide(ctx, d, e)
+}
+
+// remove zeroes a partition that the kernel does not know, and takes its entry out of
+// the table. e shrinks as the entry does.
+func (m *Manager) remove(ctx context.Context, d inventory.Drive, open carve.Eraser, t table, e *entry) (err error) {
+	// All of it, whatever it reads like: the next volume is another user's.
+	for e.Size > m.step {
+		tail := entry{UUID: e.UUID, Start: e.end() - m.step, Size: m.step}
+		if err := m.erase(ctx, d, open, tail); err != nil {
+			return err
+		}
+		if t, *e, err = m.resize(ctx, d, t, *e, e.Size-m.step); err != nil {
+			return err
+		}
+	}
+	if err := m.erase(ctx, d, open, *e); err != nil {
+		return err
+	}
+	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--quiet", "--delete", "--", d.Path, strconv.Itoa(e.Number))
+	if _, err := m.run.Run(ctx, cmd); err != nil {
+		return fmt.Errorf("drive %q: delete partition %s: %w", d.Serial, e.UUID, err)
+	}
+	return nil
 }
 
 // hide makes the kernel forget the partition.

@@ -1,6 +1,7 @@
 package gpt_test
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -107,7 +108,11 @@ func (h *host) blank(t *testing.T, d inventory.Drive) {
 	for _, p := range parts {
 		h.forget(t, d, p)
 	}
-	if err := h.blocks.Zero(t.Context(), d.Path, 0, d.SizeBytes); err != nil {
+	open, err := h.blocks.Eraser(d.Path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(open.Zero(t.Context(), 0, d.SizeBytes), open.Close()); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -48,7 +48,7 @@ type Kernel interface {
 type Blocks interface {
 	Number(path string) (inventory.DevNum, error)
 	IsZero(ctx context.Context, path string, offset, length int64) (bool, error)
-	Zero(ctx context.Context, path string, offset, length int64) error
+	Eraser(path string) (carve.Eraser, error)
 }
 
 // Config is what a Manager needs. All fields but Wait and Step are required.

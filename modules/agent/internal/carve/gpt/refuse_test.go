@@ -99,10 +99,19 @@ type sideEffect struct {
 	on func()
 }
 
-func (s sideEffect) Zero(ctx context.Context, path string, offset, length int64) error {
-	err := s.Drive.Zero(ctx, path, offset, length)
-	s.on()
-	return err
+func (s sideEffect) Eraser(path string) (carve.Eraser, error) {
+	open, err := s.Drive.Eraser(path)
+	return eraseAnd{open, s.on}, err
+}
+
+type eraseAnd struct {
+	carve.Eraser
+	on func()
+}
+
+func (e eraseAnd) Zero(ctx context.Context, offset, length int64) error {
+	defer e.on()
+	return e.Eraser.Zero(ctx, offset, length)
 }
 
 func TestZeroingThatDoesNotTakeIsNoticed(t *testing.T) {
