@@ -32,8 +32,8 @@ type Carver interface {
 	// Release gives the drive back when the last partition on it is gone. False says that
 	// it cannot be given back, and stays the backend's.
 	Release(ctx context.Context, serial string) (bool, error)
-	// Forget drops what is remembered of one drive.
-	Forget(serial string)
+	// Doubt has Find read the drive again, whatever is remembered of it.
+	Doubt(serial string)
 	// Survey is Finder.Survey for these partitions.
 	Survey(ctx context.Context) func(s v1alpha1.Slice) (string, error)
 }
@@ -112,10 +112,10 @@ func (l Locators) Survey(ctx context.Context) func(v1alpha1.Slice) (string, erro
 	}
 }
 
-// Forget drops what all backends remember of one drive.
-func (l Locators) Forget(serial string) {
+// Doubt is Carver.Doubt of all backends.
+func (l Locators) Doubt(serial string) {
 	for _, carver := range l {
-		carver.Forget(serial)
+		carver.Doubt(serial)
 	}
 }
 

@@ -43,7 +43,14 @@ type Locator struct {
 	manager carve.VolumeManager
 
 	mu   sync.Mutex
-	seen map[string]map[string]carve.Volume // by serial number and UUID
+	seen map[string]map[string]sighting // by serial number and UUID
+}
+
+// sighting is a partition as its drive's table had it.
+type sighting struct {
+	carve.Volume
+	// doubted: it is good for Survey, which changes nothing, and not for Find.
+	doubted bool
 }
 
 // place names a partition across reboots.
@@ -51,7 +58,7 @@ type place struct{ serial, uuid string }
 
 // NewLocator returns a Locator.
 func NewLocator(drives Drives, manager carve.VolumeManager) *Locator {
-	return &Locator{drives: drives, manager: manager, seen: map[string]map[string]carve.Volume{}}
+	return &Locator{drives: drives, manager: manager, seen: map[string]map[string]sighting{}}
 }
 
 // PartitionUUID is the identity of the partition's slice on its drive: the
@@ -92,16 +99,25 @@ func driveOf(scan inventory.Scan, serial string) (inventory.Drive, error) {
 // ErrSliceMissing says that the drive does not have it.
 func (l *Locator) Find(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) (carve.Volume, error) {
 	at := place{d.Serial, PartitionUUID(p)}
-	if v, ok := l.recall(at); ok {
+	if seen, ok := l.recall(at); ok && !seen.doubted {
 		parts, err := l.drives.Partitions(d.Name)
 		if err != nil {
 			return carve.Volume{}, err
 		}
-		if v, ok = confirm(v, parts); ok {
+		if v, ok := confirm(seen.Volume, parts); ok {
 			return v, nil
 		}
-		l.Forget(d.Serial)
+		l.Doubt(d.Serial)
 	}
+	v, err := l.read(ctx, d, at)
+	if err != nil {
+		l.forget(at)
+	}
+	return v, err
+}
+
+// read finds a partition in the table of its drive.
+func (l *Locator) read(ctx context.Context, d inventory.Drive, at place) (carve.Volume, error) {
 	all, err := l.manager.List(ctx, d)
 	if errors.Is(err, carve.ErrNotInitialised) {
 		return carve.Volume{}, fmt.Errorf("%w: partition %s: drive %q is blank", ErrSliceMissing, at.uuid, d.Serial)
@@ -172,20 +188,26 @@ func sliceOf(p *v1alpha1.NVMePartition) carve.Slice {
 // back that it is gone: another look from here would wait behind every deletion on
 // the same drive.
 func (l *Locator) Delete(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive) error {
-	l.mu.Lock()
-	delete(l.seen[d.Serial], PartitionUUID(p))
-	l.mu.Unlock()
+	l.forget(place{d.Serial, PartitionUUID(p)})
 	return l.manager.Delete(ctx, d, PartitionUUID(p))
 }
 
 // Release implements Carver. The kernel keeps its drives.
 func (l *Locator) Release(context.Context, string) (bool, error) { return true, nil }
 
-// Forget drops what is remembered of one drive, so that its table is read again.
-func (l *Locator) Forget(serial string) {
+// Doubt implements Carver.
+func (l *Locator) Doubt(serial string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	delete(l.seen, serial)
+	for uuid, seen := range l.seen[serial] {
+		l.seen[serial][uuid] = sighting{Volume: seen.Volume, doubted: true}
+	}
+}
+
+func (l *Locator) forget(at place) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.seen[at.serial], at.uuid)
 }
 
 func (l *Locator) remember(serial string, v carve.Volume) {
@@ -195,12 +217,12 @@ func (l *Locator) remember(serial string, v carve.Volume) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.seen[serial] == nil {
-		l.seen[serial] = map[string]carve.Volume{}
+		l.seen[serial] = map[string]sighting{}
 	}
-	l.seen[serial][v.UUID] = v
+	l.seen[serial][v.UUID] = sighting{Volume: v}
 }
 
-func (l *Locator) recall(at place) (carve.Volume, bool) {
+func (l *Locator) recall(at place) (sighting, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	v, ok := l.seen[at.serial][at.uuid]

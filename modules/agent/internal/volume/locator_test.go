@@ -1,6 +1,7 @@
 package volume_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -11,7 +12,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/instant"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
+	"github.com/distort-io/distort/modules/agent/internal/volume/volumetest"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -67,5 +70,24 @@ func TestProgramsOfASliceAreCounted(t *testing.T) {
 	}
 	if got, want := ran(), "blkid wipefs sfdisk partx sfdisk sfdisk"; got != want {
 		t.Errorf("deleting it ran %q, want %q", got, want)
+	}
+}
+
+func TestADoubtedSliceIsBrokenOnlyWhenItsTableSaysSo(t *testing.T) {
+	node := volumetest.NewNode("storage-0", "S1", 1<<30)
+	l, drive := volume.NewLocator(node, node.Boot(t, nil).Manager), node.Scan(t.Context()).Drives[0]
+	p := carved(t, l, drive, "doubted")
+	l.Doubt(drive.Serial)
+	if _, err := l.Survey(t.Context())(p); err != nil {
+		t.Errorf("before the table is read again: %v", err)
+	}
+
+	node.Drive.Export(1) // so that the kernel keeps what the table loses
+	node.Drive.SetGPT(identity.DiskGUID(drive.Serial), 2048, nil)
+	if _, err := l.Find(t.Context(), p, drive); !errors.Is(err, volume.ErrSliceMissing) {
+		t.Errorf("Find = %v, want ErrSliceMissing", err)
+	}
+	if path, err := l.Survey(t.Context())(p); err == nil {
+		t.Errorf("the lost slice is found at %s", path)
 	}
 }

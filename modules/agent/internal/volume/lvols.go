@@ -211,8 +211,8 @@ func (l *Lvols) Release(ctx context.Context, serial string) (bool, error) {
 	return l.host.Release(ctx, serial)
 }
 
-// Forget implements Carver: nothing is remembered.
-func (*Lvols) Forget(string) {}
+// Doubt implements Carver: nothing is remembered.
+func (*Lvols) Doubt(string) {}
 
 // Survey implements Carver: one read of all volumes. One with other limits than it
 // should have is not as it should be: SPDK forgets them when it is started anew.

@@ -64,8 +64,8 @@ func (c *driveCheck) path(p *v1alpha1.NVMePartition) (string, error) {
 	}
 	uuid := PartitionUUID(p)
 	if seen, ok := c.locator.recall(place{d.Serial, uuid}); ok {
-		if seen, ok = confirm(seen, parts); ok {
-			return seen.DevicePath, nil
+		if v, ok := confirm(seen.Volume, parts); ok {
+			return v.DevicePath, nil
 		}
 	}
 	return "", fmt.Errorf("the kernel does not show partition %s of drive %q where it was", uuid, d.Serial)
