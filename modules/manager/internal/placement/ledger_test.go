@@ -397,3 +397,22 @@ func TestWhatIsCachedOfAPartitionIsEnoughToAccountForIt(t *testing.T) {
 		t.Errorf("cached %+v: %v; want no more and no less than %+v", cached, err, locationOf(p))
 	}
 }
+
+// An informer whose watch was broken lists again, and compares by name.
+func TestAPartitionMadeAnewDuringABrokenWatchFreesTheSpaceOfTheOld(t *testing.T) {
+	l := newLedger(fixed, 9*unit)
+	events, empty := handlerOf(l.partitionSeen, l.partitionGone), free(t, l, "d1")
+	old := aPartition("p", 4*unit)
+	old = placed(old, mustPlace(t, l, old), "2")
+	events.OnAdd(old, false)
+	events.OnUpdate(old, old)
+	if got := free(t, l, "d1"); got != empty-4*unit {
+		t.Fatalf("%d bytes are free beside the partition, want %d", got, empty-4*unit)
+	}
+	anew := aPartition("p", unit)
+	anew.UID = "another"
+	events.OnUpdate(old, anew)
+	if got := free(t, l, "d1"); got != empty {
+		t.Errorf("%d bytes are free, want %d", got, empty)
+	}
+}

@@ -45,8 +45,13 @@ func (l *Ledger) Watch(ctx context.Context, source cache.Cache) error {
 
 func handlerOf[T client.Object](seen, gone func(T)) toolscache.ResourceEventHandler {
 	return toolscache.ResourceEventHandlerFuncs{
-		AddFunc:    func(o any) { seen(o.(T)) },
-		UpdateFunc: func(_, o any) { seen(o.(T)) },
+		AddFunc: func(o any) { seen(o.(T)) },
+		UpdateFunc: func(old, o any) {
+			if old.(T).GetUID() != o.(T).GetUID() {
+				gone(old.(T)) // deleted and made anew while the watch was broken
+			}
+			seen(o.(T))
+		},
 		DeleteFunc: func(o any) {
 			if tombstone, missed := o.(toolscache.DeletedFinalStateUnknown); missed {
 				o = tombstone.Obj
