@@ -77,13 +77,14 @@ func TestMissingKubeconfigIsNamed(t *testing.T) {
 	}
 }
 
-func TestProbesAnswer(t *testing.T) {
+func TestProbesAndProfilesAnswer(t *testing.T) {
 	empty(t)
-	address := freeAddress(t)
-	manage(t, func(o *app.Options) { o.HealthProbeBindAddress = address })
-	for _, path := range []string{"/healthz", "/readyz"} {
-		eventually(t, path, func(ctx context.Context) error {
-			request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
+	probes := freeAddress(t)
+	profiles := strings.Replace(probes, "127.0.0.1", "127.0.0.2", 1)
+	manage(t, func(o *app.Options) { o.HealthProbeBindAddress, o.PprofBindAddress = probes, profiles })
+	for _, page := range []string{probes + "/healthz", probes + "/readyz", profiles + "/debug/pprof/heap"} {
+		eventually(t, page, func(ctx context.Context) error {
+			request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+page, nil)
 			if err != nil {
 				return err
 			}
