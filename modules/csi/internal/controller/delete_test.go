@@ -1,6 +1,7 @@
 package controller_test
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -90,6 +91,12 @@ func TestDeleteIsAnsweredWhenTheBackendIsGoneAndNotBefore(t *testing.T) {
 			t.Error("the object was deleted twice")
 		}
 	}
+}
+
+func TestDeleteOutOfTimeNamesTheAgentThatIsAtIt(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{Unexported: func(v1alpha1.Slice) error { return context.DeadlineExceeded }})
+	id := h.created("pvc-1")
+	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded, "not erased yet", controlplanetest.StorageNode)
 }
 
 func TestDeleteOfAVolumeThatHostsAreConnectedToIsRefusedDV10(t *testing.T) {

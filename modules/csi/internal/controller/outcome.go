@@ -63,6 +63,9 @@ func progress(p v1alpha1.Slice) string {
 	if p.GetTargetNode() == "" {
 		return "not placed yet (distort-manager)"
 	}
+	if !p.GetDeletionTimestamp().IsZero() {
+		return fmt.Sprintf("not erased yet (distort-agent on %s)", p.GetTargetNode())
+	}
 	return fmt.Sprintf("not exported yet (distort-agent on %s)", p.GetTargetNode())
 }
 
