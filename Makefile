@@ -140,7 +140,7 @@ jaeger-test: $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a 
 
 .PHONY: bench
 bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10k,100k volumes that are there)
-	go test -run NONE -bench 'Decide|Call' -benchmem ./modules/manager/internal/placement ./modules/nvmeof/spdk/lvol
+	go test -run NONE -bench 'Decide|Place|Call' -benchmem ./modules/manager/internal/placement ./modules/nvmeof/spdk/lvol
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
 

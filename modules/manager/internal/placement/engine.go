@@ -53,6 +53,8 @@ type Node struct {
 	Backends []v1alpha1.TargetBackend
 	// Drives in order of their names.
 	Drives []Drive
+	// Ceiling is that of Drives.
+	Ceiling Ceiling
 	// PoolRefusal is why nothing can be placed on any of its pools; empty when it
 	// can.
 	PoolRefusal Reason
@@ -134,14 +136,20 @@ func (r rank) betterThan(other rank) bool {
 // why.
 func Decide(now time.Time, request Request, nodes []*Node) (chosen Placement, found bool) {
 	var best rank
-	for _, node := range nodes {
-		refused := node.refuses(now, request)
-		if refused != "" {
-			continue
-		}
+	first := roomiest(nodes)
+	for n := range nodes {
+		node := nodes[(first+n)%len(nodes)]
 		preference := slices.Index(request.Topology.Preferred, node.Domain)
 		if preference < 0 {
 			preference = len(request.Topology.Preferred)
+		}
+		top := rank{preference, node.Ceiling.Free - request.Size, node.Ceiling.Near, node.Name, node.Ceiling.Device}
+		if !request.Pool && chosen.Node != "" && !top.betterThan(best) {
+			continue
+		}
+		refused := node.refuses(now, request)
+		if refused != "" {
+			continue
 		}
 		if request.Pool {
 			for i := range node.Pools {

@@ -25,7 +25,7 @@ func aDrive(name string, free int64) Drive {
 func node(name string, drives ...Drive) *Node {
 	return &Node{
 		Name: name, Domain: "default", AliveUntil: now.Add(time.Second),
-		Transports: []v1alpha1.Transport{v1alpha1.TransportTCP}, Backends: []v1alpha1.TargetBackend{v1alpha1.BackendKernel}, Drives: drives,
+		Transports: []v1alpha1.Transport{v1alpha1.TransportTCP}, Backends: []v1alpha1.TargetBackend{v1alpha1.BackendKernel}, Drives: drives, Ceiling: ceilingOf(drives),
 	}
 }
 

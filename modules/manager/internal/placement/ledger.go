@@ -155,6 +155,7 @@ func (l *Ledger) rebuild(name string) Change {
 	for _, device := range l.byNode.names(name) {
 		node.Drives = append(node.Drives, l.describe(l.devices[device], object))
 	}
+	node.Ceiling = ceilingOf(node.Drives)
 	if !known {
 		l.snapshot = slices.Insert(l.snapshot, at, node)
 		return difference(&Node{}, node)
@@ -179,6 +180,7 @@ func (l *Ledger) rebuildDrive(device *v1alpha1.NVMeDevice) Change {
 	}
 	before := node.Drives[i]
 	node.Drives[i] = l.describe(device, l.nodes[name])
+	node.Ceiling = ceilingOf(node.Drives)
 	return driveDifference(node, false, &before, &node.Drives[i])
 }
 

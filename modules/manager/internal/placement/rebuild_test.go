@@ -113,3 +113,32 @@ func BenchmarkSeen(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkPlace decides for a partition, counts it on its drive and forgets it again, in
+// a Ledger with 1,000 nodes, 24 drives in each and 100,000 partitions (design.md §9).
+func BenchmarkPlace(b *testing.B) {
+	const nodes, drives, partitions = 1000, 24, 100_000
+	l := newLedger(fixed)
+	var places []*Placement
+	for n := range nodes {
+		node := fmt.Sprintf("n%d", n)
+		l.nodeSeen(aNode(node))
+		l.leaseSeen(aLease(node, now))
+		for d := range drives {
+			device := aDevice(fmt.Sprintf("%s-d%d", node, d), node, 1000*unit)
+			l.deviceSeen(device)
+			l.claimSeen(aClaim(device.Name, node))
+			places = append(places, &Placement{DriveID: driveOf(device), Claim: *device.Status.ClaimRef})
+		}
+	}
+	for i := range partitions {
+		l.partitionSeen(placed(aPartition(fmt.Sprintf("p%d", i), int64(1+i%7)*unit), places[i%len(places)], "1"))
+	}
+	p := aPartition("new", unit)
+	for b.Loop() {
+		if attempt := l.Place(p, nil); decidedDevice(l, p) == "" {
+			b.Fatalf("nothing is decided: %+v", attempt)
+		}
+		l.partitionGone(p)
+	}
+}
