@@ -69,7 +69,8 @@ type VolumeManager interface {
 	List(ctx context.Context, d inventory.Drive) ([]Volume, error)
 	// Create makes sure that the slice exists with exactly its size, and returns it
 	// with a device node that is there. A region that is not blank is zeroed before
-	// it becomes a volume; an existing volume's data is never touched.
+	// it becomes a volume; an existing volume's data is never touched. A drive that Init
+	// has not prepared is refused with ErrNotInitialised.
 	Create(ctx context.Context, d inventory.Drive, s Slice) (Volume, error)
 	// Grow makes sure that the volume has at least the slice's size, in place and
 	// while it is in use, and returns it; a larger one stays as it is. It refuses

@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/distort-io/distort/modules/agent/internal/carve/carvetest"
 	"github.com/distort-io/distort/modules/agent/internal/instant"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
@@ -46,11 +45,10 @@ func TestADeletionCastsNoDoubtOnTheOtherSlicesOfTheDrive(t *testing.T) {
 	}
 }
 
-// The fake's udev shows the kernel a partition again when the drive is closed before
-// the entry is gone; that would take a second partx.
 func TestProgramsOfASliceAreCounted(t *testing.T) {
-	d := carvetest.NewDrive("FAKE0001", 1<<30)
-	l, before := volume.NewLocator(nil, d.Manager(t)), 0
+	node := volumetest.NewNode("storage-0", "S1", 1<<30)
+	d := node.Drive
+	l, before := volume.NewLocator(node, d.Manager(t)), 0
 	ran := func() string {
 		var names []string
 		for _, c := range d.Runner().Calls()[before:] {
@@ -59,7 +57,7 @@ func TestProgramsOfASliceAreCounted(t *testing.T) {
 		before += len(names)
 		return strings.Join(names, " ")
 	}
-	carved(t, l, d.Inventory(), "first")
+	first := carved(t, l, d.Inventory(), "first")
 	ran()
 	p := carved(t, l, d.Inventory(), "second")
 	if got, want := ran(), "blkid wipefs sfdisk sfdisk sfdisk partx"; got != want {
@@ -70,6 +68,10 @@ func TestProgramsOfASliceAreCounted(t *testing.T) {
 	}
 	if got, want := ran(), "blkid wipefs sfdisk partx sfdisk sfdisk"; got != want {
 		t.Errorf("deleting it ran %q, want %q", got, want)
+	}
+	_, err := l.Find(t.Context(), first, d.Inventory())
+	if got := ran(); err != nil || got != "" {
+		t.Errorf("finding its sibling ran %q, want nothing: %v", got, err)
 	}
 }
 

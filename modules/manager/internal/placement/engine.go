@@ -53,7 +53,7 @@ type Node struct {
 	Backends []v1alpha1.TargetBackend
 	// Drives in order of their names.
 	Drives []Drive
-	// Ceiling is that of Drives.
+	// Ceiling is ceilingOf(Drives); whoever changes those sets it anew.
 	Ceiling Ceiling
 	// PoolRefusal is why nothing can be placed on any of its pools; empty when it
 	// can.

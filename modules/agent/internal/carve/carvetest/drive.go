@@ -191,11 +191,8 @@ type eraser struct {
 	path  string
 }
 
-// Close implements carve.Eraser, with what udev does then.
-func (e eraser) Close() error {
-	e.drive.Reread()
-	return nil
-}
+// Close implements carve.Eraser.
+func (eraser) Close() error { return nil }
 
 // Zero implements carve.Eraser. It counts as a call of the Runner, so that a kill can
 // fall on it.

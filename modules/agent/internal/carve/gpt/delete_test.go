@@ -1,0 +1,48 @@
+package gpt_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/distort-io/distort/modules/agent/internal/carve"
+	"github.com/distort-io/distort/modules/agent/internal/carve/carvetest"
+	"github.com/distort-io/distort/modules/agent/internal/carve/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/media"
+)
+
+// watched is a drive that notes what udev would find: the number of entries in its table
+// each time that an eraser is closed.
+type watched struct {
+	*carvetest.Drive
+	entries []int
+}
+
+func (w *watched) Eraser(path string) (carve.Eraser, error) {
+	open, err := w.Drive.Eraser(path)
+	return watchedEraser{open, w}, err
+}
+
+type watchedEraser struct {
+	carve.Eraser
+	drive *watched
+}
+
+func (e watchedEraser) Close() error {
+	e.drive.entries = append(e.drive.entries, len(e.drive.Entries()))
+	return e.Eraser.Close()
+}
+
+func TestDeleteClosesTheDriveOnceWhenTheEntryIsGone(t *testing.T) {
+	d := &watched{Drive: carvetest.NewDrive("FAKE0001", 1<<30)}
+	_, v := deletable(t, d.Drive, func() {})
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d, Step: carvetest.Step})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := m.Delete(t.Context(), d.Inventory(), v.UUID); err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Equal(d.entries, []int{0}) {
+		t.Errorf("the drive was closed with %v entries, want once with none", d.entries)
+	}
+}
