@@ -21,7 +21,12 @@ WORKSPACE := $(MODULES:%=modules/%) e2e hack/tools
 GO_TEST_FLAGS ?= -race
 CHART := charts/distort
 
-export CGO_ENABLED ?= 1
+# Lab, tools, images and the lab's sidecars are compiled with one set of flags, so that
+# Go's cache holds each package once. Only the race detector needs cgo.
+export CGO_ENABLED := 0
+export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
+RACE := $(if $(findstring -race,$(GO_TEST_FLAGS)),CGO_ENABLED=1)
+GO_TEST := $(RACE) go test $(GO_TEST_FLAGS)
 
 ##@ General
 
@@ -55,9 +60,9 @@ lab-status: ## Show what of the lab is running
 build: ## Build the programs into bin/
 	@for m in manager agent csi; do \
 	  echo "build bin/distort-$$m"; \
-	  CGO_ENABLED=0 go build -trimpath -o $(BIN)/ ./modules/$$m/cmd/distort-$$m; \
+	  go build -o $(BIN)/ ./modules/$$m/cmd/distort-$$m; \
 	done
-	CGO_ENABLED=0 go build -trimpath -o $(BIN)/ ./modules/nvmeof/cmd/nvmeofctl ./modules/manager/cmd/kubectl-distort
+	go build -o $(BIN)/ ./modules/nvmeof/cmd/nvmeofctl ./modules/manager/cmd/kubectl-distort
 
 .PHONY: generate
 generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copy of them, and docs/reference
@@ -115,7 +120,7 @@ lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
 .PHONY: unit
 unit: $(BIN)/gotestsum ## Run the tests of every module with the race detector
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/unit.json -- \
+	KUBEBUILDER_ASSETS=$$assets $(RACE) $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/unit.json -- \
 	  $(GO_TEST_FLAGS) -timeout 40m $(WORKSPACE:%=./%/...)
 	awk -f hack/crash-points.awk $(BIN)/unit.json
 
@@ -125,18 +130,18 @@ fence-model: ## Check the attachment protocol exhaustively, deeper than make tes
 
 .PHONY: conformance
 conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and a real nvmf_tgt where there is one
-	go test $(GO_TEST_FLAGS) -count=1 -v -run 'Conforms|TestReal|TestFakeAnswers' \
+	$(GO_TEST) -count=1 -v -run 'Conforms|TestReal|TestFakeAnswers' \
 	  ./modules/nvmeof/kernel ./modules/nvmeof/spdk/... ./modules/nvmeof/nvmeoftest/spdkfake
 
 .PHONY: trace-test
 trace-test: ## Take a volume through its life with the real programs and check their spans (part of make test)
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -v ./e2e/traces
+	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -v ./e2e/traces
 
 .PHONY: jaeger-test
 jaeger-test: $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$< go test $(GO_TEST_FLAGS) -count=1 -v -run Jaeger ./e2e/traces
+	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$< $(GO_TEST) -count=1 -v -run Jaeger ./e2e/traces
 
 .PHONY: bench
 bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10k,100k volumes that are there)
@@ -151,7 +156,7 @@ bench-data: ## Measure in the lab a volume beside one made by hand, and staging 
 .PHONY: page-test
 page-test: ## Look at the trace page of the demo in a headless Chromium (part of make test)
 	go run ./e2e/cmd/lab prepare --only browser
-	DISTORT_CHROMIUM=chromium-headless-shell go test $(GO_TEST_FLAGS) -count=1 -v -run InABrowser ./e2e/internal/otlp
+	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/otlp
 
 .PHONY: pictures
 pictures: ## Make docs/traces.png of the page that the last make demo left
@@ -163,7 +168,7 @@ pictures: ## Make docs/traces.png of the page that the last make demo left
 .PHONY: docs-test
 docs-test: ## Check the commands and manifests of docs: names, kinds, rules, and the tutorial beside the demo (part of make test)
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -v -run 'Pages|Exist|Document|Tutorial|Manifests|Link|Reference' \
+	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -v -run 'Pages|Exist|Document|Tutorial|Manifests|Link|Reference' \
 	  ./e2e/docs ./e2e/apiserver ./e2e/internal/repo ./hack/tools/internal/reference ./modules/csi/internal/request
 
 .PHONY: site
@@ -174,13 +179,13 @@ site: ## Make a site of docs, with navigation and search, in dist/site
 .PHONY: csi-sanity
 csi-sanity: ## Run csi-sanity against distort-csi (part of make test)
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -v -run TestSanity ./modules/csi/internal/app
+	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -v -run TestSanity ./modules/csi/internal/app
 
 .PHONY: crash-points
 crash-points: ## Kill agent and manager at every effect of every flow: points, leaks, double uses
 	@assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	log=$$(mktemp); trap 'rm -f "$$log"' EXIT; failed=0; \
-	KUBEBUILDER_ASSETS=$$assets go test $(GO_TEST_FLAGS) -count=1 -timeout 30m -v -run '^TestCrashPoints' \
+	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -timeout 30m -v -run '^TestCrashPoints' \
 	  ./modules/agent/... ./modules/manager/... >"$$log" 2>&1 || failed=1; \
 	[ $$failed = 0 ] || grep -E '^ *(--- FAIL|FAIL|[a-z_]+_test\.go:)|panic' "$$log" || cat "$$log"; \
 	awk -f hack/crash-points.awk "$$log" || failed=1; \
@@ -199,7 +204,7 @@ standalone-test: ## As standalone, and run the tests too
 chart-test: $(BIN)/helm $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server, and fire its alerts
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool \
-	  go test $(GO_TEST_FLAGS) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
+	  $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
 
 ##@ Release
 
