@@ -42,6 +42,11 @@ help: ## List the targets
 demo: ## A PVC becomes a mounted NVMe-oF volume in a lab of virtual machines (KEEP=1 keeps it)
 	go run ./e2e/cmd/lab demo
 
+# Only the values go to the standard output.
+.PHONY: images
+images: ## Build the images and print their Helm values (REGISTRY=host/path pushes, OUTPUT=dir writes archives; PLATFORMS=, REFRESH=1)
+	@go run ./hack/tools/cmd/images --registry="$(REGISTRY)" --output="$(OUTPUT:~/%=$(HOME)/%)" --platforms="$(PLATFORMS)" $(if $(REFRESH),--refresh-bases)
+
 .PHONY: e2e
 e2e: ## Run the lab's whole suite (SUITES=cluster,mainflow: some of it)
 	go run ./e2e/cmd/lab e2e $(if $(SUITES),--suites=$(SUITES))

@@ -1,0 +1,89 @@
+// Package imagescmd is the command line of cmd/images.
+package imagescmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/mod/semver"
+
+	"github.com/distort-io/distort/hack/tools/internal/baselayer"
+	"github.com/distort-io/distort/hack/tools/internal/images"
+)
+
+// archiveRegistry names the images in archives unless the user names them. No such registry exists.
+const archiveRegistry = "distort.local"
+
+type flags struct {
+	registry, output, source, platforms, release string
+	modules                                      []string
+	basesOnly, refreshBases                      bool
+}
+
+// New is the root command.
+func New() *cobra.Command {
+	var f flags
+	cmd := &cobra.Command{
+		Use:   "images (--registry HOST/PATH | --output DIR)",
+		Short: "Build the images of a checkout and print their Helm values",
+		Long: `Build the images of a checkout and print their Helm values.
+
+The bases are Debian packages from DEBIAN_MIRROR, verified with DEBIAN_KEYRING and
+cached in ${DISTORT_CACHE:-~/.cache/distort}/images.`,
+		Args:          cobra.NoArgs,
+		SilenceUsage:  true,
+		SilenceErrors: true,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			builder, err := f.builder(cmd.ErrOrStderr())
+			if err != nil {
+				return err
+			}
+			if f.basesOnly {
+				return builder.FillBases(cmd.Context())
+			}
+			values, err := builder.Build(cmd.Context())
+			if err != nil {
+				return err
+			}
+			_, err = cmd.OutOrStdout().Write(values)
+			return err
+		},
+	}
+	set := cmd.Flags()
+	set.StringVar(&f.registry, "registry", "", "push to this `HOST[:PORT][/PATH]`, with http:// before it for plain HTTP; with --output, only name the images so (default there: "+archiveRegistry+")")
+	set.StringVar(&f.output, "output", "", "push nothing, and write OCI archives and values.yaml to this `DIR`")
+	set.StringVar(&f.source, "source", ".", "compile the programs of the checkout in this `DIR`")
+	set.StringVar(&f.platforms, "platforms", "", "build for this `LIST` of linux/amd64 and linux/arm64 (default: the host's architecture)")
+	set.StringSliceVar(&f.modules, "modules", nil, "build only this `LIST` of manager, agent and csi")
+	set.StringVar(&f.release, "release", "", "publish this `VERSION`: tag the images with it, attach SBOMs, and keep its bases in the registry")
+	set.BoolVar(&f.basesOnly, "bases-only", false, "only download the bases into the cache")
+	set.BoolVar(&f.refreshBases, "refresh-bases", false, "replace the cached bases with today's Debian packages")
+	return cmd
+}
+
+func (f flags) builder(log io.Writer) (images.Builder, error) {
+	b := images.Builder{Source: f.source, Output: f.output, Release: f.release, RefreshBases: f.refreshBases, Log: log}
+	switch {
+	case f.registry == "" && f.output == "" && !f.basesOnly:
+		return b, errors.New("the images have no destination: set REGISTRY=registry.example.com/team (--registry) to push them, or OUTPUT=DIR (--output) to write archives")
+	case f.release != "" && f.output != "":
+		return b, errors.New("--release needs a registry and cannot be combined with --output")
+	case f.release != "" && semver.Canonical(f.release) != f.release:
+		return b, fmt.Errorf("--release %q is not a version such as v0.1.0", f.release)
+	}
+	var err error
+	if b.Registry, err = images.ParseRegistry(cmp.Or(f.registry, archiveRegistry)); err != nil {
+		return b, err
+	}
+	if b.Architectures, err = images.ParsePlatforms(f.platforms); err != nil {
+		return b, err
+	}
+	if b.Recipes, err = images.SelectRecipes(f.modules); err != nil {
+		return b, err
+	}
+	b.Bases, err = baselayer.CacheFromEnvironment(log)
+	return b, err
+}
