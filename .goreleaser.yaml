@@ -1,9 +1,9 @@
 # One configuration for every module's train. MODULE names the module that is
 # released (nvmeof, manager, agent, csi) at its version of versions.yaml; api has no
 # program, its release is its tag. hack/publish runs goreleaser with it, under a local
-# tag vX.Y.Z, as goreleaser reads no prefixed one. `make release-rehearsal` tries all
-# trains; `make verify` compares this file with versions.yaml, the chart and the
-# programs that there are.
+# tag vX.Y.Z, as goreleaser reads no prefixed one. It builds archives only: images come
+# from hack/tools/cmd/images. `make release-rehearsal` tries all trains; `make verify`
+# compares this file with the programs that there are.
 version: 2
 project_name: distort
 
@@ -65,46 +65,6 @@ builds:
     goos: [linux]
     goarch: [amd64, arm64]
     skip: '{{ ne .Env.MODULE "csi" }}'
-
-# A base has the tools that its program runs (hack/base-layer). Names of images take no
-# template: hack/publish fills them in.
-kos:
-  - id: distort-manager
-    build: distort-manager
-    repositories: ["@REGISTRY@/distort-manager"]
-    base_image: "@BASE@"
-    user: "65532:65532"
-    tags: ["v{{ .Version }}"]
-    bare: true
-    sbom: spdx
-    platforms: [linux/amd64, linux/arm64]
-    creation_time: "{{ .CommitTimestamp }}"
-    ko_data_creation_time: "{{ .CommitTimestamp }}"
-    disable: '{{ ne .Env.MODULE "manager" }}'
-  - id: distort-agent
-    build: distort-agent
-    repositories: ["@REGISTRY@/distort-agent"]
-    base_image: "@BASE@"
-    user: "0:0"
-    tags: ["v{{ .Version }}"]
-    bare: true
-    sbom: spdx
-    platforms: [linux/amd64, linux/arm64]
-    creation_time: "{{ .CommitTimestamp }}"
-    ko_data_creation_time: "{{ .CommitTimestamp }}"
-    disable: '{{ ne .Env.MODULE "agent" }}'
-  - id: distort-csi
-    build: distort-csi
-    repositories: ["@REGISTRY@/distort-csi"]
-    base_image: "@BASE@"
-    user: "0:0"
-    tags: ["v{{ .Version }}"]
-    bare: true
-    sbom: spdx
-    platforms: [linux/amd64, linux/arm64]
-    creation_time: "{{ .CommitTimestamp }}"
-    ko_data_creation_time: "{{ .CommitTimestamp }}"
-    disable: '{{ ne .Env.MODULE "csi" }}'
 
 archives:
   - formats: [tar.gz]

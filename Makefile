@@ -233,7 +233,7 @@ release-publish: $(RELEASE_TOOLS) $(BIN)/helm ## Publish TAG, which exists and i
 	PATH=$(BIN):$$PATH hack/publish $(TAG)
 
 .PHONY: release-rehearsal
-release-rehearsal: $(RELEASE_TOOLS) $(BIN)/helm ## Release every train of HEAD to a registry on the loopback, check what came out, and leave it in dist/
+release-rehearsal: $(RELEASE_TOOLS) $(BIN)/helm ## Release every train of HEAD to a registry on the loopback, check what came out, and leave it in dist/ (REHEARSAL_PLATFORMS=linux/amd64: one platform)
 	PATH=$(BIN):$$PATH hack/rehearse
 
 ##@ Tools

@@ -29,6 +29,10 @@ func (b Builder) compile(ctx context.Context, recipe Recipe, arch, dir string) (
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", stamp, "-ldflags", "-s -w", "-o", program, "./cmd/"+recipe.Name())
 	cmd.Dir = filepath.Join(b.Source, "modules", recipe.Module)
 	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
+	if b.Release == "" {
+		// The source's own workspace, whichever one the caller is in.
+		cmd.Env = append(cmd.Env, "GOWORK=auto")
+	}
 	cmd.Stdout, cmd.Stderr = b.Log, b.Log
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("compile %s for linux/%s: %w", recipe.Name(), arch, err)

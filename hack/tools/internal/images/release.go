@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"os/exec"
+	"slices"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
@@ -27,7 +28,9 @@ func (b Builder) releaseBases(ctx context.Context, recipe Recipe) ([]v1.Image, e
 		return nil, err
 	}
 	tag := repository.Tag(b.Release)
-	if _, err = remote.Head(tag, remoteOptions(ctx)...); statusOf(err) == http.StatusNotFound {
+	// Some registries deny access to a repository that does not exist yet.
+	_, err = remote.Head(tag, remoteOptions(ctx)...)
+	if slices.Contains([]int{http.StatusNotFound, http.StatusForbidden, http.StatusUnauthorized}, statusOf(err)) {
 		err = b.pushBases(ctx, recipe)
 	}
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/distort-io/distort/hack/tools/internal/images"
 	"github.com/distort-io/distort/hack/tools/internal/repo"
 )
 
@@ -108,40 +109,25 @@ func (b build) check(name, module string, say func(string, ...any)) {
 // other is the template that is true while another module is released.
 func other(module string) string { return fmt.Sprintf("{{ ne .Env.MODULE %q }}", module) }
 
-// checkImages compares the images with those of the chart.
+// checkImages compares the images that a release pushes with those of the chart.
 func (f facts) checkImages(say func(string, ...any)) {
-	made := map[string]image{}
-	for _, i := range f.config.Kos {
-		for _, name := range i.Repositories {
-			made[strings.Replace(name, "@REGISTRY@/", registry, 1)] = i
-		}
-	}
-	for module, used := range f.chart.images() {
-		if want := f.versions["modules/"+module]; used.Tag != want {
-			say("%s/values.yaml: images.%s.tag is %q, %s says %q", chartDir, module, used.Tag, versionsFile, want)
-		}
-		i, ok := made[used.Repository]
+	unbuilt := f.chart.images()
+	for _, recipe := range images.Recipes() {
+		used, ok := unbuilt[recipe.Module]
 		if !ok {
-			say("%s: nothing makes %s, which the chart uses", configFile, used.Repository)
+			say("%s/values.yaml: no component uses the image %s", chartDir, recipe.Name())
 			continue
 		}
-		delete(made, used.Repository)
-		program := "distort-" + module
-		if i.ID != program || i.Build != program {
-			say("%s: image %s is not made of %s", configFile, used.Repository, program)
+		delete(unbuilt, recipe.Module)
+		if want := f.versions["modules/"+recipe.Module]; used.Tag != want {
+			say("%s/values.yaml: images.%s.tag is %q, %s says %q", chartDir, recipe.Module, used.Tag, versionsFile, want)
 		}
-		if i.Disable != other(module) {
-			say("%s: image %s: disable is %q, want %q", configFile, i.ID, i.Disable, other(module))
-		}
-		if !slices.Equal(i.Tags, []string{"v{{ .Version }}"}) {
-			say("%s: image %s has tags %v, want its exact version alone", configFile, i.ID, i.Tags)
-		}
-		if !slices.Equal(i.Platforms, []string{"linux/amd64", "linux/arm64"}) || i.SBOM == "" || i.SBOM == "none" {
-			say("%s: image %s: want linux/amd64 and linux/arm64 and an SBOM", configFile, i.ID)
+		if want := registry + recipe.Name(); used.Repository != want {
+			say("%s/values.yaml: nothing makes %s, a release pushes %s", chartDir, used.Repository, want)
 		}
 	}
-	for repository, i := range made {
-		say("%s: image %s (%s) is used by no component of the chart", configFile, i.ID, repository)
+	for module, used := range unbuilt {
+		say("%s/values.yaml: nothing makes %s, module %s has no image", chartDir, used.Repository, module)
 	}
 }
 

@@ -24,7 +24,6 @@ const (
 // config is what this package reads of .goreleaser.yaml.
 type config struct {
 	Builds   []build        `json:"builds"`
-	Kos      []image        `json:"kos"`
 	SBOMs    []any          `json:"sboms"`
 	Checksum map[string]any `json:"checksum"`
 }
@@ -39,17 +38,6 @@ type build struct {
 	GOOS   []string `json:"goos"`
 	GOARCH []string `json:"goarch"`
 	Skip   string   `json:"skip"`
-}
-
-// image is an entry of kos.
-type image struct {
-	ID           string   `json:"id"`
-	Build        string   `json:"build"`
-	Repositories []string `json:"repositories"`
-	Tags         []string `json:"tags"`
-	Platforms    []string `json:"platforms"`
-	SBOM         string   `json:"sbom"`
-	Disable      string   `json:"disable"`
 }
 
 // chart is what this package reads of Chart.yaml and values.yaml.
