@@ -6,10 +6,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 CONTROLLER_GEN_VERSION := v0.23.0
-GOLANGCI_LINT_VERSION := v2.12.2
-HELM_VERSION := v3.22.0
 GOTESTSUM_VERSION := v1.13.0
-PROMTOOL_VERSION := v0.316.0
 GORELEASER_VERSION := v2.15.1
 SYFT_VERSION := v1.57.2
 CRANE_VERSION := v0.21.6
@@ -28,6 +25,11 @@ export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
 RACE := $(if $(findstring -race,$(GO_TEST_FLAGS)),CGO_ENABLED=1)
 GO_TEST := $(RACE) go test $(GO_TEST_FLAGS)
 
+# The version of Kubernetes in the lab and in the tests with an API server.
+ifdef KUBERNETES
+export DISTORT_KUBERNETES := $(KUBERNETES)
+endif
+
 ##@ General
 
 .PHONY: help
@@ -39,8 +41,8 @@ help: ## List the targets
 ##@ The main job
 
 .PHONY: demo
-demo: ## A PVC becomes a mounted NVMe-oF volume in a lab of virtual machines (KEEP=1 keeps it)
-	go run ./e2e/cmd/lab demo
+demo: preflight $(BIN)/lab ## A PVC becomes a mounted NVMe-oF volume in a lab of virtual machines (KEEP=1 keeps it)
+	$(BIN)/lab demo
 
 # Only the values go to the standard output.
 .PHONY: images
@@ -48,16 +50,22 @@ images: ## Build the images and print their Helm values (REGISTRY=host/path push
 	@go run ./hack/tools/cmd/images --registry="$(REGISTRY)" --output="$(OUTPUT:~/%=$(HOME)/%)" --platforms="$(PLATFORMS)" $(if $(REFRESH),--refresh-bases)
 
 .PHONY: e2e
-e2e: ## Run the lab's whole suite (SUITES=cluster,mainflow: some of it)
-	go run ./e2e/cmd/lab e2e $(if $(SUITES),--suites=$(SUITES))
+e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some of them; KUBERNETES=1.31: on that version)
+	$(BIN)/lab e2e $(if $(SUITES),--suites=$(SUITES))
 
 .PHONY: lab-up lab-down lab-status
-lab-up: ## Start the lab with DISTORT installed and leave it running
-	go run ./e2e/cmd/lab up
-lab-down: ## Stop the lab
-	go run ./e2e/cmd/lab down
-lab-status: ## Show what of the lab is running
-	go run ./e2e/cmd/lab status
+lab-up: preflight $(BIN)/lab ## Start the lab with DISTORT installed and leave it running; bin/ gets lab, kubectl and helm (STORAGE_NODES=2)
+	$(BIN)/lab up $(if $(STORAGE_NODES),--storage-nodes=$(STORAGE_NODES))
+lab-down: $(BIN)/lab ## Stop the lab
+	$(BIN)/lab down
+lab-status: $(BIN)/lab ## Show what of the lab is running
+	$(BIN)/lab status
+
+.PHONY: preflight $(BIN)/lab
+preflight:
+	@go run ./e2e/cmd/preflight
+$(BIN)/lab:
+	@hack/retry go build -o $@ ./e2e/cmd/lab
 
 ##@ Development
 
@@ -67,6 +75,7 @@ build: ## Build the programs into bin/
 	  echo "build bin/distort-$$m"; \
 	  go build -o $(BIN)/ ./modules/$$m/cmd/distort-$$m; \
 	done
+	@rm -f $(BIN)/kubectl-distort # may be a link into the lab's cache
 	go build -o $(BIN)/ ./modules/nvmeof/cmd/nvmeofctl ./modules/manager/cmd/kubectl-distort
 
 .PHONY: generate
@@ -206,10 +215,11 @@ standalone-test: ## As standalone, and run the tests too
 	KUBEBUILDER_ASSETS=$$assets go run ./hack/tools/cmd/modules standalone
 
 .PHONY: chart-test
-chart-test: $(BIN)/helm $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server, and fire its alerts
+chart-test: $(BIN)/helm $(BIN)/helm4 $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server with Helm 3 and 4, and fire its alerts
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool \
-	  $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
+	  $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts; \
+	KUBEBUILDER_ASSETS=$$assets DISTORT_HELM=$(BIN)/helm4 $(GO_TEST) -count=1 -timeout 20m ./e2e/chart
 
 ##@ Release
 
@@ -243,18 +253,20 @@ define tool
 $(BIN)/$(1): $(BIN)/.$(1)-$(3)
 $(BIN)/.$(1)-$(3):
 	@mkdir -p $(BIN) && rm -f $(BIN)/.$(1)-*
-	GOWORK=off CGO_ENABLED=0 GOFLAGS="-trimpath $(4)" GOBIN=$(BIN) hack/retry go install $(2)@$(3)
+	GOWORK=off GOBIN=$(BIN) hack/retry go install $(2)@$(3)
 	@touch $$@
 endef
 $(eval $(call tool,controller-gen,sigs.k8s.io/controller-tools/cmd/controller-gen,$(CONTROLLER_GEN_VERSION)))
-$(eval $(call tool,golangci-lint,github.com/golangci/golangci-lint/v2/cmd/golangci-lint,$(GOLANGCI_LINT_VERSION)))
-$(eval $(call tool,helm,helm.sh/helm/v3/cmd/helm,$(HELM_VERSION)))
 $(eval $(call tool,gotestsum,gotest.tools/gotestsum,$(GOTESTSUM_VERSION)))
 $(eval $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2,$(GORELEASER_VERSION)))
 $(eval $(call tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION)))
 $(eval $(call tool,crane,github.com/google/go-containerregistry/cmd/crane,$(CRANE_VERSION)))
-# Without service discovery, which is most of Prometheus and nothing of promtool's tests.
-$(eval $(call tool,promtool,github.com/prometheus/prometheus/cmd/promtool,$(PROMTOOL_VERSION),-tags=remove_all_sd))
+
+# These come built from conda-forge or Debian, or are compiled, into the lab's cache.
+PREPARED := $(addprefix $(BIN)/,golangci-lint helm helm4 promtool)
+.PHONY: $(PREPARED)
+$(PREPARED): $(BIN)/%: $(BIN)/lab
+	@dir=$$($< prepare --only $* --print); ln -sf "$$dir/$(*:helm4=helm)" $@
 
 # go install refuses the replace line of Jaeger's go.mod: it is built as another module's tool.
 $(BIN)/jaeger-%:
@@ -269,7 +281,7 @@ fetch: ## Fetch the Go modules that building and testing need, again when the ne
 	@hack/retry go list -deps -test -f '{{with ""}}{{end}}' $(WORKSPACE:%=./%/...)
 
 .PHONY: tools
-tools: $(BIN)/controller-gen $(BIN)/golangci-lint $(BIN)/helm $(BIN)/gotestsum $(BIN)/promtool ## Install the tools into bin/
+tools: $(PREPARED) $(BIN)/controller-gen $(BIN)/gotestsum ## Install the tools into bin/
 
 .PHONY: clean
 clean: ## Remove bin/ (downloads and the lab's cache stay)

@@ -1,9 +1,6 @@
-# Values of charts/distort in the lab: images that are already in the guests,
-# built from this checkout (see e2e/internal/prepare).
+# Values of charts/distort in the lab. Its images are in the nodes before they boot; the
+# product's are named by a second file, which `make images` writes.
 images:
-  manager: {repository: distort.local/distort-manager, tag: dev}
-  agent: {repository: distort.local/distort-agent, tag: dev}
-  csi: {repository: distort.local/distort-csi, tag: dev}
   provisioner: {repository: distort.local/csi-provisioner, tag: v5.3.0}
   attacher: {repository: distort.local/csi-attacher, tag: v4.13.0}
   resizer: {repository: distort.local/csi-resizer, tag: v1.14.0}

@@ -1,5 +1,5 @@
-// Command hyperkube is kube-apiserver, kube-controller-manager, kube-scheduler
-// and kubelet in one binary, for the lab and for envtest. The component is
+// Command hyperkube is kube-apiserver, kube-controller-manager, kube-scheduler,
+// kubelet and kubectl in one binary, for the lab and for envtest. The component is
 // chosen by the name the binary is called by, or by the first argument.
 package main
 
@@ -13,6 +13,8 @@ import (
 	"k8s.io/component-base/cli"
 	_ "k8s.io/component-base/metrics/prometheus/clientgo"
 	_ "k8s.io/component-base/metrics/prometheus/version"
+	kubectl "k8s.io/kubectl/pkg/cmd"
+	kubectlutil "k8s.io/kubectl/pkg/cmd/util"
 	apiserver "k8s.io/kubernetes/cmd/kube-apiserver/app"
 	controllermanager "k8s.io/kubernetes/cmd/kube-controller-manager/app"
 	scheduler "k8s.io/kubernetes/cmd/kube-scheduler/app"
@@ -26,6 +28,7 @@ var components = map[string]func() *cobra.Command{
 	"kube-controller-manager": controllermanager.NewControllerManagerCommand,
 	"kube-scheduler":          func() *cobra.Command { return scheduler.NewSchedulerCommand() },
 	"kubelet":                 func() *cobra.Command { return kubelet.NewKubeletCommand(context.Background()) },
+	"kubectl":                 kubectl.NewDefaultKubectlCommand,
 }
 
 func main() {
@@ -36,8 +39,13 @@ func main() {
 	}
 	construct, ok := components[name]
 	if !ok {
-		fmt.Fprintln(os.Stderr, "usage: hyperkube kube-apiserver|kube-controller-manager|kube-scheduler|kubelet [flags]")
+		fmt.Fprintln(os.Stderr, "usage: hyperkube kube-apiserver|kube-controller-manager|kube-scheduler|kubelet|kubectl [flags]")
 		os.Exit(2)
+	}
+	if name == "kubectl" {
+		// kubectl words its own errors, and exits with the code of a remote command.
+		kubectlutil.CheckErr(cli.RunNoErrOutput(construct()))
+		return
 	}
 	os.Exit(cli.Run(construct()))
 }

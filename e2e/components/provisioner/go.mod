@@ -3,11 +3,6 @@ module github.com/distort-io/distort/e2e/components/provisioner
 go 1.26.0
 
 require (
-	github.com/kubernetes-csi/external-provisioner/v5 v5.3.0
-	github.com/kubernetes-csi/external-resizer v1.14.0
-)
-
-require (
 	github.com/beorn7/perks v1.0.1 // indirect
 	github.com/blang/semver/v4 v4.0.0 // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
@@ -16,7 +11,7 @@ require (
 	github.com/emicklei/go-restful/v3 v3.12.2 // indirect
 	github.com/evanphx/json-patch/v5 v5.9.11 // indirect
 	github.com/fxamacker/cbor/v2 v2.8.0 // indirect
-	github.com/go-logr/logr v1.4.2 // indirect
+	github.com/go-logr/logr v1.4.4 // indirect
 	github.com/go-logr/stdr v1.2.2 // indirect
 	github.com/go-logr/zapr v1.3.0 // indirect
 	github.com/go-openapi/jsonpointer v0.21.1 // indirect
@@ -30,41 +25,42 @@ require (
 	github.com/josharian/intern v1.0.0 // indirect
 	github.com/json-iterator/go v1.1.12 // indirect
 	github.com/kubernetes-csi/csi-lib-utils v0.22.0 // indirect
+	github.com/kubernetes-csi/external-provisioner/v5 v5.3.0 // indirect
+	github.com/kubernetes-csi/external-resizer v1.14.0 // indirect
 	github.com/kubernetes-csi/external-snapshotter/client/v8 v8.2.0 // indirect
 	github.com/mailru/easyjson v0.9.0 // indirect
 	github.com/miekg/dns v1.1.66 // indirect
 	github.com/modern-go/concurrent v0.0.0-20180306012644-bacd9c7ef1dd // indirect
-	github.com/modern-go/reflect2 v1.0.2 // indirect
+	github.com/modern-go/reflect2 v1.0.3-0.20250322232337-35a7c28c31ee // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect
-	github.com/pkg/errors v0.9.1 // indirect
-	github.com/prometheus/client_golang v1.22.0 // indirect
+	github.com/prometheus/client_golang v1.24.0 // indirect
 	github.com/prometheus/client_model v0.6.2 // indirect
-	github.com/prometheus/common v0.64.0 // indirect
-	github.com/prometheus/procfs v0.16.1 // indirect
-	github.com/spf13/cobra v1.9.1 // indirect
-	github.com/spf13/pflag v1.0.6 // indirect
+	github.com/prometheus/common v0.70.0 // indirect
+	github.com/prometheus/procfs v0.21.1 // indirect
+	github.com/spf13/cobra v1.10.2 // indirect
+	github.com/spf13/pflag v1.0.10 // indirect
 	github.com/x448/float16 v0.8.4 // indirect
-	go.opentelemetry.io/auto/sdk v1.1.0 // indirect
+	go.opentelemetry.io/auto/sdk v1.2.1 // indirect
 	go.opentelemetry.io/contrib/instrumentation/google.golang.org/grpc/otelgrpc v0.60.0 // indirect
-	go.opentelemetry.io/otel v1.35.0 // indirect
-	go.opentelemetry.io/otel/metric v1.35.0 // indirect
-	go.opentelemetry.io/otel/trace v1.35.0 // indirect
+	go.opentelemetry.io/otel v1.45.0 // indirect
+	go.opentelemetry.io/otel/metric v1.45.0 // indirect
+	go.opentelemetry.io/otel/trace v1.45.0 // indirect
 	go.uber.org/automaxprocs v1.6.0 // indirect
 	go.uber.org/multierr v1.11.0 // indirect
 	go.uber.org/zap v1.27.0 // indirect
-	golang.org/x/mod v0.24.0 // indirect
-	golang.org/x/net v0.40.0 // indirect
-	golang.org/x/oauth2 v0.30.0 // indirect
-	golang.org/x/sync v0.14.0 // indirect
-	golang.org/x/sys v0.33.0 // indirect
-	golang.org/x/term v0.32.0 // indirect
-	golang.org/x/text v0.25.0 // indirect
-	golang.org/x/time v0.11.0 // indirect
-	golang.org/x/tools v0.33.0 // indirect
-	google.golang.org/genproto/googleapis/rpc v0.0.0-20250428153025-10db94c68c34 // indirect
-	google.golang.org/grpc v1.72.1 // indirect
-	google.golang.org/protobuf v1.36.6 // indirect
-	gopkg.in/evanphx/json-patch.v4 v4.12.0 // indirect
+	golang.org/x/mod v0.41.0 // indirect
+	golang.org/x/net v0.61.0 // indirect
+	golang.org/x/oauth2 v0.36.0 // indirect
+	golang.org/x/sync v0.24.0 // indirect
+	golang.org/x/sys v0.50.0 // indirect
+	golang.org/x/term v0.47.0 // indirect
+	golang.org/x/text v0.43.0 // indirect
+	golang.org/x/time v0.15.0 // indirect
+	golang.org/x/tools v0.51.0 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260817212433-ac3dfec99bb1 // indirect
+	google.golang.org/grpc v1.85.0 // indirect
+	google.golang.org/protobuf v1.36.12 // indirect
+	gopkg.in/evanphx/json-patch.v4 v4.13.0 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	gopkg.in/yaml.v3 v3.0.1 // indirect
 	k8s.io/api v0.33.1 // indirect
@@ -86,62 +82,7 @@ require (
 	sigs.k8s.io/yaml v1.4.0 // indirect
 )
 
-replace k8s.io/legacy-cloud-providers => k8s.io/legacy-cloud-providers v0.32.0
-
-replace k8s.io/apimachinery => k8s.io/apimachinery v0.33.0
-
-replace k8s.io/api => k8s.io/api v0.33.0
-
-replace k8s.io/apiextensions-apiserver => k8s.io/apiextensions-apiserver v0.33.0
-
-replace k8s.io/apiserver => k8s.io/apiserver v0.33.0
-
-replace k8s.io/cli-runtime => k8s.io/cli-runtime v0.33.0
-
-replace k8s.io/client-go => k8s.io/client-go v0.33.0
-
-replace k8s.io/cloud-provider => k8s.io/cloud-provider v0.33.0
-
-replace k8s.io/cluster-bootstrap => k8s.io/cluster-bootstrap v0.33.0
-
-replace k8s.io/code-generator => k8s.io/code-generator v0.33.0
-
-replace k8s.io/component-base => k8s.io/component-base v0.33.0
-
-replace k8s.io/component-helpers => k8s.io/component-helpers v0.33.0
-
-replace k8s.io/controller-manager => k8s.io/controller-manager v0.33.0
-
-replace k8s.io/cri-api => k8s.io/cri-api v0.33.0
-
-replace k8s.io/cri-client => k8s.io/cri-client v0.33.0
-
-replace k8s.io/csi-translation-lib => k8s.io/csi-translation-lib v0.33.0
-
-replace k8s.io/dynamic-resource-allocation => k8s.io/dynamic-resource-allocation v0.33.0
-
-replace k8s.io/endpointslice => k8s.io/endpointslice v0.33.0
-
-replace k8s.io/externaljwt => k8s.io/externaljwt v0.33.0
-
-replace k8s.io/kms => k8s.io/kms v0.33.0
-
-replace k8s.io/kube-aggregator => k8s.io/kube-aggregator v0.33.0
-
-replace k8s.io/kube-controller-manager => k8s.io/kube-controller-manager v0.33.0
-
-replace k8s.io/kube-proxy => k8s.io/kube-proxy v0.33.0
-
-replace k8s.io/kube-scheduler => k8s.io/kube-scheduler v0.33.0
-
-replace k8s.io/kubectl => k8s.io/kubectl v0.33.0
-
-replace k8s.io/kubelet => k8s.io/kubelet v0.33.0
-
-replace k8s.io/metrics => k8s.io/metrics v0.33.0
-
-replace k8s.io/mount-utils => k8s.io/mount-utils v0.33.0
-
-replace k8s.io/pod-security-admission => k8s.io/pod-security-admission v0.33.0
-
-replace k8s.io/sample-apiserver => k8s.io/sample-apiserver v0.33.0
+tool (
+	github.com/kubernetes-csi/external-provisioner/v5/cmd/csi-provisioner
+	github.com/kubernetes-csi/external-resizer/cmd/csi-resizer
+)

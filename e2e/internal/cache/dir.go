@@ -25,3 +25,19 @@ func Dir() (string, error) {
 	}
 	return filepath.Join(base, "distort"), nil
 }
+
+// EnvLabDir is the environment variable with the lab's directory. Labs in
+// different directories do not disturb each other.
+const EnvLabDir = "DISTORT_LAB_DIR"
+
+// LabDir returns the directory of the running lab: $DISTORT_LAB_DIR or "lab" in the cache.
+func LabDir() (string, error) {
+	if dir := os.Getenv(EnvLabDir); dir != "" {
+		return filepath.Abs(dir)
+	}
+	dir, err := Dir()
+	if err != nil {
+		return "", err
+	}
+	return filepath.Join(dir, "lab"), nil
+}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/prepare"
 )
 
 // reserveLab returns the lab of this user for a command that changes it.
@@ -27,60 +27,34 @@ func reserveLab(out io.Writer) (l *lab.Lab, release func(), err error) {
 
 // openLab returns the lab of this user; it tells what it does to out.
 func openLab(out io.Writer) (*lab.Lab, error) {
-	dir, err := lab.Dir()
+	dir, err := cache.LabDir()
 	if err != nil {
 		return nil, err
 	}
 	return lab.New(dir, out), nil
 }
 
-func newUp() *cobra.Command {
-	var bare bool
-	cmd := &cobra.Command{
-		Use:   "up",
-		Short: "Prepare what is missing, start the lab after cleaning up an earlier one, and install DISTORT",
-		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			l, release, err := reserveLab(cmd.ErrOrStderr())
-			if err != nil {
-				return err
-			}
-			defer release()
-			if err := up(cmd.Context(), cmd.ErrOrStderr(), l, bare); err != nil {
-				return errors.Join(err, downAfterInterrupt(cmd.Context(), l))
-			}
-			printNext(cmd.ErrOrStderr(), l)
-			return nil
-		},
-	}
-	cmd.Flags().BoolVar(&bare, "bare", false, "a cluster without DISTORT and its images")
-	return cmd
-}
+// change is the work of a command on the lab; it reports its progress to out.
+type change func(ctx context.Context, out io.Writer, l *lab.Lab) error
 
-// up makes the artifacts, boots from them, and installs the product with these
-// values of the chart.
-func up(ctx context.Context, out io.Writer, l *lab.Lab, bare bool, set ...string) error {
-	steps := prepare.ClusterSteps(bare)
-	if !bare {
-		steps = append(steps, prepare.StepHelm)
-	}
-	made, err := prepare.Make(ctx, out, steps)
+// changeLab does a change while no other command can.
+func changeLab(cmd *cobra.Command, do change) error {
+	l, release, err := reserveLab(cmd.ErrOrStderr())
 	if err != nil {
 		return err
 	}
-	if err := l.Up(ctx, made); err != nil || bare {
-		return err
-	}
-	return installProduct(ctx, out, l, made, set...)
+	defer release()
+	return do(cmd.Context(), cmd.ErrOrStderr(), l)
 }
 
-// downAfterInterrupt stops the lab if the user has pressed Ctrl-C. After a
-// failure it stays, to be looked at; the next start cleans up.
-func downAfterInterrupt(ctx context.Context, l *lab.Lab) error {
-	if ctx.Err() == nil {
-		return nil
-	}
-	return l.Down(context.WithoutCancel(ctx))
+// changeRunningLab is changeLab for a change that needs a lab that is up.
+func changeRunningLab(cmd *cobra.Command, do change) error {
+	return changeLab(cmd, func(ctx context.Context, out io.Writer, l *lab.Lab) error {
+		if _, err := l.State(); err != nil {
+			return fmt.Errorf("%w: `make lab-up` starts one", err)
+		}
+		return do(ctx, out, l)
+	})
 }
 
 func newDown() *cobra.Command {
@@ -89,12 +63,7 @@ func newDown() *cobra.Command {
 		Short: "Stop the lab and remove everything but its logs",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			l, release, err := reserveLab(cmd.ErrOrStderr())
-			if err != nil {
-				return err
-			}
-			defer release()
-			return l.Down(cmd.Context())
+			return changeLab(cmd, func(ctx context.Context, _ io.Writer, l *lab.Lab) error { return l.Down(ctx) })
 		},
 	}
 }

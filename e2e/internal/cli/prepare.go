@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/distort-io/distort/e2e/internal/prepare"
 	"github.com/spf13/cobra"
@@ -17,8 +18,12 @@ func newPrepare() *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if list {
-				for _, step := range prepare.Catalogue() {
-					fmt.Fprintf(cmd.OutOrStdout(), "%-12s %s\n", step.Name, step.Summary)
+				steps, err := prepare.Catalogue(os.Getenv(prepare.EnvKubernetes))
+				if err != nil {
+					return err
+				}
+				for _, step := range steps {
+					fmt.Fprintf(cmd.OutOrStdout(), "%-14s %s\n", step.Name, step.Summary)
 				}
 				return nil
 			}
@@ -38,5 +43,5 @@ func newPrepare() *cobra.Command {
 	cmd.Flags().StringSliceVar(&only, "only", nil, "make only these steps and what they need")
 	cmd.Flags().BoolVar(&print, "print", false, "print the directory of the step named by --only on standard output")
 	cmd.Flags().BoolVar(&list, "list", false, "list the steps")
-	return cmd
+	return withKubernetesFlag(cmd)
 }

@@ -45,6 +45,7 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(newPrepare(), newUp(), newDown(), newStatus(), newExplain(), newShell(), newLogs(), newKubeconfig(), newRelay(), newCollector(), newInstall(), newDemo(), newE2E())
+	root.AddCommand(newPrepare(), newUp(), newDown(), newStatus(), newExplain(), newShell(), newLogs(), newKubeconfig(), newRelay(), newCollector(),
+		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newSuiteOf())
 	return root
 }

@@ -14,7 +14,9 @@ const usage = `usage:
   fenceio read DEVICE                                         print all records
   fenceio write NQN WRITER                                    write until killed
   fenceio own DEVICE WRITER DURATION < RECORDS                write and check until the input ends
-                                                              or DURATION is over, print how many`
+                                                              or DURATION is over, print how many
+  fenceio sequence PATH                                       write and check numbered records until
+                                                              the first error, and print each number`
 
 // Exit codes.
 const (
@@ -59,6 +61,8 @@ func runCommand(ctx context.Context, args []string, in io.Reader, out io.Writer)
 	case verb == "write" && len(args) == 3:
 		Write(ctx, func() string { return find("/sys", args[1]) }, args[2])
 		return nil
+	case verb == "sequence" && len(args) == 2:
+		return Sequence(ctx, args[1], sequencePace, out)
 	case verb == "own" && len(args) == 4:
 		return own(ctx, args, in, out)
 	}

@@ -27,27 +27,16 @@ makeIPTablesUtilChains: false
 clusterDomain: cluster.local
 `
 
-// containerdText takes the image that holds a pod's namespaces. Statistics are
-// collected seldom: once a second, as is the default, they take a third of an
-// emulated CPU.
-const containerdText = `version = 3
-[plugins.'io.containerd.cri.v1.images']
-  snapshotter = 'overlayfs'
+// containerdText takes the image that holds a pod's namespaces. Statistics of snapshots
+// are collected seldom, to spare an emulated CPU.
+const containerdText = `version = 2
+disabled_plugins = ['io.containerd.snapshotter.v1.aufs']
+[plugins.'io.containerd.grpc.v1.cri']
+  sandbox_image = '%s'
   stats_collect_period = 300
-  [plugins.'io.containerd.cri.v1.images'.pinned_images]
-    sandbox = '%s'
-[plugins.'io.containerd.cri.v1.runtime']
-  stats_collect_period = '60s'
-  stats_retention_period = '5m'
-  [plugins.'io.containerd.cri.v1.runtime'.cni]
-    bin_dirs = ['/usr/lib/cni']
+  [plugins.'io.containerd.grpc.v1.cri'.cni]
+    bin_dir = '/usr/lib/cni'
     conf_dir = '/etc/cni/net.d'
-  [plugins.'io.containerd.cri.v1.runtime'.containerd]
-    default_runtime_name = 'runc'
-    [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc]
-      runtime_type = 'io.containerd.runc.v2'
-      [plugins.'io.containerd.cri.v1.runtime'.containerd.runtimes.runc.options]
-        SystemdCgroup = false
 `
 
 // cniText takes the network of the node's pods.

@@ -57,7 +57,13 @@ func TestOnlyStorageNodesLoadTheTargetAndCarryTheLabel(t *testing.T) {
 
 func TestGuestsDiffer(t *testing.T) {
 	seen := map[string]string{}
-	for _, node := range layout.Nodes() {
+	for _, node := range layout.WithStorageNodes(layout.MaxStorageNodes) {
+		for _, serial := range slices.Concat(node.Drives, node.Disks) {
+			if other, ok := seen[serial]; ok {
+				t.Errorf("%s and %s have a drive with serial %s", node.Name, other, serial)
+			}
+			seen[serial] = node.Name
+		}
 		for what, value := range map[string]string{
 			"address": node.Address(), "mac": node.MAC(), "pods": node.PodCIDR(), "machine": node.MachineID(), "host": node.HostID(),
 		} {

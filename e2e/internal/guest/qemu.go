@@ -25,13 +25,15 @@ const cpus = "1,maxcpus=2"
 // Machine is all that the emulator needs to know.
 type Machine struct {
 	Node layout.Node
+	// Accelerator runs its processor.
+	Accelerator Accelerator
 	// Tap is the host's end of its network device.
 	Tap string
 	// Kernel and Initrd are files.
 	Kernel, Initrd string
 	// RootDisk and ImageDisk are this guest's own (qcow2), LabDisk is shared.
 	RootDisk, ImageDisk, LabDisk string
-	// DriveFile returns the file behind an emulated NVMe drive.
+	// DriveFile returns the file behind an emulated NVMe drive or a spare disk.
 	DriveFile func(serial string) string
 	// Console receives the serial console, Monitor is the path of the control
 	// socket (QMP).
@@ -40,23 +42,18 @@ type Machine struct {
 
 // Arguments is the emulator's command line.
 //
-// Software emulation (TCG): KVM is not to be had where the lab is meant to run.
-// Without romfile= the firmware of the network
-// card waits for a network boot. cache=unsafe leaves flushing to the host, which
-// survives the guest.
+// Without romfile= the firmware of the network card waits for a network boot.
+// cache=unsafe leaves flushing to the host, which survives the guest.
 func (m Machine) Arguments() []string {
-	args := []string{
-		"-name", m.Node.Name,
-		"-accel", "tcg", "-machine", "q35", "-cpu", cpuModel,
-		"-m", strconv.Itoa(m.Node.MemoryMiB), "-smp", cpus,
-		"-nographic", "-no-reboot", "-nodefaults",
-		"-chardev", "file,id=console,append=on,path=" + escape(m.Console), "-serial", "chardev:console",
-		"-qmp", "unix:" + m.Monitor + ",server=on,wait=off",
-		"-kernel", m.Kernel, "-initrd", m.Initrd, "-append", kernelCommandLine + clockParameter(),
-		"-netdev", "tap,id=net0,ifname=" + m.Tap + ",script=no,downscript=no",
-		"-device", "virtio-net-pci,netdev=net0,romfile=,mac=" + m.Node.MAC(),
+	args := append(m.Accelerator.arguments(),
+		"-name", m.Node.Name, "-m", strconv.Itoa(m.Node.MemoryMiB),
+		"-chardev", "file,id=console,append=on,path="+escape(m.Console), "-serial", "chardev:console",
+		"-qmp", "unix:"+m.Monitor+",server=on,wait=off",
+		"-kernel", m.Kernel, "-initrd", m.Initrd, "-append", kernelCommandLine+clockParameter(),
+		"-netdev", "tap,id=net0,ifname="+m.Tap+",script=no,downscript=no",
+		"-device", "virtio-net-pci,netdev=net0,romfile=,mac="+m.Node.MAC(),
 		"-device", "virtio-rng-pci",
-	}
+	)
 	args = append(args, virtioDisk("root", serialRoot, m.RootDisk, "qcow2")...)
 	args = append(args, virtioDisk("images", serialImages, m.ImageDisk, "qcow2")...)
 	args = append(args, virtioDisk("lab", serialLab, m.LabDisk, "raw")...)
@@ -67,6 +64,10 @@ func (m Machine) Arguments() []string {
 		}
 		args = append(args, drive.arguments(i, m.DriveFile(serial))...)
 	}
+	for _, serial := range m.Node.Disks {
+		args = append(args, "-drive", "if=none,cache=unsafe,format=raw,id="+serial+",file="+escape(m.DriveFile(serial)),
+			"-device", "virtio-blk-pci,drive="+serial+",serial="+serial)
+	}
 	return args
 }
 
@@ -75,11 +76,6 @@ func (m Machine) Arguments() []string {
 // has no policy here anyway, no zeroing of huge pages, and no doubt about the
 // clock, which on a busy host would end in reading an emulated timer.
 const kernelCommandLine = "console=ttyS0 panic=-1 quiet net.ifnames=0 mitigations=off audit=0 lsm=yama transparent_hugepage=never tsc=reliable"
-
-// cpuModel is all the emulator has, without what makes its memory accesses
-// slow: five levels of page tables, and protection that is switched at every
-// copy between kernel and user.
-const cpuModel = "max,la57=off,smap=off,smep=off,pku=off"
 
 func virtioDisk(id, serial, file, format string) []string {
 	drive := "if=none,cache=unsafe,id=" + id + ",format=" + format + ",file=" + escape(file)

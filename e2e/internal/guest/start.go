@@ -44,9 +44,11 @@ func Prepare(ctx context.Context, run command.Runner, dir string, node layout.No
 			return Machine{}, fmt.Errorf("prepare guest %s: %w", node.Name, err)
 		}
 	}
-	for _, serial := range node.Drives {
-		if err := makeDrive(machine.DriveFile(serial)); err != nil {
-			return Machine{}, fmt.Errorf("prepare guest %s: drive %s: %w", node.Name, serial, err)
+	for size, serials := range map[int64][]string{layout.DriveBytes: node.Drives, layout.DiskBytes: node.Disks} {
+		for _, serial := range serials {
+			if err := makeDrive(machine.DriveFile(serial), size); err != nil {
+				return Machine{}, fmt.Errorf("prepare guest %s: drive %s: %w", node.Name, serial, err)
+			}
 		}
 	}
 	if err := writeInitrd(machine.Initrd, files.Initrd, spec); err != nil {
@@ -56,13 +58,13 @@ func Prepare(ctx context.Context, run command.Runner, dir string, node layout.No
 }
 
 // makeDrive makes an empty sparse file, unless there is one.
-func makeDrive(path string) error {
+func makeDrive(path string, size int64) error {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	return file.Truncate(layout.DriveBytes)
+	return file.Truncate(size)
 }
 
 // writeInitrd appends an archive with the spec to the one of all guests.

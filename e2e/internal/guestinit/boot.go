@@ -28,7 +28,7 @@ func boot() error {
 			return err
 		}
 	}
-	say("kernel is up")
+	say(guestspec.KernelIsUp)
 	data, err := os.ReadFile(guestspec.Path)
 	if err != nil {
 		return err

@@ -101,3 +101,6 @@ func Unmarshal(data []byte) (Spec, error) {
 
 // LogPath returns where the output of a service goes.
 func LogPath(service string) string { return "/var/log/" + service + ".log" }
+
+// KernelIsUp is the first thing that the first process says on the console.
+const KernelIsUp = "kernel is up"

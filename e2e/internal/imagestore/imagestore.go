@@ -25,10 +25,10 @@ const (
 )
 
 // config is a containerd that only stores images.
-const config = `version = 3
+const config = `version = 2
 root = %q
 state = %q
-disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.cri.v1.images", "io.containerd.cri.v1.runtime", "io.containerd.nri.v1.nri", "io.containerd.internal.v1.opt", "io.containerd.podsandbox.controller.v1.podsandbox"]
+disabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt", "io.containerd.snapshotter.v1.aufs"]
 [grpc]
   address = %q
 [ttrpc]
@@ -69,7 +69,7 @@ func Fill(ctx context.Context, run command.Runner, programs, root string, images
 		return err
 	}
 	for _, image := range images {
-		if err := run.Run(ctx, ctr, "-a", socket, "-n", namespace, "images", "import", "--local", image); err != nil {
+		if err := run.Run(ctx, ctr, "-a", socket, "-n", namespace, "images", "import", image); err != nil {
 			return err
 		}
 	}

@@ -1,14 +1,12 @@
-// Package install installs the product in the lab: the chart of this checkout,
-// with the images that the guests hold.
+// Package install installs the product in a test cluster, from images that its
+// nodes hold.
 package install
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path/filepath"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
 
 	"github.com/distort-io/distort/e2e/internal/command"
 )
@@ -20,7 +18,7 @@ const (
 	Namespace = "distort-system"
 	// timeout is what the product's pods may take to become ready in emulated
 	// guests.
-	timeout = "5m"
+	timeout = "10m"
 )
 
 // Chart is an installation of the chart.
@@ -29,6 +27,10 @@ type Chart struct {
 	Helm string
 	// Repo is the root of the checkout.
 	Repo string
+	// Dir is the chart; empty means the checkout's.
+	Dir string
+	// Images is the file of values that `make images` has written.
+	Images string
 	// Kubeconfig is an administrator's.
 	Kubeconfig string
 	// Set are values, as "path=text", beside those of e2e/values.yaml.
@@ -48,8 +50,8 @@ func (c Chart) Install(ctx context.Context) error {
 }
 
 func (c Chart) upgrade() []string {
-	args := []string{"upgrade", "--install", Release, filepath.Join(c.Repo, "charts", "distort"), "--create-namespace",
-		"--values", filepath.Join(c.Repo, "e2e", "values.yaml"), "--wait", "--timeout", timeout}
+	args := []string{"upgrade", "--install", Release, cmp.Or(c.Dir, filepath.Join(c.Repo, "charts", "distort")), "--create-namespace",
+		"--values", filepath.Join(c.Repo, "e2e", "values.yaml"), "--values", c.Images, "--wait", "--timeout", timeout}
 	for _, value := range c.Set {
 		args = append(args, "--set-string", value)
 	}
@@ -57,19 +59,6 @@ func (c Chart) upgrade() []string {
 		args = append(args, "--set", value)
 	}
 	return args
-}
-
-// selector picks the product's pods.
-const selector = "app.kubernetes.io/name=distort"
-
-// Restart deletes the product's pods, so that new ones start from the images
-// of that name that the nodes have now.
-func Restart(ctx context.Context, client kubernetes.Interface) error {
-	err := client.CoreV1().Pods(Namespace).DeleteCollection(ctx, metav1.DeleteOptions{}, metav1.ListOptions{LabelSelector: selector})
-	if err != nil {
-		return fmt.Errorf("restart the product: %w", err)
-	}
-	return nil
 }
 
 // Uninstall removes the release. Its CRDs stay, as the chart wants it.

@@ -20,8 +20,13 @@ func (l *Lab) Plug(name, serial string) error {
 	return l.driveCommand(name, serial, "device_add", func(d guest.Drive) any { return d })
 }
 
+// DriveFile returns the host's file behind a drive of a guest.
+func (l *Lab) DriveFile(name, serial string) string {
+	return guest.In(l.guestDir(name), layout.Node{}, guest.Files{}).DriveFile(serial)
+}
+
 func (l *Lab) driveCommand(name, serial, command string, arguments func(guest.Drive) any) error {
-	node, err := layout.Find(name)
+	node, err := l.node(name)
 	if err != nil {
 		return err
 	}

@@ -17,14 +17,9 @@ import (
 	"github.com/distort-io/distort/e2e/internal/command"
 	"github.com/distort-io/distort/e2e/internal/guestexec"
 	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/network"
 	"github.com/distort-io/distort/e2e/internal/process"
 )
-
-// EnvDir is the environment variable with the lab's directory. Labs in
-// different directories do not disturb each other.
-const EnvDir = "DISTORT_LAB_DIR"
 
 // Lab is one lab, running or not.
 type Lab struct {
@@ -33,18 +28,6 @@ type Lab struct {
 	table     process.Table
 	run       command.Runner
 	out       io.Writer
-}
-
-// Dir returns the lab's directory: $DISTORT_LAB_DIR or "lab" in the cache.
-func Dir() (string, error) {
-	if dir := os.Getenv(EnvDir); dir != "" {
-		return filepath.Abs(dir)
-	}
-	dir, err := cache.Dir()
-	if err != nil {
-		return "", err
-	}
-	return filepath.Join(dir, "lab"), nil
 }
 
 // New returns the lab in a directory; what it does is told to out.
@@ -79,7 +62,7 @@ func (l *Lab) Console(name string) string { return filepath.Join(l.guestDir(name
 
 // Guest returns a client that runs commands in a guest.
 func (l *Lab) Guest(name string) (*guestexec.Client, error) {
-	node, err := layout.Find(name)
+	node, err := l.node(name)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +84,7 @@ func (l *Lab) Reserve() (release func(), err error) {
 	}
 	if err := unix.Flock(int(file.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		file.Close()
-		return nil, fmt.Errorf("another command uses the lab in %s (%s moves this one elsewhere): %w", l.dir, EnvDir, err)
+		return nil, fmt.Errorf("another command uses the lab in %s (%s moves this one elsewhere): %w", l.dir, cache.EnvLabDir, err)
 	}
 	return func() { file.Close() }, nil
 }

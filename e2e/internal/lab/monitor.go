@@ -9,7 +9,6 @@ import (
 	"github.com/digitalocean/go-qemu/qmp"
 
 	"github.com/distort-io/distort/e2e/internal/guest"
-	"github.com/distort-io/distort/e2e/internal/layout"
 )
 
 const monitorTimeout = 10 * time.Second
@@ -21,7 +20,7 @@ type monitor struct {
 }
 
 func (l *Lab) monitor(name string) (*monitor, error) {
-	node, err := layout.Find(name)
+	node, err := l.node(name)
 	if err != nil {
 		return nil, err
 	}

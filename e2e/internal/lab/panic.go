@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-
-	"github.com/distort-io/distort/e2e/internal/layout"
 )
 
 var (
@@ -28,7 +26,7 @@ const (
 // and keeps that console among the logs.
 func (l *Lab) Panicked() error {
 	var found []error
-	for _, node := range layout.Nodes() {
+	for _, node := range l.Nodes() {
 		console, err := os.ReadFile(l.Console(node.Name))
 		if err != nil || !bytes.Contains(console, []byte(panicked)) {
 			continue

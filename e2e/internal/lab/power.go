@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/guest"
 	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/prepare"
 )
 
@@ -101,14 +99,26 @@ func (l *Lab) WaitOff(ctx context.Context, name string, timeout time.Duration) e
 // PowerOn boots a guest that is off, with the disks and drives it had. It
 // returns when the guest is set up; kubelet may take longer to be Ready.
 func (l *Lab) PowerOn(ctx context.Context, name string) error {
-	node, err := layout.Find(name)
+	node, err := l.node(name)
 	if err != nil {
 		return err
 	}
+	rec, err := l.open()
+	if err != nil {
+		return err
+	}
+	return l.boot(ctx, rec, guest.In(l.guestDir(name), node, prepare.GuestFiles(rec.state.Artifacts)))
+}
+
+// Powered reports whether a guest's emulator runs.
+func (l *Lab) Powered(name string) (bool, error) {
 	state, err := l.State()
 	if err != nil {
-		return err
+		return false, err
 	}
-	machine := guest.In(l.guestDir(name), node, prepare.GuestFiles(state.Artifacts))
-	return l.boot(ctx, &record{path: filepath.Join(l.dir, stateFile), state: state}, machine)
+	if _, err := l.node(name); err != nil {
+		return false, err
+	}
+	id, started := state.Processes[name]
+	return started && l.table.Running(id), nil
 }

@@ -2,43 +2,39 @@ package lab
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"golang.org/x/sync/errgroup"
+
 	"github.com/distort-io/distort/e2e/internal/prepare"
 )
 
-// PushProduct gives running guests the product's images, if these are others
-// than the guests have. It says whether they were.
-func (l *Lab) PushProduct(ctx context.Context, made prepare.Artifacts) (bool, error) {
-	state, err := l.State()
-	if err != nil {
+// PushProduct gives running guests the images in that artifact of prepare.StepProduct
+// and makes them the ones to install. It reports whether the guests had others.
+func (l *Lab) PushProduct(ctx context.Context, product string) (bool, error) {
+	rec, err := l.open()
+	if err != nil || rec.state.Artifacts[prepare.StepProduct] == product {
 		return false, err
 	}
-	product := made[prepare.StepProduct]
-	if product == "" || state.Artifacts[prepare.StepProduct] == product {
-		return false, nil
-	}
-	images, err := filepath.Glob(filepath.Join(product, "*"+prepare.ImageSuffix))
-	if err != nil {
+	if err := l.PushImages(ctx, product); err != nil {
 		return false, err
 	}
-	var group sync.WaitGroup
-	nodes := layout.Nodes()
-	failures := make([]error, len(nodes))
-	for i, node := range nodes {
-		group.Go(func() { failures[i] = l.importImages(ctx, node.Name, images) })
-	}
-	group.Wait()
-	if err := errors.Join(failures...); err != nil {
-		return false, err
-	}
-	rec := &record{path: filepath.Join(l.dir, stateFile), state: state}
 	return true, rec.change(func(s *State) { s.Artifacts[prepare.StepProduct] = product })
+}
+
+// PushImages imports the images of an artifact into the store of every guest.
+func (l *Lab) PushImages(ctx context.Context, artifact string) error {
+	images, err := prepare.Images(artifact)
+	if err != nil {
+		return err
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	for _, node := range l.Nodes() {
+		group.Go(func() error { return l.importImages(ctx, node.Name, images) })
+	}
+	return group.Wait()
 }
 
 func (l *Lab) importImages(ctx context.Context, name string, images []string) error {
@@ -51,7 +47,7 @@ func (l *Lab) importImages(ctx context.Context, name string, images []string) er
 		if err != nil {
 			return fmt.Errorf("push image: %w", err)
 		}
-		_, err = guest.Pipe(ctx, file, "ctr", "-n", "k8s.io", "images", "import", "--local", "-")
+		_, err = guest.Pipe(ctx, file, "ctr", "-n", "k8s.io", "images", "import", "-")
 		file.Close()
 		if err != nil {
 			return fmt.Errorf("push image %s: %w", filepath.Base(image), err)

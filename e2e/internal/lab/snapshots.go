@@ -22,21 +22,20 @@ import (
 const establishTimeout = time.Minute
 
 // ServeSnapshots gives the running cluster VolumeSnapshots, as a distribution
-// does: their kinds, and their controller beside the control plane's others. Made
-// has the artifact of prepare.StepAttacher.
-func (l *Lab) ServeSnapshots(ctx context.Context, made prepare.Artifacts) error {
-	if err := l.serveSnapshots(ctx, made[prepare.StepAttacher]); err != nil {
+// does: their kinds, and their controller beside the control plane's others.
+func (l *Lab) ServeSnapshots(ctx context.Context) error {
+	if err := l.serveSnapshots(ctx); err != nil {
 		return fmt.Errorf("serve VolumeSnapshots: %w", err)
 	}
 	return nil
 }
 
-func (l *Lab) serveSnapshots(ctx context.Context, artifact string) error {
-	state, err := l.State()
+func (l *Lab) serveSnapshots(ctx context.Context) error {
+	rec, err := l.open()
 	if err != nil {
 		return err
 	}
-	if id, ok := state.Processes[controlplane.SnapshotController]; ok && l.table.Running(id) {
+	if id, ok := rec.state.Processes[controlplane.SnapshotController]; ok && l.table.Running(id) {
 		return nil
 	}
 	config, err := l.Config()
@@ -47,6 +46,7 @@ func (l *Lab) serveSnapshots(ctx context.Context, artifact string) error {
 	if err != nil {
 		return err
 	}
+	artifact := rec.state.Artifacts[prepare.StepAttacher]
 	files, err := filepath.Glob(filepath.Join(artifact, "*.yaml"))
 	if err != nil {
 		return err
@@ -65,7 +65,6 @@ func (l *Lab) serveSnapshots(ctx context.Context, artifact string) error {
 			}
 		}
 	}
-	rec := &record{path: filepath.Join(l.dir, stateFile), state: state}
 	runner := &controlplane.Runner{Programs: artifact, LogDir: l.LogDir(), Namespace: l.namespace, Table: l.table, Started: rec.started}
 	return runner.StartSnapshots(ctx, l.credentialsDir())
 }

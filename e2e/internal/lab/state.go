@@ -13,6 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/distort-io/distort/e2e/internal/guest"
+	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/process"
 )
 
@@ -28,6 +30,14 @@ type State struct {
 	Created time.Time `json:"created"`
 	// Artifacts are what it was started from, by preparation step.
 	Artifacts map[string]string `json:"artifacts"`
+	// StorageNodes is how many guests have drives.
+	StorageNodes int `json:"storageNodes"`
+	// Accelerator runs the guests' processors.
+	Accelerator guest.Accelerator `json:"accelerator"`
+	// ChartSet and ChartValues are what commands have added to e2e/values.yaml, as
+	// install.Chart has them.
+	ChartSet    []string `json:"chartSet,omitempty"`
+	ChartValues []string `json:"chartValues,omitempty"`
 	// Processes by name: components of the control plane, guests, the relay.
 	Processes map[string]process.Identity `json:"processes"`
 	// Ready is set when the cluster was up as a whole.
@@ -78,4 +88,24 @@ func (l *Lab) State() (State, error) {
 		return State{}, fmt.Errorf("read the lab's state: %w", err)
 	}
 	return state, nil
+}
+
+// Nodes returns the guests of the running lab; without one, those that every lab has.
+func (l *Lab) Nodes() []layout.Node {
+	state, err := l.State()
+	if err != nil {
+		return layout.Nodes()
+	}
+	return layout.WithStorageNodes(state.StorageNodes)
+}
+
+func (l *Lab) node(name string) (layout.Node, error) { return layout.FindIn(l.Nodes(), name) }
+
+// open returns the record of the running lab, to change it.
+func (l *Lab) open() (*record, error) {
+	state, err := l.State()
+	if err != nil {
+		return nil, err
+	}
+	return &record{path: filepath.Join(l.dir, stateFile), state: state}, nil
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/controlplane"
 	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/layout"
 )
 
 // statusTimeout bounds the question to the API server.
@@ -107,7 +106,7 @@ func (l *Lab) Log(ctx context.Context, name string) (string, error) {
 		return readLog(controlplane.LogFile(l.LogDir(), name))
 	}
 	guestName, service, inGuest := strings.Cut(name, "/")
-	if _, err := layout.Find(guestName); err != nil {
+	if _, err := l.node(guestName); err != nil {
 		return "", fmt.Errorf("no log %q: name one of %v, a guest, or guest/kubelet or guest/containerd (%w)", name, controlplane.Names(), err)
 	}
 	if !inGuest {

@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -22,9 +21,10 @@ const guestTimeout = 4 * time.Minute
 // Up starts the lab from prepared artifacts, after cleaning up what an earlier
 // one may have left. It returns when every node is Ready. The caller has
 // reserved the lab.
-func (l *Lab) Up(ctx context.Context, made prepare.Artifacts) error {
-	if os.Geteuid() != 0 {
-		return errors.New("the lab makes a network namespace and tap devices, which only root may do")
+func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int) error {
+	accelerator, err := prepare.Accelerator(made)
+	if err != nil {
+		return err
 	}
 	clock := newClock(l.out)
 	if err := l.clean(ctx, clock); err != nil {
@@ -34,7 +34,8 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts) error {
 		return fmt.Errorf("lab directory: %w", err)
 	}
 	rec := &record{path: filepath.Join(l.dir, stateFile), state: State{
-		Created: time.Now(), Artifacts: made, Processes: map[string]process.Identity{},
+		Created: time.Now(), Artifacts: made, StorageNodes: storageNodes, Accelerator: accelerator,
+		Processes: map[string]process.Identity{},
 	}}
 	if err := rec.change(func(*State) {}); err != nil {
 		return err
@@ -49,7 +50,7 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts) error {
 	if err := l.startRelay(rec, credentials); err != nil {
 		return err
 	}
-	clock.say("network namespace %s, bridge and %d taps", l.namespace.Name(), len(layout.Nodes()))
+	clock.say("network namespace %s, bridge and %d taps; guests run with %s", l.namespace.Name(), len(l.Nodes()), accelerator)
 	if err := l.startMachines(ctx, clock, rec, made, credentials); err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts) error {
 }
 
 func (l *Lab) createNetwork(ctx context.Context) error {
-	nodes := layout.Nodes()
+	nodes := l.Nodes()
 	if err := l.namespace.Create(ctx, l.run, fmt.Sprintf("%s/%d", layout.HostAddress, layout.PrefixLength), len(nodes)); err != nil {
 		return err
 	}
@@ -79,7 +80,7 @@ func (l *Lab) startMachines(ctx context.Context, clock *clock, rec *record, made
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var group sync.WaitGroup
-	nodes := layout.Nodes()
+	nodes := l.Nodes()
 	failures := make(chan error, len(nodes)+1)
 	group.Go(func() {
 		runner := &controlplane.Runner{
@@ -113,7 +114,7 @@ func (l *Lab) startGuest(ctx context.Context, rec *record, made prepare.Artifact
 	if err != nil {
 		return err
 	}
-	spec := guest.Spec(node, layout.Nodes(), guest.SpecInput{
+	spec := guest.Spec(node, l.Nodes(), guest.SpecInput{
 		Kubeconfig: kubeconfig, ClientCA: credentials.CA(), PauseImage: prepare.PauseImage,
 	})
 	machine, err := guest.Prepare(ctx, l.run, l.guestDir(node.Name), node, prepare.GuestFiles(made), spec)
@@ -125,6 +126,7 @@ func (l *Lab) startGuest(ctx context.Context, rec *record, made prepare.Artifact
 
 // boot starts the emulator and waits until the guest is what its spec says.
 func (l *Lab) boot(ctx context.Context, rec *record, machine guest.Machine) error {
+	machine.Accelerator = rec.state.Accelerator
 	program, args := machine.Emulator()
 	name := machine.Node.Name
 	var id process.Identity

@@ -15,7 +15,6 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/guestexec"
 	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/process"
 )
 
@@ -118,13 +117,13 @@ func (l *Lab) waitNodes(ctx context.Context, clock *clock) error {
 					clock.say("node %s is Ready (%s, %s)", node.Name, node.Status.NodeInfo.KubeletVersion, node.Status.NodeInfo.KernelVersion)
 				}
 			}
-			if len(told) == len(layout.Nodes()) {
+			if len(told) == len(l.Nodes()) {
 				return nil
 			}
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%d of %d nodes are Ready: %w (look at: lab logs <node>/kubelet)", len(told), len(layout.Nodes()), ctx.Err())
+			return fmt.Errorf("%d of %d nodes are Ready: %w (look at: lab logs <node>/kubelet)", len(told), len(l.Nodes()), ctx.Err())
 		case <-ticker.C:
 		}
 	}

@@ -55,26 +55,57 @@ type Node struct {
 	Number int
 	// Drives are the serials of its emulated NVMe drives.
 	Drives []string
+	// Disks are the serials of blank virtio disks, which DISTORT uses only when it is told to.
+	Disks []string
 	// MemoryMiB is the guest's memory.
 	MemoryMiB int
 }
 
-// DriveBytes is the size of an emulated drive; the file behind it is sparse.
-const DriveBytes = 4 << 30
+// Sizes of an emulated NVMe drive and of a spare disk; the files behind them are sparse.
+const (
+	DriveBytes = 4 << 30
+	DiskBytes  = 1 << 30
+)
 
-// Nodes returns the guests of the lab.
-func Nodes() []Node {
-	return []Node{
-		{Name: "storage", Role: Storage, Number: 0, MemoryMiB: 1536, Drives: []string{"DISTORT0001", "DISTORT0002", "DISTORT0003"}},
-		{Name: "consumer-1", Role: Consumer, Number: 1, MemoryMiB: 1536},
-		{Name: "consumer-2", Role: Consumer, Number: 2, MemoryMiB: 1536},
+const (
+	// MaxStorageNodes is how many storage nodes a lab can have.
+	MaxStorageNodes = 4
+	drivesPerNode   = 3
+	memoryMiB       = 1536
+)
+
+// Nodes returns the guests that every lab has, and that the suites use.
+func Nodes() []Node { return WithStorageNodes(1) }
+
+// WithStorageNodes returns the guests of a lab with that many storage nodes: storage,
+// the consumers, then storage-2 and so on.
+func WithStorageNodes(count int) []Node {
+	nodes := []Node{storageNode("storage", 0, 0)}
+	for _, name := range Consumers() {
+		nodes = append(nodes, Node{Name: name, Role: Consumer, Number: len(nodes), MemoryMiB: memoryMiB})
 	}
+	for i := 1; i < count; i++ {
+		nodes = append(nodes, storageNode(fmt.Sprintf("storage-%d", i+1), len(nodes), i))
+	}
+	return nodes
 }
 
-// Find returns the guest with that name.
-func Find(name string) (Node, error) {
-	names := make([]string, 0, len(Nodes()))
-	for _, node := range Nodes() {
+// storageNode is the guest with that number, which has that many storage nodes before it.
+func storageNode(name string, number, before int) Node {
+	node := Node{Name: name, Role: Storage, Number: number, MemoryMiB: memoryMiB, Disks: []string{fmt.Sprintf("DISTORTVIRTIO%d", before+1)}}
+	for i := range drivesPerNode {
+		node.Drives = append(node.Drives, fmt.Sprintf("DISTORT%04d", before*drivesPerNode+i+1))
+	}
+	return node
+}
+
+// Find returns the guest with that name among those that every lab has.
+func Find(name string) (Node, error) { return FindIn(Nodes(), name) }
+
+// FindIn returns the guest with that name.
+func FindIn(nodes []Node, name string) (Node, error) {
+	names := make([]string, 0, len(nodes))
+	for _, node := range nodes {
 		if node.Name == name {
 			return node, nil
 		}

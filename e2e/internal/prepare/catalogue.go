@@ -1,7 +1,6 @@
 package prepare
 
 import (
-	"os"
 	"path/filepath"
 
 	"github.com/distort-io/distort/e2e/internal/guest"
@@ -9,43 +8,46 @@ import (
 
 // Steps that the rest of the lab asks for by name.
 const (
-	StepEnvtest   = "envtest"
-	StepHelm      = "helm"
-	StepKernel    = "kernel"
-	StepInitrd    = "initrd"
-	StepRootDisk  = "root-disk"
-	StepLabDisk   = "lab-disk"
-	StepImageDisk = "image-disk"
-	StepBareDisk  = "bare-disk"
-	StepPackages  = "packages"
-	StepProduct   = "product"
-	StepZFS       = "zfs"
-	StepFio       = "fio"
-	StepAttacher  = "attacher"
+	StepEtcd        = "etcd"
+	StepKubernetes  = "kubernetes"
+	StepEnvtest     = "envtest"
+	StepContainerd  = "containerd"
+	StepAttacher    = "attacher"
+	StepHelm        = "helm"
+	StepKernel      = "kernel"
+	StepInitrd      = "initrd"
+	StepAccelerator = "accelerator"
+	StepRootDisk    = "root-disk"
+	StepLabDisk     = "lab-disk"
+	StepBaseImages  = "base-images"
+	StepImageDisk   = "image-disk"
+	StepBareDisk    = "bare-disk"
+	StepPackages    = "packages"
+	StepProduct     = "product"
+	StepReleased    = "released"
+	StepZFS         = "zfs"
+	StepFio         = "fio"
 )
 
-// Catalogue returns every step. Programs of Kubernetes and etcd come from
-// $KUBE_BIN_DIR where that is set.
-func Catalogue() []Step {
-	var steps []Step
-	given := os.Getenv(EnvKubeBinDir)
-	if given != "" {
-		steps = append(steps, givenSteps(given)...)
-	}
-	for _, component := range components {
-		if given != "" && (component.step == "etcd" || component.step == "kubernetes") {
-			continue
-		}
-		steps = append(steps, component.asStep())
+// Catalogue returns every step, for that version of Kubernetes or for the default.
+func Catalogue(kubernetes string) ([]Step, error) {
+	steps, err := kubernetesSteps(kubernetes)
+	if err != nil {
+		return nil, err
 	}
 	return append(steps,
-		envtestStep(), packagesStep(StepPackages, "host packages", hostPackages), packagesStep("browser", "headless browser", browserPackages),
-		kernelStep(), onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()), guestTreeStep(), initrdStep(), rootDiskStep(), labDiskStep(), baseStep(),
-		productStep(), imageDiskStep(StepImageDisk, "disk with all container images", "base-images", "product"),
-		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", "base-images"), helmStep(),
+		envtestStep(), attacher.step(), provisioner.step(), helm3.asStep(),
+		packagesStep(StepPackages, "host packages", hostPackages), unpackedStep(StepContainerd, "containerd", containerdPrograms...),
+		kernelStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
+		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),
+		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
+		onDemand(releasedStep()),
+		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()),
+		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "promtool", "promtool")),
+		onDemand(packagesStep("browser", "headless browser", browserPackages)),
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
-	)
+	), nil
 }
 
 // onDemand returns the step as one that only those make who ask for it.
@@ -61,7 +63,7 @@ func ClusterSteps(bare bool) []string {
 	if bare {
 		disk = StepBareDisk
 	}
-	return []string{StepPackages, StepEnvtest, StepKernel, StepInitrd, StepRootDisk, StepLabDisk, disk}
+	return []string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepRootDisk, StepLabDisk, disk}
 }
 
 // GuestFiles names the files that guests boot from.

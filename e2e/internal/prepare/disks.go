@@ -81,8 +81,8 @@ func buildLabDisk(ctx context.Context, w *Workshop, dir string) error {
 	tree := filepath.Join(dir, "tree")
 	defer os.RemoveAll(tree)
 	for step, programs := range map[string][]string{
-		"containerd": {"containerd", "containerd-shim-runc-v2", "ctr"},
-		"kubernetes": {"kubelet"},
+		StepContainerd: containerdPrograms,
+		StepKubernetes: {"kubelet"},
 	} {
 		source, err := w.Artifact(step)
 		if err != nil {

@@ -13,15 +13,7 @@ import (
 // prebuilt Kubernetes programs and etcd, for those who need not compile them.
 const EnvKubeBinDir = "KUBE_BIN_DIR"
 
-// kubernetesSteps returns the steps "kubernetes" and "etcd" that take the
-// programs from dir instead of compiling them.
-func givenSteps(dir string) []Step {
-	return []Step{
-		givenStep("etcd", dir, []string{"etcd"}),
-		givenStep("kubernetes", dir, kubernetesPrograms),
-	}
-}
-
+// givenStep takes programs from dir.
 func givenStep(name, dir string, programs []string) Step {
 	return Step{
 		Name: name, Summary: "from " + dir,
@@ -45,16 +37,16 @@ func givenStep(name, dir string, programs []string) Step {
 // envtestStep makes a directory of the shape KUBEBUILDER_ASSETS asks for.
 func envtestStep() Step {
 	return Step{
-		Name: "envtest", Summary: "directory for KUBEBUILDER_ASSETS", Needs: []string{"kubernetes", "etcd"},
+		Name: StepEnvtest, Summary: "directory for KUBEBUILDER_ASSETS", Needs: []string{StepKubernetes, StepEtcd},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
 			key := cache.NewKey("envtest 1")
-			if err := w.AddArtifacts(key, "kubernetes", "etcd"); err != nil {
+			if err := w.AddArtifacts(key, StepKubernetes, StepEtcd); err != nil {
 				return "", err
 			}
 			return key.Sum()
 		},
 		Build: func(_ context.Context, w *Workshop, dir string) error {
-			for step, programs := range map[string][]string{"kubernetes": kubernetesPrograms, "etcd": {"etcd"}} {
+			for step, programs := range map[string][]string{StepKubernetes: kubernetesPrograms, StepEtcd: {"etcd"}} {
 				source, err := w.Artifact(step)
 				if err != nil {
 					return err

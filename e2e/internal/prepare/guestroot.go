@@ -29,7 +29,7 @@ var guestExcludes = []string{
 // guestTree is the root file system in the artifact of guestTreeStep.
 const guestTree = "tree"
 
-// guestTreeStep installs the guests' root into a directory. Files of images are
+// guestTreeStep installs the guests' root into a directory. The workload's busybox is
 // taken from it too.
 func guestTreeStep() Step {
 	return Step{

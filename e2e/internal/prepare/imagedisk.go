@@ -7,29 +7,16 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/imagestore"
-	"github.com/distort-io/distort/e2e/internal/oci"
 )
 
 // imageDiskStep makes the disk with containerd's store: the images made by the
-// steps in from, unpacked. Its key are the images' digests, so that a change of
-// source that gives the same programs makes no new disk.
+// steps in from, unpacked.
 func imageDiskStep(name, summary string, from ...string) Step {
 	return Step{
 		Name: name, Summary: summary, Needs: append([]string{"containerd", "packages"}, from...), Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			images, err := imageFiles(w, from)
-			if err != nil {
-				return "", err
-			}
-			key := cache.NewKey("image-disk 1").String("size", imageDiskSize)
-			for _, image := range images {
-				digest, err := oci.Digest(image)
-				if err != nil {
-					return "", err
-				}
-				key.String(filepath.Base(image), digest)
-			}
-			if err := w.AddArtifacts(key, "containerd"); err != nil {
+			key := cache.NewKey("image-disk 2").String("size", imageDiskSize)
+			if err := w.AddArtifacts(key, append([]string{StepContainerd}, from...)...); err != nil {
 				return "", err
 			}
 			return key.Sum()
@@ -63,7 +50,7 @@ func imageFiles(w *Workshop, from []string) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		files, err := filepath.Glob(filepath.Join(dir, "*"+ImageSuffix))
+		files, err := Images(dir)
 		if err != nil {
 			return nil, err
 		}

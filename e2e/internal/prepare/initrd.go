@@ -44,7 +44,7 @@ func initrdStep() Step {
 
 func buildInitrd(ctx context.Context, w *Workshop, dir string) error {
 	program := filepath.Join(dir, "labguest")
-	if err := w.Run.With("CGO_ENABLED=0").In(w.Repo).Run(ctx, "go", "build", "-trimpath", "-ldflags", strip, "-o", program, "./e2e/cmd/labguest"); err != nil {
+	if err := w.buildProgram(ctx, program, "./e2e/cmd/labguest"); err != nil {
 		return err
 	}
 	modulesDir, _, err := kernelModules(w)

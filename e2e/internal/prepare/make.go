@@ -3,13 +3,14 @@ package prepare
 import (
 	"context"
 	"io"
+	"os"
 
 	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/repo"
 )
 
 // Make runs the named steps of the catalogue and what they need, in the user's
-// cache. No name means what Plan says.
+// cache. No name means what Plan says. Kubernetes is the version in $DISTORT_KUBERNETES.
 func Make(ctx context.Context, progress io.Writer, only []string) (Artifacts, error) {
 	root, err := repo.Root()
 	if err != nil {
@@ -19,7 +20,11 @@ func Make(ctx context.Context, progress io.Writer, only []string) (Artifacts, er
 	if err != nil {
 		return nil, err
 	}
-	steps, err := Plan(Catalogue(), only)
+	catalogue, err := Catalogue(os.Getenv(EnvKubernetes))
+	if err != nil {
+		return nil, err
+	}
+	steps, err := Plan(catalogue, only)
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,10 @@ func TestPlanTakesWhatIsNeededInOrderOfTheCatalogue(t *testing.T) {
 func TestCatalogueIsSound(t *testing.T) {
 	for _, given := range []string{"", t.TempDir()} {
 		t.Setenv(EnvKubeBinDir, given)
-		steps := Catalogue()
+		steps, err := Catalogue("")
+		if err != nil {
+			t.Fatal(err)
+		}
 		place := map[string]int{}
 		for i, step := range steps {
 			if _, ok := place[step.Name]; ok {

@@ -2,80 +2,86 @@ package prepare
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/distort-io/distort/e2e/internal/cache"
-	"github.com/distort-io/distort/e2e/internal/oci"
+	"github.com/distort-io/distort/e2e/internal/repo"
 )
 
-// productModules are the parts of the checkout that the product's programs are
-// built from.
-var productModules = []string{"api", "nvmeof", "agent", "manager", "csi"}
+// Names in the artifacts of StepProduct and StepReleased, beside the images.
+const (
+	// Explainer is the kubectl plugin; only the checkout's is built.
+	Explainer = "kubectl-distort"
+	// ImageValues are the values of the chart that name the images by digest.
+	ImageValues = "values.yaml"
+	// ReleasedChart is the chart of the released commit.
+	ReleasedChart = "chart"
+)
 
-// Explainer is the kubectl plugin in the product's artifact.
-const Explainer = "kubectl-distort"
-
-// productStep builds the programs of this checkout and their images.
+// productStep builds the images of this checkout as `make images` does.
 func productStep() Step {
 	return Step{
-		Name: StepProduct, Summary: "distort-manager, -agent, -csi and kubectl-distort of this checkout", Needs: []string{"base-images"}, Lane: LaneCompile, Keep: 3,
+		Name: StepProduct, Summary: "images of this checkout, and kubectl-distort", Lane: LaneCompile, Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("product 3").Files(w.Repo, "go.work", "go.work.sum")
-			for _, module := range productModules {
-				key.String("module", module).Tree(filepath.Join(w.Repo, "modules", module), "*.go", "go.mod", "go.sum")
+			return imageRecipe(w, "product 4").Files(w.Repo, "go.work", "go.work.sum").
+				Tree(filepath.Join(w.Repo, "modules"), "*.go", "go.mod", "go.sum").Sum()
+		},
+		Build: func(ctx context.Context, w *Workshop, dir string) error {
+			if err := buildImages(ctx, w, w.Repo, dir); err != nil {
+				return err
 			}
-			if err := w.AddArtifacts(key, "base-images"); err != nil {
+			return w.buildProgram(ctx, filepath.Join(dir, Explainer), "./modules/manager/cmd/"+Explainer)
+		},
+	}
+}
+
+// releasedStep builds the images of the last released commit, and keeps its chart.
+func releasedStep() Step {
+	return Step{
+		Name: StepReleased, Summary: "images and chart of the released commit", Lane: LaneCompile, Keep: 2,
+		Key: func(_ context.Context, w *Workshop) (string, error) {
+			commit, err := repo.Released(w.Repo)
+			if err != nil {
 				return "", err
 			}
-			return key.Sum()
+			return imageRecipe(w, "released 1").String("commit", commit).Sum()
 		},
-		Build: buildProduct,
+		Build: func(ctx context.Context, w *Workshop, dir string) error {
+			commit, err := repo.Released(w.Repo)
+			if err != nil {
+				return err
+			}
+			source := filepath.Join(dir, "source")
+			defer os.RemoveAll(source)
+			archive := filepath.Join(source, "source.tar")
+			if err := os.Mkdir(source, 0o755); err != nil {
+				return err
+			}
+			if err := w.Run.In(w.Repo).Run(ctx, "git", "archive", "--output", archive, commit); err != nil {
+				return fmt.Errorf("export the released commit (a shallow clone needs `git fetch --unshallow`): %w", err)
+			}
+			if err := w.Run.In(source).Run(ctx, "tar", "--extract", "--file", archive); err != nil {
+				return err
+			}
+			if err := buildImages(ctx, w, source, dir); err != nil {
+				return err
+			}
+			return os.Rename(filepath.Join(source, "charts", "distort"), filepath.Join(dir, ReleasedChart))
+		},
 	}
 }
 
-func buildProduct(ctx context.Context, w *Workshop, dir string) error {
-	base, err := w.Artifact("base-images")
-	if err != nil {
-		return err
+// imageRecipe starts a key with the code that makes images.
+func imageRecipe(w *Workshop, recipe string) *cache.Key {
+	key := cache.NewKey(recipe)
+	for _, pkg := range []string{"baselayer", "images", "imagescmd"} {
+		key.Tree(filepath.Join(w.Repo, "hack", "tools", "internal", pkg), "*.go")
 	}
-	tools, err := oci.OpenLayer(filepath.Join(base, toolsLayer))
-	if err != nil {
-		return err
-	}
-	for _, image := range productImages {
-		name := "distort-" + image.module
-		program := filepath.Join(dir, name)
-		if err := w.buildProgram(ctx, program, image.module); err != nil {
-			return err
-		}
-		reference := imagePrefix + name + productTag
-		if err := image.write(filepath.Join(dir, imageFile(reference)), reference, program, tools); err != nil {
-			return err
-		}
-	}
-	return w.buildProgram(ctx, filepath.Join(dir, Explainer), "manager")
+	return key
 }
 
-// write writes the image with a program.
-func (i productImage) write(file, reference, program string, tools oci.Layer) error {
-	inside := "/distort-" + i.module
-	layer, err := oci.BuildLayer(file+".layer", []oci.Entry{{Path: inside, Source: program}})
-	if err != nil {
-		return err
-	}
-	layers := []oci.Layer{layer}
-	if i.tools {
-		layers = []oci.Layer{tools, layer}
-	}
-	_, err = oci.Write(file, oci.Image{
-		Reference: reference, Layers: layers, Entrypoint: []string{inside}, User: i.user, Env: []string{productPath},
-	})
-	return errors.Join(err, os.Remove(layer.Path))
-}
-
-// buildProgram builds the program of that name of a module of this checkout.
-func (w *Workshop) buildProgram(ctx context.Context, path, module string) error {
-	return w.Run.With("CGO_ENABLED=0").In(w.Repo).Run(ctx, "go", "build", "-trimpath", "-ldflags", strip, "-o", path, "./modules/"+module+"/cmd/"+filepath.Base(path))
+func buildImages(ctx context.Context, w *Workshop, source, dir string) error {
+	return w.compiler().In(w.Repo).RunOnNetwork(ctx, "go", "run", "-trimpath", "./hack/tools/cmd/images", "--output", dir, "--registry", registry, "--source", source)
 }

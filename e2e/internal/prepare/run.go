@@ -50,7 +50,7 @@ func (p *Preparer) Run(ctx context.Context, steps []Step) (Artifacts, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	made := &artifacts{paths: Artifacts{}}
-	lanes := map[Lane]chan struct{}{LaneCompile: make(chan struct{}, 1), LaneDebian: make(chan struct{}, 1)}
+	lanes := map[Lane]chan struct{}{LaneCompile: make(chan struct{}, 1), LaneDebian: make(chan struct{}, 1), LaneConda: make(chan struct{}, 1)}
 	done := make(map[string]chan struct{}, len(steps))
 	for _, step := range steps {
 		done[step.Name] = make(chan struct{})

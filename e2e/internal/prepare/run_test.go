@@ -118,7 +118,11 @@ func TestGivenProgramsMustAllBeThere(t *testing.T) {
 		}
 	}
 	p := preparer(t, &out)
-	steps := givenSteps(dir)
+	t.Setenv(EnvKubeBinDir, dir)
+	steps, err := kubernetesSteps("")
+	if err != nil {
+		t.Fatal(err)
+	}
 	if _, err := p.Run(t.Context(), steps[1:]); err == nil || !strings.Contains(err.Error(), EnvKubeBinDir) {
 		t.Errorf("incomplete directory: got %v, want an error that names the variable", err)
 	}

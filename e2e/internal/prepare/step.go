@@ -20,6 +20,8 @@ const (
 	LaneCompile Lane = "compile"
 	// LaneDebian is for apt and dpkg, and for downloads from the Debian mirror.
 	LaneDebian Lane = "debian"
+	// LaneConda is for micromamba, which locks its package cache.
+	LaneConda Lane = "conda"
 )
 
 // Step makes one artifact.

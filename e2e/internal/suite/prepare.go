@@ -13,9 +13,9 @@ import (
 
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
-	"pools":   {prepare.StepZFS, prepare.StepAttacher, prepare.StepHelm},
+	"pools":   {prepare.StepZFS},
 	"speed":   {prepare.StepZFS, prepare.StepFio},
-	"volumes": {prepare.StepHelm},
+	"upgrade": {prepare.StepZFS, prepare.StepReleased},
 }
 
 // Prepare makes what the named suites need, all suites when none is named. It is done

@@ -33,11 +33,13 @@ func TestSuitesAreChosenByName(t *testing.T) {
 
 // Every suite that needs steps exists, and so do the steps.
 func TestNeedsOfSuites(t *testing.T) {
+	catalogue, err := prepare.Catalogue("")
+	Must(t, err)
 	for name := range steps {
 		if _, err := os.Stat(filepath.Join("..", "..", suitesDir, name)); err != nil {
 			t.Error(err)
 		}
-		if _, err := prepare.Plan(prepare.Catalogue(), needs([]string{name})); err != nil {
+		if _, err := prepare.Plan(catalogue, needs([]string{name})); err != nil {
 			t.Errorf("suite %s: %v", name, err)
 		}
 	}

@@ -3,6 +3,7 @@ package zpool
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/e2e/internal/guestexec"
@@ -30,4 +31,36 @@ func Carry(ctx context.Context, from, to *guestexec.Client, name string) error {
 		return fmt.Errorf("carry the disk of pool %s: %w", name, err)
 	}
 	return nil
+}
+
+// HasDisk reports whether the guest has the disk of a pool, imported or not.
+func HasDisk(ctx context.Context, guest *guestexec.Client, name string) (bool, error) {
+	found, err := guest.Output(ctx, "find", "/var/tmp", "-maxdepth", "1", "-name", name+".pool")
+	return found != "", err
+}
+
+// Ensure returns the GUID of the guest's pool of that name. It imports the pool and mounts
+// its datasets after a boot, and creates it when the guest has none.
+func Ensure(ctx context.Context, guest *guestexec.Client, name, size string) (guid string, err error) {
+	has, err := HasDisk(ctx, guest, name)
+	if err != nil {
+		return "", err
+	}
+	if !has {
+		return Create(ctx, guest, name, size)
+	}
+	imported, err := guest.Output(ctx, "zpool", "list", "-H", "-o", "name")
+	if err != nil {
+		return "", err
+	}
+	if !slices.Contains(strings.Fields(imported), name) {
+		if err := Import(ctx, guest, name); err != nil {
+			return "", err
+		}
+		if _, err := guest.Output(ctx, "zfs", "mount", "-a"); err != nil {
+			return "", err
+		}
+	}
+	out, err := guest.Output(ctx, "zpool", "list", "-Hp", "-o", "guid", "--", name)
+	return strings.TrimSpace(out), err
 }

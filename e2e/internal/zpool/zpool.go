@@ -78,6 +78,7 @@ disk=$(losetup --find --show --partscan "/var/tmp/$1.pool")
 echo 'start=1MiB' | sfdisk -q --label gpt "$disk"
 udevadm settle
 zpool create -o cachefile=none -o ashift=12 -O mountpoint=none -O canmount=off -- "$1" "${disk}p1"
+sync
 zpool list -Hp -o guid -- "$1"`
 
 // Create makes a pool of that size, a number and a unit such as "1G", and returns

@@ -76,8 +76,8 @@ func onAPool(t *testing.T, parts []part) {
 	made := suite.Prepared(t, "pools")
 	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, node: "storage", storage: suite.Guest(t, l, "storage")}
 	ctx := t.Context()
-	suite.Must(t, l.ServeSnapshots(ctx, made))
-	suite.Upgrade(t, l, made, install.Chart{Values: []string{"snapshots.enabled=true", "agent.nfs=true", "agent.encryptionSecrets={" + keySecret + "}"}})
+	suite.Must(t, l.ServeSnapshots(ctx))
+	suite.Upgrade(t, l, install.Chart{Values: []string{"snapshots.enabled=true", "agent.nfs=true", "agent.encryptionSecrets={" + keySecret + "}"}})
 
 	w.modules = made[prepare.StepZFS]
 	suite.Must(t, zpool.Load(ctx, w.storage, w.modules))
@@ -102,7 +102,7 @@ func onAPool(t *testing.T, parts []part) {
 	for _, place := range seen {
 		t.Log(place)
 	}
-	suite.Upgrade(t, l, made, install.Chart{})
+	suite.Upgrade(t, l, install.Chart{})
 }
 
 // provision makes a claim and waits for its volume.

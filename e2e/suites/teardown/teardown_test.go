@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
@@ -107,7 +107,7 @@ func newLab(t *testing.T) *labDir {
 
 func (l *labDir) command(args ...string) *exec.Cmd {
 	cmd := exec.Command(l.program, args...)
-	cmd.Env = append(os.Environ(), lab.EnvDir+"="+l.dir)
+	cmd.Env = append(os.Environ(), cache.EnvLabDir+"="+l.dir)
 	return cmd
 }
 

@@ -23,7 +23,7 @@ import (
 // The scheduler does not place a pod on a node that has as many volumes as the chart
 // says, and does when one of them has gone.
 func maxVolumes(t *testing.T, l *lab.Lab, f *flow.Flow) {
-	node, made := layout.Consumers()[0], suite.Prepared(t, "volumes")
+	node := layout.Consumers()[0]
 	takes := func(most int32) {
 		t.Helper()
 		suite.Must(t, flow.Eventually(t.Context(), fmt.Sprintf("%s takes %d volumes", node, most), time.Minute, func(ctx context.Context) (string, error) {
@@ -39,7 +39,7 @@ func maxVolumes(t *testing.T, l *lab.Lab, f *flow.Flow) {
 			return fmt.Sprintf("CSINode has %v", n.Spec.Drivers), nil
 		}))
 	}
-	suite.Upgrade(t, l, made, install.Chart{Values: []string{"csiNode.maxVolumes=1"}})
+	suite.Upgrade(t, l, install.Chart{Values: []string{"csiNode.maxVolumes=1"}})
 	takes(1)
 	names := []string{"limit-1", "limit-2"}
 	for _, name := range names {
@@ -52,7 +52,7 @@ func maxVolumes(t *testing.T, l *lab.Lab, f *flow.Flow) {
 	remove(t, f, names[0], names[0])
 	suite.Must(t, f.WaitRunning(t.Context(), names[1], node, 3*time.Minute))
 	remove(t, f, names[1], names[1])
-	suite.Upgrade(t, l, made, install.Chart{})
+	suite.Upgrade(t, l, install.Chart{})
 	takes(128)
 }
 
