@@ -50,7 +50,7 @@ func (f *Flow) Evacuate(ctx context.Context, node string) error {
 		var missing []string
 		for _, was := range before {
 			if !slices.ContainsFunc(now, func(p corev1.Pod) bool {
-				return metav1.GetControllerOf(&p).UID == metav1.GetControllerOf(&was).UID && p.Spec.NodeName != node && podReady(&p)
+				return metav1.GetControllerOf(&p).UID == metav1.GetControllerOf(&was).UID && p.Spec.NodeName != node && PodReady(&p)
 			}) {
 				missing = append(missing, was.Name)
 			}
@@ -124,7 +124,8 @@ func (f *Flow) WaitNode(ctx context.Context, name string, ready bool, timeout ti
 	})
 }
 
-func podReady(pod *corev1.Pod) bool {
+// PodReady reports whether a pod is ready and is not being deleted.
+func PodReady(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})

@@ -3,6 +3,7 @@ package flow
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -38,6 +39,8 @@ type Pod struct {
 	Block bool
 	// User is who runs in it, and the fsGroup of its volume; zero is root.
 	User int64
+	// Command runs in place of the wait for commands, once: the pod ends with it.
+	Command []string
 }
 
 // Started is how long after its creation a pod reached each state.
@@ -66,6 +69,10 @@ func (f *Flow) StartPod(ctx context.Context, pod Pod) (Started, error) {
 		if got.Status.Phase == corev1.PodRunning {
 			started.Running = time.Since(since)
 			return "", nil
+		}
+		if got.Status.Phase == corev1.PodFailed {
+			log, err := f.Log(ctx, pod.Name)
+			return "", errors.Join(fmt.Errorf("it has failed: %s", log), err)
 		}
 		return podState(got), nil
 	})
@@ -99,6 +106,9 @@ func (p Pod) spec() corev1.PodSpec {
 		container.VolumeMounts = []corev1.VolumeMount{{Name: volumeName, MountPath: DataDir}}
 	}
 	spec := corev1.PodSpec{Containers: []corev1.Container{container}, TerminationGracePeriodSeconds: &grace, DNSPolicy: corev1.DNSDefault}
+	if p.Command != nil {
+		spec.Containers[0].Command, spec.RestartPolicy = p.Command, corev1.RestartPolicyNever
+	}
 	if p.User != 0 {
 		spec.SecurityContext = &corev1.PodSecurityContext{RunAsUser: &p.User, RunAsGroup: &p.User, FSGroup: &p.User}
 	}
@@ -144,6 +154,15 @@ func (f *Flow) Exec(ctx context.Context, pod string, args ...string) (string, er
 		return out.String(), fmt.Errorf("in pod %s: %s: %w: %s", pod, strings.Join(args, " "), err, strings.TrimSpace(errOut.String()))
 	}
 	return out.String(), nil
+}
+
+// Log returns what a pod has printed.
+func (f *Flow) Log(ctx context.Context, pod string) (string, error) {
+	text, err := f.set.CoreV1().Pods(f.Namespace).GetLogs(pod, &corev1.PodLogOptions{Container: containerName}).DoRaw(ctx)
+	if err != nil {
+		return "", fmt.Errorf("log of pod %s: %w", pod, err)
+	}
+	return string(text), nil
 }
 
 // WriteFile fills a file of a pod's volume with random data, forces it to the

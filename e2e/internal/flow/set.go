@@ -57,7 +57,7 @@ func (f *Flow) WaitRunning(ctx context.Context, name, node string, timeout time.
 			return "there is none", nil
 		case err != nil:
 			return "", err
-		case pod.Spec.NodeName == node && podReady(pod):
+		case pod.Spec.NodeName == node && PodReady(pod):
 			return "", nil
 		}
 		return fmt.Sprintf("on node %q, deleted %v: %s", pod.Spec.NodeName, pod.DeletionTimestamp, podState(pod)), nil

@@ -149,6 +149,17 @@ func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bou
 	return bound, err
 }
 
+// WaitClaimBound waits until a claim is bound to a volume of any kind.
+func (f *Flow) WaitClaimBound(ctx context.Context, name string) error {
+	return Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
+		claim := &corev1.PersistentVolumeClaim{}
+		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil || claim.Status.Phase == corev1.ClaimBound {
+			return "", err
+		}
+		return "claim is " + string(claim.Status.Phase), nil
+	})
+}
+
 // RequestSize asks for a larger volume, without waiting.
 func (f *Flow) RequestSize(ctx context.Context, name, size string) error {
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: name}}

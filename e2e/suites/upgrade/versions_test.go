@@ -1,0 +1,68 @@
+package upgrade
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/install"
+	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/suite"
+)
+
+// rolloutTimeout bounds the wait for old pods that helm has not waited for.
+const rolloutTimeout = 5 * time.Minute
+
+// imagesOf returns the references of the images in an artifact.
+func imagesOf(t *testing.T, artifact string) []string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(artifact, prepare.ImageValues))
+	suite.Must(t, err)
+	var values struct {
+		Images map[string]struct{ Repository, Digest string }
+	}
+	suite.Must(t, yaml.Unmarshal(text, &values))
+	var references []string
+	for _, image := range values.Images {
+		references = append(references, image.Repository+"@"+image.Digest)
+	}
+	return references
+}
+
+// mustRun waits until the pods of Deployments run the images of one artifact, and those of
+// DaemonSets the images of the other.
+func (w *world) mustRun(t *testing.T, controllers, nodes string) {
+	t.Helper()
+	wanted := map[string][]string{"ReplicaSet": imagesOf(t, controllers), "DaemonSet": imagesOf(t, nodes)}
+	suite.Must(t, flow.Eventually(t.Context(), "the product's pods run their version", rolloutTimeout, func(ctx context.Context) (string, error) {
+		pods := &corev1.PodList{}
+		if err := w.Client().List(ctx, pods, client.InNamespace(install.Namespace)); err != nil {
+			return "", err
+		}
+		seen := map[string]bool{}
+		for _, pod := range pods.Items {
+			owner := metav1.GetControllerOf(&pod).Kind
+			seen[owner] = true
+			if !slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(wanted[owner], c.Image) }) {
+				return fmt.Sprintf("pod %s runs none of %v", pod.Name, wanted[owner]), nil
+			}
+			if !flow.PodReady(&pod) {
+				return "pod " + pod.Name + " is not ready", nil
+			}
+		}
+		if len(seen) != len(wanted) {
+			return fmt.Sprintf("there are only pods of %v", seen), nil
+		}
+		return "", nil
+	}))
+}

@@ -1,0 +1,106 @@
+package upgrade
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/fenceio"
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/prepare"
+)
+
+const (
+	// writeTimeout bounds the wait for a writer's next record.
+	writeTimeout = 3 * time.Minute
+	// logPoll is long, because an emulated kubelet reads the whole log each time.
+	logPoll = 2 * time.Second
+)
+
+func (w *world) startWriters(t *testing.T, sets ...set) {
+	together(t, slices.Concat(sets...), func(ctx context.Context, v *volume) error { return w.startWriter(ctx, v, v.from, 0) })
+}
+
+// startWriter starts the volume's pod, which must find all records up to acknowledged. It
+// keeps one descriptor open, and its first error ends it for good.
+func (w *world) startWriter(ctx context.Context, v *volume, node string, acknowledged int) error {
+	path := flow.DataDir + "/records"
+	if v.block {
+		path = flow.DevicePath
+	}
+	_, err := w.StartPod(ctx, flow.Pod{
+		Name: v.claim, Image: prepare.WorkloadImage, Claim: v.claim, Node: node, Block: v.block, Command: []string{"fenceio", "sequence", path},
+	})
+	if err != nil {
+		return err
+	}
+	now, err := w.writesOn(ctx, v)
+	if err == nil && now.found < acknowledged {
+		err = fmt.Errorf("the last record on %s is %d, but %d was acknowledged", node, now.found, acknowledged)
+	}
+	return err
+}
+
+func (w *world) mustWriteOn(t *testing.T, sets ...set) {
+	together(t, slices.Concat(sets...), func(ctx context.Context, v *volume) error {
+		now, err := w.writesOn(ctx, v)
+		if err == nil {
+			t.Logf("%s: %d records written and read back", v, now.last-now.found)
+		}
+		return err
+	})
+}
+
+// progress is what a writer has said: the last record that it found, and that it wrote.
+type progress struct{ found, last int }
+
+// writesOn waits until the volume's writer has written one more record.
+func (w *world) writesOn(ctx context.Context, v *volume) (progress, error) {
+	before, err := w.progress(ctx, v)
+	if err != nil {
+		return before, err
+	}
+	var now progress
+	err = wait.PollUntilContextTimeout(ctx, logPoll, writeTimeout, false, func(ctx context.Context) (done bool, err error) {
+		now, err = w.progress(ctx, v)
+		return now.last > before.last, err
+	})
+	if err != nil {
+		return now, fmt.Errorf("wait for the record after %d: %w", before.last, err)
+	}
+	return now, nil
+}
+
+func (w *world) progress(ctx context.Context, v *volume) (progress, error) {
+	var p progress
+	pod := &corev1.Pod{}
+	if err := w.Client().Get(ctx, client.ObjectKey{Namespace: namespace, Name: v.claim}, pod); err != nil {
+		return p, err
+	}
+	log, err := w.Log(ctx, v.claim)
+	if err != nil {
+		return p, err
+	}
+	for line := range strings.Lines(log) {
+		if !strings.HasSuffix(line, "\n") {
+			break // it is being written
+		}
+		if _, err := fmt.Sscanf(line, fenceio.Wrote, &p.last); err == nil {
+			continue
+		}
+		if _, err := fmt.Sscanf(line, fenceio.Found, &p.found); err != nil {
+			return p, fmt.Errorf("after record %d the writer said: %s", p.last, line)
+		}
+	}
+	if pod.Status.Phase != corev1.PodRunning {
+		return p, fmt.Errorf("after record %d the writer's pod is %s", p.last, pod.Status.Phase)
+	}
+	return p, nil
+}
