@@ -15,6 +15,7 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/guest"
 	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -79,5 +80,20 @@ func TestTheEmulatorKeepsTheGuestsBarriers(t *testing.T) {
 	}
 	if !strings.Contains(operations, "call hlt") || !strings.Contains(operations, "\n mb ") {
 		t.Errorf("mfence became no barrier:\n%s", operations)
+	}
+}
+
+// The lab uses KVM only where a guest boots with it, so that must be told from one that does
+// not. Emulation boots everywhere.
+func TestAnAcceleratorIsTriedByBootingAGuest(t *testing.T) {
+	state, err := suite.Open(t).State()
+	suite.Must(t, err)
+	files := prepare.GuestFiles(state.Artifacts)
+	if err := guest.Emulation.Boots(t.Context(), files, 10*time.Minute); err != nil {
+		t.Error(err)
+	}
+	files.Initrd = files.Kernel // there is no first process in that
+	if err := guest.Emulation.Boots(t.Context(), files, 10*time.Minute); err == nil {
+		t.Error("a guest without a first process has booted")
 	}
 }
