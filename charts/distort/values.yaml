@@ -69,6 +69,10 @@ agent:
   # Ports on the node: probes, on the loopback address only; metrics, when enabled.
   healthPort: 9811
   metricsPort: 9813
+  # Further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and
+  # SATA/SCSI disks, such as /dev/disk/by-id/NAME. Every storage node gets the same list and
+  # skips the paths that it does not have.
+  blockDevices: []
   # Serial numbers of drives that are never inventory.
   denySerials: []
   # Export datasets of pools through the NFS server that runs on the node. The agent then

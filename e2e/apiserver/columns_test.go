@@ -91,8 +91,17 @@ func TestEveryPrintColumnShowsAValue(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, object := range completeObjects() {
-		crd := crdOf(t, object)
+	// A drive has a PCI address or a path, never both.
+	named := completeObjects()[0].(*v1alpha1.NVMeDevice)
+	named.Spec.PCIAddress, named.Spec.BlockDevicePath = "", "/dev/loop0"
+	for _, object := range append(completeObjects(), named) {
+		crd, absent := crdOf(t, object), ""
+		if d, ok := object.(*v1alpha1.NVMeDevice); ok {
+			absent = "Path"
+			if d == named {
+				absent = "PCI"
+			}
+		}
 		t.Run(crd.Spec.Names.Kind, func(t *testing.T) {
 			createComplete(t, object)
 			body, err := raw.Get().NamespaceIfScoped(object.GetNamespace(), object.GetNamespace() != "").
@@ -109,7 +118,7 @@ func TestEveryPrintColumnShowsAValue(t *testing.T) {
 				t.Fatalf("table has %d rows and columns %+v, want 1 row and more than name and age", len(table.Rows), table.ColumnDefinitions)
 			}
 			for i, column := range table.ColumnDefinitions {
-				if cell := table.Rows[0].Cells[i]; cell == nil || cell == "" || cell == "<unknown>" {
+				if cell := table.Rows[0].Cells[i]; column.Name != absent && (cell == nil || cell == "" || cell == "<unknown>") {
 					t.Errorf("column %s is empty although the object has everything", column.Name)
 				}
 			}

@@ -35,6 +35,9 @@ func inventoryRefusals() []refusal {
 			d.Status.Reservations = append(d.Status.Reservations, d.Status.Reservations[0])
 		}),
 		refuse("empty serial number", "spec.serialNumber", "should be at least 1 chars long", device, func(d *aDevice) { d.Spec.SerialNumber = "" }),
+		refuse("neither PCI address nor path", "spec", "exactly one of pciAddress and blockDevicePath must be set", device, func(d *aDevice) { d.Spec.PCIAddress = "" }),
+		refuse("both PCI address and path", "spec", "exactly one of pciAddress and blockDevicePath must be set", device, func(d *aDevice) { d.Spec.BlockDevicePath = "/dev/loop0" }),
+		refuse("relative path", "spec.blockDevicePath", "should match", device, func(d *aDevice) { d.Spec.PCIAddress, d.Spec.BlockDevicePath = "", "loop0" }),
 		refuse("PCI address without function", "spec.pciAddress", "should match", device, func(d *aDevice) { d.Spec.PCIAddress = "0000:3b:00" }),
 		refuse("negative capacity", "spec.totalCapacity", "greater than or equal to 0", device, func(d *aDevice) { d.Spec.TotalCapacity = -1 }),
 
@@ -137,6 +140,7 @@ func deviceAcceptances() []acceptance {
 	block := func(p *aPartition) { p.Spec.AccessType, p.Spec.Filesystem = v1alpha1.AccessBlock, "" }
 	return []acceptance{
 		accept("a drive", device),
+		accept("named block device", device, func(d *aDevice) { d.Spec.PCIAddress, d.Spec.BlockDevicePath = "", "/dev/loop0" }),
 		allow("moved to another slot", device, func(d *aDevice) { d.Spec.PCIAddress = "0000:5e:00.0" }),
 		accept("a serial number", claim),
 		accept("a serial number with a space inside", claim, func(c *aClaim) { c.Spec.SerialNumber = "QM 01" }),

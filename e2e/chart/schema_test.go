@@ -37,6 +37,8 @@ func TestValuesAreChecked(t *testing.T) {
 		"one port of the node twice":    {"csiNode.healthPort=9811", "agent.healthPort and csiNode.healthPort are both 9811"},
 		"port as text":                  {"csiNode.healthPort=http", "/csiNode/healthPort"},
 		"long interface":                {"agent.tcpInterface=averylonginterface", "/agent/tcpInterface"},
+		"relative block device":         {"agent.blockDevices={sdb}", "/agent/blockDevices/0"},
+		"block device outside /dev":     {"agent.blockDevices={/dev/../etc/disk}", "/agent/blockDevices/0"},
 		"long serial number":            {"agent.denySerials={ABCDEFGHIJKLMNOPQRSTU}", "/agent/denySerials/0"},
 		"relative kubelet folder":       {"kubeletDir=var/lib/kubelet", "/kubeletDir"},
 		"kubelet folder that leads up":  {"kubeletDir=/var/../etc", "/kubeletDir"},

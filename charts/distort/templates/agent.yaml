@@ -45,6 +45,9 @@ spec:
             {{- if .Values.agent.nfs }}
             - --nfs
             {{- end }}
+            {{- range .Values.agent.blockDevices }}
+            - {{ printf "--block-devices=%s" . | quote }}
+            {{- end }}
             {{- range .Values.agent.denySerials }}
             - --device-deny={{ . }}
             {{- end }}

@@ -44,6 +44,8 @@ const (
 	BackendElsewhere  Reason = "held by another backend"
 	TooManyPartitions Reason = "too many partitions"
 	NoSpace           Reason = "insufficient space"
+	// NotPCIe: SPDK drives PCIe NVMe controllers, and a named block device is none.
+	NotPCIe Reason = "spdk needs a PCIe NVMe drive"
 	// Fragmented: the space is there, but perhaps not in one piece.
 	Fragmented Reason = "free space fragmented"
 	// TooManyVolumes: they wait for a sample of the pools that contains them.

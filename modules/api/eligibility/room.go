@@ -80,13 +80,15 @@ type Room struct {
 	Contiguous int64
 	// Full is true when the drive holds as many partitions as it can.
 	Full bool
+	// KernelOnly is true for a named block device, which SPDK cannot serve.
+	KernelOnly bool
 }
 
 // RoomOf is what this load leaves of a drive.
 func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 	room := Room{
 		Holders: load.Holders, Free: max(0, device.Spec.TotalCapacity-load.Used), Contiguous: math.MaxInt64,
-		Full: load.Partitions >= v1alpha1.MaxReservations,
+		Full: load.Partitions >= v1alpha1.MaxReservations, KernelOnly: device.Spec.BlockDevicePath != "",
 	}
 	if largest := device.Status.LargestFreeExtent; largest > 0 {
 		room.Contiguous = max(0, largest-load.Uncarved)
@@ -97,6 +99,8 @@ func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 // Refuses is why a volume of this size in bytes and this backend does not go there.
 func (r *Room) Refuses(backend v1alpha1.TargetBackend, size int64) Reason {
 	switch {
+	case r.KernelOnly && backend == v1alpha1.BackendSPDK:
+		return NotPCIe
 	case slices.ContainsFunc(r.Holders, func(b v1alpha1.TargetBackend) bool { return b != backend }):
 		return BackendElsewhere
 	case r.Full:

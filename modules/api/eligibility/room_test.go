@@ -47,3 +47,14 @@ func FuzzTheLargestVolumeIsNotRefusedAndTheNextOneIs(f *testing.F) {
 		}
 	})
 }
+
+func TestNamedBlockDeviceHasNoCapacityForSPDK(t *testing.T) {
+	device := &v1alpha1.NVMeDevice{Spec: v1alpha1.NVMeDeviceSpec{BlockDevicePath: "/dev/loop0", TotalCapacity: capacity.Unit}}
+	room := RoomOf(device, LoadOf(device))
+	if total, _ := room.For(v1alpha1.BackendSPDK); total != 0 || room.Refuses(v1alpha1.BackendSPDK, capacity.Unit) != NotPCIe {
+		t.Errorf("SPDK gets %d bytes of %+v", total, room)
+	}
+	if total, _ := room.For(v1alpha1.BackendKernel); total != capacity.Unit {
+		t.Errorf("the kernel gets %d bytes of %+v", total, room)
+	}
+}

@@ -24,6 +24,9 @@ const (
 	purposeAttachment purpose = "attachment-name"
 	purposeSnapshot   purpose = "snapshot-id"
 	purposeImport     purpose = "import-name"
+	purposeLongID     purpose = "long-id-serial"
+	purposeLoop       purpose = "loop-serial"
+	purposePath       purpose = "path-serial"
 )
 
 // digest hashes the parts under a purpose. Parts are length-prefixed, so that

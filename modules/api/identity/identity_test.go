@@ -28,6 +28,9 @@ func TestIdentitiesNeverChange(t *testing.T) {
 		"DiskGUID":             {DiskGUID("S4EMNX0R123456"), "6f68c81b-627b-8490-8180-7c5b13413d70"},
 		"DeviceName":           {DeviceName("storage-a", "S4EMNX0R123456"), "storage-a-9f5b82bda423d9e2"},
 		"VolumeName of others": {VolumeName("A name, not a label"), "csi-49cae2e995edfbbcb60110e53717dc23"},
+		"LongIDSerial":         {LongIDSerial("naa.6001405f0e1c1a000004000800000be"), "wwid-0489a5c59ce6a09"},
+		"LoopSerial":           {LoopSerial("storage-a", "/var/lib/drive.img"), "loop-d1f58a4b38c574a"},
+		"PathSerial":           {PathSerial("storage-a", "/dev/disk/by-path/x"), "path-7f76e192fc4bb9d"},
 		"AttachmentName":       {AttachmentName(uid), "att-102fe33bcdfb5bc5fd9a3a17c7586ae2"},
 		"SharedAttachmentName": {SharedAttachmentName(uid, "consumer-a"), "att-1f8cab690befe2eeb3284a518b3a75dd"},
 	}

@@ -38,7 +38,8 @@ const (
 	// ReasonDuplicateSerial: another drive reports the same serial number; both
 	// are refused.
 	ReasonDuplicateSerial = "DuplicateSerial"
-	// ReasonNoNamespace: the controller has no usable namespace 1.
+	// ReasonNoNamespace: the controller has no usable namespace 1, or a named block
+	// device is read-only or offline.
 	ReasonNoNamespace = "NoNamespace"
 )
 
@@ -76,17 +77,26 @@ const (
 // NVMeDeviceSpec is what distort-agent found.
 // +kubebuilder:validation:XValidation:rule="self.nodeName == oldSelf.nodeName",message="nodeName is immutable"
 // +kubebuilder:validation:XValidation:rule="self.serialNumber == oldSelf.serialNumber",message="serialNumber is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.pciAddress) != has(self.blockDevicePath)",message="exactly one of pciAddress and blockDevicePath must be set"
 type NVMeDeviceSpec struct {
 	// NodeName is the node that the drive is in.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	NodeName string `json:"nodeName"`
 	// PCIAddress is the drive's PCI function, such as 0000:3b:00.0. It may
-	// change when the drive moves to another slot.
+	// change when the drive moves to another slot. A named block device has none.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]$`
 	// +kubebuilder:validation:MaxLength=16
-	PCIAddress string `json:"pciAddress"`
-	// SerialNumber is the exact serial number: the drive's identity.
+	// +optional
+	PCIAddress string `json:"pciAddress,omitempty"`
+	// BlockDevicePath is the path by which an administrator named a loop device, virtio
+	// disk or SATA/SCSI disk for the inventory. Only backend kernel serves such a device.
+	// +kubebuilder:validation:Pattern=`^/dev/[!-~]+$`
+	// +kubebuilder:validation:MaxLength=512
+	// +optional
+	BlockDevicePath string `json:"blockDevicePath,omitempty"`
+	// SerialNumber is the exact serial number: the drive's identity. It is derived
+	// for a named block device that has none of at most 20 characters.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=20
 	SerialNumber string `json:"serialNumber"`
@@ -181,7 +191,8 @@ type NVMeDeviceStatus struct {
 // Occupied tells whether some partition has space on the drive, or is about to get it.
 func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s.Tally.Count > 0 }
 
-// NVMeDevice is a local NVMe drive of a storage node.
+// NVMeDevice is a local NVMe drive of a storage node, or a block device that an
+// administrator named for the inventory.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -198,6 +209,7 @@ func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s
 // +kubebuilder:printcolumn:name="Media",type=string,JSONPath=`.status.conditions[?(@.type=="MediaUsable")].reason`,priority=1
 // +kubebuilder:printcolumn:name="Model",type=string,JSONPath=`.spec.model`,priority=1
 // +kubebuilder:printcolumn:name="PCI",type=string,JSONPath=`.spec.pciAddress`,priority=1
+// +kubebuilder:printcolumn:name="Path",type=string,JSONPath=`.spec.blockDevicePath`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type NVMeDevice struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -54,6 +54,19 @@ const (
 	ReasonScanDegraded = "ScanDegraded"
 )
 
+// Condition BlockDevicesAccepted of an RDMAStorageNode: every block device that an
+// administrator named, and that the node has, may be used. Nodes without named devices
+// do not have it, and placement does not depend on it. Written by distort-agent.
+const (
+	ConditionBlockDevicesAccepted = "BlockDevicesAccepted"
+	// ReasonBlockDevicesAccepted: no device is refused. The message says which device each
+	// path leads to, and which paths the node does not have.
+	ReasonBlockDevicesAccepted = "Accepted"
+	// ReasonBlockDeviceRefused: the message names each refused path and the rule that it
+	// breaks. The other devices are in the inventory.
+	ReasonBlockDeviceRefused = "BlockDeviceRefused"
+)
+
 // Condition TargetAudited of an RDMAStorageNode: subsystems, admitted hosts and,
 // where the target shows them, live controllers are what the objects say, and nobody
 // else exports a claimed drive. The message names what the target does not show. It has
@@ -132,8 +145,8 @@ type RDMAStorageNodeStatus struct {
 	// ActiveExports counts the subsystems that this node exports.
 	// +optional
 	ActiveExports int32 `json:"activeExports,omitempty"`
-	// Conditions are Ready, NVMeInventoryReady, one for each source, SPDKReady and
-	// TargetAudited.
+	// Conditions are Ready, NVMeInventoryReady, one for each source, SPDKReady,
+	// BlockDevicesAccepted and TargetAudited.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -50,13 +50,19 @@ spec:
       name: PCI
       priority: 1
       type: string
+    - jsonPath: .spec.blockDevicePath
+      name: Path
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: NVMeDevice is a local NVMe drive of a storage node.
+        description: |-
+          NVMeDevice is a local NVMe drive of a storage node, or a block device that an
+          administrator named for the inventory.
         properties:
           apiVersion:
             description: |-
@@ -78,6 +84,13 @@ spec:
           spec:
             description: NVMeDeviceSpec is what distort-agent found.
             properties:
+              blockDevicePath:
+                description: |-
+                  BlockDevicePath is the path by which an administrator named a loop device, virtio
+                  disk or SATA/SCSI disk for the inventory. Only backend kernel serves such a device.
+                maxLength: 512
+                pattern: ^/dev/[!-~]+$
+                type: string
               model:
                 description: Model is the drive's model number.
                 maxLength: 40
@@ -96,13 +109,14 @@ spec:
               pciAddress:
                 description: |-
                   PCIAddress is the drive's PCI function, such as 0000:3b:00.0. It may
-                  change when the drive moves to another slot.
+                  change when the drive moves to another slot. A named block device has none.
                 maxLength: 16
                 pattern: ^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]$
                 type: string
               serialNumber:
-                description: 'SerialNumber is the exact serial number: the drive''s
-                  identity.'
+                description: |-
+                  SerialNumber is the exact serial number: the drive's identity. It is derived
+                  for a named block device that has none of at most 20 characters.
                 maxLength: 20
                 minLength: 1
                 type: string
@@ -115,7 +129,6 @@ spec:
                 type: integer
             required:
             - nodeName
-            - pciAddress
             - serialNumber
             - totalCapacity
             type: object
@@ -124,6 +137,8 @@ spec:
               rule: self.nodeName == oldSelf.nodeName
             - message: serialNumber is immutable
               rule: self.serialNumber == oldSelf.serialNumber
+            - message: exactly one of pciAddress and blockDevicePath must be set
+              rule: has(self.pciAddress) != has(self.blockDevicePath)
           status:
             description: NVMeDeviceStatus is who owns the drive and what is left of
               it.

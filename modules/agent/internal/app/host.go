@@ -56,6 +56,7 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	reader, err := inventory.New(inventory.Config{
 		Roots: inventory.Roots{Sys: o.SysfsRoot, Proc: o.ProcfsRoot, Dev: o.DevRoot},
 		Deny:  o.DeviceDeny, TCPInterface: o.TCPInterface, TCPAddresses: o.TCPAddresses,
+		BlockDevices: o.BlockDevices, NodeName: o.NodeName,
 	})
 	if err != nil {
 		return Host{}, err

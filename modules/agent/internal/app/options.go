@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/pci"
 	"github.com/distort-io/distort/modules/agent/internal/spdkdrive"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -48,6 +49,9 @@ type Options struct {
 	TCPPort, RDMAPort int32
 	// DeviceDeny lists drives that are never touched, by serial number or PCI address.
 	DeviceDeny []string
+	// BlockDevices are the paths of loop devices, virtio disks and SATA/SCSI disks that
+	// are in the inventory beside the NVMe drives.
+	BlockDevices []string
 	// ScanInterval and CheckInterval are the longest times between two looks at the
 	// hardware and at the exports; the shortest are half of them.
 	ScanInterval, CheckInterval time.Duration
@@ -130,6 +134,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.Int32Var(&o.TCPPort, "tcp-port", o.TCPPort, "port of NVMe/TCP targets")
 	flags.Int32Var(&o.RDMAPort, "rdma-port", o.RDMAPort, "port of NVMe/RDMA targets")
 	flags.StringSliceVar(&o.DeviceDeny, "device-deny", o.DeviceDeny, "drive that is never touched, by serial number or PCI address; may be given again")
+	flags.StringSliceVar(&o.BlockDevices, "block-devices", o.BlockDevices, "further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and SATA/SCSI disks; comma-separated or given again")
 	flags.DurationVar(&o.ScanInterval, "scan-interval", o.ScanInterval, "longest time between two scans of the hardware; the shortest is half of it")
 	flags.DurationVar(&o.CheckInterval, "check-interval", o.CheckInterval, "longest time between two checks of the exports; the shortest is half of it")
 	flags.StringVar(&o.SPDK.Socket, "spdk-socket", o.SPDK.Socket, "RPC socket of an SPDK target, which then serves volumes of backend spdk (DISTORT_SPDK_SOCKET); with --spdk-target "+defaultSPDKSocket+" unless given")
@@ -192,6 +197,11 @@ func (o Options) Validate() error {
 	} {
 		if !filepath.IsAbs(path) {
 			refuse("--%s %q: must be an absolute path", flag, path)
+		}
+	}
+	for _, path := range o.BlockDevices {
+		if err := inventory.CheckBlockDevicePath(path); err != nil {
+			refuse("--block-devices %q: %w", path, err)
 		}
 	}
 	errs = append(errs, o.SPDK.validate()...)

@@ -50,6 +50,13 @@ func TestFlagsOverrideTheEnvironment(t *testing.T) {
 	}
 }
 
+func TestBlockDevicesAreCommaSeparatedOrRepeated(t *testing.T) {
+	o, err := app.Parse([]string{"--node-name=a", "--block-devices=/dev/loop0,/dev/loop1", "--block-devices=/dev/disk/by-id/x"}, env(nil))
+	if err != nil || !cmp.Equal(o.BlockDevices, []string{"/dev/loop0", "/dev/loop1", "/dev/disk/by-id/x"}) {
+		t.Errorf("%q, %v", o.BlockDevices, err)
+	}
+}
+
 func TestSPDKFlags(t *testing.T) {
 	managed, err := app.Parse([]string{"--node-name=a", "--spdk-target=/bin/nvmf_tgt", "--spdk-core-mask=0x6"}, env(nil))
 	if err != nil || managed.SPDK.Socket != "/run/distort-spdk/spdk.sock" || managed.SPDK.Plan.CoreMask != "0x6" {
@@ -72,25 +79,29 @@ func TestSPDKFlags(t *testing.T) {
 
 func TestBadFlagsAreNamedWithValueAndRule(t *testing.T) {
 	for arg, mentions := range map[string]string{
-		"--node-name=":           "--node-name",
-		"--node-name=UPPER":      "UPPER",
-		"--namespace=a.b":        "a.b",
-		"--tcp-port=0":           "--tcp-port 0",
-		"--spdk-socket=a":        `--spdk-socket "a": must be an absolute path`,
-		"--spdk-target=nvmf_tgt": `--spdk-target "nvmf_tgt": must be an absolute path`,
-		"--spdk-core-mask=0x3":   "needs --spdk-target",
-		"--spdk-interrupt-mode":  "needs --spdk-target",
-		"--spdk-queues=9":        "needs --spdk-socket or --spdk-target",
-		"--tcp-port=70000":       "from 1 to 65535",
-		"--rdma-port=4420":       "must differ",
-		"--configfs-root=sys":    "absolute",
-		"--scan-interval=1ms":    "at least",
-		"--check-interval=0":     "at least",
-		"--kube-api-burst=0":     "above 0",
-		"--log-level=LOUD":       "LOUD",
-		"--no-such-flag":         "no-such-flag",
-		"carve":                  `"carve"`,
-		"--health-probe-bind=:1": "health-probe-bind",
+		"--node-name=":              "--node-name",
+		"--node-name=UPPER":         "UPPER",
+		"--namespace=a.b":           "a.b",
+		"--block-devices=sdb":       `--block-devices "sdb": must be an absolute path below /dev`,
+		"--block-devices=/dev/../x": "must be in canonical form",
+		"--block-devices=/dev/a b":  "without spaces",
+		"--block-devices=/dev/a,":   `--block-devices ""`,
+		"--tcp-port=0":              "--tcp-port 0",
+		"--spdk-socket=a":           `--spdk-socket "a": must be an absolute path`,
+		"--spdk-target=nvmf_tgt":    `--spdk-target "nvmf_tgt": must be an absolute path`,
+		"--spdk-core-mask=0x3":      "needs --spdk-target",
+		"--spdk-interrupt-mode":     "needs --spdk-target",
+		"--spdk-queues=9":           "needs --spdk-socket or --spdk-target",
+		"--tcp-port=70000":          "from 1 to 65535",
+		"--rdma-port=4420":          "must differ",
+		"--configfs-root=sys":       "absolute",
+		"--scan-interval=1ms":       "at least",
+		"--check-interval=0":        "at least",
+		"--kube-api-burst=0":        "above 0",
+		"--log-level=LOUD":          "LOUD",
+		"--no-such-flag":            "no-such-flag",
+		"carve":                     `"carve"`,
+		"--health-probe-bind=:1":    "health-probe-bind",
 	} {
 		_, err := app.Parse([]string{arg}, env(map[string]string{"NODE_NAME": "storage-0"}))
 		if err == nil || !strings.Contains(err.Error(), mentions) {

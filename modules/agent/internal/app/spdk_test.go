@@ -117,6 +117,7 @@ func TestDrivesThatSPDKDoesNotGet(t *testing.T) {
 		}, "xfs"},
 		"one that is mounted":         {func(w *world) { w.node.Use("nvme3n1", "at /mnt") }, "/mnt"},
 		"one with another namespace":  {func(w *world) { w.node.AddNamespace("nvme3n2") }, "nvme3n2"},
+		"a named block device":        {func(w *world) { w.node.NameDrive("/dev/loop0") }, "SPDK needs a PCIe NVMe drive"},
 		"one that shares a group":     {func(w *world) { w.node.Sysfs.Add("0000:00:1f.0", "0x020000", "e1000e", "7") }, "0000:00:1f.0"},
 		"with another store on it":    {otherStore, `"foreign"`},
 		"with a blobstore that fails": {func(w *world) { w.node.Drive.SetHead("SPDKBLOB") }, "SPDK loads no store"},
@@ -146,6 +147,33 @@ func TestDrivesThatSPDKDoesNotGet(t *testing.T) {
 				t.Error("the deletion changed the drive")
 			}
 		})
+	}
+}
+
+// A manager that predates named block devices may place an SPDK volume on one. The
+// volume must not lock the kernel backend out of the device.
+func TestSPDKVolumeOnANamedBlockDeviceIsRefused(t *testing.T) {
+	w := newSPDKWorld(t)
+	w.node.NameDrive("/dev/loop0")
+	d := w.node.Device()
+	w.reload(d)
+	d.Spec.PCIAddress, d.Spec.BlockDevicePath = "", "/dev/loop0"
+	w.must(w.api.Update(t.Context(), d))
+	createVolume(w)
+	_ = w.boot().settle()
+	p := volumeOf(w)
+	w.reload(p)
+	text := message(p.Status.Conditions, v1alpha1.ConditionProvisioned)
+	if got := condition(p.Status.Conditions, v1alpha1.ConditionProvisioned); got != "False/BackendUnsupported" || !strings.Contains(text, "/dev/loop0") {
+		t.Errorf("Provisioned %s %q", got, text)
+	}
+	if w.reload(d); d.Status.ActiveBackend == v1alpha1.ActiveBackendSPDK {
+		t.Error("SPDK holds the device")
+	}
+	w.delete(p)
+	w.boot().mustSettle()
+	if w.reload(p) {
+		t.Errorf("it is not deleted: %s", message(p.Status.Conditions, v1alpha1.ConditionExported))
 	}
 }
 

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,13 +11,14 @@ import (
 	"strings"
 )
 
-// Drive is namespace 1 of a local PCIe NVMe drive. Only namespace 1 is managed;
-// the others are never looked at (design.md §3). Names and numbers may differ
+// Drive is namespace 1 of a local PCIe NVMe drive, or a named block device. Only
+// namespace 1 is managed; the others are never looked at. Names and numbers may differ
 // after a reboot: Serial is the identity.
 type Drive struct {
 	Serial     string
 	Model      string
-	PCIAddress string // of the controller's function, lower case
+	PCIAddress string // of the controller's function, lower case; empty with NamedPath
+	NamedPath  string // entry of Config.BlockDevices; empty for an NVMe drive
 	NUMANode   int    // -1 when unknown
 	Controller string // nvme0, for messages
 	State      string // of the controller; StateLive when it works
@@ -40,6 +42,8 @@ type Scan struct {
 	// all here: see Find.
 	Drives   []Drive
 	Problems []Problem
+	// BlockDevices has one entry for each path of Config.BlockDevices.
+	BlockDevices []BlockDevice
 	// Functions are the NVMe functions that the kernel has no controller for. Each is
 	// named in Problems too, until somebody says which drive it is (Adopt).
 	Functions []Function
@@ -114,7 +118,7 @@ func (s Scan) Find(serial string) (Drive, error) {
 		}
 		return Drive{}, fmt.Errorf("%w: serial %q", ErrNotFound, serial)
 	default:
-		return Drive{}, fmt.Errorf("%w: %q is the serial of the drives at PCI %s", ErrDuplicateSerial, serial, strings.Join(addressesOf(found), " and "))
+		return Drive{}, fmt.Errorf("%w: %q is the serial of the drives at %s", ErrDuplicateSerial, serial, strings.Join(addressesOf(found), " and "))
 	}
 }
 
@@ -129,7 +133,7 @@ func joinProblems(ps []Problem) string {
 func addressesOf(drives []Drive) []string {
 	out := make([]string, len(drives))
 	for i, d := range drives {
-		out[i] = d.PCIAddress
+		out[i] = cmp.Or(d.NamedPath, d.PCIAddress)
 	}
 	return out
 }
@@ -176,6 +180,7 @@ func (r *Reader) Scan(ctx context.Context) Scan {
 		}
 	}
 	r.scanFunctions(s)
+	r.scanBlockDevices(s)
 	s.settle()
 	return s.Scan
 }
@@ -240,7 +245,7 @@ func (s *scan) settle() {
 		if c := strings.Compare(a.Serial, b.Serial); c != 0 {
 			return c
 		}
-		return strings.Compare(a.PCIAddress, b.PCIAddress)
+		return cmp.Or(strings.Compare(a.PCIAddress, b.PCIAddress), strings.Compare(a.NamedPath, b.NamedPath))
 	})
 	s.Drives = slices.CompactFunc(s.Drives, func(a, b Drive) bool {
 		return a.Serial == b.Serial && a.Dev == b.Dev && a.Bdev == b.Bdev
@@ -251,7 +256,11 @@ func (s *scan) settle() {
 			j++
 		}
 		if same := s.Drives[i:j]; len(same) > 1 {
-			s.problem(Problem{Source: SourceNVMe, Subject: strings.Join(addressesOf(same), " and "), Serial: same[0].Serial,
+			source := SourceNVMe
+			if same[0].NamedPath != "" {
+				source = SourceBlock
+			}
+			s.problem(Problem{Source: source, Subject: strings.Join(addressesOf(same), " and "), Serial: same[0].Serial,
 				Message: fmt.Sprintf("these drives report the same serial number %q, so it identifies none of them; all are refused", same[0].Serial)})
 		}
 		i = j

@@ -17,10 +17,22 @@ import (
 // used are the files that a Reader may read, and those that it must not. Laying out
 // the rest of a recording, mostly counters and empty GID slots, takes the tests a
 // minute.
-var used = regexp.MustCompile(`/(transport|address|cntrltype|serial|model|state|numa_node|nsid|nuse|size|dev|hidden|ro|logical_block_size|partition|start|class|rate|link_layer|mountinfo|temp1_input|(types|ndevs)/[0-9]+|gids/[0-9]{1,2})$`)
+var used = regexp.MustCompile(`/(transport|address|cntrltype|serial|model|state|numa_node|nsid|nuse|size|dev|hidden|ro|logical_block_size|partition|start|class|rate|link_layer|mountinfo|temp1_input|ext_range|diskseq|zoned|backing_file|offset|subsysnqn|(types|ndevs)/[0-9]+|gids/[0-9]{1,2})$`)
 
 // unpack lays a recorded host out below a temporary directory.
 func unpack(t *testing.T, name string) inventory.Roots {
+	t.Helper()
+	root := t.TempDir()
+	unpackInto(t, root, name)
+	// The recordings were made by a process of the host, so "self" is process 1.
+	if err := os.Rename(filepath.Join(root, "proc/self"), filepath.Join(root, "proc/1")); err != nil {
+		t.Fatal(err)
+	}
+	return inventory.Roots{Sys: root + "/sys", Proc: root + "/proc", Dev: "/dev"}
+}
+
+// unpackInto adds a recording to a tree. Links that the tree has already stay.
+func unpackInto(t *testing.T, root, name string) {
 	t.Helper()
 	f, err := os.Open(filepath.Join("testdata", name+".tar.gz"))
 	if err != nil {
@@ -31,7 +43,6 @@ func unpack(t *testing.T, name string) inventory.Roots {
 	if err != nil {
 		t.Fatal(err)
 	}
-	root := t.TempDir()
 	for r := tar.NewReader(z); ; {
 		h, err := r.Next()
 		if errors.Is(err, io.EOF) {
@@ -57,15 +68,10 @@ func unpack(t *testing.T, name string) inventory.Roots {
 				err = os.WriteFile(path, b, 0o644)
 			}
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, os.ErrExist) {
 			t.Fatal(err)
 		}
 	}
-	// The recordings were made by a process of the host, so "self" is process 1.
-	if err := os.Rename(filepath.Join(root, "proc/self"), filepath.Join(root, "proc/1")); err != nil {
-		t.Fatal(err)
-	}
-	return inventory.Roots{Sys: root + "/sys", Proc: root + "/proc", Dev: "/dev"}
 }
 
 func newReader(t *testing.T, roots inventory.Roots, change ...func(*inventory.Config)) *inventory.Reader {

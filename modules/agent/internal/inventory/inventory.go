@@ -1,8 +1,9 @@
 // Package inventory reads what hardware a storage node has: its local NVMe
-// drives, what uses them, and the addresses a target can listen on. It reads
-// sysfs and procfs and never runs a program, and never reads an attribute that
-// makes the kernel send a command to a drive (nuse, hwmon): such a read hangs on
-// a dead controller.
+// drives, the block devices that an administrator named, what uses them, and the
+// addresses a target can listen on. It reads sysfs and procfs and never runs a
+// program. It avoids attributes that make the kernel send a command to a drive (nuse,
+// hwmon), because such a read hangs on a dead controller; the one exception is the
+// serial number of a named virtio disk (see serialCache).
 //
 // A scan that could not see everything says so (Complete is false): what is
 // missing from it must not be taken for absent.
@@ -31,6 +32,14 @@ type Config struct {
 	// Deny lists drives that are never inventory (design.md §3), each by exact
 	// serial number or by PCI address.
 	Deny []string
+	// BlockDevices are the paths, below /dev, of further devices for the inventory.
+	BlockDevices []string
+	// NodeName makes derived serial numbers unique across nodes; required with
+	// BlockDevices.
+	NodeName string
+	// DeviceNumber returns the number of the block device that a path leads to;
+	// nil means the host's.
+	DeviceNumber func(path string) (DevNum, error)
 	// TCPInterface is the network interface that NVMe/TCP targets listen on; empty
 	// means TCPAddresses.
 	TCPInterface string
@@ -40,13 +49,17 @@ type Config struct {
 	Addresses Addresses
 }
 
-// Reader reads the inventory of one node. It is safe for concurrent use and
-// keeps no state.
+// Reader reads the inventory of one node. It is safe for concurrent use.
 type Reader struct {
 	roots Roots
 	deny  map[string]bool
 	tcp   tcpSource
 	addrs Addresses
+
+	node          string
+	blockDevices  []string
+	deviceNumber  func(path string) (DevNum, error)
+	virtioSerials *serialCache
 }
 
 // New returns a Reader. It fails on a configuration that can never work, such as
@@ -74,7 +87,21 @@ func New(c Config) (*Reader, error) {
 	if addrs == nil {
 		addrs = HostAddresses{}
 	}
-	return &Reader{roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs}, nil
+	for _, path := range c.BlockDevices {
+		if err := CheckBlockDevicePath(path); err != nil {
+			return nil, fmt.Errorf("block device %q: %w", path, err)
+		}
+	}
+	if len(c.BlockDevices) > 0 && c.NodeName == "" {
+		return nil, errors.New("node name: must be set with block devices, whose serial numbers derive from it")
+	}
+	if c.DeviceNumber == nil {
+		c.DeviceNumber = deviceNumber
+	}
+	return &Reader{
+		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs,
+		node: c.NodeName, blockDevices: c.BlockDevices, deviceNumber: c.DeviceNumber, virtioSerials: &serialCache{byDir: map[string]cachedSerial{}},
+	}, nil
 }
 
 // Source is a part of the host that a scan reads.
@@ -84,6 +111,7 @@ type Source string
 const (
 	SourceNVMe      Source = "nvme"      // /sys/class/nvme
 	SourcePCI       Source = "pci"       // /sys/bus/pci/devices
+	SourceBlock     Source = "block"     // named block devices
 	SourceSPDK      Source = "spdk"      // SPDK's drives
 	SourceRDMA      Source = "rdma"      // /sys/class/infiniband
 	SourceAddresses Source = "addresses" // network interfaces

@@ -111,6 +111,19 @@ func (r *Reader) family(device string) ([]member, error) {
 // mounts looks devices up by number, and by source for filesystems whose number
 // is not the device's (btrfs).
 func (r *Reader) mounts(of []member) ([]Use, error) {
+	all, err := r.hostMounts()
+	var out []Use
+	for _, m := range all {
+		for _, d := range of {
+			if m.dev == d.dev || m.source == "/dev/"+d.name {
+				out = append(out, Use{d.name, UsedByMount, "at " + m.point})
+			}
+		}
+	}
+	return out, err
+}
+
+func (r *Reader) hostMounts() ([]mount, error) {
 	// Process 1: the host's mounts, not those of the agent's container.
 	path := r.proc("1", "mountinfo")
 	f, err := os.Open(path)
@@ -118,7 +131,7 @@ func (r *Reader) mounts(of []member) ([]Use, error) {
 		return nil, fmt.Errorf("read mounts: %w", err)
 	}
 	defer f.Close()
-	var out []Use
+	var out []mount
 	lines := bufio.NewScanner(f)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
@@ -126,11 +139,7 @@ func (r *Reader) mounts(of []member) ([]Use, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
-		for _, d := range of {
-			if m.dev == d.dev || m.source == "/dev/"+d.name {
-				out = append(out, Use{d.name, UsedByMount, "at " + m.point})
-			}
-		}
+		out = append(out, m)
 	}
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)

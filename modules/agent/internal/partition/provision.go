@@ -76,6 +76,10 @@ func (r *Reconciler) authorise(ctx context.Context, s *scope) error {
 		return no(v1alpha1.ReasonClaimMismatch, waitForEvent, "drive %s is not claimed; placement chose claim %s", name, claimText(want))
 	case *got != *want:
 		return no(v1alpha1.ReasonClaimMismatch, needsPerson, "drive %s belongs to claim %s; placement chose claim %s", name, claimText(got), claimText(want))
+	case spec.TargetBackend == v1alpha1.BackendSPDK && d.Spec.BlockDevicePath != "":
+		// Only a manager that is older than named block devices places it there.
+		return &failure{v1alpha1.ConditionProvisioned, v1alpha1.ReasonBackendUnsupported, needsPerson,
+			fmt.Errorf("spec.targetBackend %q: needs a PCIe NVMe drive, and drive %s is the block device %s", spec.TargetBackend, name, d.Spec.BlockDevicePath)}
 	}
 	return nil
 }

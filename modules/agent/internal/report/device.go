@@ -91,7 +91,7 @@ func (r *Reporter) reportDrive(ctx context.Context, s *sight, have *v1alpha1.NVM
 		if err := r.Client.Patch(ctx, have, untracked); err != nil {
 			return fmt.Errorf("clear managedFields of NVMeDevice %s: %w", have.Name, err)
 		}
-		log.FromContext(ctx).Info("drive is new", "device", have.Name, "serial", s.serial, "pciAddress", have.Spec.PCIAddress)
+		log.FromContext(ctx).Info("drive is new", "device", have.Name, "serial", s.serial, "pciAddress", have.Spec.PCIAddress, "blockDevicePath", have.Spec.BlockDevicePath)
 	} else if len(s.drives) == 1 {
 		want := have.DeepCopy()
 		want.Spec = s.spec(r.NodeName)

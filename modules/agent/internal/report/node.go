@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -68,6 +69,11 @@ func (r *Reporter) reportNodeStatus(ctx context.Context, have *v1alpha1.RDMAStor
 		r.setCondition(&want.Status.Conditions, want.Generation, *spdk)
 	} else {
 		meta.RemoveStatusCondition(&want.Status.Conditions, v1alpha1.ConditionSPDKReady)
+	}
+	if len(scan.BlockDevices) == 0 {
+		meta.RemoveStatusCondition(&want.Status.Conditions, v1alpha1.ConditionBlockDevicesAccepted)
+	} else if c := r.blockDevicesCondition(scan.BlockDevices); r.setCondition(&want.Status.Conditions, want.Generation, c) {
+		log.FromContext(ctx).Info("named block devices changed", "reason", c.Reason, "message", c.Message)
 	}
 	stillReady := meta.IsStatusConditionTrue(have.Status.Conditions, v1alpha1.ConditionReady) && r.Now().Sub(r.began) < startGrace
 	for _, c := range []metav1.Condition{

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -59,7 +60,7 @@ func (s *sight) single() bool { return len(s.drives) == 1 && s.drives[0].State =
 func (s *sight) spec(node string) v1alpha1.NVMeDeviceSpec {
 	d := s.drives[0]
 	spec := v1alpha1.NVMeDeviceSpec{
-		NodeName: node, PCIAddress: d.PCIAddress, SerialNumber: d.Serial, Model: d.Model,
+		NodeName: node, PCIAddress: d.PCIAddress, BlockDevicePath: d.NamedPath, SerialNumber: d.Serial, Model: d.Model,
 		TotalCapacity: capacity.Allocatable(d.SizeBytes),
 	}
 	if d.NUMANode >= 0 {
@@ -76,9 +77,9 @@ func (s *sight) hardware() metav1.Condition {
 	case len(s.drives) > 1:
 		c.Reason, c.Message = v1alpha1.ReasonDuplicateSerial, fmt.Sprintf("more than one drive of this node reports serial number %q: %s", s.serial, messages(s.problems))
 	case len(s.drives) == 1 && s.drives[0].ReadOnly:
-		c.Reason, c.Message = v1alpha1.ReasonNoNamespace, "namespace 1 is read-only"
+		c.Reason, c.Message = v1alpha1.ReasonNoNamespace, deviceKind(s.drives[0])+" is read-only"
 	case s.single():
-		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonDiscovered, "namespace 1 is "+s.drives[0].Name
+		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonDiscovered, deviceKind(s.drives[0])+" is "+s.drives[0].Name
 	case len(s.problems) > 0:
 		c.Reason, c.Message = v1alpha1.ReasonNoNamespace, messages(s.problems)
 	case len(s.drives) == 1:
@@ -90,6 +91,14 @@ func (s *sight) hardware() metav1.Condition {
 		c.Message = "the scan did not see the drive, and could not see everything: " + messages(s.all)
 	}
 	return c
+}
+
+// deviceKind is what messages call the block device of a drive.
+func deviceKind(d inventory.Drive) string {
+	if d.NamedPath != "" {
+		return "the block device"
+	}
+	return "namespace 1"
 }
 
 // media is condition MediaUsable; false when nothing can be said.
@@ -134,8 +143,12 @@ func messages(ps []inventory.Problem) string {
 		}
 		out += p.String()
 	}
-	if len(out) > maxMessage {
-		out = out[:maxMessage] + " …"
+	return truncate(out)
+}
+
+func truncate(message string) string {
+	if len(message) > maxMessage {
+		return strings.ToValidUTF8(message[:maxMessage], "") + " …"
 	}
-	return out
+	return message
 }

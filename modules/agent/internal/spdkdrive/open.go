@@ -125,6 +125,9 @@ func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error)
 	if err != nil || d.Bdev != "" {
 		return d, err
 	}
+	if d.NamedPath != "" {
+		return inventory.Drive{}, fmt.Errorf("drive %q: %w: SPDK needs a PCIe NVMe drive, and this is the block device %s", serial, carve.ErrForeign, d.NamedPath)
+	}
 	h.setup.RLock()
 	defer h.setup.RUnlock()
 	if err := h.unused(d); err != nil {

@@ -157,8 +157,8 @@ spec:
                 type: integer
               conditions:
                 description: |-
-                  Conditions are Ready, NVMeInventoryReady, one for each source, SPDKReady and
-                  TargetAudited.
+                  Conditions are Ready, NVMeInventoryReady, one for each source, SPDKReady,
+                  BlockDevicesAccepted and TargetAudited.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -27,6 +27,11 @@ func (p *printer) tree(t overview.Tree) {
 	if t.Unclaimed > 0 {
 		p.printf("\n%s on drives that nothing claims\n", size(t.Unclaimed))
 	}
+	for _, n := range t.Nodes {
+		if n.RefusedBlockDevices != "" {
+			p.printf("\nnode %s refuses %s\n", n.Name, n.RefusedBlockDevices)
+		}
+	}
 	p.unreadable(t.Unreadable)
 }
 
@@ -65,6 +70,9 @@ func row(name string, state cell, claim, backend string, s overview.Space) []cel
 
 // driveRow leaves out what a drive that is not claimed cannot give.
 func driveRow(name string, d overview.Drive) []cell {
+	if d.Path != "" {
+		name += " (" + d.Path + ")"
+	}
 	r := row(name, state(d.State, d.Cordoned), d.Claim, strings.TrimSuffix(d.Backend, "none"), d.Space)
 	if d.Claim == "" {
 		return r[:5]

@@ -47,6 +47,8 @@ type Node struct {
 	Cordoned bool    `json:"cordoned,omitempty"`
 	Drives   []Drive `json:"drives"`
 	Pools    []Pool  `json:"pools,omitempty"`
+	// RefusedBlockDevices says which named block devices the agent refuses, and why.
+	RefusedBlockDevices string `json:"refusedBlockDevices,omitempty"`
 	Space
 }
 
@@ -55,6 +57,8 @@ type Drive struct {
 	Serial string `json:"serial"`
 	Device string `json:"device"`
 	Model  string `json:"model,omitempty"`
+	// Path is that of a named block device.
+	Path string `json:"path,omitempty"`
 	// State is Claimed, Available, or the reason why it cannot be used.
 	State string `json:"state"`
 	// Claim is "namespace/name" of the NVMeDeviceClaim.
@@ -94,7 +98,11 @@ func Build(i *gather.Inventory) Tree {
 		return nodes[name]
 	}
 	for j := range i.Targets {
-		node(i.Targets[j].Name).State = stateOf(&i.Targets[j])
+		n := node(i.Targets[j].Name)
+		n.State = stateOf(&i.Targets[j])
+		if c := meta.FindStatusCondition(i.Targets[j].Status.Conditions, v1alpha1.ConditionBlockDevicesAccepted); c != nil && c.Status == metav1.ConditionFalse {
+			n.RefusedBlockDevices = c.Message
+		}
 	}
 	for j := range i.Owners {
 		describeOwner(i, node(i.Owners[j].Name), &i.Owners[j])
@@ -161,7 +169,7 @@ func describeOwner(i *gather.Inventory, n *Node, owner *v1alpha1.StorageNode) {
 
 func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 	d := Drive{
-		Serial: device.Spec.SerialNumber, Device: device.Name, Model: device.Spec.Model, State: string(device.Status.State),
+		Serial: device.Spec.SerialNumber, Device: device.Name, Model: device.Spec.Model, Path: device.Spec.BlockDevicePath, State: string(device.Status.State),
 		Backend: string(device.Status.ActiveBackend), Cordoned: v1alpha1.Cordoned(device), Space: Space{Total: device.Spec.TotalCapacity},
 	}
 	if reason, _, ok := drive.Unusable(device); !ok {

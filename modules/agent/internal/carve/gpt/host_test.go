@@ -18,10 +18,11 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/media"
+	"github.com/distort-io/distort/modules/api/identity"
 )
 
 // hostVariable chooses the device that the suite runs on, as root, with the
-// host's kernel and programs: "loop" for a loop device on a temporary file, or
+// host's kernel and programs: "loop" for loop devices on temporary files, or
 // the serial number of an NVMe drive, whose content is destroyed.
 const hostVariable = "DISTORT_TEST_CARVE"
 
@@ -31,15 +32,21 @@ func TestHostDevice(t *testing.T) {
 		t.Skip("set " + hostVariable + " to loop, or to the serial number of a drive to destroy; needs root and a kernel of its own")
 	}
 	h := newHost(t)
-	var d inventory.Drive
 	if choice == "loop" {
-		d = h.loop(t)
-	} else {
-		var err error
-		if d, err = h.reader.Scan(t.Context()).Find(choice); err != nil {
-			t.Fatal(err)
+		// Without --partscan, which would have the kernel read the table itself.
+		for _, sector := range []string{"512", "4096"} {
+			t.Run(sector, func(t *testing.T) { h.runSuite(t, h.loop(t, sector)) })
 		}
+		return
 	}
+	d, err := h.reader.Scan(t.Context()).Find(choice)
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.runSuite(t, d)
+}
+
+func (h *host) runSuite(t *testing.T, d inventory.Drive) {
 	carvetest.RunSuite(t, func(t *testing.T) carvetest.Env {
 		h.blank(t, d)
 		return h.env(t, d)
@@ -69,7 +76,8 @@ func (h *host) do(t *testing.T, name string, args ...string) string {
 	return strings.TrimSpace(string(res.Stdout))
 }
 
-func (h *host) loop(t *testing.T) inventory.Drive {
+// loop returns a new loop device as the inventory finds it.
+func (h *host) loop(t *testing.T, sector string) inventory.Drive {
 	t.Helper()
 	const size = 512 << 20
 	file := filepath.Join(t.TempDir(), "drive")
@@ -79,10 +87,18 @@ func (h *host) loop(t *testing.T) inventory.Drive {
 	if err := os.Truncate(file, size); err != nil {
 		t.Fatal(err)
 	}
-	path := h.do(t, "losetup", "--find", "--show", "--", file)
+	path := h.do(t, "losetup", "--find", "--show", "--sector-size", sector, "--", file)
 	t.Cleanup(func() { detach(t, path) })
-	return inventory.Drive{Serial: "LOOP0001", Name: filepath.Base(path), Path: path, State: inventory.StateLive,
-		SizeBytes: size, BlockBytes: 512}
+	reader, err := inventory.New(inventory.Config{Roots: inventory.HostRoots(), NodeName: "host", BlockDevices: []string{path}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	scan := reader.Scan(t.Context())
+	d, err := scan.Find(identity.LoopSerial("host", h.do(t, "realpath", "--", file)))
+	if err != nil || d.SizeBytes != size || strconv.FormatInt(d.BlockBytes, 10) != sector {
+		t.Fatalf("%s is %+v: %v; %+v", path, d, err, scan.BlockDevices)
+	}
+	return d
 }
 
 // detach frees a loop device without a program.

@@ -42,9 +42,10 @@ type Node struct {
 	// Sites collects where in the code effects came from; it may be nil.
 	Sites *Sites
 
-	mu      sync.Mutex
-	pulled  bool
-	address string // of the drive's slot
+	mu        sync.Mutex
+	namedPath string
+	pulled    bool
+	address   string // of the drive's slot
 	// devices are the partitions that nvmet knows as devices, by path.
 	devices map[string]inventory.DevNum
 	// zvols are those that nvmet knows as devices: their GUIDs by path.
@@ -116,6 +117,13 @@ func (n *Node) SetPortals(portals ...inventory.Portal) {
 	n.portals = portals
 }
 
+// NameDrive makes the drive a block device that an administrator named by this path.
+func (n *Node) NameDrive(path string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.namedPath = path
+}
+
 // Scan is what inventory.Reader.Scan answers.
 func (n *Node) Scan(context.Context) inventory.Scan {
 	n.mu.Lock()
@@ -124,6 +132,10 @@ func (n *Node) Scan(context.Context) inventory.Scan {
 		return inventory.Scan{Complete: true}
 	}
 	d := n.Drive.Inventory()
+	if n.namedPath != "" {
+		d.PCIAddress, d.NamedPath = "", n.namedPath
+		return inventory.Scan{Complete: true, Drives: []inventory.Drive{d}}
+	}
 	d.PCIAddress = n.address
 	if n.Sysfs != nil && n.Sysfs.Driver(n.address) != pci.NVMe {
 		f := inventory.Function{Address: n.address, Driver: n.Sysfs.Driver(n.address), NUMANode: -1}
