@@ -18,6 +18,7 @@ var recorded = []string{
 	"ini-ns-disabled", "ini-ns-disabled-held", "ini-ns-reenabled-held", "ini-one-path-down", "ini-one-rdma", "ini-one-tcp",
 	"ini-only-local-pcie", "ini-resized", "ini-resized-by-identify", "ini-two-paths", "ini-two-volumes", "ini-wrong-uuid-rebuilt",
 	"ini-wrong-uuid-rebuilt-held", "storage-all-bound", "storage-one-unbound", "target-nvmet-full", "target-nvmet-one-volume",
+	"virtio-and-loops",
 }
 
 // TestEveryRecordedTreeIsAFixture: each is in the testdata of a package whose tests name
