@@ -16,6 +16,7 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
@@ -90,6 +91,20 @@ func restConfig(o Options) (*rest.Config, error) {
 // New makes the manager with every controller and does not start it. The clock
 // is time.Now outside tests. A nil tracer makes no spans.
 func New(ctx context.Context, cfg *rest.Config, o Options, clock func() time.Time, tracer *telemetry.Tracer) (manager.Manager, error) {
+	mgr, err := newManager(cfg, o, toolscache.NewSharedIndexInformer)
+	if err != nil {
+		return nil, err
+	}
+	if err := addControllers(ctx, mgr, o, clock, tracer); err != nil {
+		return nil, err
+	}
+	return mgr, nil
+}
+
+type informerFactory func(toolscache.ListerWatcher, runtime.Object, time.Duration, toolscache.Indexers) toolscache.SharedIndexInformer
+
+// newManager makes the manager without controllers.
+func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
 		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme,
@@ -102,6 +117,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, clock func() time.Tim
 	mgr, err := ctrl.NewManager(cfg, manager.Options{
 		Scheme: scheme,
 		Cache: cache.Options{
+			NewInformer:      informers,
 			DefaultTransform: cache.TransformStripManagedFields(),
 			ByObject: map[client.Object]cache.ByObject{
 				&coordinationv1.Lease{}:          {Namespaces: map[string]cache.Config{o.Namespace: {}}},
@@ -124,9 +140,6 @@ func New(ctx context.Context, cfg *rest.Config, o Options, clock func() time.Tim
 	})
 	if err != nil {
 		return nil, fmt.Errorf("make the manager: %w", err)
-	}
-	if err := addControllers(ctx, mgr, o, clock, tracer); err != nil {
-		return nil, err
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return nil, fmt.Errorf("add liveness probe: %w", err)

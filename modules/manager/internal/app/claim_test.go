@@ -192,7 +192,7 @@ func TestClaimFollowsItsDriveToAnotherNodeOnceItIsEmpty(t *testing.T) {
 	create(t, lease("b", time.Now()), storageNode("b"), moved)
 	eventually(t, "claim", bound(c, metav1.ConditionTrue, v1alpha1.ReasonDriveMoved, "node b", namespace+"/p"))
 	eventually(t, "event", told(c, v1alpha1.ReasonDriveMoved))
-	quiet(t)
+	waitIdle(t)
 	if err := all(deviceIs(old, v1alpha1.DeviceClaimed, c), deviceIs(moved, v1alpha1.DeviceAvailable, nil))(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -274,7 +274,7 @@ func TestObjectOfADriveThatIsGoneForGoodIsRemoved(t *testing.T) {
 	eventually(t, "the others", all(
 		deviceIs(claimed, v1alpha1.DeviceClaimed, c), deviceIs(holding, v1alpha1.DeviceUnavailable, nil),
 		deviceIs(unseen, v1alpha1.DeviceUnavailable, nil), deviceIs(device("recent", "n", "recent", 8), v1alpha1.DeviceUnavailable, nil)))
-	quiet(t)
+	waitIdle(t)
 	for _, d := range []*v1alpha1.NVMeDevice{claimed, holding, unseen, device("recent", "n", "recent", 8)} {
 		get(t, d)
 	}

@@ -224,7 +224,7 @@ func TestLeaderThatWasStoppedHarmsNothingWhenItWakes(t *testing.T) {
 				t.Fatal(err)
 			}
 			close(g.open)
-			quiet(t)
+			waitIdle(t)
 			settles(t, "after the former leader woke", fullyUsed(t, 9))
 			after, err := look(t.Context())
 			if err != nil {

@@ -22,20 +22,18 @@ func ready(name string, status metav1.ConditionStatus, reason string, says ...st
 }
 
 func TestSilentNodeIsSetNotReadyWhenItsLeaseExpires(t *testing.T) {
-	counted := start(t)
-	// The Lease has some seconds left, so that Ready=True is seen first.
-	left := 4 * time.Second
-	renewed := time.Now().Add(left - v1alpha1.LeaseStaleSeconds*time.Second)
-	create(t, lease("silent", renewed), storageNode("silent"), lease("alive", time.Now()), storageNode("alive"))
+	now, left := time.Now(), 2*maxRetryDelay
+	counted, advance := startAt(t, now)
+	renewed := now.Add(left - v1alpha1.LeaseStaleSeconds*time.Second)
+	create(t, lease("silent", renewed), storageNode("silent"), lease("alive", now), storageNode("alive"))
+	waitIdle(t)
 	if err := ready("silent", metav1.ConditionTrue, v1alpha1.ReasonAgentReady)(t.Context()); err != nil {
 		t.Errorf("before the Lease expired: %v", err)
 	}
+	advance(left)
 	eventually(t, "silent node", ready("silent", metav1.ConditionFalse, v1alpha1.ReasonHeartbeatExpired,
 		"distort-agent-silent", renewed.UTC().Format(time.RFC3339)))
-	if early := time.Until(renewed.Add(v1alpha1.LeaseStaleSeconds * time.Second)); early > 0 {
-		t.Errorf("expired %s too early", early)
-	}
-	quiet(t)
+	waitIdle(t)
 	if err := ready("alive", metav1.ConditionTrue, v1alpha1.ReasonAgentReady)(t.Context()); err != nil {
 		t.Errorf("the other node: %v", err)
 	}
@@ -48,15 +46,15 @@ func TestSilentNodeIsSetNotReadyWhenItsLeaseExpires(t *testing.T) {
 	// Its agent comes back, renews and says so; nobody disputes it.
 	l := lease("silent", time.Now())
 	get(t, l)
-	now := metav1.NowMicro()
-	l.Spec.RenewTime = &now
+	again := metav1.NowMicro()
+	l.Spec.RenewTime = &again
 	if err := server.client.Update(t.Context(), l); err != nil {
 		t.Fatal(err)
 	}
 	alter(t, storageNode("silent"), func(n *v1alpha1.RDMAStorageNode) {
 		n.Status.Conditions = storageNode("silent").Status.Conditions
 	})
-	quiet(t)
+	waitIdle(t)
 	if err := ready("silent", metav1.ConditionTrue, v1alpha1.ReasonAgentReady)(t.Context()); err != nil {
 		t.Errorf("after the agent came back: %v", err)
 	}

@@ -27,7 +27,7 @@ func TestPartitionIsPlacedInOneWrite(t *testing.T) {
 	if p.Spec.ParentDeviceSerialNumber != "a" || p.Spec.ClaimRef == nil || *p.Spec.ClaimRef != want {
 		t.Errorf("placed on drive %q by claim %+v, want a by %+v", p.Spec.ParentDeviceSerialNumber, p.Spec.ClaimRef, want)
 	}
-	quiet(t)
+	waitIdle(t)
 	if got := counted.to("/nvmepartitions/"); len(got) != 1 {
 		t.Errorf("writes to the partition %v, want 1", got)
 	}
@@ -53,7 +53,7 @@ func TestPartitionWithoutRoomSaysWhyAndIsPlacedWhenThereIsRoom(t *testing.T) {
 	readyDrive(t, "small", 3)
 	eventually(t, "a small drive", notPlaced(p, "0/1 drives can hold 16Mi: 1 insufficient space"))
 	before := len(counted.to("/nvmepartitions/p/status"))
-	quiet(t)
+	waitIdle(t)
 	if after := len(counted.to("/nvmepartitions/p/status")); after != before {
 		t.Errorf("%d writes of the same reason", after-before)
 	}
@@ -232,7 +232,7 @@ func TestPlacedPartitionAndItsClaimStayWhatever(t *testing.T) {
 				}
 				return placedOn(q, "b")(ctx)
 			})
-			quiet(t)
+			waitIdle(t)
 			if err := placedOn(p, "a")(t.Context()); err != nil {
 				t.Error(err)
 			}
@@ -355,7 +355,7 @@ func TestBurstNeverOvercommits(t *testing.T) {
 			t.Errorf("drive %s holds %d units of %d although smaller partitions wait", name, used[name], units)
 		}
 	}
-	quiet(t)
+	waitIdle(t)
 	placements, refusals := 0, len(counted.to("/status"))
 	for i := range count {
 		n := len(counted.to(fmt.Sprintf("PATCH /apis/storage.distort.io/v1alpha1/namespaces/%s/nvmepartitions/p%d", namespace, i)))
@@ -379,7 +379,7 @@ func TestIdleManagerWritesNothing(t *testing.T) {
 	eventually(t, "partition", placedOn(p, "a"))
 	eventually(t, "waiting partition", notPlaced(waiting, "insufficient space"))
 	eventually(t, "free capacity", freeIs("a", 12))
-	quiet(t)
+	waitIdle(t)
 	before := len(counted.to(""))
 	// A heartbeat and a status that says nothing new.
 	l := lease("a", time.Now())
@@ -390,7 +390,7 @@ func TestIdleManagerWritesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	alter(t, storageNode("a"), func(n *v1alpha1.RDMAStorageNode) { seen := metav1.Now(); n.Status.LastHeartbeatTime = &seen })
-	quiet(t)
+	waitIdle(t)
 	if all := counted.to(""); len(all) != before {
 		t.Errorf("idle, yet wrote %v", all[before:])
 	}

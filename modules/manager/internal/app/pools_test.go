@@ -72,7 +72,7 @@ func TestVolumeIsReservedAndPlacedInTwoWrites(t *testing.T) {
 	v := volume("v1", 60)
 	create(t, v)
 	eventually(t, "place v1", placedInPool(v, "storage-0"))
-	quiet(t)
+	waitIdle(t)
 	if got := writes.to("/volumes/"); len(got) != 1 {
 		t.Errorf("writes to the volume: %v", got)
 	}

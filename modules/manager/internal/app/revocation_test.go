@@ -69,7 +69,7 @@ func TestRevocationOnASilentNodeSaysWhichProofIsMissing(t *testing.T) {
 		"access of node "+consumer, identity.HostNQN(consumer), "off the target's list", "drained", "no controller"))
 	eventually(t, "drains", accessOf("drains", unknown, reason, "last word was: the namespace drains"))
 	eventually(t, "orphan", accessOf("orphan", unknown, reason, "there is no RDMAStorageNode gone"))
-	quiet(t)
+	waitIdle(t)
 	if diff := cmp.Diff(3, len(counted.to("/nvmevolumeattachments/"))); diff != "" {
 		t.Errorf("writes (-want +got):\n%s\n%v", diff, counted.to("/nvmevolumeattachments/"))
 	}
@@ -88,7 +88,7 @@ func TestRevocationOnASilentNodeSaysWhichProofIsMissing(t *testing.T) {
 
 	// The agent works again, and nobody disputes it, whatever its Lease says.
 	agentSays(t, "granted", metav1.ConditionFalse, v1alpha1.ReasonRevoking, "drain the namespace")
-	quiet(t)
+	waitIdle(t)
 	if err := accessOf("granted", metav1.ConditionFalse, v1alpha1.ReasonRevoking)(t.Context()); err != nil {
 		t.Errorf("after the agent came back: %v", err)
 	}
@@ -96,14 +96,16 @@ func TestRevocationOnASilentNodeSaysWhichProofIsMissing(t *testing.T) {
 
 // The node falls silent after the detach was asked for.
 func TestRevocationThatWasUnderWayIsWokenByTheSilence(t *testing.T) {
-	start(t)
-	left := 3 * time.Second
-	renewed := time.Now().Add(left - v1alpha1.LeaseStaleSeconds*time.Second)
+	now, left := time.Now(), 2*maxRetryDelay
+	_, advance := startAt(t, now)
+	renewed := now.Add(left - v1alpha1.LeaseStaleSeconds*time.Second)
 	create(t, lease("silent", renewed), storageNode("silent"), attachment("a", "silent"))
 	agentSays(t, "a", metav1.ConditionTrue, v1alpha1.ReasonGranted, "")
 	remove(t, attachment("a", ""))
+	waitIdle(t)
 	if err := accessOf("a", metav1.ConditionTrue, v1alpha1.ReasonGranted)(t.Context()); err != nil {
 		t.Errorf("before the Lease expired: %v", err)
 	}
+	advance(left)
 	eventually(t, "revocation", accessOf("a", metav1.ConditionUnknown, v1alpha1.ReasonStorageNodeSilent, renewed.UTC().Format(time.RFC3339)))
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -112,20 +113,32 @@ func manage(t *testing.T, change func(*app.Options)) (counted *writes, stop func
 // manageOver is manage with a wire between the manager and the API server.
 func manageOver(t *testing.T, wire func(http.RoundTripper) http.RoundTripper, change func(*app.Options)) (stop func()) {
 	t.Helper()
+	return manageWith(t, time.Now, wire, change)
+}
+
+// manageWith is manageOver with the manager's clock.
+func manageWith(t *testing.T, clock func() time.Time, wire func(http.RoundTripper) http.RoundTripper, change func(*app.Options)) (stop func()) {
+	t.Helper()
 	options := app.Defaults(func(string) string { return "" })
 	options.LeaderElect, options.HealthProbeBindAddress = false, "0"
 	change(&options)
 	config := rest.CopyConfig(server.config)
 	config.Wrap(wire)
 	ctx, cancel := context.WithCancel(context.Background())
-	mgr, err := app.New(ctx, config, options, time.Now, nil)
+	mgr := &observed{}
+	var err error
+	if mgr.Manager, err = app.NewManager(config, options, mgr.newInformer); err == nil {
+		err = app.AddControllers(ctx, mgr, options, clock, nil)
+	}
 	if err != nil {
 		cancel()
 		t.Fatal(err)
 	}
+	step(func() { activity.managers[mgr] = true })
 	ended := make(chan error, 1)
 	go func() { ended <- mgr.Start(ctx) }()
 	stop = sync.OnceFunc(func() {
+		step(func() { delete(activity.managers, mgr) })
 		cancel()
 		if err := <-ended; err != nil {
 			t.Errorf("manager ended with: %v", err)
@@ -141,6 +154,17 @@ func start(t *testing.T) *writes {
 	empty(t)
 	counted, _ := manage(t, func(*app.Options) {})
 	return counted
+}
+
+// startAt is start with a clock that stands still until advance is called, so that no
+// deadline passes because the machine is slow.
+func startAt(t *testing.T, now time.Time) (counted *writes, advance func(time.Duration)) {
+	t.Helper()
+	empty(t)
+	var passed atomic.Int64
+	counted = &writes{}
+	manageWith(t, func() time.Time { return now.Add(time.Duration(passed.Load())) }, counted.wrap, func(*app.Options) {})
+	return counted, func(d time.Duration) { passed.Add(int64(d)) }
 }
 
 // empty removes everything that a former test left, once this test ends and
@@ -242,15 +266,6 @@ func settles(t *testing.T, what string, check func(context.Context) error) {
 	})
 	if err != nil {
 		t.Fatalf("%s: %v", what, last)
-	}
-}
-
-// quiet waits long enough for a write that should not come.
-func quiet(t *testing.T) {
-	t.Helper()
-	select {
-	case <-time.After(2 * time.Second):
-	case <-t.Context().Done():
 	}
 }
 

@@ -53,7 +53,7 @@ func brokenAt(reason, says string) func(context.Context) error {
 func TestVerdictFollowsTheFirstBrokenBoundary(t *testing.T) {
 	writes := start(t)
 	v := unexported(t, 0)
-	quiet(t)
+	waitIdle(t)
 	if got := writes.to("/volumes/"); len(got) > 0 {
 		t.Errorf("a failure of a moment was written: %v", got)
 	}
