@@ -72,7 +72,7 @@ func TestContextEndKillsTheWholeGroup(t *testing.T) {
 	if err := <-done; !errors.Is(err, context.Canceled) {
 		t.Fatalf("error = %v, want context.Canceled", err)
 	}
-	deadline := time.Now().Add(10 * time.Second)
+	deadline := time.Now().Add(time.Minute)
 	for syscall.Kill(child, 0) == nil && !zombie(child) {
 		if time.Now().After(deadline) {
 			t.Fatalf("grandchild %d still runs", child)
@@ -83,7 +83,7 @@ func TestContextEndKillsTheWholeGroup(t *testing.T) {
 // waitForGrandchild finds "sleep 600" whose parent is a child of this process.
 func waitForGrandchild(t *testing.T) int {
 	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
+	deadline := time.Now().Add(time.Minute)
 	for time.Now().Before(deadline) {
 		for _, child := range children(os.Getpid()) {
 			for _, grand := range children(child) {

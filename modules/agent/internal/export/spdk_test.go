@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/netip"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -21,9 +22,9 @@ import (
 )
 
 // newSPDK is a target with bdevs A and B, and the backend over it.
-func newSPDK(t *testing.T) (*spdkfake.Server, *export.Target) {
+func newSPDK(t *testing.T, options ...spdkfake.Option) (*spdkfake.Server, *export.Target) {
 	t.Helper()
-	fake, err := spdkfake.Start(filepath.Join(t.TempDir(), "spdk.sock"))
+	fake, err := spdkfake.Start(filepath.Join(t.TempDir(), "spdk.sock"), options...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,7 +121,7 @@ func TestSPDKExportStaysWhileHostsAreConnected(t *testing.T) {
 
 // A write that was in flight lands before there is evidence, and a time-out is none.
 func TestSPDKRevocationIsProvedByControllersThatAreGone(t *testing.T) {
-	fake, backend := newSPDK(t)
+	fake, backend := newSPDK(t, spdkfake.WithHostTimeout(10*time.Millisecond))
 	if _, err := backend.Ensure(t.Context(), bdevVolume(uid, "A", consumer)); err != nil {
 		t.Fatal(err)
 	}
@@ -131,8 +132,15 @@ func TestSPDKRevocationIsProvedByControllersThatAreGone(t *testing.T) {
 	if err := host.Submit(identity.NSID, "in flight"); err != nil {
 		t.Fatal(err)
 	}
-	short, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	// The caller gives up once the revocation has asked for the controllers several times.
+	short, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	go func(enough int) {
+		for fake.Calls() < enough && short.Err() == nil {
+			runtime.Gosched()
+		}
+		cancel()
+	}(fake.Calls() + 12)
 	if e, err := backend.Revoke(short, uid, consumer); err == nil {
 		t.Fatalf("evidence %+v while a write is in flight", e)
 	}

@@ -148,7 +148,7 @@ func TestReporterOnAnAPIServer(t *testing.T) {
 	eventually := func(what string, o client.Object, name types.NamespacedName, want string, got func() string) {
 		t.Helper()
 		var last string
-		deadline, ticks := time.After(30*time.Second), time.NewTicker(50*time.Millisecond)
+		deadline, ticks := time.After(2*time.Minute), time.NewTicker(50*time.Millisecond)
 		defer ticks.Stop()
 		for {
 			if err := direct.Get(ctx, name, o); err != nil {

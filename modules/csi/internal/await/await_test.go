@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -153,17 +154,19 @@ func TestNobodyIsWokenByAnotherObject(t *testing.T) {
 func TestTheAPIServerIsAskedOnceNearTheDeadline(t *testing.T) {
 	for name, behind := range map[string]bool{"the watch is behind": true, "it is not true there either": false} {
 		t.Run(name, func(t *testing.T) {
-			kind, cached, live := newKind(t)
-			if behind {
-				live.put(partition("a", "1", 7))
-			}
-			_, err := kind.WaitFor(within(t, 400*time.Millisecond), key("a"), sizeIs(7))
-			if behind != (err == nil) || (!behind && !errors.Is(err, context.DeadlineExceeded)) {
-				t.Errorf("got %v", err)
-			}
-			if c, l := cached.gets.Load(), live.gets.Load(); c != 1 || l != 1 {
-				t.Errorf("%d reads of the cache and %d of the API server, want one each", c, l)
-			}
+			synctest.Test(t, func(t *testing.T) {
+				kind, cached, live := newKind(t)
+				if behind {
+					live.put(partition("a", "1", 7))
+				}
+				_, err := kind.WaitFor(within(t, 400*time.Millisecond), key("a"), sizeIs(7))
+				if behind != (err == nil) || (!behind && !errors.Is(err, context.DeadlineExceeded)) {
+					t.Errorf("got %v", err)
+				}
+				if c, l := cached.gets.Load(), live.gets.Load(); c != 1 || l != 1 {
+					t.Errorf("%d reads of the cache and %d of the API server, want one each", c, l)
+				}
+			})
 		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -108,47 +109,51 @@ func TestCheckChangesNothingAndNeedsTheDeviceAlone(t *testing.T) {
 
 // A check may take longer than any call waits.
 func TestCheckOutlivesItsCallerAndIsJoined(t *testing.T) {
-	fake, h := newHost(t)
-	release := make(chan struct{})
-	fake.Fault = func(string) error { <-release; return nil }
-	for range 3 {
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
-		if err := h.Check(ctx, disk, filesystem.Ext4); !errors.Is(err, context.DeadlineExceeded) {
-			t.Fatalf("err = %v, want the deadline", err)
+	synctest.Test(t, func(t *testing.T) {
+		fake, h := newHost(t)
+		release := make(chan struct{})
+		fake.Fault = func(string) error { <-release; return nil }
+		for range 3 {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
+			if err := h.Check(ctx, disk, filesystem.Ext4); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatalf("err = %v, want the deadline", err)
+			}
+			cancel()
 		}
-		cancel()
-	}
-	close(release)
-	must(t, h.Check(t.Context(), disk, filesystem.Ext4))
-	if n := len(fake.Ran()); n > 2 {
-		t.Errorf("%d checks for 4 callers", n)
-	}
+		close(release)
+		must(t, h.Check(t.Context(), disk, filesystem.Ext4))
+		if n := len(fake.Ran()); n > 2 {
+			t.Errorf("%d checks for 4 callers", n)
+		}
+	})
 }
 
 func TestUsage(t *testing.T) {
-	fake, h, m := onDevice(t, filesystem.Ext4, size)
-	u, err := h.Usage(t.Context(), m.Path)
-	want := filesystem.Usage{
-		Bytes:  filesystem.Amount{Total: size, Used: size / 4, Available: size - size/4},
-		Inodes: filesystem.Amount{Total: 1000, Used: 10, Available: 990},
-	}
-	if err != nil || u != want {
-		t.Fatalf("got %+v, %v, want %+v", u, err, want)
-	}
-	// BM7: a filesystem that does not answer costs a deadline, and one thread.
-	release, asked := make(chan struct{}), make(chan string, 8)
-	fake.Fault = func(op string) error { asked <- op; <-release; return nil }
-	for range 3 {
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
-		if _, err := h.Usage(ctx, m.Path); !errors.Is(err, context.DeadlineExceeded) {
-			t.Fatalf("err = %v, want the deadline", err)
+	synctest.Test(t, func(t *testing.T) {
+		fake, h, m := onDevice(t, filesystem.Ext4, size)
+		u, err := h.Usage(t.Context(), m.Path)
+		want := filesystem.Usage{
+			Bytes:  filesystem.Amount{Total: size, Used: size / 4, Available: size - size/4},
+			Inodes: filesystem.Amount{Total: 1000, Used: 10, Available: 990},
 		}
-		cancel()
-	}
-	close(release)
-	if len(asked) != 1 {
-		t.Errorf("%d calls into the kernel, want 1", len(asked))
-	}
+		if err != nil || u != want {
+			t.Fatalf("got %+v, %v, want %+v", u, err, want)
+		}
+		// BM7: a filesystem that does not answer costs a deadline, and one thread.
+		release, asked := make(chan struct{}), make(chan string, 8)
+		fake.Fault = func(op string) error { asked <- op; <-release; return nil }
+		for range 3 {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
+			if _, err := h.Usage(ctx, m.Path); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatalf("err = %v, want the deadline", err)
+			}
+			cancel()
+		}
+		close(release)
+		if len(asked) != 1 {
+			t.Errorf("%d calls into the kernel, want 1", len(asked))
+		}
+	})
 }
 
 // mounting keeps what the kernel is given.

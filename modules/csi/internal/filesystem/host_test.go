@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/blockdev"
@@ -316,31 +317,33 @@ func TestUnmount(t *testing.T) {
 }
 
 func TestUnmountThatHangsIsAbandonedAndJoined(t *testing.T) {
-	fake, h, staging := mounted(t)
-	release, calls := make(chan struct{}), make(chan string, 8)
-	fake.Fault = func(op string) error {
-		if op == "unmount "+staging {
-			calls <- op
-			<-release
+	synctest.Test(t, func(t *testing.T) {
+		fake, h, staging := mounted(t)
+		release, calls := make(chan struct{}), make(chan string, 8)
+		fake.Fault = func(op string) error {
+			if op == "unmount "+staging {
+				calls <- op
+				<-release
+			}
+			return nil
 		}
-		return nil
-	}
-	for range 3 {
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
-		if err := h.Unmount(ctx, staging); !errors.Is(err, context.DeadlineExceeded) {
-			t.Fatalf("err = %v, want the deadline", err)
+		for range 3 {
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
+			if err := h.Unmount(ctx, staging); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatalf("err = %v, want the deadline", err)
+			}
+			cancel()
 		}
-		cancel()
-	}
-	<-calls
-	if n := len(calls); n != 0 {
-		t.Fatalf("%d umounts more while the first one runs", n)
-	}
-	close(release)
-	must(t, h.Unmount(t.Context(), staging))
-	if n := len(fake.Mounts()); n != 0 {
-		t.Errorf("%d mounts left", n)
-	}
+		<-calls
+		if n := len(calls); n != 0 {
+			t.Fatalf("%d umounts more while the first one runs", n)
+		}
+		close(release)
+		must(t, h.Unmount(t.Context(), staging))
+		if n := len(fake.Mounts()); n != 0 {
+			t.Errorf("%d mounts left", n)
+		}
+	})
 }
 
 // SE4

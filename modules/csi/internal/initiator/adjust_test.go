@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -164,42 +165,44 @@ func TestMaintainLeavesASubsystemAloneThatIsGone(t *testing.T) {
 // BM5: connects that the kernel does not answer keep a bounded number of
 // threads, and a caller who waits for his turn keeps his deadline.
 func TestConnectsAreBounded(t *testing.T) {
-	var volumes []initiatortest.Volume
-	var targets []initiator.Target
-	for _, letter := range []string{"1", "2", "3"} {
-		v := exported()
-		v.NQN, v.UUID = "nqn.2026-02.io.distort:volume-t"+letter, strings.ReplaceAll(uuid1, "1", letter)
-		volumes = append(volumes, v)
-		asked := target(portalA)
-		asked.NQN = v.NQN
-		targets = append(targets, asked)
-	}
-	k, _ := onKernel(t, volumes...)
-	i := initiator.New(initiator.Options{Kernel: k, Sysfs: k.Sysfs(), Dev: k.Dev(), MaxConnects: 2})
-	release, inKernel := make(chan struct{}), make(chan string, 3)
-	k.Fault = func(op string) error {
-		if strings.HasPrefix(op, "connect ") && !strings.HasSuffix(op, " done") {
-			inKernel <- op
-			<-release
+	synctest.Test(t, func(t *testing.T) {
+		var volumes []initiatortest.Volume
+		var targets []initiator.Target
+		for _, letter := range []string{"1", "2", "3"} {
+			v := exported()
+			v.NQN, v.UUID = "nqn.2026-02.io.distort:volume-t"+letter, strings.ReplaceAll(uuid1, "1", letter)
+			volumes = append(volumes, v)
+			asked := target(portalA)
+			asked.NQN = v.NQN
+			targets = append(targets, asked)
 		}
-		return nil
-	}
-	done := make(chan error)
-	for _, asked := range targets[:2] {
-		go func() { done <- i.Connect(t.Context(), asked) }()
-	}
-	<-inKernel
-	<-inKernel
-	if err := i.Connect(soon(t), targets[2]); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("the third: %v, want the deadline", err)
-	}
-	if len(inKernel) != 0 {
-		t.Error("three connects in the kernel")
-	}
-	close(release)
-	must(t, <-done)
-	must(t, <-done)
-	must(t, i.Connect(t.Context(), targets[2]))
+		k, _ := onKernel(t, volumes...)
+		i := initiator.New(initiator.Options{Kernel: k, Sysfs: k.Sysfs(), Dev: k.Dev(), MaxConnects: 2})
+		release, inKernel := make(chan struct{}), make(chan string, 3)
+		k.Fault = func(op string) error {
+			if strings.HasPrefix(op, "connect ") && !strings.HasSuffix(op, " done") {
+				inKernel <- op
+				<-release
+			}
+			return nil
+		}
+		done := make(chan error)
+		for _, asked := range targets[:2] {
+			go func() { done <- i.Connect(t.Context(), asked) }()
+		}
+		<-inKernel
+		<-inKernel
+		if err := i.Connect(soon(t), targets[2]); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("the third: %v, want the deadline", err)
+		}
+		if len(inKernel) != 0 {
+			t.Error("three connects in the kernel")
+		}
+		close(release)
+		must(t, <-done)
+		must(t, <-done)
+		must(t, i.Connect(t.Context(), targets[2]))
+	})
 }
 
 func TestLookTellsPathsAndWhyThereIsNoDevice(t *testing.T) {

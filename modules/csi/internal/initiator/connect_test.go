@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
@@ -58,6 +59,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
+// soon is for a synctest bubble, where it ends only once everything else is blocked.
 func soon(t *testing.T) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
@@ -127,34 +129,38 @@ func TestConnectLooksUpWhatIsAlreadyThere(t *testing.T) {
 
 // "Already connected" with nothing to see must neither spin nor pass.
 func TestConnectDoesNotSpinOnAnInvisibleController(t *testing.T) {
-	k, i := onKernel(t, exported())
-	writes := make(chan string, 100)
-	k.Fault = func(op string) error { writes <- op; return unix.EALREADY }
-	if err := i.Connect(soon(t), target(portalA)); !errors.Is(err, context.DeadlineExceeded) {
-		t.Fatalf("err = %v, want the deadline", err)
-	}
-	if len(writes) != 1 {
-		t.Errorf("%d writes in 100 ms, want 1", len(writes))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		k, i := onKernel(t, exported())
+		writes := make(chan string, 100)
+		k.Fault = func(op string) error { writes <- op; return unix.EALREADY }
+		if err := i.Connect(soon(t), target(portalA)); !errors.Is(err, context.DeadlineExceeded) {
+			t.Fatalf("err = %v, want the deadline", err)
+		}
+		if len(writes) != 1 {
+			t.Errorf("%d writes in 100 ms, want 1", len(writes))
+		}
+	})
 }
 
 // ST5: reconnecting is not connected, and is no reason for a second write.
 func TestConnectWaitsForAReconnectingController(t *testing.T) {
 	for _, state := range []string{"connecting", "resetting", "new"} {
 		t.Run(state, func(t *testing.T) {
-			k, i := onKernel(t, exported())
-			must(t, i.Connect(t.Context(), target(portalA)))
-			must(t, k.SetState(nqn1, state))
-			if err := i.Connect(soon(t), target(portalA)); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), state) {
-				t.Fatalf("while %s: %v, want the deadline and the state", state, err)
-			}
-			done := make(chan error)
-			go func() { done <- i.Connect(t.Context(), target(portalA)) }()
-			must(t, k.SetState(nqn1, "live"))
-			must(t, <-done)
-			if got := k.Written(); len(got) != 1 {
-				t.Fatalf("%d writes, want 1", len(got))
-			}
+			synctest.Test(t, func(t *testing.T) {
+				k, i := onKernel(t, exported())
+				must(t, i.Connect(t.Context(), target(portalA)))
+				must(t, k.SetState(nqn1, state))
+				if err := i.Connect(soon(t), target(portalA)); !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), state) {
+					t.Fatalf("while %s: %v, want the deadline and the state", state, err)
+				}
+				done := make(chan error)
+				go func() { done <- i.Connect(t.Context(), target(portalA)) }()
+				must(t, k.SetState(nqn1, "live"))
+				must(t, <-done)
+				if got := k.Written(); len(got) != 1 {
+					t.Fatalf("%d writes, want 1", len(got))
+				}
+			})
 		})
 	}
 }
@@ -183,65 +189,69 @@ func TestConnectRefusesAForeignController(t *testing.T) {
 
 // One dead portal does not keep the volume away, nor does a hung one.
 func TestConnectNeedsOnePortal(t *testing.T) {
-	nobody := initiator.Portal{Transport: initiator.TCP, Address: netip.MustParseAddr("10.77.0.99"), Port: 4420}
-	_, i := onKernel(t, exported())
-	must(t, i.Connect(t.Context(), target(nobody, portalA)))
+	synctest.Test(t, func(t *testing.T) {
+		nobody := initiator.Portal{Transport: initiator.TCP, Address: netip.MustParseAddr("10.77.0.99"), Port: 4420}
+		_, i := onKernel(t, exported())
+		must(t, i.Connect(t.Context(), target(nobody, portalA)))
 
-	release := make(chan struct{})
-	t.Cleanup(func() { close(release) })
-	k, _ := onKernel(t, exported())
-	first := true
-	var mu sync.Mutex
-	k.Fault = func(op string) error {
-		mu.Lock()
-		hang := first && op == "connect "+nqn1
-		first = false
-		mu.Unlock()
-		if hang {
-			<-release
+		release := make(chan struct{})
+		t.Cleanup(func() { close(release) })
+		k, _ := onKernel(t, exported())
+		first := true
+		var mu sync.Mutex
+		k.Fault = func(op string) error {
+			mu.Lock()
+			hang := first && op == "connect "+nqn1
+			first = false
+			mu.Unlock()
+			if hang {
+				<-release
+			}
+			return nil
 		}
-		return nil
-	}
-	must(t, withGrace(k, 10*time.Millisecond).Connect(t.Context(), target(portalA, portalB)))
-	if n := k.Controllers(nqn1); n != 1 {
-		t.Fatalf("%d controllers, want 1", n)
-	}
+		must(t, withGrace(k, 10*time.Millisecond).Connect(t.Context(), target(portalA, portalB)))
+		if n := k.Controllers(nqn1); n != 1 {
+			t.Fatalf("%d controllers, want 1", n)
+		}
+	})
 }
 
 // BM5 in NVMe's clothes: a write that the kernel does not answer costs its
 // caller the deadline and nobody else anything, and is not repeated.
 func TestHungConnectIsAbandonedNotRepeated(t *testing.T) {
-	v2 := exported()
-	v2.NQN, v2.UUID = nqn2, uuid2
-	k, i := onKernel(t, exported(), v2)
-	release, writes := make(chan struct{}), make(chan string, 10)
-	k.Fault = func(op string) error {
-		if op == "connect "+nqn1 {
-			writes <- op
-			<-release
+	synctest.Test(t, func(t *testing.T) {
+		v2 := exported()
+		v2.NQN, v2.UUID = nqn2, uuid2
+		k, i := onKernel(t, exported(), v2)
+		release, writes := make(chan struct{}), make(chan string, 10)
+		k.Fault = func(op string) error {
+			if op == "connect "+nqn1 {
+				writes <- op
+				<-release
+			}
+			return nil
 		}
-		return nil
-	}
-	for range 3 {
-		if err := i.Connect(soon(t), target(portalA)); !errors.Is(err, context.DeadlineExceeded) {
-			t.Fatalf("err = %v, want the deadline", err)
+		for range 3 {
+			if err := i.Connect(soon(t), target(portalA)); !errors.Is(err, context.DeadlineExceeded) {
+				t.Fatalf("err = %v, want the deadline", err)
+			}
 		}
-	}
-	other := target(portalA)
-	other.NQN = nqn2
-	must(t, i.Connect(t.Context(), other))
-	if len(writes) != 1 {
-		t.Fatalf("%d writes for one portal, want 1", len(writes))
-	}
-	// The late controller is not forgotten: disconnect waits for the write.
-	if err := i.Disconnect(soon(t), nqn1); !errors.Is(err, initiator.ErrBusy) {
-		t.Fatalf("disconnect during a connect: %v, want ErrBusy", err)
-	}
-	close(release)
-	must(t, i.Disconnect(t.Context(), nqn1))
-	if n := k.Controllers(nqn1); n != 0 {
-		t.Fatalf("%d controllers after disconnect", n)
-	}
+		other := target(portalA)
+		other.NQN = nqn2
+		must(t, i.Connect(t.Context(), other))
+		if len(writes) != 1 {
+			t.Fatalf("%d writes for one portal, want 1", len(writes))
+		}
+		// The late controller is not forgotten: disconnect waits for the write.
+		if err := i.Disconnect(soon(t), nqn1); !errors.Is(err, initiator.ErrBusy) {
+			t.Fatalf("disconnect during a connect: %v, want ErrBusy", err)
+		}
+		close(release)
+		must(t, i.Disconnect(t.Context(), nqn1))
+		if n := k.Controllers(nqn1); n != 0 {
+			t.Fatalf("%d controllers after disconnect", n)
+		}
+	})
 }
 
 func TestConnectExplainsErrnos(t *testing.T) {
@@ -291,27 +301,29 @@ func TestDisconnectEndsEveryControllerOfTheSubsystemOnly(t *testing.T) {
 
 // A delete may take a minute (recorded: 62 s); the answer is what sysfs shows.
 func TestDisconnectIsBoundedAndDoesNotRepeatAHungDelete(t *testing.T) {
-	k, i := onKernel(t, exported())
-	must(t, i.Connect(t.Context(), target(portalA)))
-	release, deletes := make(chan struct{}), make(chan string, 10)
-	k.Fault = func(op string) error {
-		if strings.HasPrefix(op, "delete ") && !strings.HasSuffix(op, " done") {
-			deletes <- op
-			<-release
+	synctest.Test(t, func(t *testing.T) {
+		k, i := onKernel(t, exported())
+		must(t, i.Connect(t.Context(), target(portalA)))
+		release, deletes := make(chan struct{}), make(chan string, 10)
+		k.Fault = func(op string) error {
+			if strings.HasPrefix(op, "delete ") && !strings.HasSuffix(op, " done") {
+				deletes <- op
+				<-release
+			}
+			return nil
 		}
-		return nil
-	}
-	for range 2 {
-		err := i.Disconnect(soon(t), nqn1)
-		if !errors.Is(err, initiator.ErrBusy) || !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), portalA.String()) {
-			t.Fatalf("err = %v, want ErrBusy and the controller", err)
+		for range 2 {
+			err := i.Disconnect(soon(t), nqn1)
+			if !errors.Is(err, initiator.ErrBusy) || !errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), portalA.String()) {
+				t.Fatalf("err = %v, want ErrBusy and the controller", err)
+			}
 		}
-	}
-	close(release)
-	must(t, i.Disconnect(t.Context(), nqn1))
-	if len(deletes) != 1 {
-		t.Fatalf("%d deletes, want 1", len(deletes))
-	}
+		close(release)
+		must(t, i.Disconnect(t.Context(), nqn1))
+		if len(deletes) != 1 {
+			t.Fatalf("%d deletes, want 1", len(deletes))
+		}
+	})
 }
 
 func TestDisconnectReportsARefusedDelete(t *testing.T) {

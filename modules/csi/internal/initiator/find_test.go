@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
@@ -37,33 +38,37 @@ func TestFindWaitsForALateNamespaceAndRescans(t *testing.T) {
 }
 
 func TestFindWaitsForASize(t *testing.T) {
-	v := exported()
-	v.Size = 0
-	k, i := onKernel(t, v)
-	must(t, i.Connect(t.Context(), target(portalA)))
-	if _, err := i.Find(soon(t), volume1); !errors.Is(err, initiator.ErrNotFound) || !strings.Contains(err.Error(), "size 0") {
-		t.Fatalf("err = %v, want size 0", err)
-	}
-	must(t, k.Export(exported()))
-	if _, err := i.Find(t.Context(), volume1); err != nil {
-		t.Fatal(err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		v := exported()
+		v.Size = 0
+		k, i := onKernel(t, v)
+		must(t, i.Connect(t.Context(), target(portalA)))
+		if _, err := i.Find(soon(t), volume1); !errors.Is(err, initiator.ErrNotFound) || !strings.Contains(err.Error(), "size 0") {
+			t.Fatalf("err = %v, want size 0", err)
+		}
+		must(t, k.Export(exported()))
+		if _, err := i.Find(t.Context(), volume1); err != nil {
+			t.Fatal(err)
+		}
+	})
 }
 
 func TestFindComparesNGUID(t *testing.T) {
-	v := exported()
-	v.NGUID = "33333333-0000-4000-8000-000000000003"
-	_, i := onKernel(t, v)
-	must(t, i.Connect(t.Context(), target(portalA)))
-	id := volume1
-	id.NGUID = v.NGUID
-	if _, err := i.Find(t.Context(), id); err != nil {
-		t.Fatal(err)
-	}
-	id.NGUID = "44444444-0000-4000-8000-000000000004"
-	if _, err := i.Find(soon(t), id); !errors.Is(err, initiator.ErrNotFound) {
-		t.Fatalf("another NGUID: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		v := exported()
+		v.NGUID = "33333333-0000-4000-8000-000000000003"
+		_, i := onKernel(t, v)
+		must(t, i.Connect(t.Context(), target(portalA)))
+		id := volume1
+		id.NGUID = v.NGUID
+		if _, err := i.Find(t.Context(), id); err != nil {
+			t.Fatal(err)
+		}
+		id.NGUID = "44444444-0000-4000-8000-000000000004"
+		if _, err := i.Find(soon(t), id); !errors.Is(err, initiator.ErrNotFound) {
+			t.Fatalf("another NGUID: %v", err)
+		}
+	})
 }
 
 func TestFindWithoutNativeMultipath(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
@@ -40,15 +41,17 @@ func TestResizeAsksTheControllersToLookAgain(t *testing.T) {
 }
 
 func TestResizeSaysBothSizes(t *testing.T) {
-	k, _ := onKernel(t, exported())
-	i := initiator.New(initiator.Options{Kernel: k, Sysfs: k.Sysfs(), Dev: k.Dev(), NamespaceTimeout: 50 * time.Millisecond})
-	must(t, i.Connect(t.Context(), target(portalA)))
-	_, err := i.Resize(t.Context(), volume1, 128<<20)
-	if !errors.Is(err, initiator.ErrTooSmall) || !strings.Contains(err.Error(), "67108864") || !strings.Contains(err.Error(), "134217728") {
-		t.Errorf("err = %v, want ErrTooSmall with both sizes", err)
-	}
-	must(t, k.SetState(nqn1, "connecting"))
-	if _, err := i.Resize(t.Context(), volume1, 1); !errors.Is(err, initiator.ErrNotFound) {
-		t.Errorf("no live path: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		k, _ := onKernel(t, exported())
+		i := initiator.New(initiator.Options{Kernel: k, Sysfs: k.Sysfs(), Dev: k.Dev(), NamespaceTimeout: 50 * time.Millisecond})
+		must(t, i.Connect(t.Context(), target(portalA)))
+		_, err := i.Resize(t.Context(), volume1, 128<<20)
+		if !errors.Is(err, initiator.ErrTooSmall) || !strings.Contains(err.Error(), "67108864") || !strings.Contains(err.Error(), "134217728") {
+			t.Errorf("err = %v, want ErrTooSmall with both sizes", err)
+		}
+		must(t, k.SetState(nqn1, "connecting"))
+		if _, err := i.Resize(t.Context(), volume1, 1); !errors.Is(err, initiator.ErrNotFound) {
+			t.Errorf("no live path: %v", err)
+		}
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -164,29 +165,31 @@ func TestHealthOfAVolumeThatCouldNotBeStaged(t *testing.T) {
 
 // BM7: a filesystem that hangs costs no call more than its deadline.
 func TestHealthAndStatsDoNotHang(t *testing.T) {
-	h := newHost(t)
-	h.must(h.stage())
-	release := make(chan struct{})
-	t.Cleanup(func() { close(release) })
-	h.fs.Fault = func(op string) error {
-		if strings.HasPrefix(op, "statfs ") {
-			<-release
+	synctest.Test(t, func(t *testing.T) {
+		h := newHost(t)
+		h.must(h.stage())
+		release := make(chan struct{})
+		t.Cleanup(func() { close(release) })
+		h.fs.Fault = func(op string) error {
+			if strings.HasPrefix(op, "statfs ") {
+				<-release
+			}
+			return nil
 		}
-		return nil
-	}
-	s := h.server()
-	for range 2 {
-		ctx, cancel := contextWithTimeout(t, 20*time.Millisecond)
-		defer cancel()
-		r, err := s.NodeGetVolumeHealth(ctx, &csi.NodeGetVolumeHealthRequest{VolumeId: volumeID(uid)})
-		if err != nil || len(r.GetVolumeHealth().GetHealthStatuses()) != 1 {
-			t.Errorf("got %v, %v, want a filesystem that does not answer", r, err)
+		s := h.server()
+		for range 2 {
+			ctx, cancel := contextWithTimeout(t, 20*time.Millisecond)
+			defer cancel()
+			r, err := s.NodeGetVolumeHealth(ctx, &csi.NodeGetVolumeHealthRequest{VolumeId: volumeID(uid)})
+			if err != nil || len(r.GetVolumeHealth().GetHealthStatuses()) != 1 {
+				t.Errorf("got %v, %v, want a filesystem that does not answer", r, err)
+			}
+			ctx, cancel = contextWithTimeout(t, 20*time.Millisecond)
+			defer cancel()
+			_, err = s.NodeGetVolumeStats(ctx, &csi.NodeGetVolumeStatsRequest{VolumeId: volumeID(uid), VolumePath: h.staging()})
+			wantCode(t, err, codes.DeadlineExceeded)
 		}
-		ctx, cancel = contextWithTimeout(t, 20*time.Millisecond)
-		defer cancel()
-		_, err = s.NodeGetVolumeStats(ctx, &csi.NodeGetVolumeStatsRequest{VolumeId: volumeID(uid), VolumePath: h.staging()})
-		wantCode(t, err, codes.DeadlineExceeded)
-	}
+	})
 }
 
 func TestStats(t *testing.T) {

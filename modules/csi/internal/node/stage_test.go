@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -303,12 +304,14 @@ func TestRawBlock(t *testing.T) {
 }
 
 func TestDeadlineIsDeadlineExceeded(t *testing.T) {
-	h := newHost(t)
-	h.must(h.stage())
-	h.must(h.kernel.SetState(nqnOf(uid), "connecting")) // ST5
-	ctx, cancel := contextWithTimeout(t, 50*time.Millisecond)
-	defer cancel()
-	_, err := h.server().NodeStageVolume(ctx, h.stageRequest())
-	wantCode(t, err, codes.DeadlineExceeded)
-	h.wantStaged()
+	synctest.Test(t, func(t *testing.T) {
+		h := newHost(t)
+		h.must(h.stage())
+		h.must(h.kernel.SetState(nqnOf(uid), "connecting")) // ST5
+		ctx, cancel := contextWithTimeout(t, 50*time.Millisecond)
+		defer cancel()
+		_, err := h.server().NodeStageVolume(ctx, h.stageRequest())
+		wantCode(t, err, codes.DeadlineExceeded)
+		h.wantStaged()
+	})
 }

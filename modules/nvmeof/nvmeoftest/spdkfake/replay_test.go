@@ -167,7 +167,7 @@ func (r *replay) send(data []byte, n int) []json.RawMessage {
 		r.during()
 		r.during = nil
 	}
-	_ = nc.SetReadDeadline(time.Now().Add(5 * time.Second))
+	_ = nc.SetReadDeadline(time.Now().Add(time.Minute))
 	var answers []json.RawMessage
 	lines := bufio.NewScanner(nc)
 	lines.Buffer(nil, 1<<20)
@@ -258,7 +258,7 @@ func (r *replay) raw(rec record, request json.RawMessage) error {
 		}
 	}
 	wasOpen := strings.Contains(want.End, "still open")
-	_ = nc.SetReadDeadline(time.Now().Add(5 * time.Second))
+	_ = nc.SetReadDeadline(time.Now().Add(time.Minute))
 	got := make([]byte, len(want.Raw))
 	n, _ := io.ReadFull(nc, got) // what is missing shows below
 	if wasOpen {

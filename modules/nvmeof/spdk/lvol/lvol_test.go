@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -355,10 +355,17 @@ func TestLimitsWaitForTheExport(t *testing.T) {
 	m := start(t)
 	v := m.volume("a", 8*mib)
 	want := lvol.Limits{RWIOs: 1500, WMiB: 10}
-	short, cancel := context.WithTimeout(t.Context(), 30*time.Millisecond)
+	// The caller gives up once the volume was read several times.
+	short, cancel := context.WithCancel(t.Context())
 	defer cancel()
+	go func(enough int) {
+		for m.fake.Calls() < enough && short.Err() == nil {
+			runtime.Gosched()
+		}
+		cancel()
+	}(m.fake.Calls() + 6)
 	m.fake.Trace()
-	if _, err := m.volumes().SetLimits(short, v.UUID, want); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := m.volumes().SetLimits(short, v.UUID, want); !errors.Is(err, context.Canceled) {
 		t.Errorf("nobody has it open: %v", err)
 	}
 	if trace := m.fake.Trace(); len(trace) > 0 {
