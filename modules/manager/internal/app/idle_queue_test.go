@@ -3,6 +3,7 @@ package app_test
 import (
 	"fmt"
 	"reflect"
+	"testing"
 	"time"
 
 	"k8s.io/client-go/util/workqueue"
@@ -103,4 +104,23 @@ func (q *observedQueue[T]) GetWithPriority() (request T, priority int, shutdown 
 func (q *observedQueue[T]) Done(request T) {
 	q.PriorityQueue.Done(request)
 	step(func() { q.running-- })
+}
+
+func TestQueueIsDrainedOnlyWithoutDelayedAndRunningRequests(t *testing.T) {
+	q := &observedQueue[string]{PriorityQueue: priorityqueue.New[string](""), started: true, waiting: map[string]bool{}}
+	defer q.ShutDown()
+	want := func(drained bool, when string) {
+		t.Helper()
+		if err := q.drained(); (err == nil) != drained {
+			t.Errorf("%s: drained() = %v", when, err)
+		}
+	}
+	q.AddAfter("deadline", time.Hour)
+	want(true, "with a deadline")
+	q.AddAfter("retry", maxRetryDelay)
+	want(false, "with a delayed request")
+	request, _, _ := q.GetWithPriority()
+	want(false, "during the reconcile")
+	q.Done(request)
+	want(true, "after it")
 }
