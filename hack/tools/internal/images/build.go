@@ -162,6 +162,10 @@ func (b Builder) deliver(ctx context.Context, recipe Recipe, image artifact) (v1
 	name := b.Registry.imageName(recipe.Name())
 	if b.Output != "" {
 		path := filepath.Join(b.Output, recipe.Name()+archiveSuffix)
+		// The values of an earlier run must not outlive the archives that they name.
+		if err := os.Remove(filepath.Join(b.Output, valuesFile)); err != nil && !os.IsNotExist(err) {
+			return v1.Hash{}, err
+		}
 		fmt.Fprintf(b.Log, "writing %s\n", path)
 		return digest, writeArchive(path, name+"@"+digest.String(), image)
 	}

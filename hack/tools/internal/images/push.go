@@ -44,12 +44,12 @@ func (r Registry) checkPush(ctx context.Context, image string) error {
 	switch status := statusOf(err); {
 	case err == nil:
 		return nil
+	case strings.Contains(err.Error(), "x509:"):
+		return fmt.Errorf("the certificate of registry %s is not trusted; name the file of its CA in SSL_CERT_FILE: %w", repository.RegistryStr(), err)
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		return fmt.Errorf("no permission to push to %s; %s: %w", repository, loginAdvice, err)
 	case status != 0:
 		return fmt.Errorf("%s does not accept a push; check that the host is a registry and that the project or repository exists: %w", repository, err)
-	case strings.Contains(err.Error(), "x509:"):
-		return fmt.Errorf("the certificate of registry %s is not trusted; name the file of its CA in SSL_CERT_FILE: %w", repository.RegistryStr(), err)
 	case strings.Contains(err.Error(), "credentials"):
 		return fmt.Errorf("cannot read the credentials for %s; check the credential helper in Docker's config.json: %w", repository.RegistryStr(), err)
 	default:

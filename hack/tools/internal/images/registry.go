@@ -68,5 +68,8 @@ func (r Registry) repository(image string) (name.Repository, error) {
 	if r.plainHTTP {
 		options = append(options, name.Insecure)
 	}
-	return name.NewRepository(r.imageName(image), options...)
+	// name.NewRepository would read localhost without a port as a user of Docker Hub.
+	host, path, _ := strings.Cut(r.imageName(image), "/")
+	registry, err := name.NewRegistry(host, options...)
+	return registry.Repo(path), err
 }
