@@ -93,8 +93,13 @@ fmt: ## Format the Go code
 	gofmt -w modules e2e hack
 
 .PHONY: tidy
-tidy: ## Tidy every go.mod
+tidy: ## Tidy every go.mod, and raise the programs' dependencies to the versions of the workspace
 	go run ./hack/tools/cmd/modules tidy
+
+# Outside the workspace, which does not load while go.work and a go.mod disagree.
+.PHONY: pin
+pin: ## Require api and nvmeof at a commit or tag that has their current sources (after committing a change of them)
+	cd hack/tools && GOWORK=off go run ./cmd/modules pin
 
 ##@ Checks
 
@@ -125,7 +130,7 @@ verify-mains:
 	done
 
 .PHONY: test
-test: fetch lint unit chart-test page-test standalone ## Lint, unit, envtest, csi-sanity, the chart and the trace page, for every module
+test: fetch lint unit chart-test page-test standalone install-test ## Lint, unit, envtest, csi-sanity, the chart and the trace page, for every module
 
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
@@ -214,6 +219,10 @@ standalone-test: ## As standalone, and run the tests too
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets go run ./hack/tools/cmd/modules standalone
 
+.PHONY: install-test
+install-test: ## go install every program at HEAD from a bare clone, outside the checkout (part of make test)
+	hack/retry go run ./hack/tools/cmd/modules install-test
+
 .PHONY: chart-test
 chart-test: $(BIN)/helm $(BIN)/helm4 $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server with Helm 3 and 4, and fire its alerts
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
@@ -228,11 +237,11 @@ release-list: ## List what is released by itself: version, last tag, and whether
 	@go run ./hack/tools/cmd/release list
 
 .PHONY: release-verify
-release-verify: ## Fail when boundaries are crossed or versions, chart, changelogs and tags disagree (TAG=modules/api/v0.1.0: check that tag too)
+release-verify: ## Fail when boundaries are crossed, pins are stale, or versions, chart, changelogs and tags disagree (TAG=modules/api/v0.1.0: check that tag too)
 	go run ./hack/tools/cmd/release verify$(if $(TAG), --tag=$(TAG))
 
 .PHONY: release-apidiff
-release-apidiff: fetch ## Fail on a break of the Go API since the last tags that no version tells of (BASE=revision: since that)
+release-apidiff: fetch ## Fail on a break of the Go API since the last tags (BASE=revision: since that)
 	go run ./hack/tools/cmd/release apidiff$(if $(BASE), --base=$(BASE))
 
 # RELEASE_TOOLS= takes them from the PATH instead of compiling them.

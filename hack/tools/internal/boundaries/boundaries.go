@@ -79,24 +79,16 @@ func checkImport(dir, path string) error {
 	return nil
 }
 
-// checkModFile checks that siblings are required at the version they are
-// developed towards, and that nothing is replaced.
+// checkModFile checks that only published siblings are required, and that nothing is
+// replaced.
 func checkModFile(tree *repo.Tree, m repo.Module) []error {
 	var problems []error
 	for _, r := range m.File.Replace {
 		problems = append(problems, fmt.Errorf("%s/go.mod: replace %s: a module with a replace line cannot be installed by its version", m.Dir, r.Old.Path))
 	}
-	for _, r := range m.File.Require {
-		rest, ours := strings.CutPrefix(r.Mod.Path, repo.ModulePrefix)
-		if !ours {
-			continue
-		}
-		sibling, known := tree.Module(rest)
-		switch {
-		case !known:
-			problems = append(problems, fmt.Errorf("%s/go.mod: requires %s, which is not published", m.Dir, r.Mod.Path))
-		case sibling.Version != r.Mod.Version:
-			problems = append(problems, fmt.Errorf("%s/go.mod: requires %s %s, versions.yaml says %s", m.Dir, r.Mod.Path, r.Mod.Version, sibling.Version))
+	for _, s := range repo.Siblings(m.File) {
+		if _, known := tree.Module(strings.TrimPrefix(s.Path, repo.ModulePrefix)); !known {
+			problems = append(problems, fmt.Errorf("%s/go.mod: requires %s, which is not published", m.Dir, s.Path))
 		}
 	}
 	return problems

@@ -21,7 +21,7 @@ func New() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(list(), tidy(), check(), standaloneCommand())
+	root.AddCommand(list(), tidy(), pinCommand(), check(), standaloneCommand(), installCommand())
 	return root
 }
 
@@ -47,7 +47,7 @@ func tidy() *cobra.Command {
 	var diff bool
 	cmd := &cobra.Command{
 		Use:   "tidy [module directory...]",
-		Short: "Run go mod tidy, taking unpublished siblings from the tree",
+		Short: "Run go mod tidy, taking the siblings from the tree",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			tree, err := repo.Open(".")
 			if err != nil {
@@ -87,7 +87,7 @@ func standaloneCommand() *cobra.Command {
 	var short bool
 	cmd := &cobra.Command{
 		Use:   "standalone [module directory...]",
-		Short: "Build, vet and test modules with GOWORK=off against their siblings as a module proxy serves them",
+		Short: "Build, vet and test modules with GOWORK=off against the siblings of the tree",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			tree, err := repo.Open(".")
 			if err != nil {

@@ -4,7 +4,6 @@ package git
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -32,7 +31,12 @@ func (r Repo) IsCheckout(ctx context.Context) bool {
 // LastVersion is the highest version among the tags <folder>/vX.Y.Z that HEAD
 // contains; empty when there is none.
 func (r Repo) LastVersion(ctx context.Context, folder string) (string, error) {
-	out, err := r.run(ctx, "tag", "--merged", "HEAD", "--list", folder+"/v*")
+	return r.LastVersionAt(ctx, "HEAD", folder)
+}
+
+// LastVersionAt is LastVersion for another revision than HEAD.
+func (r Repo) LastVersionAt(ctx context.Context, revision, folder string) (string, error) {
+	out, err := r.run(ctx, "tag", "--merged", revision, "--list", folder+"/v*")
 	if err != nil {
 		return "", err
 	}
@@ -52,18 +56,16 @@ func (r Repo) HasTag(ctx context.Context, tag string) (bool, error) {
 	return out != "", err
 }
 
-// Changed tells whether files of the folder differ from the revision, files that
-// git does not know yet included.
-func (r Repo) Changed(ctx context.Context, revision, folder string) (bool, error) {
-	_, err := r.run(ctx, "diff", "--quiet", revision, "--", folder)
-	var exit *exec.ExitError
-	switch {
-	case errors.As(err, &exit) && exit.ExitCode() == 1:
+// Changed tells whether the files that the pathspecs select differ from the revision,
+// files that git does not know yet included.
+func (r Repo) Changed(ctx context.Context, revision string, paths ...string) (bool, error) {
+	switch _, err := r.run(ctx, append([]string{"diff", "--quiet", revision, "--"}, paths...)...); {
+	case saysNo(err):
 		return true, nil
 	case err != nil:
 		return false, err
 	}
-	unknown, err := r.run(ctx, "ls-files", "--others", "--exclude-standard", "--", folder)
+	unknown, err := r.run(ctx, append([]string{"ls-files", "--others", "--exclude-standard", "--"}, paths...)...)
 	return unknown != "", err
 }
 

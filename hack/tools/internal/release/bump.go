@@ -66,32 +66,9 @@ func (e *Edits) changelog(dir string, change func(string) (string, heading, stri
 	return nil
 }
 
-// bumpModule follows a module's version to those who name it: go.mod of its users,
-// go.work, and the chart for its program.
+// bumpModule follows a module's version to the chart, for its program. The go.mod files
+// of its users keep their pins: the new version has no tag yet.
 func (e *Edits) bumpModule(tree *repo.Tree, m repo.Module, to string) error {
-	old, now := m.Path+" "+m.Version, m.Path+" "+to
-	for _, dir := range tree.WorkspaceDirs {
-		file, err := readMod(tree, dir)
-		if err != nil {
-			return err
-		}
-		for _, s := range siblings(file) {
-			if s.Path != m.Path {
-				continue
-			}
-			if err := e.replace(dir+"/go.mod", old, now); err != nil {
-				return err
-			}
-		}
-	}
-	for _, r := range tree.Work.Replace {
-		if r.Old.Path != m.Path || r.Old.Version == "" {
-			continue
-		}
-		if err := e.replace("go.work", old, now); err != nil {
-			return err
-		}
-	}
 	f, err := read(tree)
 	if err != nil {
 		return err

@@ -40,17 +40,10 @@ func TestBumpChangesEveryPlace(t *testing.T) {
 	}{
 		"api": {"api", "minor", []string{
 			"versions.yaml: modules/api: v0.2.0",
-			"e2e/go.mod: github.com/distort-io/distort/modules/api v0.2.0",
-			"modules/agent/go.mod: github.com/distort-io/distort/modules/api v0.2.0",
-			"modules/csi/go.mod: github.com/distort-io/distort/modules/api v0.2.0",
-			"modules/manager/go.mod: github.com/distort-io/distort/modules/api v0.2.0",
-			"go.work: github.com/distort-io/distort/modules/api v0.2.0 => ./modules/api",
 			"modules/api/CHANGELOG.md: ## [Unreleased] 0.2.0",
 		}},
 		"nvmeof": {"modules/nvmeof", "patch", []string{
 			"versions.yaml: modules/nvmeof: v0.1.1",
-			"modules/agent/go.mod: github.com/distort-io/distort/modules/nvmeof v0.1.1",
-			"go.work: github.com/distort-io/distort/modules/nvmeof v0.1.1 => ./modules/nvmeof",
 			"modules/nvmeof/CHANGELOG.md: ## [Unreleased] 0.1.1",
 		}},
 		"manager": {"manager", "major", []string{
@@ -102,11 +95,11 @@ func TestBumpChangesEveryPlace(t *testing.T) {
 
 func TestBumpRefuses(t *testing.T) {
 	for name, c := range map[string]struct{ file, from, to, part, says string }{
-		"a place that disagrees":   {"e2e/go.mod", "modules/api v0.1.0", "modules/api v0.0.9", "minor", "e2e/go.mod: 0 places say"},
-		"a version named twice":    {"versions.yaml", "modules/api: v0.1.0", "# modules/api: v0.1.0\nmodules/api: v0.1.0", "minor", "versions.yaml: 2 places say"},
-		"a changelog without head": {"modules/api/CHANGELOG.md", "## [", "### [", "minor", "modules/api/CHANGELOG.md: it has no section"},
-		"a path that would change": {"versions.yaml", "modules/api: v0.1.0", "modules/api: v1.4.0", "major", "v2.0.0 changes the module's path"},
-		"what is no part":          {"versions.yaml", "#", "#", "big", `modules/api: part "big"`},
+		"a version in another form": {"versions.yaml", "modules/api: v0.1.0", `modules/api: "v0.1.0"`, "minor", "versions.yaml: 0 places say"},
+		"a version named twice":     {"versions.yaml", "modules/api: v0.1.0", "# modules/api: v0.1.0\nmodules/api: v0.1.0", "minor", "versions.yaml: 2 places say"},
+		"a changelog without head":  {"modules/api/CHANGELOG.md", "## [", "### [", "minor", "modules/api/CHANGELOG.md: it has no section"},
+		"a path that would change":  {"versions.yaml", "modules/api: v0.1.0", "modules/api: v1.4.0", "major", "v2.0.0 changes the module's path"},
+		"what is no part":           {"versions.yaml", "#", "#", "big", `modules/api: part "big"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := atFirstVersion(t)
@@ -140,10 +133,9 @@ func atFirstVersion(t *testing.T) string {
 	for _, train := range trains {
 		first := strings.NewReplacer(
 			train.Dir+": "+train.Version, train.Dir+": v0.1.0",
-			repo.ModulePrefix+train.Dir+" "+train.Version, repo.ModulePrefix+train.Dir+" v0.1.0",
 			"distort-"+filepath.Base(train.Dir)+", tag: "+train.Version, "distort-"+filepath.Base(train.Dir)+", tag: v0.1.0",
 		)
-		for _, name := range []string{versionsFile, "go.work", "e2e/go.mod", "modules/agent/go.mod", "modules/csi/go.mod", "modules/manager/go.mod", chartDir + "/values.yaml"} {
+		for _, name := range []string{versionsFile, chartDir + "/values.yaml"} {
 			file := filepath.Join(dir, name)
 			raw, err := os.ReadFile(file)
 			if err != nil {

@@ -34,9 +34,6 @@ func Check(tree *repo.Tree) error {
 	f.checkImages(say)
 	f.checkChart(say)
 	f.checkVersions(say)
-	if err := f.checkWorkspace(say); err != nil {
-		return err
-	}
 	for _, dir := range f.trains() {
 		if err := f.checkChangelog(dir, say); err != nil {
 			return err

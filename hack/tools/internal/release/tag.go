@@ -16,7 +16,7 @@ import (
 // a train.
 func CheckTag(ctx context.Context, tree *repo.Tree, g git.Repo, t Train) error {
 	_, unreleased := Notes(tree, t)
-	problems := []error{Verify(ctx, tree, g), checkCommitted(ctx, g), unreleased}
+	problems := []error{Verify(ctx, tree, g), checkCommitted(ctx, g), CheckSiblings(tree, t), unreleased}
 	switch there, err := g.HasTag(ctx, t.Tag()); {
 	case err != nil:
 		return err
@@ -34,6 +34,23 @@ func CheckTag(ctx context.Context, tree *repo.Tree, g git.Repo, t Train) error {
 		}
 		if !there {
 			problems = append(problems, fmt.Errorf("%s needs %s %s, which is not tagged: tag that first", t.Dir, n.Dir, n.Version))
+		}
+	}
+	return errors.Join(problems...)
+}
+
+// CheckSiblings fails unless a module that is released requires its siblings at their
+// versions of versions.yaml, and not by commits.
+func CheckSiblings(tree *repo.Tree, t Train) error {
+	m, isModule := tree.Module(t.Dir)
+	if !isModule {
+		return nil
+	}
+	var problems []error
+	for _, s := range repo.Siblings(m.File) {
+		if sibling, known := tree.Module(strings.TrimPrefix(s.Path, repo.ModulePrefix)); known && s.Version != sibling.Version {
+			problems = append(problems, fmt.Errorf("%s/go.mod: requires %s %s, and a release requires %s: when that is tagged, run make pin and commit",
+				m.Dir, sibling.Dir, s.Version, sibling.Version))
 		}
 	}
 	return errors.Join(problems...)
@@ -68,8 +85,10 @@ func needs(tree *repo.Tree, t Train) ([]Train, error) {
 	var needed []Train
 	m, isModule := tree.Module(t.Dir)
 	if isModule {
-		for _, s := range siblings(m.File) {
-			needed = append(needed, Train{Dir: strings.TrimPrefix(s.Path, repo.ModulePrefix), Version: s.Version})
+		for _, s := range repo.Siblings(m.File) {
+			if sibling, known := tree.Module(strings.TrimPrefix(s.Path, repo.ModulePrefix)); known {
+				needed = append(needed, Train{Dir: sibling.Dir, Version: sibling.Version})
+			}
 		}
 		return needed, nil
 	}

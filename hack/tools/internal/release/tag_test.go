@@ -1,12 +1,14 @@
 package release
 
 import (
+	"io"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/hack/tools/internal/git"
 	"github.com/distort-io/distort/hack/tools/internal/git/gittest"
+	"github.com/distort-io/distort/hack/tools/internal/pin"
 )
 
 // dated is a changelog of a first version that is about to be released.
@@ -24,7 +26,18 @@ func checkout(t *testing.T) (string, git.Repo) {
 	for _, train := range trains {
 		write(t, filepath.Join(dir, train.Dir, "CHANGELOG.md"), dated)
 	}
-	return dir, gittest.Init(t, dir)
+	g := gittest.Init(t, dir)
+	commitPins(t, dir)
+	return dir, g
+}
+
+// commitPins does what make pin and a commit do.
+func commitPins(t *testing.T, dir string) {
+	t.Helper()
+	if err := pin.Update(t.Context(), open(t, dir), git.Repo{Dir: dir}, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	gittest.Commit(t, dir)
 }
 
 func TestCheckTag(t *testing.T) {
@@ -33,12 +46,16 @@ func TestCheckTag(t *testing.T) {
 		before  func(dir string)
 		refused string
 	}{
-		"the first":           {"api", func(string) {}, ""},
-		"a tag that exists":   {"api", func(dir string) { gittest.Run(t, dir, "tag", "modules/api/v0.1.0") }, "tag modules/api/v0.1.0 exists"},
-		"nothing committed":   {"api", func(dir string) { gittest.Write(t, dir, "new", "") }, "this is in none:\n  ?? new"},
-		"sibling not tagged":  {"agent", func(dir string) { gittest.Run(t, dir, "tag", "modules/api/v0.1.0") }, "modules/agent needs modules/nvmeof v0.1.0"},
-		"images not tagged":   {"charts/distort", func(string) {}, "charts/distort needs modules/csi v0.1.0"},
-		"siblings are tagged": {"csi", func(dir string) { gittest.Run(t, dir, "tag", "modules/api/v0.1.0") }, ""},
+		"the first":                  {"api", func(string) {}, ""},
+		"a tag that exists":          {"api", func(dir string) { gittest.Run(t, dir, "tag", "modules/api/v0.1.0") }, "tag modules/api/v0.1.0 exists"},
+		"nothing committed":          {"api", func(dir string) { gittest.Write(t, dir, "new", "") }, "this is in none:\n  ?? new"},
+		"sibling not tagged":         {"agent", func(dir string) { gittest.Run(t, dir, "tag", "modules/api/v0.1.0") }, "modules/agent needs modules/nvmeof v0.1.0"},
+		"images not tagged":          {"charts/distort", func(string) {}, "charts/distort needs modules/csi v0.1.0"},
+		"sibling pinned to a commit": {"csi", func(dir string) { gittest.Run(t, dir, "tag", "modules/api/v0.1.0") }, "a release requires v0.1.0: when that is tagged, run make pin"},
+		"sibling pinned to its tag": {"csi", func(dir string) {
+			gittest.Run(t, dir, "tag", "modules/api/v0.1.0")
+			commitPins(t, dir)
+		}, ""},
 		"changelog is open": {"api", func(dir string) {
 			gittest.Write(t, dir, "modules/api/CHANGELOG.md", strings.Replace(dated, "[0.1.0] - 2026-12-01", "[Unreleased] 0.1.0", 1))
 			gittest.Commit(t, dir)
@@ -77,7 +94,7 @@ func TestVerifyKnowsTheTags(t *testing.T) {
 				gittest.Run(t, dir, "tag", c.tag)
 			}
 			if c.change {
-				gittest.Write(t, dir, "modules/api/new.go", "package api\n")
+				gittest.Write(t, dir, "modules/api/README.md", "# api\n")
 				gittest.Commit(t, dir)
 			}
 			wantError(t, Verify(t.Context(), open(t, dir), g), c.refused)
@@ -89,11 +106,11 @@ func TestVerifyKnowsTheTags(t *testing.T) {
 func TestVerifyListsEveryFailure(t *testing.T) {
 	dir, g := checkout(t)
 	change(t, dir, chartDir+"/Chart.yaml", "version: 0.1.0", "version: 0.2.0")
-	change(t, dir, "modules/csi/go.mod", "modules/api v0.1.0", "modules/api v0.0.9")
-	change(t, dir, "go.work", "modules/api v0.1.0", "modules/api v0.0.8")
+	change(t, dir, "modules/csi/go.mod", "modules/api v0.0.0", "modules/api v0.0.9")
+	gittest.Write(t, dir, "modules/nvmeof/new.go", "package nvmeof\n")
 	gittest.Run(t, dir, "tag", "modules/csi/v0.3.0")
 	err := Verify(t.Context(), open(t, dir), g)
-	for _, says := range []string{`version is "0.2.0"`, "modules/csi/go.mod: requires", "go.work: replaces", "modules/csi/v0.3.0 is tagged"} {
+	for _, says := range []string{`version is "0.2.0"`, "modules/csi/go.mod: requires", "modules/nvmeof has uncommitted changes", "modules/csi/v0.3.0 is tagged"} {
 		wantError(t, err, says)
 	}
 }

@@ -42,7 +42,7 @@ func rank(tree *repo.Tree, dir string) int {
 	switch {
 	case !ok:
 		return 2
-	case len(siblings(m.File)) > 0:
+	case len(repo.Siblings(m.File)) > 0:
 		return 1
 	}
 	return 0

@@ -79,12 +79,15 @@ func verify() *cobra.Command {
 	var tag string
 	cmd := &cobra.Command{
 		Use:   "verify",
-		Short: "Check that versions.yaml, go.mod files, go.work, the chart, changelogs, .goreleaser.yaml and tags agree",
+		Short: "Check that the pins are current, and that versions.yaml, the chart, changelogs, .goreleaser.yaml and tags agree",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			tree, g, err := open()
 			if err != nil {
 				return err
+			}
+			if err := g.NeedHistory(cmd.Context()); err != nil {
+				fmt.Fprintf(cmd.OutOrStdout(), "not checked whether the pins are current: %v\n", err)
 			}
 			problems := []error{release.Verify(cmd.Context(), tree, g)}
 			if tag != "" {
@@ -107,7 +110,7 @@ func verifyTag(tree *repo.Tree, name string) error {
 	for _, t := range trains {
 		if t.Tag() == name {
 			_, err := release.Notes(tree, t)
-			return err
+			return errors.Join(err, release.CheckSiblings(tree, t))
 		}
 		tags = append(tags, t.Tag())
 	}

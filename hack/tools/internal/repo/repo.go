@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/module"
 	"sigs.k8s.io/yaml"
 )
 
@@ -89,6 +90,22 @@ func (t *Tree) Module(dir string) (Module, bool) {
 		}
 	}
 	return Module{}, false
+}
+
+// ModFile reads the go.mod of a folder of the workspace.
+func (t *Tree) ModFile(dir string) (*modfile.File, error) {
+	return readModFile(filepath.Join(t.Root, filepath.FromSlash(dir)))
+}
+
+// Siblings are the modules of this repository that a go.mod requires.
+func Siblings(file *modfile.File) []module.Version {
+	var found []module.Version
+	for _, r := range file.Require {
+		if strings.HasPrefix(r.Mod.Path, ModulePrefix) {
+			found = append(found, r.Mod)
+		}
+	}
+	return found
 }
 
 func readModFile(dir string) (*modfile.File, error) {

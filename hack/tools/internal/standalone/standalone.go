@@ -1,15 +1,17 @@
-// Package standalone runs the go command on one module as a stranger would who
-// has only released versions: with GOWORK=off, and with the siblings served by
-// a file-system module proxy made from the tree.
+// Package standalone runs the go command on one module with GOWORK=off, so that only
+// its own go.mod and go.sum count. The siblings are those of the tree, committed or not;
+// package install tests the pinned ones.
 package standalone
 
 import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/hack/tools/internal/repo"
@@ -27,15 +29,6 @@ type Options struct {
 
 // Run builds, vets and tests modules outside the workspace.
 func Run(ctx context.Context, tree *repo.Tree, opts Options) error {
-	proxy, err := os.MkdirTemp("", "distort-proxy-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(proxy)
-	env, err := serveSiblings(ctx, tree, proxy)
-	if err != nil {
-		return err
-	}
 	dirs := opts.Dirs
 	if len(dirs) == 0 {
 		for _, m := range tree.Modules {
@@ -43,98 +36,97 @@ func Run(ctx context.Context, tree *repo.Tree, opts Options) error {
 		}
 	}
 	for _, dir := range dirs {
-		if err := runModule(ctx, tree, dir, env, opts); err != nil {
+		if err := runModule(ctx, tree, dir, opts); err != nil {
 			return fmt.Errorf("%s outside the workspace: %w", dir, err)
 		}
 	}
 	return nil
 }
 
-func runModule(ctx context.Context, tree *repo.Tree, dir string, env []string, opts Options) error {
+func runModule(ctx context.Context, tree *repo.Tree, dir string, opts Options) error {
 	scratch, err := os.MkdirTemp("", "distort-module-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	modFile, err := copyModFiles(filepath.Join(tree.Root, dir), scratch)
+	g := goCommand{dir: filepath.Join(tree.Root, dir), out: opts.Out}
+	modFile, err := replaceSiblings(ctx, tree, g, scratch)
 	if err != nil {
 		return err
 	}
-	g := goCommand{dir: filepath.Join(tree.Root, dir), out: opts.Out, env: append([]string{"GOFLAGS=-mod=mod -modfile=" + modFile}, env...)}
 	fmt.Fprintf(opts.Out, "== %s with GOWORK=off\n", dir)
-	if err := g.run(ctx, "build", "./..."); err != nil {
+	if err := g.run(ctx, "build", "-modfile="+modFile, "./..."); err != nil {
 		return err
 	}
 	if opts.BuildOnly {
-		return g.run(ctx, "vet", "./...")
+		return g.run(ctx, "vet", "-modfile="+modFile, "./...")
 	}
-	return g.run(ctx, "test", "./...")
+	return g.run(ctx, "test", "-modfile="+modFile, "./...")
 }
 
-// serveSiblings publishes the tree in a proxy of its own, in dir, and returns the
-// environment with which the go command takes the siblings from there.
-func serveSiblings(ctx context.Context, tree *repo.Tree, dir string) ([]string, error) {
-	if err := publish(tree, dir); err != nil {
-		return nil, err
-	}
-	if err := forget(ctx, tree); err != nil {
-		return nil, err
-	}
-	upstream, err := goEnv(ctx, "GOPROXY")
+// replaceSiblings returns a copy of the module's go.mod, in scratch, that replaces the
+// siblings by the tree. No replace line is ever committed.
+func replaceSiblings(ctx context.Context, tree *repo.Tree, g goCommand, scratch string) (string, error) {
+	modFile, err := copyModFiles(g.dir, scratch)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	return []string{
-		"GOWORK=off",
-		"GOPROXY=file://" + filepath.ToSlash(dir) + "," + upstream,
-		"GONOSUMDB=" + repo.ModulePrefix + "*",
-		noModuleIndex(),
-	}, nil
+	edit := []string{"mod", "edit"}
+	for _, m := range tree.Modules {
+		edit = append(edit, "-replace="+m.Path+"="+filepath.Join(tree.Root, m.Dir))
+	}
+	return modFile, g.run(ctx, append(edit, modFile)...)
 }
 
-// noModuleIndex keeps the go command from its index of the files of a module in
-// the module cache. It knows a module by its version alone
-// (cmd/go/internal/modindex), and our unreleased versions change: without this a
-// file added to a sibling is not seen where an older tree was built before.
-func noModuleIndex() string {
-	settings := "goindex=0"
-	if have := os.Getenv("GODEBUG"); have != "" {
-		settings = have + "," + settings
-	}
-	return "GODEBUG=" + settings
-}
-
-// Tidy runs go mod tidy for the module in dir. Siblings are replaced by the
-// tree in a copy of go.mod, so that no replace line and no checksum of an
-// unreleased version is ever committed.
+// Tidy runs go mod tidy for the module in dir, after aligning it with the workspace, and
+// leaves its pins as they are.
 func Tidy(ctx context.Context, tree *repo.Tree, dir string, diff bool, out io.Writer) error {
 	scratch, err := os.MkdirTemp("", "distort-tidy-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(scratch)
-	source := filepath.Join(tree.Root, dir)
-	modFile, err := copyModFiles(source, scratch)
+	g := goCommand{dir: filepath.Join(tree.Root, dir), out: out}
+	modFile, err := replaceSiblings(ctx, tree, g, scratch)
 	if err != nil {
 		return err
 	}
-	g := goCommand{dir: source, out: out, env: []string{"GOWORK=off"}}
-	edit := []string{"mod", "edit"}
-	undo := []string{"mod", "edit"}
-	for _, m := range tree.Modules {
-		edit = append(edit, "-replace="+m.Path+"="+filepath.Join(tree.Root, m.Dir))
-		undo = append(undo, "-dropreplace="+m.Path)
+	raise, err := alignments(tree, dir)
+	if err != nil {
+		return err
 	}
-	if err := g.run(ctx, append(edit, modFile)...); err != nil {
+	if err := g.run(ctx, slices.Concat([]string{"mod", "edit", "-fmt"}, raise, []string{modFile})...); err != nil {
 		return err
 	}
 	if err := g.run(ctx, "mod", "tidy", "-modfile="+modFile); err != nil {
 		return err
 	}
+	undo := []string{"mod", "edit"}
+	for _, m := range tree.Modules {
+		undo = append(undo, "-dropreplace="+m.Path)
+	}
 	if err := g.run(ctx, append(undo, modFile)...); err != nil {
 		return err
 	}
-	return compareOrCopy(scratch, source, dir, diff)
+	if err := restoreSiblingSums(g.dir, scratch); err != nil {
+		return err
+	}
+	return compareOrCopy(scratch, g.dir, dir, diff)
+}
+
+// restoreSiblingSums adds the checksums of the siblings again, which go mod tidy drops
+// for modules that are replaced by folders.
+func restoreSiblingSums(source, scratch string) error {
+	before, err := repo.ReadSums(source)
+	if err != nil {
+		return err
+	}
+	tidied, err := repo.ReadSums(scratch)
+	if err != nil {
+		return err
+	}
+	maps.Copy(tidied, before.Siblings())
+	return tidied.Write(scratch)
 }
 
 // compareOrCopy brings the tidied files back, or with diff says which differ.
@@ -184,25 +176,16 @@ func copyModFiles(source, scratch string) (string, error) {
 
 type goCommand struct {
 	dir string
-	env []string
 	out io.Writer
 }
 
 func (g goCommand) run(ctx context.Context, args ...string) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = g.dir
-	cmd.Env = append(os.Environ(), g.env...)
+	cmd.Env = append(os.Environ(), "GOWORK=off")
 	cmd.Stdout, cmd.Stderr = g.out, g.out
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("go %s: %w", strings.Join(args, " "), err)
 	}
 	return nil
-}
-
-func goEnv(ctx context.Context, name string) (string, error) {
-	out, err := exec.CommandContext(ctx, "go", "env", name).Output()
-	if err != nil {
-		return "", fmt.Errorf("go env %s: %w", name, err)
-	}
-	return strings.TrimSpace(string(out)), nil
 }

@@ -1,49 +1,10 @@
 package standalone
 
 import (
-	"archive/zip"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
-
-	"golang.org/x/mod/module"
-
-	"github.com/distort-io/distort/hack/tools/internal/repo"
 )
-
-func TestProxyServesEveryModuleAtItsVersion(t *testing.T) {
-	tree, err := repo.Open(".")
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy := t.TempDir()
-	if err := publish(tree, proxy); err != nil {
-		t.Fatal(err)
-	}
-	for _, m := range tree.Modules {
-		escaped, err := module.EscapePath(m.Path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		dir := filepath.Join(proxy, escaped, "@v")
-		if list, err := os.ReadFile(filepath.Join(dir, "list")); err != nil || strings.TrimSpace(string(list)) != m.Version {
-			t.Errorf("%s: list = %q, %v, want %s", m.Path, list, err, m.Version)
-		}
-		archive, err := zip.OpenReader(filepath.Join(dir, m.Version+".zip"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		names := map[string]bool{}
-		for _, file := range archive.File {
-			names[file.Name] = true
-		}
-		archive.Close()
-		if want := m.Path + "@" + m.Version + "/go.mod"; !names[want] {
-			t.Errorf("%s: the archive lacks %s", m.Path, want)
-		}
-	}
-}
 
 func TestTidyComparesWithoutWriting(t *testing.T) {
 	for name, tc := range map[string]struct {
