@@ -56,12 +56,7 @@ func tidy() *cobra.Command {
 			if len(dirs) == 0 {
 				dirs = tree.WorkspaceDirs
 			}
-			for _, dir := range dirs {
-				if err := standalone.Tidy(cmd.Context(), tree, dir, diff, cmd.OutOrStdout()); err != nil {
-					return err
-				}
-			}
-			return nil
+			return standalone.Tidy(cmd.Context(), tree, dirs, diff, cmd.OutOrStdout())
 		},
 	}
 	cmd.Flags().BoolVar(&diff, "diff", false, "change nothing and fail when something would change")

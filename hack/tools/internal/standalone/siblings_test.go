@@ -48,7 +48,7 @@ func TestTidyKeepsThePins(t *testing.T) {
 	write(t, goSum, "example.org/unused v1.0.0 h1:unused=\n"+sums)
 	var out bytes.Buffer
 	for _, diff := range []bool{false, true} {
-		if err := Tidy(t.Context(), tree, "user", diff, &out); err != nil {
+		if err := Tidy(t.Context(), tree, []string{"user"}, diff, &out); err != nil {
 			t.Fatalf("diff %v: %v\n%s", diff, err, &out)
 		}
 	}

@@ -78,9 +78,30 @@ func replaceSiblings(ctx context.Context, tree *repo.Tree, g goCommand, scratch 
 	return modFile, g.run(ctx, append(edit, modFile)...)
 }
 
-// Tidy runs go mod tidy for the module in dir, after aligning it with the workspace, and
-// leaves its pins as they are.
-func Tidy(ctx context.Context, tree *repo.Tree, dir string, diff bool, out io.Writer) error {
+// Tidy runs go mod tidy for the modules, aligns them with the workspace, and leaves their
+// pins as they are. Tidying one can raise a version that an earlier one has to follow.
+func Tidy(ctx context.Context, tree *repo.Tree, dirs []string, diff bool, out io.Writer) error {
+	for todo := dirs; len(todo) > 0; {
+		for _, dir := range todo {
+			if err := tidyModule(ctx, tree, dir, diff, out); err != nil {
+				return err
+			}
+		}
+		todo = nil
+		for _, dir := range dirs {
+			raise, err := alignments(tree, dir)
+			if err != nil {
+				return err
+			}
+			if len(raise) > 0 {
+				todo = append(todo, dir)
+			}
+		}
+	}
+	return nil
+}
+
+func tidyModule(ctx context.Context, tree *repo.Tree, dir string, diff bool, out io.Writer) error {
 	scratch, err := os.MkdirTemp("", "distort-tidy-")
 	if err != nil {
 		return err
