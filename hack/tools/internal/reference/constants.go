@@ -36,6 +36,22 @@ func writeConditions(tree *repo.Tree, b *bytes.Buffer) error {
 	})
 }
 
+// Conditions lists the types and reasons of conditions, such as "reason HeartbeatExpired".
+func Conditions(tree *repo.Tree) ([]string, error) {
+	var all []string
+	err := eachFile(tree, "modules/api/v1alpha1", func(_ string, f *ast.File) error {
+		for _, c := range constants(f) {
+			for _, prefix := range []string{"Condition", "Reason"} {
+				if strings.HasPrefix(c.name, prefix) {
+					all = append(all, strings.ToLower(prefix)+" "+c.value)
+				}
+			}
+		}
+		return nil
+	})
+	return all, err
+}
+
 // kindIn is the kind that a file declares, or the file's name: kinds are in files that
 // are called as they are.
 func kindIn(path string, f *ast.File) string {

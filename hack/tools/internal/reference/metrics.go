@@ -13,44 +13,73 @@ import (
 // metricPrefix is what the names of our metrics begin with.
 const metricPrefix = "distort_"
 
-// writeMetrics lists the metrics of each program, by the calls of the Prometheus
-// library that make them.
+// Metric is a metric as the code declares it.
+type Metric struct {
+	Name, Type, Help string
+	Labels           []string
+}
+
+// described is the Type of a NewDesc until the call that gives it a value is found.
+const described = "desc"
+
+// writeMetrics lists the metrics of each program.
 func writeMetrics(tree *repo.Tree, b *bytes.Buffer) error {
 	for _, program := range []string{"manager", "agent", "csi"} {
-		rows := map[string][]string{}
-		err := eachFile(tree, "modules/"+program, func(_ string, f *ast.File) error {
-			ast.Inspect(f, func(n ast.Node) bool {
-				if call, ok := n.(*ast.CallExpr); ok {
-					if m, ok := metricOf(call); ok {
-						rows[m[0]] = m
-					}
-				}
-				return true
-			})
-			return nil
-		})
+		metrics, err := Metrics(tree, "modules/"+program)
 		if err != nil {
 			return err
 		}
 		fmt.Fprintf(b, "\n## distort-%s\n", program)
-		var sorted [][]string
-		for _, m := range rows {
-			sorted = append(sorted, m)
+		var rows [][]string
+		for _, m := range metrics {
+			rows = append(rows, []string{code(m.Name), m.Type, strings.Join(m.Labels, ", "), m.Help})
 		}
-		slices.SortFunc(sorted, func(a, b []string) int { return strings.Compare(a[0], b[0]) })
-		if err := table(b, []string{"metric", "type", "labels", "what"}, sorted); err != nil {
+		slices.SortFunc(rows, func(a, b []string) int { return strings.Compare(a[0], b[0]) })
+		if err := table(b, []string{"metric", "type", "labels", "what"}, rows); err != nil {
 			return fmt.Errorf("%s: %w", program, err)
 		}
 	}
 	return nil
 }
 
+// Metrics finds the metrics of a module by the calls of the Prometheus library that
+// create them.
+func Metrics(tree *repo.Tree, dir string) ([]Metric, error) {
+	var metrics []Metric
+	types := descTypes{variables: map[string]string{}, given: map[string][]string{}}
+	err := eachFile(tree, dir, func(_ string, f *ast.File) error {
+		ast.Inspect(f, func(n ast.Node) bool {
+			types.visit(n)
+			if m, ok := metricOf(n); ok {
+				metrics = append(metrics, m)
+			}
+			return true
+		})
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	for i, m := range metrics {
+		if m.Type == described {
+			if metrics[i].Type, err = types.of(m.Name); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return metrics, nil
+}
+
 // metricOf reads a call like NewCounterVec(CounterOpts{Name:, Help:}, []string{…}) or
 // NewDesc(name, help, []string{…}, nil).
-func metricOf(call *ast.CallExpr) (row []string, ok bool) {
+func metricOf(n ast.Node) (Metric, bool) {
+	call, isCall := n.(*ast.CallExpr)
+	if !isCall {
+		return Metric{}, false
+	}
 	f, isSelector := call.Fun.(*ast.SelectorExpr)
 	if !isSelector || !strings.HasPrefix(f.Sel.Name, "New") || len(call.Args) == 0 {
-		return nil, false
+		return Metric{}, false
 	}
 	var name, help string
 	var labels []string
@@ -72,7 +101,7 @@ func metricOf(call *ast.CallExpr) (row []string, ok bool) {
 		help, _ = text(call.Args[1])
 	}
 	if !strings.HasPrefix(name, metricPrefix) {
-		return nil, false
+		return Metric{}, false
 	}
 	for _, a := range call.Args[1:] {
 		if list, isLiteral := a.(*ast.CompositeLit); isLiteral {
@@ -84,8 +113,5 @@ func metricOf(call *ast.CallExpr) (row []string, ok bool) {
 		}
 	}
 	kind := strings.ToLower(strings.TrimSuffix(strings.TrimPrefix(f.Sel.Name, "New"), "Vec"))
-	if kind = strings.TrimSuffix(kind, "func"); kind == "desc" {
-		kind = "gauge"
-	}
-	return []string{code(name), kind, strings.Join(labels, ", "), help}, true
+	return Metric{Name: name, Type: strings.TrimSuffix(kind, "func"), Help: help, Labels: labels}, true
 }

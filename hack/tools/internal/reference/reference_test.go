@@ -2,6 +2,7 @@ package reference
 
 import (
 	"bytes"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -46,20 +47,23 @@ const (
 }
 
 func TestMetrics(t *testing.T) {
-	for name, c := range map[string]struct {
-		source string
-		want   []string
-	}{
-		"a counter": {`prometheus.NewCounter(prometheus.CounterOpts{Name: "distort_x_total", Help: "X."})`, []string{"`distort_x_total`", "counter", "", "X."}},
-		"a histogram by labels": {`prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "distort_y", Help: "Y.", Buckets: b}, []string{"a", "b"})`,
-			[]string{"`distort_y`", "histogram", "a, b", "Y."}},
-		"a description":   {`prometheus.NewDesc("distort_z", "Z.", []string{"node"}, nil)`, []string{"`distort_z`", "gauge", "node", "Z."}},
-		"somebody else's": {`prometheus.NewDesc("go_goroutines", "G.", nil, nil)`, nil},
-		"another call":    {`errors.New("distort_x")`, nil},
+	const desc = `var z = prometheus.NewDesc("distort_z", "Z.", []string{"node"}, nil);`
+	for name, c := range map[string]struct{ source, want string }{
+		"a counter": {`var v = prometheus.NewCounter(prometheus.CounterOpts{Name: "distort_x_total", Help: "X."})`, "[{distort_x_total counter X. []}]"},
+		"a histogram by labels": {`var v = prometheus.NewHistogramVec(prometheus.HistogramOpts{Name: "distort_y", Help: "Y.", Buckets: b}, []string{"a", "b"})`,
+			"[{distort_y histogram Y. [a b]}]"},
+		"a description":                {desc + `var v = prometheus.MustNewConstMetric(z, prometheus.CounterValue, 1)`, "[{distort_z counter Z. [node]}]"},
+		"one that a function is given": {desc + `func f(d D) { prometheus.MustNewConstMetric(d, prometheus.GaugeValue, 1) }`, "[{distort_z gauge Z. [node]}]"},
+		"one that never has a value":   {desc, "metric distort_z: found the types []"},
+		"somebody else's":              {`var v = prometheus.NewDesc("go_goroutines", "G.", nil, nil)`, "[] <nil>"},
 	} {
-		call := parse(t, "var v = "+c.source).Decls[0].(*ast.GenDecl).Specs[0].(*ast.ValueSpec).Values[0].(*ast.CallExpr)
-		if got, _ := metricOf(call); name != "another call" && !slices.Equal(got, c.want) {
-			t.Errorf("%s: %q, want %q", name, got, c.want)
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "metrics.go"), []byte("package m\n"+c.source), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		metrics, err := Metrics(&repo.Tree{Root: dir}, ".")
+		if got := fmt.Sprintf("%v %v", metrics, err); !strings.Contains(got, c.want) {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}
 }
