@@ -1,5 +1,5 @@
 // Package apigate keeps a version's promise: who takes a new version of a module
-// need not change a line, unless the version's number says so.
+// need not change a line, whatever the version's number.
 package apigate
 
 import (
@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"golang.org/x/exp/apidiff"
-	"golang.org/x/mod/semver"
 
 	"github.com/distort-io/distort/hack/tools/internal/git"
 	"github.com/distort-io/distort/hack/tools/internal/repo"
@@ -28,7 +27,7 @@ type Gate struct {
 }
 
 // Check tells what changed in the API of a module, and fails when that breaks its
-// users and the version does not say so.
+// users.
 func (g Gate) Check(ctx context.Context, m repo.Module) error {
 	base, err := g.base(ctx, m)
 	if err != nil {
@@ -63,7 +62,7 @@ func (g Gate) Check(ctx context.Context, m repo.Module) error {
 	if err := report.Text(g.Out); err != nil {
 		return err
 	}
-	return judge(m.Dir, old.Version, m.Version, report)
+	return judge(m.Dir, base, report)
 }
 
 func (g Gate) base(ctx context.Context, m repo.Module) (string, error) {
@@ -85,25 +84,17 @@ func compare(ctx context.Context, path, before, after string) (apidiff.Report, e
 	return apidiff.ModuleChanges(was, is), nil
 }
 
-// judge fails when incompatible changes are not matched by the version: by another
-// major number, or while that is 0 by another minor one.
-func judge(dir, was, is string, report apidiff.Report) error {
+// judge fails on incompatible changes.
+func judge(dir, base string, report apidiff.Report) error {
 	var broken []string
 	for _, c := range report.Changes {
 		if !c.Compatible {
 			broken = append(broken, c.Message)
 		}
 	}
-	if len(broken) == 0 || semver.Compare(semver.Major(is), semver.Major(was)) > 0 {
+	if len(broken) == 0 {
 		return nil
 	}
-	need := "major"
-	if semver.Major(was) == "v0" {
-		need = "minor"
-		if semver.Compare(semver.MajorMinor(is), semver.MajorMinor(was)) > 0 {
-			return nil
-		}
-	}
-	return fmt.Errorf("%s: version %s is %s or a patch of it, and breaks users of that: bump its %s number, or take back\n- %s",
-		dir, is, was, need, strings.Join(broken, "\n- "))
+	return fmt.Errorf("%s breaks programs that were written against %s, which no version may do (VERSIONING.md):\n- %s",
+		dir, base, strings.Join(broken, "\n- "))
 }

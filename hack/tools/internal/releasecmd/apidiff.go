@@ -15,7 +15,7 @@ func apidiff() *cobra.Command {
 	var base string
 	cmd := &cobra.Command{
 		Use:   "apidiff [module...]",
-		Short: "Compare the Go API of modules with their last tags, and fail on a break that the version does not tell of",
+		Short: "Compare the Go API of modules with their last tags, and fail on a break",
 		RunE: func(cmd *cobra.Command, names []string) error {
 			tree, g, err := open()
 			if err != nil {
