@@ -130,7 +130,7 @@ verify-mains:
 	done
 
 .PHONY: test
-test: fetch lint unit chart-test page-test standalone install-test ## Lint, unit, envtest, csi-sanity, the chart and the trace page, for every module
+test: fetch lint unit chart-test page-test standalone install-test compat-test ## Lint, unit, envtest, csi-sanity, the chart and the trace page, for every module
 
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
@@ -223,6 +223,10 @@ standalone-test: ## As standalone, and run the tests too
 install-test: ## go install every program at HEAD from a bare clone, outside the checkout (part of make test)
 	hack/retry go run ./hack/tools/cmd/modules install-test
 
+.PHONY: compat-test
+compat-test: ## Fail when Go API, fields, flags, parameters, metrics, chart values or JSON output of a released commit are gone (part of make test)
+	hack/retry go run ./hack/tools/cmd/release compat
+
 .PHONY: chart-test
 chart-test: $(BIN)/helm $(BIN)/helm4 $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server with Helm 3 and 4, and fire its alerts
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
@@ -243,6 +247,10 @@ release-verify: ## Fail when boundaries are crossed, pins are stale, or versions
 .PHONY: release-apidiff
 release-apidiff: fetch ## Fail on a break of the Go API since the last tags (BASE=revision: since that)
 	go run ./hack/tools/cmd/release apidiff$(if $(BASE), --base=$(BASE))
+
+.PHONY: release-record
+release-record: ## Record what the new commits of releases.yaml offer, for make compat-test
+	go run ./hack/tools/cmd/release record
 
 # RELEASE_TOOLS= takes them from the PATH instead of compiling them.
 RELEASE_TOOLS ?= $(BIN)/goreleaser $(BIN)/syft $(BIN)/crane

@@ -1,5 +1,5 @@
 // Command release says what is to be released, changes versions and makes tags.
-// Nothing is written without --write.
+// No version or tag is written without --write.
 package main
 
 import (

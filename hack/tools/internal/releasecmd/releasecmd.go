@@ -23,7 +23,7 @@ func New() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(list(), verify(), bump(), closeCommand(), tag(), apidiff(), notes())
+	root.AddCommand(list(), verify(), bump(), closeCommand(), tag(), apidiff(), compatCommand(), record(), notes())
 	return root
 }
 

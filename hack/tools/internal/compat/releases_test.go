@@ -1,0 +1,37 @@
+package compat
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/distort-io/distort/hack/tools/internal/git/gittest"
+	"github.com/distort-io/distort/hack/tools/internal/repo"
+)
+
+func TestListAndDocumentAgree(t *testing.T) {
+	entry := func(digit string, format int) string {
+		return fmt.Sprintf("- {commit: %s, format: %d}\n", strings.Repeat(digit, 40), format)
+	}
+	const one, two = "Format version 1: aaaaaaa\n", "Format version 2: ccccccc\n"
+	for name, c := range map[string]struct{ list, document, refused string }{
+		"the first release of each format": {entry("a", 1) + entry("b", 1) + entry("c", 2), one + two, ""},
+		"a format that is not documented":  {entry("a", 1) + entry("c", 2), one, "2:ccccccc"},
+		"a format that is not listed":      {entry("a", 1), one + two, "2:ccccccc"},
+		"another commit":                   {entry("b", 1), one, "1:bbbbbbb"},
+		"a format that is skipped":         {entry("a", 1) + entry("c", 3), one, "has format 3"},
+		"no format":                        {entry("a", 0), one, "has format 0"},
+		"an abbreviated hash":              {"- {commit: aaaaaaa, format: 1}", one, "want the full hash"},
+		"no release":                       {"", "", "lists no release"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			gittest.Write(t, dir, listFile, c.list)
+			gittest.Write(t, dir, documentFile, c.document)
+			_, err := releases(&repo.Tree{Root: dir})
+			if (err == nil) != (c.refused == "") || (err != nil && !strings.Contains(err.Error(), c.refused)) {
+				t.Errorf("error %v, want %q", err, c.refused)
+			}
+		})
+	}
+}
