@@ -39,7 +39,6 @@ func (d disk) object() string { return identity.DeviceName(storageNode, d.serial
 // TestNamedBlockDevices runs its parts in order, between two upgrades of the chart.
 func TestNamedBlockDevices(t *testing.T) {
 	l := suite.Open(t)
-	made := suite.Prepared(t, "blockdevices")
 	f := suite.Flow(t, l, namespace)
 	storage := suite.Guest(t, l, storageNode)
 
@@ -53,7 +52,7 @@ func TestNamedBlockDevices(t *testing.T) {
 	t.Run("none is in the inventory by default", func(t *testing.T) { noneListed(t, f) })
 
 	paths := []string{virtio.path, loop.path, foreign.path, mounted.path, absentPath, "/dev/null"}
-	suite.Upgrade(t, l, made, install.Chart{Values: []string{"agent.blockDevices={" + strings.Join(paths, ",") + "}"}})
+	suite.Upgrade(t, l, install.Chart{Values: []string{"agent.blockDevices={" + strings.Join(paths, ",") + "}"}})
 
 	t.Run("a mounted device and a character device are refused", func(t *testing.T) {
 		message := waitNodeCondition(t, f, v1alpha1.ReasonBlockDeviceRefused)
@@ -84,7 +83,7 @@ func TestNamedBlockDevices(t *testing.T) {
 	t.Run("a volume on the virtio disk", func(t *testing.T) { holdsVolume(t, f, storage, "virtio", virtio) })
 	t.Run("a volume on a loop device", func(t *testing.T) { holdsVolume(t, f, storage, "loop", loop) })
 
-	suite.Upgrade(t, l, made, install.Chart{})
+	suite.Upgrade(t, l, install.Chart{})
 	t.Run("nothing is left", func(t *testing.T) {
 		waitNodeCondition(t, f, "")
 		for _, d := range []disk{virtio, loop, foreign} {
