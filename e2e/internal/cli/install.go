@@ -28,7 +28,7 @@ func newInstall() *cobra.Command {
 					return err
 				}
 				begin := time.Now()
-				pushed, err := l.PushProduct(ctx, made[prepare.StepProduct])
+				pushed, err := l.Push(ctx, prepare.StepProduct, made)
 				if err != nil {
 					return err
 				}

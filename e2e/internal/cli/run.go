@@ -43,7 +43,7 @@ func newE2E() *cobra.Command {
 		Use:   "e2e [-- go test flags]",
 		Short: "Run the suites in a lab of their own; KEEP=1 keeps it",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			p := plan{storageNodes: 1}
+			p := plan{storageNodes: 1, disk: suite.ImageDisk(names)}
 			if err := p.check(); err != nil {
 				return err
 			}

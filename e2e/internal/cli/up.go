@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,6 +24,8 @@ type plan struct {
 	// bare is a cluster without DISTORT.
 	bare         bool
 	storageNodes int
+	// disk is one of prepare.ImageDisks; empty means the usual one.
+	disk string
 	// chart has values beside those of e2e/values.yaml.
 	chart install.Chart
 }
@@ -71,7 +74,10 @@ func withKubernetesFlag(cmd *cobra.Command) *cobra.Command {
 
 // up makes the artifacts, boots from them, and installs the product.
 func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
-	made, err := prepare.Make(ctx, out, prepare.ClusterSteps(p.bare))
+	if p.bare {
+		p.disk = prepare.StepBareDisk
+	}
+	made, err := prepare.Make(ctx, out, prepare.ClusterSteps(cmp.Or(p.disk, prepare.StepImageDisk)))
 	if err != nil {
 		return err
 	}

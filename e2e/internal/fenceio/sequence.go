@@ -14,7 +14,7 @@ import (
 const (
 	sequenceWriter = "sequence"
 	// sequencePace lets an emulated CPU carry several of these writers beside an upgrade.
-	sequencePace = 500 * time.Millisecond
+	sequencePace = time.Second
 )
 
 // Lines that Sequence prints, each with the number of a record.

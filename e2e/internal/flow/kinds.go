@@ -5,26 +5,23 @@ import (
 	"fmt"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-var definitionKind = schema.GroupVersionKind{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinition"}
-
 // DeleteKinds deletes the product's CRDs with all their objects, and waits until they are gone.
 func (f *Flow) DeleteKinds(ctx context.Context) error {
-	list := &metav1.PartialObjectMetadataList{}
-	list.SetGroupVersionKind(definitionKind.GroupVersion().WithKind(definitionKind.Kind + "List"))
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(schema.GroupVersionKind{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinitionList"})
 	if err := f.client.List(ctx, list); err != nil {
 		return fmt.Errorf("list CRDs: %w", err)
 	}
 	for _, definition := range list.Items {
-		if !strings.HasSuffix(definition.Name, "."+v1alpha1.GroupVersion.Group) {
+		if !strings.HasSuffix(definition.GetName(), "."+v1alpha1.GroupVersion.Group) {
 			continue
 		}
-		definition.SetGroupVersionKind(definitionKind)
 		if err := f.deleteAndWait(ctx, &definition, deleteTimeout); err != nil {
 			return err
 		}

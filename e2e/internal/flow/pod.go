@@ -2,6 +2,7 @@ package flow
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,6 +42,8 @@ type Pod struct {
 	User int64
 	// Command runs in place of the wait for commands, once: the pod ends with it.
 	Command []string
+	// CPU is what it requests; empty means 200m, so that four pods fit on a guest.
+	CPU string
 }
 
 // Started is how long after its creation a pod reached each state.
@@ -98,7 +101,7 @@ func (p Pod) spec() corev1.PodSpec {
 		Command: []string{"sleep", "2147483647"},
 		// Without a request a pod gets what kubelet and containerd leave of an
 		// emulated CPU, which on a busy host is next to nothing.
-		Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("200m")}},
+		Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(cmp.Or(p.CPU, "200m"))}},
 	}
 	if p.Block {
 		container.VolumeDevices = []corev1.VolumeDevice{{Name: volumeName, DevicePath: DevicePath}}

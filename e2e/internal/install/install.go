@@ -63,7 +63,7 @@ func (c Chart) upgrade() []string {
 
 // Uninstall removes the release. Its CRDs stay, as the chart wants it.
 func (c Chart) Uninstall(ctx context.Context) error {
-	if err := c.helm(ctx, "uninstall", Release, "--wait", "--timeout", timeout); err != nil {
+	if err := c.helm(ctx, "uninstall", Release, "--ignore-not-found", "--wait", "--timeout", timeout); err != nil {
 		return fmt.Errorf("uninstall the chart: %w", err)
 	}
 	return nil

@@ -11,30 +11,25 @@ import (
 	"github.com/distort-io/distort/e2e/internal/prepare"
 )
 
-// PushProduct gives running guests the images in that artifact of prepare.StepProduct
-// and makes them the ones to install. It reports whether the guests had others.
-func (l *Lab) PushProduct(ctx context.Context, product string) (bool, error) {
+// Push gives running guests the images that a step has made, prepare.StepProduct or
+// prepare.StepReleased, unless they have them. It reports whether they had not.
+func (l *Lab) Push(ctx context.Context, step string, made prepare.Artifacts) (bool, error) {
 	rec, err := l.open()
-	if err != nil || rec.state.Artifacts[prepare.StepProduct] == product {
+	if err != nil || rec.state.Artifacts[step] == made[step] {
 		return false, err
 	}
-	if err := l.PushImages(ctx, product); err != nil {
-		return false, err
-	}
-	return true, rec.change(func(s *State) { s.Artifacts[prepare.StepProduct] = product })
-}
-
-// PushImages imports the images of an artifact into the store of every guest.
-func (l *Lab) PushImages(ctx context.Context, artifact string) error {
-	images, err := prepare.Images(artifact)
+	images, err := prepare.Images(made[step])
 	if err != nil {
-		return err
+		return false, err
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for _, node := range l.Nodes() {
 		group.Go(func() error { return l.importImages(ctx, node.Name, images) })
 	}
-	return group.Wait()
+	if err := group.Wait(); err != nil {
+		return false, err
+	}
+	return true, rec.change(func(s *State) { s.Artifacts[step] = made[step] })
 }
 
 func (l *Lab) importImages(ctx context.Context, name string, images []string) error {

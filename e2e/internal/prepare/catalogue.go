@@ -1,6 +1,7 @@
 package prepare
 
 import (
+	"cmp"
 	"path/filepath"
 
 	"github.com/distort-io/distort/e2e/internal/guest"
@@ -22,6 +23,7 @@ const (
 	StepBaseImages  = "base-images"
 	StepImageDisk   = "image-disk"
 	StepBareDisk    = "bare-disk"
+	StepUpgradeDisk = "upgrade-disk"
 	StepPackages    = "packages"
 	StepProduct     = "product"
 	StepReleased    = "released"
@@ -42,8 +44,10 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
 		onDemand(releasedStep()),
+		onDemand(imageDiskStep(StepUpgradeDisk, "disk with the released images too", StepBaseImages, StepProduct, StepReleased)),
 		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()),
 		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "promtool", "promtool")),
+		onDemand(packagesStep("sfdisk", "reader of partition tables", []string{"fdisk"})),
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
@@ -56,21 +60,19 @@ func onDemand(step Step) Step {
 	return step
 }
 
-// ClusterSteps are those that a running cluster needs; a bare one has no images
-// of the product.
-func ClusterSteps(bare bool) []string {
-	disk := StepImageDisk
-	if bare {
-		disk = StepBareDisk
-	}
+// ImageDisks are the steps of which a cluster has one, for its guests' image store.
+var ImageDisks = []string{StepImageDisk, StepBareDisk, StepUpgradeDisk}
+
+// ClusterSteps are those that a running cluster needs, with one of ImageDisks.
+func ClusterSteps(disk string) []string {
 	return []string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepRootDisk, StepLabDisk, disk}
 }
 
 // GuestFiles names the files that guests boot from.
 func GuestFiles(made Artifacts) guest.Files {
-	images := made[StepImageDisk]
-	if images == "" {
-		images = made[StepBareDisk]
+	var images string
+	for _, disk := range ImageDisks {
+		images = cmp.Or(images, made[disk])
 	}
 	return guest.Files{
 		Kernel:    filepath.Join(made[StepKernel], kernelImage),

@@ -68,8 +68,8 @@ func TestCatalogueIsSound(t *testing.T) {
 				t.Errorf("step %q can never run", step.Name)
 			}
 		}
-		for _, bare := range []bool{true, false} {
-			if _, err := Plan(steps, ClusterSteps(bare)); err != nil {
+		for _, disk := range ImageDisks {
+			if _, err := Plan(steps, ClusterSteps(disk)); err != nil {
 				t.Error(err)
 			}
 		}

@@ -31,6 +31,15 @@ func Prepare(ctx context.Context, progress io.Writer, repo string, names []strin
 	return err
 }
 
+// ImageDisk returns the disk to boot from for the named suites, all when none is named.
+// Emulated guests take minutes to import the released images, so they boot with them.
+func ImageDisk(names []string) string {
+	if len(names) == 0 || slices.Contains(needs(names), prepare.StepReleased) {
+		return prepare.StepUpgradeDisk
+	}
+	return prepare.StepImageDisk
+}
+
 // needs are the steps of suites.
 func needs(names []string) []string {
 	var needed []string

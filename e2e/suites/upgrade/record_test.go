@@ -9,43 +9,62 @@ import (
 	"github.com/distort-io/distort/e2e/internal/command"
 	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// envRecord names a directory for what the released version has stored. The fixtures of
-// the modules' tests are made this way.
+// envRecord, when not empty, saves what the released version has stored as fixtures of the
+// tests that read it.
 const envRecord = "DISTORT_RECORD"
 
 const stagingRecords = "/var/lib/kubelet/plugins/" + v1alpha1.DriverName + "/staged"
 
-// record writes objects.yaml, staged/ with the staging records of all nodes, and for each
-// drive its serial with ".tar.gz", a sparse image.
 func (w *world) record(t *testing.T) {
-	dir := os.Getenv(envRecord)
-	if dir == "" {
+	if os.Getenv(envRecord) == "" {
 		return
 	}
 	ctx, run := t.Context(), command.Runner{}
-	state, err := w.lab.State()
-	suite.Must(t, err)
-	suite.Must(t, os.MkdirAll(filepath.Join(dir, "staged"), 0o755))
+	w.recordObjects(t, fixtures(t, "e2e/apiserver"), "distort")
+	w.recordObjects(t, fixtures(t, "modules/csi/internal/volumecontext"), "persistentvolumes")
+	w.recordObjects(t, fixtures(t, "modules/csi/internal/publishcontext"), "volumeattachments")
 
-	objects, err := run.Output(ctx, filepath.Join(state.Artifacts[prepare.StepKubernetes], "kubectl"), "--kubeconfig", w.lab.Kubeconfig(),
-		"get", "--all-namespaces", "--output", "yaml", "distort,persistentvolumes,volumeattachments,volumesnapshotcontents")
-	suite.Must(t, err)
-	suite.Must(t, os.WriteFile(filepath.Join(dir, "objects.yaml"), []byte(objects), 0o644))
-
+	dir := fixtures(t, "modules/csi/internal/staging")
 	for _, node := range layout.Consumers() {
 		archive, err := suite.Guest(t, w.lab, node).Output(ctx, "tar", "-C", stagingRecords, "-c", ".")
 		suite.Must(t, err)
-		suite.Must(t, run.Pipe(ctx, strings.NewReader(archive), nil, "tar", "-C", filepath.Join(dir, "staged"), "-x", "--no-same-permissions"))
+		suite.Must(t, run.Pipe(ctx, strings.NewReader(archive), nil, "tar", "-C", dir, "-x", "--no-overwrite-dir"))
 	}
 
-	scratch := t.TempDir()
+	dir, scratch := fixtures(t, "modules/agent/internal/carve/gpt"), t.TempDir()
+	w.recordObjects(t, dir, "nvmepartitions")
 	for _, serial := range layout.Drives() {
 		// The copy has a hole wherever the drive has zeros.
 		suite.Must(t, run.Run(ctx, "cp", "--sparse=always", w.lab.DriveFile(storageNode, serial), filepath.Join(scratch, serial)))
-		suite.Must(t, run.Run(ctx, "tar", "-C", scratch, "--sparse", "-czf", filepath.Join(dir, serial+".tar.gz"), serial))
 	}
+	suite.Must(t, run.Run(ctx, "tar", append([]string{"-C", scratch, "--sparse", "-czf", filepath.Join(dir, "drives.tar.gz")}, layout.Drives()...)...))
+}
+
+// fixtures returns a package's empty directory for the released commit.
+func fixtures(t *testing.T, pkg string) string {
+	t.Helper()
+	root, err := repo.Root()
+	suite.Must(t, err)
+	commit, err := repo.Released(root)
+	suite.Must(t, err)
+	dir := filepath.Join(root, pkg, "testdata", "released", commit[:7])
+	suite.Must(t, os.RemoveAll(dir))
+	suite.Must(t, os.MkdirAll(dir, 0o755))
+	return dir
+}
+
+// recordObjects writes the list of a resource, or of a category of them.
+func (w *world) recordObjects(t *testing.T, dir, resource string) {
+	t.Helper()
+	state, err := w.lab.State()
+	suite.Must(t, err)
+	list, err := command.Runner{}.Output(t.Context(), filepath.Join(state.Artifacts[prepare.StepKubernetes], "kubectl"),
+		"--kubeconfig", w.lab.Kubeconfig(), "get", "--all-namespaces", "--output", "yaml", resource)
+	suite.Must(t, err)
+	suite.Must(t, os.WriteFile(filepath.Join(dir, resource+".yaml"), []byte(list), 0o644))
 }

@@ -43,6 +43,8 @@ type world struct {
 func TestUpgrade(t *testing.T) {
 	l := suite.Open(t)
 	made := suite.Prepared(t, "upgrade")
+	_, err := l.Push(t.Context(), prepare.StepReleased, made)
+	suite.Must(t, err)
 	state, err := l.State()
 	suite.Must(t, err)
 	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, released: made[prepare.StepReleased], checkout: state.Artifacts[prepare.StepProduct]}
@@ -92,7 +94,6 @@ func (w *world) installReleased(t *testing.T) {
 	ctx := t.Context()
 	suite.Must(t, w.lab.Uninstall(ctx))
 	suite.Must(t, w.DeleteKinds(ctx))
-	suite.Must(t, w.lab.PushImages(ctx, w.released))
 	suite.Must(t, w.lab.ServeSnapshots(ctx))
 	suite.Upgrade(t, w.lab, install.Chart{
 		Dir: filepath.Join(w.released, prepare.ReleasedChart), Images: filepath.Join(w.released, prepare.ImageValues), Values: features,

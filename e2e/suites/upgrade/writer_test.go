@@ -36,7 +36,8 @@ func (w *world) startWriter(ctx context.Context, v *volume, node string, acknowl
 		path = flow.DevicePath
 	}
 	_, err := w.StartPod(ctx, flow.Pod{
-		Name: v.claim, Image: prepare.WorkloadImage, Claim: v.claim, Node: node, Block: v.block, Command: []string{"fenceio", "sequence", path},
+		Name: v.claim, Image: prepare.WorkloadImage, Claim: v.claim, Node: node, Block: v.block,
+		Command: []string{"fenceio", "sequence", path}, CPU: "50m",
 	})
 	if err != nil {
 		return err
