@@ -51,6 +51,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
+		onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }
 
