@@ -61,6 +61,14 @@ lab-down: $(BIN)/lab ## Stop the lab
 lab-status: $(BIN)/lab ## Show what of the lab is running
 	$(BIN)/lab status
 
+.PHONY: kind kind-down
+kind: ## Install DISTORT in a kind cluster and check it (KEEP=1 keeps it; KIND_IMAGE=kindest/node:TAG)
+	@go run ./e2e/cmd/preflight kind
+	@hack/retry go build -o $(BIN)/distort-kind ./e2e/cmd/kind
+	$(BIN)/distort-kind
+kind-down: ## Delete the kind cluster and its loop device
+	go run ./e2e/cmd/kind down
+
 .PHONY: preflight $(BIN)/lab
 preflight:
 	@go run ./e2e/cmd/preflight

@@ -1,17 +1,26 @@
-// Command preflight says whether this machine can run the lab. The Makefile runs it
-// before it compiles the lab command, which takes minutes on a cold machine.
+// Command preflight says whether this machine can run the lab or, with the argument
+// "kind", a kind cluster. The Makefile runs it before it compiles their commands, which
+// takes minutes on a cold machine.
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/distort-io/distort/e2e/internal/layout"
 	"github.com/distort-io/distort/e2e/internal/preflight"
 )
 
 func main() {
-	if err := preflight.Lab(layout.Nodes()); err != nil {
+	var err error
+	if slices.Contains(os.Args[1:], "kind") {
+		err = preflight.Kind(context.Background())
+	} else {
+		err = preflight.Lab(layout.Nodes())
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
