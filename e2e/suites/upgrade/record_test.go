@@ -63,8 +63,9 @@ func (w *world) recordObjects(t *testing.T, dir, resource string) {
 	t.Helper()
 	state, err := w.lab.State()
 	suite.Must(t, err)
+	// kubectl's usual cache may be from the moment when the CRDs were gone.
 	list, err := command.Runner{}.Output(t.Context(), filepath.Join(state.Artifacts[prepare.StepKubernetes], "kubectl"),
-		"--kubeconfig", w.lab.Kubeconfig(), "get", "--all-namespaces", "--output", "yaml", resource)
+		"--kubeconfig", w.lab.Kubeconfig(), "--cache-dir", t.TempDir(), "get", "--all-namespaces", "--output", "yaml", resource)
 	suite.Must(t, err)
 	suite.Must(t, os.WriteFile(filepath.Join(dir, resource+".yaml"), []byte(list), 0o644))
 }
