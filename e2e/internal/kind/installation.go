@@ -26,7 +26,7 @@ func (c checks) podsAreReady(ctx context.Context) error {
 		err := flow.Eventually(ctx, "a pod of "+component+" is ready", checkTimeout, func(ctx context.Context) (string, error) {
 			pods := &corev1.PodList{}
 			err := c.flow.Client().List(ctx, pods, client.InNamespace(install.Namespace), client.MatchingLabels{"app.kubernetes.io/component": component})
-			if err != nil || slices.ContainsFunc(pods.Items, isReady) {
+			if err != nil || slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return flow.PodReady(&p) }) {
 				return "", err
 			}
 			return fmt.Sprintf("none of %d pods is", len(pods.Items)), nil
@@ -37,12 +37,6 @@ func (c checks) podsAreReady(ctx context.Context) error {
 	}
 	c.say("ok: pods are ready: %s", strings.Join(components, ", "))
 	return nil
-}
-
-func isReady(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 func (c checks) driverIsRegistered(ctx context.Context) error {
