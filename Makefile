@@ -146,6 +146,7 @@ lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
 
 .PHONY: unit
 unit: $(BIN)/gotestsum ## Run the tests of every module with the race detector
+	go run ./e2e/cmd/lab prepare --only sfdisk
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets $(RACE) $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/unit.json -- \
 	  $(GO_TEST_FLAGS) -timeout 40m $(WORKSPACE:%=./%/...)
@@ -224,6 +225,7 @@ standalone: ## Build and vet each module with GOWORK=off, as its users will
 
 .PHONY: standalone-test
 standalone-test: ## As standalone, and run the tests too
+	go run ./e2e/cmd/lab prepare --only sfdisk
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets go run ./hack/tools/cmd/modules standalone
 
