@@ -86,7 +86,7 @@ func (i *Initiator) adjust(ctx context.Context, c controller, p Params) error {
 
 func (i *Initiator) set(ctx context.Context, c controller, attribute, value string) error {
 	path := filepath.Join(c.dir, attribute)
-	err := i.calls.Do(ctx, "set "+path+" to "+value, func() error { return i.kernel.WriteAttribute(path, value) })
+	err := i.calls.Do(ctx, "set "+path+" to "+value, func() error { return i.writeAttribute(c, attribute, value) })
 	if err != nil && !vanished(err) {
 		return fmt.Errorf("set %s of controller %s to %s: %w", attribute, c.name, value, err)
 	}

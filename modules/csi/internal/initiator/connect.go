@@ -93,6 +93,9 @@ func (i *Initiator) connectPortal(ctx context.Context, t Target, p Portal) error
 // controllerAt looks for a controller that is or may become live.
 func (i *Initiator) controllerAt(t Target, p Portal) (controller, bool, error) {
 	list, err := i.sysfs.controllers(t.NQN)
+	if err == nil {
+		err = i.withPortals(list)
+	}
 	if err != nil {
 		return controller{}, false, fmt.Errorf("list controllers of %s: %w", t.NQN, err)
 	}
@@ -106,7 +109,7 @@ func (i *Initiator) controllerAt(t Target, p Portal) (controller, bool, error) {
 			return controller{}, false, fmt.Errorf("%w: controller %s of %s has host NQN %q, ours is %q",
 				ErrForeign, c.name, t.NQN, c.hostNQN, t.HostNQN)
 		}
-		if c.at(p) {
+		if c.portal == p {
 			return c, true, nil
 		}
 	}
@@ -135,22 +138,23 @@ func (i *Initiator) write(t Target, p Portal) func() error {
 		if err != nil {
 			return err
 		}
-		return i.verifyInstance(instance, t.NQN)
+		return i.recordInstance(instance, t.NQN, p)
 	}
 }
 
-// verifyInstance checks that the kernel's new controller belongs to what was
-// asked for; one that is gone again already is for the caller to notice.
-func (i *Initiator) verifyInstance(instance int, nqn string) error {
+// recordInstance checks that the kernel's new controller belongs to what was asked for,
+// and records its portal; one that is gone again already is for the caller to notice.
+func (i *Initiator) recordInstance(instance int, nqn string, p Portal) error {
 	name := fmt.Sprintf("nvme%d", instance)
-	got, err := attribute(filepath.Join(i.sysfs.classDir("nvme"), name), "subsysnqn")
-	if err != nil {
+	dir := filepath.Join(i.sysfs.classDir("nvme"), name)
+	got, err := attribute(dir, "subsysnqn")
+	if err != nil || got == "" {
 		return err
 	}
-	if got != "" && got != nqn {
+	if got != nqn {
 		return fmt.Errorf("%w: new controller %s has subsystem %q", ErrChanged, name, got)
 	}
-	return nil
+	return i.portals.connected(dir, p)
 }
 
 // connecting lists the writes in flight that may yet make a controller of nqn.

@@ -2,8 +2,8 @@ package initiator
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 )
 
@@ -46,6 +46,7 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) error {
 		}
 		if err := pace.wait(ctx); err != nil {
 			var left []string
+			err = errors.Join(err, i.portals.fill(controllers, func(controller) bool { return false }))
 			for _, c := range controllers {
 				left = append(left, c.String())
 			}
@@ -57,9 +58,8 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) error {
 // delete starts the removal. Its outcome is what sysfs shows, not what the
 // write answers; that it was not permitted is worth knowing at once.
 func (i *Initiator) delete(c controller, refusals chan<- error) {
-	path := filepath.Join(c.dir, "delete_controller")
 	i.calls.Start("delete "+c.dir, func() error {
-		err := i.kernel.WriteAttribute(path, "1")
+		err := i.writeAttribute(c, deleteAttribute, "1")
 		if err != nil && !vanished(err) {
 			select {
 			case refusals <- err:

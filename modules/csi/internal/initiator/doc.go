@@ -17,4 +17,5 @@
 //     (3 s for TCP). So what is connected already is looked up, not written again.
 //   - Only attributes that the kernel answers from memory are read. Others
 //     (nuse, hwmon) send commands and hang on a dead controller.
+//   - Reading a controller's address can panic the kernel: see portalCache.
 package initiator

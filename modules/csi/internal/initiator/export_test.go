@@ -8,25 +8,33 @@ import (
 	"sync/atomic"
 )
 
-// opens has a counter for each root of CountOpens.
+// counted is a kind of file: those below root whose paths end in suffix.
+type counted struct{ root, suffix string }
+
+// opens has a counter for each counted.
 var opens sync.Map
 
 func init() {
-	count := func(name string) string {
-		for root, counter := range opens.Range {
-			if strings.HasPrefix(name, root.(string)) {
+	note := func(name string) string {
+		for key, counter := range opens.Range {
+			if c := key.(counted); strings.HasPrefix(name, c.root) && strings.HasSuffix(name, c.suffix) {
 				counter.(*atomic.Int64).Add(1)
 			}
 		}
 		return name
 	}
-	readFile = func(name string) ([]byte, error) { return os.ReadFile(count(name)) }
-	readDir = func(name string) ([]fs.DirEntry, error) { return os.ReadDir(count(name)) }
+	readFile = func(name string) ([]byte, error) { return os.ReadFile(note(name)) }
+	readDir = func(name string) ([]fs.DirEntry, error) { return os.ReadDir(note(name)) }
 }
 
 // CountOpens counts the files and directories that are opened below root from now on.
-func CountOpens(root string) *atomic.Int64 {
+func CountOpens(root string) *atomic.Int64 { return count(counted{root: root}) }
+
+// CountReads counts the reads of one attribute of any object below root from now on.
+func CountReads(root, attribute string) *atomic.Int64 { return count(counted{root, "/" + attribute}) }
+
+func count(c counted) *atomic.Int64 {
 	counter := &atomic.Int64{}
-	opens.Store(root, counter)
+	opens.Store(c, counter)
 	return counter
 }

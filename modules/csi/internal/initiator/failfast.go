@@ -84,7 +84,7 @@ func (i *Initiator) giveUpSoon(ctx context.Context, c controller) error {
 		}
 	}
 	if c.state != stateLive && p.ReconnectDelay != nil && *p.ReconnectDelay > 2*lastReconnectDelay {
-		return i.set(ctx, c, "delete_controller", "1")
+		return i.set(ctx, c, deleteAttribute, "1")
 	}
 	return i.adjust(ctx, c, p)
 }

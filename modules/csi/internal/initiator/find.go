@@ -59,6 +59,9 @@ func (i *Initiator) look(id Identity) (Device, []controller, error) {
 	var seen []namespace
 	for _, dir := range dirs {
 		list, err := controllersIn(dir)
+		if err == nil {
+			err = i.withPortals(list)
+		}
 		if err != nil {
 			return Device{}, nil, fmt.Errorf("list controllers of %s: %w", id.NQN, err)
 		}

@@ -40,6 +40,7 @@ type Options struct {
 type Initiator struct {
 	kernel           Kernel
 	sysfs            sysfs
+	portals          portalCache
 	dev              string
 	cpus             int
 	namespaceTimeout time.Duration
@@ -57,6 +58,7 @@ type Initiator struct {
 func New(o Options) *Initiator {
 	i := &Initiator{
 		kernel: o.Kernel, sysfs: sysfs{root: o.Sysfs}, dev: o.Dev, cpus: o.CPUs,
+		portals:          portalCache{byName: map[string]cachedPortal{}, deleting: map[string]int{}},
 		namespaceTimeout: o.NamespaceTimeout, pathGrace: o.PathGrace, warn: o.Warn,
 	}
 	if i.kernel == nil {

@@ -17,7 +17,7 @@ func (p Path) Live() bool { return p.State == stateLive }
 func (p Path) String() string { return fmt.Sprintf("%s %s %s", p.Controller, p.Portal, p.State) }
 
 // Look reads sysfs once: the device that has the identity and the paths of its
-// subsystem, those that are going away left out. Without a device the error
+// subsystem, those that are going away or still being made left out. Without a device the error
 // says why (*NotFoundError, ErrAmbiguous); the paths are there nevertheless. It
 // sends nothing and cannot hang.
 func (i *Initiator) Look(id Identity) (Device, []Path, error) {
@@ -37,14 +37,15 @@ func (i *Initiator) Paths(hostNQN string) ([]Path, error) {
 			ours = append(ours, c)
 		}
 	}
-	return pathsOf(ours), nil
+	err = i.withPortals(ours)
+	return pathsOf(ours), err
 }
 
 func pathsOf(controllers []controller) []Path {
 	var paths []Path
 	for _, c := range controllers {
-		if !c.goingAway() && c.state != "" {
-			paths = append(paths, Path{Controller: c.name, Portal: Portal{Transport(c.transport), c.address, c.port}, State: c.state})
+		if !c.goingAway() && c.state != "" && c.portal != (Portal{}) {
+			paths = append(paths, Path{Controller: c.name, Portal: c.portal, State: c.state})
 		}
 	}
 	return paths

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -53,25 +52,28 @@ type controller struct {
 	transport string
 	state     string
 	hostNQN   string
-	address   netip.Addr
-	port      uint16
+	// portal is the zero Portal unless portalCache has filled it in.
+	portal Portal
 }
 
-const stateLive = "live"
+const (
+	stateLive       = "live"
+	stateConnecting = "connecting"
+	deleteAttribute = "delete_controller"
+)
 
 // String is for messages.
 func (c controller) String() string {
-	return fmt.Sprintf("%s %s %s", c.name, Portal{Transport(c.transport), c.address, c.port}, c.state)
+	if c.portal == (Portal{}) {
+		return c.name + " " + c.state
+	}
+	return fmt.Sprintf("%s %s %s", c.name, c.portal, c.state)
 }
 
 // goingAway tells whether the controller can no longer become live: deleting,
 // "deleting (no IO)" and dead. The kernel accepts a new one beside it.
 func (c controller) goingAway() bool {
 	return strings.HasPrefix(c.state, "deleting") || c.state == "dead"
-}
-
-func (c controller) at(p Portal) bool {
-	return c.transport == string(p.Transport) && c.address == p.Address && c.port == p.Port
 }
 
 // namespace is one block device as sysfs shows it.
@@ -219,26 +221,15 @@ func controllersIn(subsystem string) ([]controller, error) {
 
 func readController(name, dir string) (controller, error) {
 	c := controller{name: name, dir: dir}
-	var address string
 	for _, a := range []struct {
 		name string
 		into *string
-	}{{"transport", &c.transport}, {"state", &c.state}, {"hostnqn", &c.hostNQN}, {"address", &address}} {
+	}{{"transport", &c.transport}, {"state", &c.state}, {"hostnqn", &c.hostNQN}} {
 		text, err := attribute(dir, a.name)
 		if err != nil {
 			return controller{}, fmt.Errorf("controller %s: %w", name, err)
 		}
 		*a.into = text
-	}
-	for field := range strings.SplitSeq(address, ",") {
-		key, value, _ := strings.Cut(field, "=")
-		switch key {
-		case "traddr":
-			c.address, _ = netip.ParseAddr(value)
-		case "trsvcid":
-			port, _ := strconv.ParseUint(value, 10, 16)
-			c.port = uint16(port)
-		}
 	}
 	return c, nil
 }
