@@ -2,6 +2,8 @@ package zfs
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -10,36 +12,38 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/command"
 )
 
+// The fixtures are recordings of `zpool list -vHpP` of OpenZFS 2.3.2, on pools of files.
 func TestParseVdevs(t *testing.T) {
-	line := func(name, allocated string) string {
-		return "\t" + name + "\t1000\t" + allocated + "\t1000\t-\t-\t1\t0\t-\tONLINE"
+	const dir = "/var/tmp/r/"
+	disk := func(name string) vdev { return vdev{dir + name, []string{dir + name}} }
+	group := func(name string, disks ...string) vdev {
+		for i := range disks {
+			disks[i] = dir + disks[i]
+		}
+		return vdev{name, disks}
 	}
-	pool := "tank\t1\t1\t1\t-\t-\t1\t0\t1.00\tONLINE\t-"
-	for name, c := range map[string]struct {
-		lines []string
-		want  []vdev
-	}{
-		"one disk": {[]string{pool, line("/dev/a", "5")}, []vdev{{"/dev/a", []string{"/dev/a"}}}},
-		"stripe":   {[]string{pool, line("/dev/a", "5"), line("/dev/b", "5")}, []vdev{{"/dev/a", []string{"/dev/a"}}, {"/dev/b", []string{"/dev/b"}}}},
-		"mirror": {[]string{pool, line("mirror-0", "5"), line("/dev/a", "-"), line("/dev/b", "-")},
-			[]vdev{{"mirror-0", []string{"/dev/a", "/dev/b"}}}},
-		"replacing in a mirror": {[]string{pool, line("mirror-0", "5"), line("/dev/a", "-"), line("replacing-1", "-"), line("/dev/b", "-"), line("/dev/c", "-")},
-			[]vdev{{"mirror-0", []string{"/dev/a", "/dev/b", "/dev/c"}}}},
-		"mirror beside a disk": {[]string{pool, line("mirror-0", "5"), line("/dev/a", "-"), line("/dev/b", "-"), line("/dev/c", "5")},
-			[]vdev{{"mirror-0", []string{"/dev/a", "/dev/b"}}, {"/dev/c", []string{"/dev/c"}}}},
-		"with log, cache, special and spare": {[]string{
-			pool, line("/dev/a", "5"), line("special", "-"), line("mirror-1", "5"), line("/dev/s", "-"),
-			line("logs", "-"), line("/dev/l", "5"), line("cache", "-"), line("/dev/c", "5"), line("spare", "-"), line("/dev/x", "-"),
-		}, []vdev{{"/dev/a", []string{"/dev/a"}}, {"mirror-1", []string{"/dev/s"}}}},
+	// Dedup and special vdevs hold data; logs, caches and idle spares do not.
+	for name, want := range map[string][]vdev{
+		"stripe":                   {disk("a"), disk("b")},
+		"disk-and-classes":         {disk("a"), disk("c"), disk("b")},
+		"mirror-and-classes":       {group("mirror-0", "a", "b"), group("mirror-2", "f", "g"), group("mirror-1", "c", "d")},
+		"mirror-with-spare-in-use": {group("mirror-0", "a", "b", "j"), group("mirror-2", "f", "g"), group("mirror-1", "c", "d")},
+		"raidz-and-classes":        {group("raidz1-0", "a", "b", "c"), disk("g"), group("mirror-1", "d", "f")},
+		"draid-and-classes":        {group("draid1:2d:4c:1s-0", "a", "b", "c", "d"), disk("i"), group("mirror-1", "f", "g")},
 	} {
-		got, err := parseVdevs(c.lines)
-		if diff := cmp.Diff(c.want, got, cmp.AllowUnexported(vdev{})); err != nil || diff != "" {
+		text, err := os.ReadFile(filepath.Join("testdata", "zpool-list", name+".txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
+		got, err := parseVdevs(lines)
+		if diff := cmp.Diff(want, got, cmp.AllowUnexported(vdev{})); err != nil || diff != "" {
 			t.Errorf("%s: %v (-want +got):\n%s", name, err, diff)
 		}
-	}
-	for _, lines := range [][]string{nil, {pool}, {pool, "\tnothing"}} {
-		if got, err := parseVdevs(lines); err == nil {
-			t.Errorf("parseVdevs(%q) = %+v", lines, got)
+		for _, broken := range [][]string{nil, lines[:1], {lines[0], "\tnothing"}, {lines[0], lines[1], "unknown   -   -"}} {
+			if got, err := parseVdevs(broken); err == nil {
+				t.Errorf("parseVdevs(%q) = %+v", broken, got)
+			}
 		}
 	}
 }

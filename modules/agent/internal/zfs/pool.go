@@ -156,8 +156,8 @@ type vdev struct {
 
 // parseVdevs reads `zpool list -vHpP`: the pool, then a line for each vdev, flat.
 // A top-level vdev has a number for what is allocated on it, and what belongs to
-// one has "-". Behind the words logs, cache and spare comes what the pool can do
-// without.
+// one has "-". The heading of a class of vdevs is padded with blanks, even with -H.
+// After the headings logs, cache and spare comes what the pool can do without.
 func parseVdevs(lines []string) ([]vdev, error) {
 	var out []vdev
 	spare := false
@@ -167,10 +167,11 @@ func parseVdevs(lines []string) ([]vdev, error) {
 		}
 		f := strings.Split(strings.TrimPrefix(line, "\t"), "\t")
 		name := f[0]
+		heading, _, _ := strings.Cut(name, " ")
 		switch {
-		case name == "logs" || name == "cache" || name == "spare":
+		case heading == "logs" || heading == "cache" || heading == "spare":
 			spare = true
-		case name == "special" || name == "dedup":
+		case heading == "special" || heading == "dedup":
 			spare = false
 		case spare:
 		case len(f) < 3:
