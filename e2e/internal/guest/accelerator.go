@@ -59,9 +59,9 @@ func (a Accelerator) Boots(ctx context.Context, files Files, limit time.Duration
 		booted = strings.Contains(lines.Text(), guestspec.KernelIsUp)
 	}
 	cancel()
-	ended := cmd.Wait()
+	_ = cmd.Wait() // it was killed, or has said why it ended
 	if booted {
 		return nil
 	}
-	return fmt.Errorf("no guest boots with %s within %s: %s (%v)", a, limit, strings.TrimSpace(said.String()), ended)
+	return fmt.Errorf("no guest boots with %s within %s: %s", a, limit, strings.TrimSpace(said.String()))
 }
