@@ -46,7 +46,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(releasedStep()),
 		onDemand(imageDiskStep(StepUpgradeDisk, "disk with the released images too", StepBaseImages, StepProduct, StepReleased)),
 		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()),
-		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "promtool", "promtool")),
+		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "prometheus", "promtool")),
 		onDemand(packagesStep("sfdisk", "reader of partition tables", []string{"fdisk"})),
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
