@@ -38,7 +38,7 @@ func newInstall() *cobra.Command {
 				if _, err := linkClients(l); err != nil {
 					return err
 				}
-				return installProduct(ctx, out, l, chart)
+				return upgradeProduct(ctx, out, l, chart)
 			})
 		},
 	}
@@ -61,6 +61,20 @@ func installProduct(ctx context.Context, out io.Writer, l *lab.Lab, chart instal
 	}
 	fmt.Fprintf(out, "install %6.1fs ok: all pods of %s are ready\n", time.Since(begin).Seconds(), install.Namespace)
 	return l.KeepValues(chart)
+}
+
+// upgradeProduct is installProduct for a lab that is in use: it returns when the
+// controllers that were replaced work again.
+func upgradeProduct(ctx context.Context, out io.Writer, l *lab.Lab, chart install.Chart) error {
+	if err := installProduct(ctx, out, l, chart); err != nil {
+		return err
+	}
+	f, err := newFlow(l)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(out, "install       waiting for the controllers to hold their Leases")
+	return f.WaitLeaders(ctx)
 }
 
 func newFlow(l *lab.Lab) (*flow.Flow, error) {

@@ -59,7 +59,7 @@ func newSnapshots() *cobra.Command {
 				if err := l.ServeSnapshots(ctx); err != nil {
 					return err
 				}
-				return installProduct(ctx, out, l, install.Chart{Values: []string{"snapshots.enabled=true"}})
+				return upgradeProduct(ctx, out, l, install.Chart{Values: []string{"snapshots.enabled=true"}})
 			})
 		},
 	}
