@@ -139,7 +139,7 @@ func TestUsage(t *testing.T) {
 		if err != nil || u != want {
 			t.Fatalf("got %+v, %v, want %+v", u, err, want)
 		}
-		// BM7: a filesystem that does not answer costs a deadline, and one thread.
+		// A filesystem that does not answer costs a deadline, and one thread.
 		release, asked := make(chan struct{}), make(chan string, 8)
 		fake.Fault = func(op string) error { asked <- op; <-release; return nil }
 		for range 3 {

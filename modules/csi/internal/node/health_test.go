@@ -163,7 +163,7 @@ func TestHealthOfAVolumeThatCouldNotBeStaged(t *testing.T) {
 	}
 }
 
-// BM7: a filesystem that hangs costs no call more than its deadline.
+// A filesystem that hangs costs no call more than its deadline.
 func TestHealthAndStatsDoNotHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHost(t)

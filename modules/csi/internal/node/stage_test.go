@@ -307,7 +307,7 @@ func TestDeadlineIsDeadlineExceeded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHost(t)
 		h.must(h.stage())
-		h.must(h.kernel.SetState(nqnOf(uid), "connecting")) // ST5
+		h.must(h.kernel.SetState(nqnOf(uid), "connecting")) // a reconnecting controller is not connected a second time
 		ctx, cancel := contextWithTimeout(t, 50*time.Millisecond)
 		defer cancel()
 		_, err := h.server().NodeStageVolume(ctx, h.stageRequest())
