@@ -80,6 +80,8 @@ type Room struct {
 	Contiguous int64
 	// Full is true when the drive holds as many partitions as it can.
 	Full bool
+	// TableFull is true when its partition table does, which limits backend kernel only.
+	TableFull bool
 	// KernelOnly is true for a named block device, which SPDK cannot serve.
 	KernelOnly bool
 }
@@ -90,7 +92,9 @@ func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 		Holders: load.Holders, Free: max(0, device.Spec.TotalCapacity-load.Used), Contiguous: math.MaxInt64,
 		Full: load.Partitions >= v1alpha1.MaxReservations, KernelOnly: device.Spec.BlockDevicePath != "",
 	}
-	if largest := device.Status.LargestFreeExtent; largest > 0 {
+	limit := device.Status.PartitionLimit
+	room.TableFull = limit != nil && load.Partitions >= int(*limit)
+	if largest := device.Status.LargestFreeExtent; largest > 0 || limit != nil {
 		room.Contiguous = max(0, largest-load.Uncarved)
 	}
 	return room
@@ -103,7 +107,7 @@ func (r *Room) Refuses(backend v1alpha1.TargetBackend, size int64) Reason {
 		return NotPCIe
 	case slices.ContainsFunc(r.Holders, func(b v1alpha1.TargetBackend) bool { return b != backend }):
 		return BackendElsewhere
-	case r.Full:
+	case r.Full, r.TableFull && backend == v1alpha1.BackendKernel:
 		return TooManyPartitions
 	case r.Free < size:
 		return NoSpace

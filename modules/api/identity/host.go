@@ -19,11 +19,23 @@ var hostNQNPattern = regexp.MustCompile(`^nqn\.2026-01\.io\.distort:host-[0-9a-f
 // the CSI node ID, which is the name of the Kubernetes node.
 func HostNQN(nodeID string) string { return hostNQNPrefix + hex32(purposeHost, nodeID) }
 
-// HostID is the NVMe host identifier that goes with HostNQN, a UUID made of the
-// same 128 bits. The kernel refuses one with another's partner (EINVAL), so a
-// host has exactly one pair.
-func HostID(nodeID string) string {
-	h := hex32(purposeHost, nodeID)
+// AttachmentHostNQN is the NVMe host name by which a node connects for one attachment. A
+// controller that outlives the attachment keeps this name, which is never admitted again.
+func AttachmentHostNQN(nodeID, attachmentID string) string {
+	return hostNQNPrefix + hex32(purposeHost, nodeID, attachmentID)
+}
+
+// HostID is the NVMe host identifier that goes with HostNQN.
+func HostID(nodeID string) string { return HostIDOf(HostNQN(nodeID)) }
+
+// HostIDOf is the NVMe host identifier that goes with a host NQN: a UUID made of the same
+// 128 bits, because the kernel refuses either with another partner (EINVAL). It is empty
+// unless IsHostNQN.
+func HostIDOf(hostNQN string) string {
+	if !IsHostNQN(hostNQN) {
+		return ""
+	}
+	h := hostNQN[len(hostNQNPrefix):]
 	return strings.Join([]string{h[0:8], h[8:12], h[12:16], h[16:20], h[20:32]}, "-")
 }
 

@@ -2,6 +2,7 @@ package identity
 
 import (
 	"regexp"
+	"strings"
 )
 
 const (
@@ -41,6 +42,23 @@ func ExternalIDOfNQN(nqn string) (string, bool) {
 	}
 	id := nqn[len(volumeNQNPrefix):]
 	return id, IsExternalID(id)
+}
+
+// AttachmentNQN is the NQN of a subsystem that exports a volume to one host only: the
+// volume's NQN, a colon, and the digits of the host's NQN.
+func AttachmentNQN(volumeNQN, hostNQN string) string {
+	return volumeNQN + ":" + strings.TrimPrefix(hostNQN, hostNQNPrefix)
+}
+
+// VolumeNQNOf is the NQN of the volume that a subsystem exports, for a VolumeNQN and for an
+// AttachmentNQN; false for any other.
+func VolumeNQNOf(subsystemNQN string) (string, bool) {
+	rest, ours := strings.CutPrefix(subsystemNQN, volumeNQNPrefix)
+	id, host, ofAttachment := strings.Cut(rest, ":")
+	if !ours || !IsExternalID(id) || ofAttachment && !IsHostNQN(hostNQNPrefix+host) {
+		return "", false
+	}
+	return VolumeNQN(id), true
 }
 
 // NamespaceUUID is the UUID of the volume's NVMe namespace.

@@ -171,11 +171,18 @@ type NVMeDeviceStatus struct {
 	// LargestFreeExtent is the largest contiguous space in bytes that one new
 	// partition could get, as distort-agent last saw it: partitions that are
 	// placed but not carved yet are still to come out of it, and what was carved
-	// since the agent's last scan too. 0 or absent means that it is not known.
-	// Written by distort-agent.
+	// since the agent's last scan too. 0 or absent means that it is not known,
+	// unless partitionLimit is set. Written by distort-agent.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	LargestFreeExtent int64 `json:"largestFreeExtent,omitempty"`
+	// PartitionLimit is how many NVMePartitions of backend kernel the drive's partition
+	// table can hold: its 128 entries, less those that belong to no NVMePartition. It is
+	// absent when the agent has not read a table. Written by distort-agent.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	PartitionLimit *int32 `json:"partitionLimit,omitempty"`
+
 	// ActiveBackend is the backend that has partitions on the drive. Written by
 	// distort-agent.
 	// +optional

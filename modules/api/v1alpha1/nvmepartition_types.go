@@ -65,6 +65,9 @@ const (
 	ReasonDataLoss = "DataLoss"
 	// ReasonCarveFailed (retryable): the tools failed; the message says how.
 	ReasonCarveFailed = "CarveFailed"
+	// ReasonZeroing (retryable): the space is being zeroed; the message says how far that
+	// is. Condition Resized has this reason too.
+	ReasonZeroing = "Zeroing"
 	// ReasonBackendUnsupported (terminal): this agent does not have the backend.
 	ReasonBackendUnsupported = "BackendUnsupported"
 )
@@ -275,6 +278,12 @@ type NVMePartitionStatus struct {
 	// +optional
 	AllocatedCapacity int64 `json:"allocatedCapacity,omitempty"`
 
+	// LogicalBlockSize is the size in bytes of the blocks that hosts address on a GPT
+	// partition. It lets attached hosts wait while the drive is missing.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	LogicalBlockSize int64 `json:"logicalBlockSize,omitempty"`
+
 	// SnapshotCapacity is what the Snapshots of a logical volume take of the drive besides,
 	// in bytes: each the size that the volume had, since all of it may be overwritten.
 	// +kubebuilder:validation:Minimum=0
@@ -307,7 +316,8 @@ type NVMePartitionStatus struct {
 	// made it, at the latest before that attachment goes.
 	// +optional
 	Filesystem *FilesystemStatus `json:"filesystem,omitempty"`
-	// Conditions are ClaimAuthorized, Placed, Provisioned, Exported, Resized and Modified.
+	// Conditions are ClaimAuthorized, Placed, Provisioned, Exported, Resized, Modified and
+	// Retained.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

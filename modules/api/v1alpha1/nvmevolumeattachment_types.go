@@ -29,6 +29,15 @@ const (
 	ReasonStorageNodeSilent = "StorageNodeSilent"
 )
 
+// What the CSI plugin of a node can do beyond the first release.
+const (
+	// NodeFeaturesAnnotation on a CSINode lists the features, with commas between them.
+	// The node's plugin writes it.
+	NodeFeaturesAnnotation = "storage.distort.io/features"
+	// FeatureUniqueNQNs: the plugin connects by the NQNs in an attachment's status.
+	FeatureUniqueNQNs = "unique-nqns"
+)
+
 // NVMeVolumeAttachmentSpec is written by distort-csi and never changes.
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the spec of an attachment is immutable"
 type NVMeVolumeAttachmentSpec struct {
@@ -42,10 +51,17 @@ type NVMeVolumeAttachmentSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	NodeID string `json:"nodeID"`
-	// HostNQN is the host's NQN (identity.HostNQN).
+	// HostNQN is the node's NQN (identity.HostNQN). The target admits it unless
+	// status.hostNQN names another one.
 	// +kubebuilder:validation:Pattern=`^nqn\.2026-01\.io\.distort:host-[0-9a-f]{32}$`
 	// +kubebuilder:validation:MaxLength=60
 	HostNQN string `json:"hostNQN"`
+
+	// UniqueNQNs asks for NQNs that no other attachment ever has, so that a connection
+	// which outlives this attachment reaches nothing. distort-csi sets it for volumes over
+	// NVMe-oF when the node's plugin has the feature unique-nqns.
+	// +optional
+	UniqueNQNs bool `json:"uniqueNQNs,omitempty"`
 	// ClientAddresses are those of the host to which a dataset is exported; volumes
 	// over NVMe-oF have none.
 	// +kubebuilder:validation:MaxItems=8
@@ -83,6 +99,20 @@ type NVMeVolumeAttachmentStatus struct {
 	// ObservedAttachmentID is the attachment that the conditions speak of.
 	// +optional
 	ObservedAttachmentID string `json:"observedAttachmentID,omitempty"`
+	// HostNQN is the NQN by which the node connects for this attachment alone
+	// (identity.AttachmentHostNQN). It is absent where spec.hostNQN is admitted: without
+	// spec.uniqueNQNs, or when an agent without that feature answered first.
+	// +kubebuilder:validation:MaxLength=223
+	// +optional
+	HostNQN string `json:"hostNQN,omitempty"`
+
+	// SubsystemNQN is the subsystem that serves this attachment alone
+	// (identity.AttachmentNQN), as the kernel target has one for each node of a shared
+	// volume. It is absent where the node connects to the volume's own subsystem.
+	// +kubebuilder:validation:MaxLength=223
+	// +optional
+	SubsystemNQN string `json:"subsystemNQN,omitempty"`
+
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`
@@ -91,7 +121,7 @@ type NVMeVolumeAttachmentStatus struct {
 	// copies it back to the volume.
 	// +optional
 	Filesystem *FilesystemStatus `json:"filesystem,omitempty"`
-	// Conditions are AccessReady.
+	// Conditions are AccessReady and Retained.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -66,7 +66,7 @@ type SnapshotStatus struct {
 	// volume that is restored begins with it.
 	// +optional
 	Filesystem *FilesystemStatus `json:"filesystem,omitempty"`
-	// Conditions are ReadyToUse.
+	// Conditions are ReadyToUse and Retained.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

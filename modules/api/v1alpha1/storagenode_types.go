@@ -30,6 +30,15 @@ const (
 	ReasonPoolIdentityMismatch = "PoolIdentityMismatch"
 )
 
+// Condition ZFSCompatible of a StorageNode: the agent's ZFS programs suit the node's kernel
+// module. Only a node where they may not has it; its pools are used all the same. Written by
+// distort-agent.
+const (
+	ConditionZFSCompatible = "ZFSCompatible"
+	// ReasonVersionsDiffer: they are of different release series, or a version cannot be read.
+	ReasonVersionsDiffer = "VersionsDiffer"
+)
+
 // EndpointProtocol is what an endpoint of a storage node speaks.
 // +kubebuilder:validation:Enum=nfs;nvme-tcp;nvme-rdma
 type EndpointProtocol string
@@ -153,7 +162,7 @@ type StorageNodeStatus struct {
 	// +listMapKey=uid
 	// +optional
 	Reservations []PoolReservation `json:"reservations,omitempty"`
-	// Conditions are Ready and Audited.
+	// Conditions are Ready, Audited and ZFSCompatible.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -309,7 +309,7 @@ type VolumeStatus struct {
 	// zvol, in the word that the spec has for it.
 	// +optional
 	Compression string `json:"compression,omitempty"`
-	// Conditions are Placed, Provisioned, Exported, Resized and Modified.
+	// Conditions are Placed, Provisioned, Exported, Resized, Modified and Retained.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -315,6 +315,11 @@ func (in *NVMeDeviceStatus) DeepCopyInto(out *NVMeDeviceStatus) {
 		copy(*out, *in)
 	}
 	out.Tally = in.Tally
+	if in.PartitionLimit != nil {
+		in, out := &in.PartitionLimit, &out.PartitionLimit
+		*out = new(int32)
+		**out = **in
+	}
 	if in.Conditions != nil {
 		in, out := &in.Conditions, &out.Conditions
 		*out = make([]v1.Condition, len(*in))

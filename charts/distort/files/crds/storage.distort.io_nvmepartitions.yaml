@@ -383,8 +383,9 @@ spec:
                     type: string
                 type: object
               conditions:
-                description: Conditions are ClaimAuthorized, Placed, Provisioned,
-                  Exported, Resized and Modified.
+                description: |-
+                  Conditions are ClaimAuthorized, Placed, Provisioned, Exported, Resized, Modified and
+                  Retained.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -481,6 +482,13 @@ spec:
                 - type
                 - uuid
                 type: object
+              logicalBlockSize:
+                description: |-
+                  LogicalBlockSize is the size in bytes of the blocks that hosts address on a GPT
+                  partition. It lets attached hosts wait while the drive is missing.
+                format: int64
+                minimum: 0
+                type: integer
               namespaceNGUID:
                 type: string
               namespaceUUID:

@@ -121,7 +121,7 @@ spec:
                   where it was taken.
                 type: string
               conditions:
-                description: Conditions are ReadyToUse.
+                description: Conditions are ReadyToUse and Retained.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -252,9 +252,17 @@ spec:
                   LargestFreeExtent is the largest contiguous space in bytes that one new
                   partition could get, as distort-agent last saw it: partitions that are
                   placed but not carved yet are still to come out of it, and what was carved
-                  since the agent's last scan too. 0 or absent means that it is not known.
-                  Written by distort-agent.
+                  since the agent's last scan too. 0 or absent means that it is not known,
+                  unless partitionLimit is set. Written by distort-agent.
                 format: int64
+                minimum: 0
+                type: integer
+              partitionLimit:
+                description: |-
+                  PartitionLimit is how many NVMePartitions of backend kernel the drive's partition
+                  table can hold: its 128 entries, less those that belong to no NVMePartition. It is
+                  absent when the agent has not read a table. Written by distort-agent.
+                format: int32
                 minimum: 0
                 type: integer
               reservations:

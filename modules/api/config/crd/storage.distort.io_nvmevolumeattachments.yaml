@@ -79,7 +79,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               hostNQN:
-                description: HostNQN is the host's NQN (identity.HostNQN).
+                description: |-
+                  HostNQN is the node's NQN (identity.HostNQN). The target admits it unless
+                  status.hostNQN names another one.
                 maxLength: 60
                 pattern: ^nqn\.2026-01\.io\.distort:host-[0-9a-f]{32}$
                 type: string
@@ -94,6 +96,12 @@ spec:
                 maxLength: 253
                 minLength: 1
                 type: string
+              uniqueNQNs:
+                description: |-
+                  UniqueNQNs asks for NQNs that no other attachment ever has, so that a connection
+                  which outlives this attachment reaches nothing. distort-csi sets it for volumes over
+                  NVMe-oF when the node's plugin has the feature unique-nqns.
+                type: boolean
               volumeRef:
                 description: VolumeRef is the volume.
                 properties:
@@ -144,7 +152,7 @@ spec:
               for the reason StorageNodeSilent.
             properties:
               conditions:
-                description: Conditions are AccessReady.
+                description: Conditions are AccessReady and Retained.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -239,6 +247,13 @@ spec:
                 - type
                 - uuid
                 type: object
+              hostNQN:
+                description: |-
+                  HostNQN is the NQN by which the node connects for this attachment alone
+                  (identity.AttachmentHostNQN). It is absent where spec.hostNQN is admitted: without
+                  spec.uniqueNQNs, or when an agent without that feature answered first.
+                maxLength: 223
+                type: string
               observedAttachmentID:
                 description: ObservedAttachmentID is the attachment that the conditions
                   speak of.
@@ -271,6 +286,13 @@ spec:
                 - observedAt
                 - source
                 type: object
+              subsystemNQN:
+                description: |-
+                  SubsystemNQN is the subsystem that serves this attachment alone
+                  (identity.AttachmentNQN), as the kernel target has one for each node of a shared
+                  volume. It is absent where the node connects to the volume's own subsystem.
+                maxLength: 223
+                type: string
             type: object
         required:
         - spec

@@ -96,7 +96,7 @@ spec:
             description: StorageNodeStatus is written by distort-agent, but for Reservations.
             properties:
               conditions:
-                description: Conditions are Ready and Audited.
+                description: Conditions are Ready, Audited and ZFSCompatible.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

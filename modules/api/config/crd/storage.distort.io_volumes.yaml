@@ -409,8 +409,8 @@ spec:
                   zvol, in the word that the spec has for it.
                 type: string
               conditions:
-                description: Conditions are Placed, Provisioned, Exported, Resized
-                  and Modified.
+                description: Conditions are Placed, Provisioned, Exported, Resized,
+                  Modified and Retained.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

@@ -1,0 +1,57 @@
+package v1alpha1
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// Annotations that decide what the deletion of an NVMePartition, Volume, Snapshot or
+// NVMeVolumeAttachment does; see Retained.
+const (
+	// DeletionProtectionAnnotation with the value "true" makes a deletion wait for
+	// ConfirmDeleteAnnotation. distort-csi sets it on every object that it creates.
+	DeletionProtectionAnnotation = "storage.distort.io/deletion-protection"
+	// ConfirmDeleteAnnotation with the object's UID as its value lets the deletion of a
+	// protected object proceed. distort-csi sets it in DeleteVolume, DeleteSnapshot and
+	// ControllerUnpublishVolume, and an administrator may. It deletes nothing by itself.
+	ConfirmDeleteAnnotation = "storage.distort.io/confirm-delete"
+)
+
+// Condition Retained of an NVMePartition, Volume, Snapshot or NVMeVolumeAttachment: the
+// object was deleted, and its data and I/O are left alone. Other objects do not have it.
+// Written by distort-agent.
+const (
+	ConditionRetained = "Retained"
+	// ReasonDeletionNotConfirmed: distort-csi created the object and somebody else deleted
+	// it, for example with its namespace or its CRD; the message says how to confirm.
+	ReasonDeletionNotConfirmed = "DeletionNotConfirmed"
+)
+
+// DeletionProtected tells whether a deletion of the object would lack its confirmation.
+func DeletionProtected(o metav1.Object) bool {
+	annotations := o.GetAnnotations()
+	return annotations[DeletionProtectionAnnotation] == "true" && annotations[ConfirmDeleteAnnotation] != string(o.GetUID())
+}
+
+// Retained tells whether the object has a deletion timestamp that nobody may act on: it is
+// protected, and it stands for data or for a host's access. It goes on working as if it had
+// not been deleted.
+func Retained(o metav1.Object) bool {
+	if o.GetDeletionTimestamp() == nil || !DeletionProtected(o) {
+		return false
+	}
+	switch o := o.(type) {
+	case Slice:
+		return o.IsCarved() && slices.Contains(o.GetFinalizers(), SliceFinalizer)
+	case *Snapshot:
+		return o.Status.BackendGUID != "" && slices.Contains(o.Finalizers, SliceFinalizer)
+	case *NVMeVolumeAttachment:
+		return o.Status.Revocation == nil && slices.Contains(o.Finalizers, AccessFinalizer)
+	}
+	return false
+}
+
+// Deleting tells whether the object's deletion is to be carried out. Programs ask this
+// instead of looking at the deletion timestamp.
+func Deleting(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil && !Retained(o) }
