@@ -54,6 +54,7 @@ func Diff(want Subsystem, got State) []Difference {
 		d.compare(field+".uuid", ns.UUID.String(), is.UUID.String())
 		d.compare(field+".nguid", ns.NGUID.String(), is.NGUID.String())
 		d.compare(field+".enabled", "true", fmt.Sprint(is.Enabled))
+		d.compare(field+".inaccessible", fmt.Sprint(want.Inaccessible), fmt.Sprint(is.Inaccessible))
 	}
 	for _, nsid := range slices.Sorted(maps.Keys(have)) {
 		d = append(d, Difference{Field: fmt.Sprintf("namespaces[%d]", nsid), Want: absent, Got: have[nsid].DevicePath})

@@ -27,6 +27,8 @@ type NamespaceState struct {
 	// Enabled tells that hosts see the namespace. A namespace that reads as
 	// not enabled may still be draining.
 	Enabled bool `json:"enabled"`
+	// Inaccessible tells that the namespace is as Subsystem.Inaccessible asks.
+	Inaccessible bool `json:"inaccessible,omitempty"`
 }
 
 // Port is an address on which the target listens, in the target's own words:

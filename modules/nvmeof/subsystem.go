@@ -20,6 +20,14 @@ type Subsystem struct {
 	// Listeners are the addresses on which the subsystem can be reached. They
 	// are shared among subsystems.
 	Listeners []Listener `json:"listeners"`
+	// SharedNamespaces allows other subsystems to export the same namespaces: ones with
+	// the same UUID and NGUID. The kernel fences a host by removing its subsystem, so
+	// hosts that must not disturb each other need one each. SPDK does not support it.
+	SharedNamespaces bool `json:"sharedNamespaces,omitempty"`
+	// Inaccessible puts the namespaces into the ANA state "inaccessible": no I/O reaches
+	// their devices, and a host with native multipath stays connected and queues its
+	// I/O. Hosts still take size and block size from the devices. SPDK does not support it.
+	Inaccessible bool `json:"inaccessible,omitempty"`
 }
 
 // Namespace is one block device exported as one namespace. UUID and NGUID are

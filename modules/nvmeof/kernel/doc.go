@@ -25,6 +25,9 @@
 //   - The lock of "enable" is needed for links, attributes and every connection:
 //     while a device does not answer a drain, the whole target stands still.
 //     Therefore a drain is only begun when the device has just answered a read.
+//   - "enable" = 0 tells every connected host that the namespace is gone, and a
+//     host that rescans in time removes its disk. Therefore the connections of
+//     hosts that stay are ended first.
 //   - A namespace's UUID is random unless written before "enable".
 //   - The kernel does not mind a device that is exported twice.
 //   - Ports are shared: a port listens from its first link to its last, and its

@@ -95,6 +95,11 @@ func (s *session) fenceStrangers(sub **subsystem, want nvmeof.Subsystem) (*nvmeo
 	if len(e.Hosts) == 0 && !(*sub).AllowAnyHost && !(*sub).unfinished() {
 		return nil, nil
 	}
+	if len(e.Hosts) < len((*sub).AllowedHosts) {
+		if err := s.hangUp(*sub); err != nil {
+			return nil, err
+		}
+	}
 	var err error
 	if e.Drained, err = s.takeDown(*sub); err != nil {
 		return nil, err

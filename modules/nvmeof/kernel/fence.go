@@ -92,19 +92,48 @@ func (s *session) awaitDevice(path, enable string) error {
 	})
 }
 
-// detach takes the subsystem off its ports, so that nobody finds it any more,
-// and all hosts off its list.
-func (s *session) detach(sub *subsystem) error {
+// hangUp ends the connections of hosts that are to keep the subsystem, before a namespace
+// is disabled for a moment. A connected host would be told that the namespace is gone and
+// remove its disk; one that reconnects finds it again.
+func (s *session) hangUp(sub *subsystem) error {
+	for _, ns := range sub.namespaces {
+		if err := s.awaitDevice(ns.DevicePath, join(ns.dir, "enable")); err != nil {
+			return err
+		}
+	}
+	return s.share(func() error {
+		// Leaving a port ends the controllers there. Until the link is back, a host that
+		// connects is refused for good.
+		return s.onPorts(sub, func(link string) error {
+			if err := s.unlink(link); err != nil {
+				return err
+			}
+			return s.link(sub.dir, link)
+		})
+	})
+}
+
+// onPorts calls do with each link by which a port serves the subsystem.
+func (s *session) onPorts(sub *subsystem, do func(link string) error) error {
 	ports, err := s.t.readPorts()
 	if err != nil {
 		return err
 	}
 	for _, p := range ports {
 		if link, linked := p.linkOf(sub.NQN); linked {
-			if err := s.unlink(join(p.dir, "subsystems", link)); err != nil {
+			if err := do(join(p.dir, "subsystems", link)); err != nil {
 				return err
 			}
 		}
+	}
+	return nil
+}
+
+// detach takes the subsystem off its ports, so that nobody finds it any more,
+// and all hosts off its list.
+func (s *session) detach(sub *subsystem) error {
+	if err := s.onPorts(sub, s.unlink); err != nil {
+		return err
 	}
 	for name := range sub.hostLinks {
 		if err := s.unlink(join(sub.dir, "allowed_hosts", name)); err != nil {

@@ -11,6 +11,13 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/internal/together"
 )
 
+// ANA groups of namespaces. Every port has group 1 optimized and all others inaccessible,
+// unless somebody configures them.
+const (
+	defaultGroup      = "1"
+	inaccessibleGroup = "127"
+)
+
 // ensureNamespaces makes the namespaces exact. A namespace is disabled only
 // when something must be written that the kernel refuses while it is enabled.
 // All are disabled before any is changed, so that two that exchange devices or
@@ -33,14 +40,14 @@ func (s *session) ensureNamespaces(sub *subsystem, want nvmeof.Subsystem) error 
 	}
 	var todo []nvmeof.Namespace
 	for _, w := range want.Namespaces {
-		if is := have[w.NSID]; is == nil || !is.Enabled || is.Namespace != w {
+		if is := have[w.NSID]; is == nil || !is.Enabled || is.Namespace != w || is.Inaccessible != want.Inaccessible {
 			todo = append(todo, w)
 		}
 	}
 	if len(todo) == 0 {
 		return nil
 	}
-	free := func() error { return s.exportedElsewhere(want.NQN, todo) }
+	free := func() error { return s.exportedElsewhere(want.NQN, todo, want.SharedNamespaces) }
 	if err := s.share(free); err != nil {
 		return err
 	}
@@ -53,6 +60,11 @@ func (s *session) ensureNamespaces(sub *subsystem, want nvmeof.Subsystem) error 
 			}
 			have[w.NSID] = &namespace{dir: dir}
 		case is.Enabled:
+			if len(sub.AllowedHosts) > 0 {
+				if err := s.hangUp(sub); err != nil {
+					return err
+				}
+			}
 			if err := s.disable(is); err != nil {
 				return err
 			}
@@ -65,7 +77,7 @@ func (s *session) ensureNamespaces(sub *subsystem, want nvmeof.Subsystem) error 
 			return err
 		}
 		for _, w := range todo {
-			if err := s.writeNamespace(have[w.NSID].dir, w); err != nil {
+			if err := s.writeNamespace(have[w.NSID].dir, w, want.Inaccessible); err != nil {
 				return err
 			}
 		}
@@ -93,18 +105,20 @@ func (s *session) removeNamespace(ns *namespace) error {
 	return s.rmdir(ns.dir)
 }
 
-// writeNamespace gives a disabled namespace its device and identity.
-func (s *session) writeNamespace(dir string, w nvmeof.Namespace) error {
+// writeNamespace gives a disabled namespace its device, identity and ANA group.
+func (s *session) writeNamespace(dir string, w nvmeof.Namespace, inaccessible bool) error {
 	r := reader{t: s.t}
 	is := r.namespace(dir)
 	if r.err != nil {
 		return fmt.Errorf("read namespace %d: %w", w.NSID, r.err)
 	}
+	group := map[bool]string{false: defaultGroup, true: inaccessibleGroup}
 	// The kernel prints an NGUID with hyphens, as it does a UUID.
 	for _, a := range []struct{ attr, from, to string }{
 		{"device_path", is.DevicePath, w.DevicePath},
 		{"device_uuid", is.UUID.String(), w.UUID.String()},
 		{"device_nguid", nvmeof.UUID(is.NGUID).String(), nvmeof.UUID(w.NGUID).String()},
+		{"ana_grpid", group[is.Inaccessible], group[inaccessible]},
 	} {
 		if err := s.set(join(dir, a.attr), a.from, a.to); err != nil {
 			return err
@@ -119,8 +133,9 @@ func (s *session) enable(dir string) error {
 
 // exportedElsewhere refuses a device or an identity that another subsystem has:
 // the kernel accepts both, and then two owners write one device, or hosts
-// silently ignore one of two namespaces with equal identity.
-func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace) error {
+// silently ignore one of two namespaces with equal identity. With shared, a
+// namespace of the same identity is the same one, and no conflict.
+func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace, shared bool) error {
 	names, err := s.t.subsystemNames()
 	if err != nil {
 		return err
@@ -133,7 +148,11 @@ func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace) error {
 			if r.err != nil {
 				break
 			}
-			if err := together.Exclusive(todo, other, ns.Namespace); err != nil {
+			distinct := todo
+			if shared {
+				distinct = slices.DeleteFunc(slices.Clone(todo), func(w nvmeof.Namespace) bool { return w.UUID == ns.UUID && w.NGUID == ns.NGUID })
+			}
+			if err := together.Exclusive(distinct, other, ns.Namespace); err != nil {
 				return err
 			}
 		}

@@ -83,6 +83,15 @@ func (t *Target) List(ctx context.Context) ([]nvmeof.State, error) {
 	return states, nil
 }
 
+// Names returns the NQNs of all subsystems, sorted. It reads one directory, where List
+// reads every subsystem.
+func (t *Target) Names(ctx context.Context) ([]string, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	return t.subsystemNames()
+}
+
 // load reads one subsystem (nil if there is none) and all ports.
 func (t *Target) load(nqn string) (*subsystem, []port, error) {
 	names, err := t.subsystemNames()
@@ -312,7 +321,8 @@ func (r *reader) namespace(dir string) namespace {
 			UUID:       identity(r.attr(join(dir, "device_uuid"))),
 			NGUID:      identity(r.optional(join(dir, "device_nguid"))),
 		},
-		Enabled: r.attr(join(dir, "enable")) == "1",
+		Enabled:      r.attr(join(dir, "enable")) == "1",
+		Inaccessible: r.optional(join(dir, "ana_grpid")) == inaccessibleGroup,
 	}}
 }
 

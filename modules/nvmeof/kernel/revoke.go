@@ -38,6 +38,11 @@ func (s *session) revoke(hostNQN string, e *nvmeof.Evidence) error {
 	if old.passthru {
 		return fmt.Errorf("%w: subsystem passes a whole controller through, which cannot be drained", nvmeof.ErrUnsupported)
 	}
+	if slices.ContainsFunc(old.AllowedHosts, func(h string) bool { return h != hostNQN }) {
+		if err := s.hangUp(old); err != nil {
+			return err
+		}
+	}
 	before := slices.Clone(old.namespaces)
 	if e.Drained, err = s.takeDown(old); err != nil {
 		return err
@@ -71,10 +76,10 @@ func (s *session) putBack(old *subsystem, without string) (leftDisabled []uint32
 			return nil, err
 		}
 		if err := s.share(func() error {
-			if err := s.exportedElsewhere(old.NQN, []nvmeof.Namespace{was.Namespace}); err != nil {
+			if err := s.exportedElsewhere(old.NQN, []nvmeof.Namespace{was.Namespace}, true); err != nil {
 				return err
 			}
-			return s.writeNamespace(was.dir, was.Namespace)
+			return s.writeNamespace(was.dir, was.Namespace, was.Inaccessible)
 		}); err != nil {
 			return nil, err
 		}

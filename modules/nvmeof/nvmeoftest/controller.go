@@ -18,6 +18,9 @@ var (
 	ErrGaveUp = errors.New("nvmeoftest: the host has given the subsystem up")
 	// ErrNoNamespace: the namespace is not there or not enabled.
 	ErrNoNamespace = errors.New("nvmeoftest: no such namespace")
+	// ErrInaccessible: the namespace's ANA group is inaccessible. A host with native
+	// multipath keeps the write and sends it again later.
+	ErrInaccessible = errors.New("nvmeoftest: namespace is inaccessible")
 )
 
 // Controller is a host's side of its connection to one subsystem. It is as
@@ -32,6 +35,8 @@ type Controller struct {
 	listener  nvmeof.Listener
 	conn      *connection
 	gaveUp    bool
+	// lostDisk: a namespace was disabled while the host was connected.
+	lostDisk bool
 }
 
 // connection is the target's side: what nvmet calls a controller. It belongs to
@@ -45,6 +50,8 @@ type connection struct {
 	// holds is still carried out (measured: writes landed after attr_qid_max).
 	ended  bool
 	socket []packet
+	// owner is the host's side.
+	owner *Controller
 }
 
 // packet is a write that has reached the target's socket and was not looked at.
@@ -81,7 +88,7 @@ func (c *Controller) connect() error {
 			}
 			s.discovered = true
 			c.k.lastID++
-			c.conn = &connection{id: c.k.lastID, host: c.host, sub: s, port: p}
+			c.conn = &connection{id: c.k.lastID, host: c.host, sub: s, port: p, owner: c}
 			c.k.connections = append(c.k.connections, c.conn)
 			return nil
 		}
@@ -106,6 +113,15 @@ func (c *Controller) Live() bool {
 }
 
 func (c *Controller) live() bool { return c.conn != nil && !c.conn.ended }
+
+// LostDisk tells whether the host was ever told, over a live connection, that a namespace
+// is gone. Linux then removes the disk if its rescan is answered in time, and what had
+// the disk open stays dead.
+func (c *Controller) LostDisk() bool {
+	c.k.mu.Lock()
+	defer c.k.mu.Unlock()
+	return c.lostDisk
+}
 
 // Reconnect is what the host does by itself, now and then, while it is not
 // connected.
@@ -178,6 +194,9 @@ func (c *connection) command(p packet) (*command, error) {
 	ns, err := c.namespace(p.nsid)
 	if err != nil {
 		return nil, err
+	}
+	if ns.group != 1 {
+		return nil, ErrInaccessible
 	}
 	return &command{namespace: ns, device: ns.enabled, write: Write{Host: c.host, Data: p.data}}, nil
 }

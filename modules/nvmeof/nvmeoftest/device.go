@@ -126,6 +126,11 @@ func (k *Kernel) drain(ns *namespace) {
 	if ns.enabled == nil {
 		return
 	}
+	for _, c := range k.connections {
+		if seen, _ := c.namespace(ns.nsid); seen == ns && !c.ended {
+			c.owner.lostDisk = true
+		}
+	}
 	dev := ns.enabled
 	ns.enabled = nil
 	k.draining = true

@@ -12,6 +12,7 @@ import (
 
 type namespace struct {
 	nsid    uint32
+	group   uint64 // of ANA; all but 1 are inaccessible on every port
 	path    string
 	uuid    [16]byte
 	nguid   [16]byte
@@ -25,7 +26,7 @@ func (k *Kernel) makeNamespace(s *subsystem, name string) (*dir, error) {
 		return nil, syscall.EINVAL
 	}
 	k.uuids++ // a namespace that nobody pins has another identity each time
-	ns := &namespace{nsid: uint32(nsid), uuid: nvmeof.DeriveUUID("random", fmt.Sprint(k.uuids))}
+	ns := &namespace{nsid: uint32(nsid), group: 1, uuid: nvmeof.DeriveUUID("random", fmt.Sprint(k.uuids))}
 	d := newDir()
 	d.object = ns
 	d.release = func() { k.drain(ns) }
@@ -73,7 +74,17 @@ func (k *Kernel) makeNamespace(s *subsystem, name string) (*dir, error) {
 		ns.size = ns.enabled.size
 		return nil
 	}}
-	d.attrs["ana_grpid"] = fixedAttr("1")
+	d.attrs["ana_grpid"] = attr{
+		show: func() string { return strconv.FormatUint(ns.group, 10) },
+		store: func(v string) error {
+			group, err := strconv.ParseUint(v, 0, 32)
+			if err != nil || group < 1 || group > 128 {
+				return syscall.EINVAL
+			}
+			ns.group = group
+			return nil
+		},
+	}
 	d.attrs["buffered_io"] = fixedAttr("0")
 	return d, nil
 }

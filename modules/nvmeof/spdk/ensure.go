@@ -17,6 +17,9 @@ func (t *Target) Ensure(ctx context.Context, want nvmeof.Subsystem) (nvmeof.Repo
 	if err := want.Validate(); err != nil {
 		return nvmeof.Report{}, err
 	}
+	if want.SharedNamespaces || want.Inaccessible {
+		return nvmeof.Report{}, fmt.Errorf("ensure %s: %w: sharedNamespaces and inaccessible need the kernel target", want.NQN, nvmeof.ErrUnsupported)
+	}
 	return change(ctx, t, want.NQN, func(s *session) (nvmeof.Report, error) {
 		var report nvmeof.Report
 		err := s.ensure(want, &report)
