@@ -35,6 +35,8 @@ type Volume struct {
 	// DevicePath is the block device; empty while the kernel does not know it.
 	DevicePath string
 	Dev        inventory.DevNum // of DevicePath
+	// Zeroed tells that every byte of a partition read zero when it was created.
+	Zeroed bool
 	// StoreName and StoreUUID are the store of a logical volume, which has no number
 	// and no start; empty for a partition.
 	StoreName, StoreUUID string
@@ -48,19 +50,26 @@ type Survey struct {
 	Others []string
 	// LargestFree is the largest volume in bytes that Create could still make.
 	LargestFree int64
+	// Entries is how many volumes and others the table can hold; 0 where there is no table.
+	Entries int
 }
 
-// Eraser is a drive that is open for zeroing. To close it is dear: udev then has the
+// Writer is a drive that is open for writing. Closing it is expensive: udev then has the
 // kernel read the drive's table again, and probes every partition (udev(7), option watch).
-type Eraser interface {
+type Writer interface {
 	// Zero makes the length bytes from offset on read as zeros, durably.
 	Zero(ctx context.Context, offset, length int64) error
+	// Write writes whole blocks, durably.
+	Write(offset int64, blocks []byte) error
 	Close() error
 }
 
 // VolumeManager cuts drives into volumes. Changes of one drive happen one at a
 // time. When the context ends, a method returns, but the drive stays locked until
 // what it started has really ended.
+//
+// Create, Grow and Delete zero for a limited time, during which the drive is not locked. A
+// *ZeroingError says that there is more to zero, and the next call goes on with it.
 type VolumeManager interface {
 	// Init prepares a blank drive. A drive that is prepared already stays as it is;
 	// one with anything else on it is refused with ErrForeign or ErrDamaged.
@@ -68,8 +77,8 @@ type VolumeManager interface {
 	// List returns the volumes on the drive by their start.
 	List(ctx context.Context, d inventory.Drive) ([]Volume, error)
 	// Create makes sure that the slice exists with exactly its size, and returns it
-	// with a device node that is there. A region that is not blank is zeroed before
-	// it becomes a volume; an existing volume's data is never touched. A drive that Init
+	// with a device node that is there. A region that is not known to be clean is zeroed
+	// before it becomes a volume; an existing volume's data is never touched. A drive that Init
 	// has not prepared is refused with ErrNotInitialised.
 	Create(ctx context.Context, d inventory.Drive, s Slice) (Volume, error)
 	// Grow makes sure that the volume has at least the slice's size, in place and
@@ -107,6 +116,8 @@ var (
 	ErrNotInitialised = errors.New("drive is not initialised")
 	// ErrConflict: a volume with the UUID exists and is not what was asked for.
 	ErrConflict = errors.New("volume exists with other properties")
+	// ErrZeroing: the call made progress and is to be repeated; the error is a *ZeroingError.
+	ErrZeroing = errors.New("zeroing")
 	// ErrInvalid: the request itself can never work.
 	ErrInvalid = errors.New("invalid request")
 )
@@ -130,3 +141,16 @@ func (e *NoSpaceError) Error() string {
 
 // Is makes errors.Is(err, ErrNoSpace) true.
 func (e *NoSpaceError) Is(target error) bool { return target == ErrNoSpace }
+
+// ZeroingError says how many bytes are still to be zeroed.
+type ZeroingError struct {
+	Serial string
+	Left   int64
+}
+
+func (e *ZeroingError) Error() string {
+	return fmt.Sprintf("%v drive %q: %d MiB left", ErrZeroing, e.Serial, e.Left>>20)
+}
+
+// Is makes errors.Is(err, ErrZeroing) true.
+func (e *ZeroingError) Is(target error) bool { return target == ErrZeroing }

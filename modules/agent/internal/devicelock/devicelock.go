@@ -5,8 +5,11 @@ package devicelock
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/distort-io/distort/modules/agent/internal/volumelock"
 )
 
 // Locks are the locks of the devices of one kind, by their identity. The zero value
@@ -14,8 +17,7 @@ import (
 type Locks struct {
 	kind string
 
-	mu    sync.Mutex
-	locks map[string]chan struct{}
+	held volumelock.Locks
 }
 
 // New returns Locks that are all free. The kind is how errors call a device, such
@@ -31,15 +33,13 @@ const grace = 2 * time.Second
 // then held until change returns, so that a late write can never meet a newer
 // change of the same device.
 func (l *Locks) Do(ctx context.Context, id string, change func(context.Context) error) error {
-	lock := l.of(id)
-	select {
-	case lock <- struct{}{}:
-	case <-ctx.Done():
-		return fmt.Errorf("%s %q: another change is still running: %w", l.kind, id, context.Cause(ctx))
+	unlock, err := l.Lock(ctx, id)
+	if err != nil {
+		return err
 	}
 	done := make(chan error, 1)
 	go func() {
-		defer func() { <-lock }()
+		defer unlock()
 		done <- change(ctx)
 	}()
 	select {
@@ -57,16 +57,10 @@ func (l *Locks) Do(ctx context.Context, id string, change func(context.Context) 
 	}
 }
 
-func (l *Locks) of(id string) chan struct{} {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	lock, ok := l.locks[id]
-	if !ok {
-		if l.locks == nil {
-			l.locks = map[string]chan struct{}{}
-		}
-		lock = make(chan struct{}, 1)
-		l.locks[id] = lock
+// Lock waits for the lock of the device, for a caller that may hang itself.
+func (l *Locks) Lock(ctx context.Context, id string) (unlock func(), err error) {
+	if unlock, err = l.held.Lock(ctx, types.UID(id)); err != nil {
+		return nil, fmt.Errorf("%s %q: another change is still running: %w", l.kind, id, context.Cause(ctx))
 	}
-	return lock
+	return unlock, nil
 }

@@ -76,8 +76,8 @@ type Kernel interface {
 
 // Blocks reads block devices.
 type Blocks interface {
-	// Head returns the first n bytes of the device.
-	Head(path string, n int) ([]byte, error)
+	// Read returns n bytes of the device from offset on.
+	Read(path string, offset int64, n int) ([]byte, error)
 }
 
 // Prober probes drives with blkid and wipefs, and looks itself for what these do not
@@ -114,11 +114,16 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	if err != nil {
 		return unreadable(err)
 	}
-	head, err := p.blocks.Head(d.Path, len(blobstore))
+	head, err := p.blocks.Read(d.Path, 0, headBytes)
 	if err != nil {
 		return unreadable(err)
 	}
-	if string(head) == blobstore {
+	if guid, ok := tableGUID(head, d); strings.EqualFold(low.ptUUID, identity.DiskGUID(d.Serial)) || ok && guid == identity.DiskGUID(d.Serial) {
+		// blkid does not say where it finds something, and wipefs does.
+		low = lowLevel{ptType: "gpt", ptUUID: identity.DiskGUID(d.Serial)}
+		sigs = slices.DeleteFunc(sigs, func(s Signature) bool { return amongVolumes(d, s.Offset) })
+	}
+	if strings.HasPrefix(string(head), blobstore) {
 		sigs = append(sigs, Signature{Type: blobstore})
 	}
 	return judge(d, low, sigs, parts)

@@ -96,7 +96,7 @@ func (k kernel) Partitions(string) ([]inventory.Partition, error) { return k.par
 // zeros are the first bytes of a blank drive.
 type zeros struct{}
 
-func (zeros) Head(_ string, n int) ([]byte, error) { return make([]byte, n), nil }
+func (zeros) Read(_ string, _ int64, n int) ([]byte, error) { return make([]byte, n), nil }
 
 func TestBlankMediumWithKernelPartitionsIsDamaged(t *testing.T) {
 	d := carvetest.NewDrive(serial, size)

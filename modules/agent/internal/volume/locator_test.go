@@ -60,13 +60,13 @@ func TestProgramsOfASliceAreCounted(t *testing.T) {
 	first := carved(t, l, d.Inventory(), "first")
 	ran()
 	p := carved(t, l, d.Inventory(), "second")
-	if got, want := ran(), "blkid wipefs sfdisk sfdisk sfdisk partx"; got != want {
+	if got, want := ran(), "blkid wipefs sfdisk sfdisk sfdisk sfdisk partx"; got != want {
 		t.Errorf("making it ran %q, want %q", got, want)
 	}
 	if err := l.Delete(t.Context(), p, d.Inventory()); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := ran(), "blkid wipefs sfdisk partx sfdisk sfdisk"; got != want {
+	if got, want := ran(), "blkid wipefs sfdisk partx sfdisk sfdisk sfdisk"; got != want {
 		t.Errorf("deleting it ran %q, want %q", got, want)
 	}
 	_, err := l.Find(t.Context(), first, d.Inventory())

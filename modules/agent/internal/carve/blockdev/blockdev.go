@@ -36,8 +36,9 @@ func (Host) Number(path string) (inventory.DevNum, error) {
 	return inventory.DevNum{Major: unix.Major(st.Rdev), Minor: unix.Minor(st.Rdev)}, nil
 }
 
-// Head returns the first n bytes of the device, past the page cache where it can.
-func (Host) Head(path string, n int) ([]byte, error) {
+// Read returns n bytes of the device from offset on, which is a multiple of the page size.
+// It reads past the page cache where it can.
+func (Host) Read(path string, offset int64, n int) ([]byte, error) {
 	f, err := open(path, unix.O_RDONLY)
 	if err != nil {
 		return nil, err
@@ -49,11 +50,11 @@ func (Host) Head(path string, n int) ([]byte, error) {
 	}
 	defer free()
 	const page = 4096
-	if n > page {
-		return nil, fmt.Errorf("read %d bytes of %s: at most %d can be read", n, path, page)
+	if n > buffer {
+		return nil, fmt.Errorf("read %d bytes of %s: at most %d can be read", n, path, buffer)
 	}
-	if _, err := f.ReadAt(buf[:page], 0); err != nil {
-		return nil, fmt.Errorf("read the head of %s: %w", path, err)
+	if _, err := f.ReadAt(buf[:(n+page-1)/page*page], offset); err != nil {
+		return nil, fmt.Errorf("read %d bytes at %d of %s: %w", n, offset, path, err)
 	}
 	return append([]byte(nil), buf[:n]...), nil
 }
@@ -89,20 +90,37 @@ func (Host) IsZero(ctx context.Context, path string, offset, length int64) (bool
 	return true, nil
 }
 
-// Eraser opens the device for zeroing.
-func (Host) Eraser(path string) (carve.Eraser, error) {
+// Writer opens the device for writing.
+func (Host) Writer(path string) (carve.Writer, error) {
 	f, err := open(path, unix.O_WRONLY)
 	if err != nil {
 		return nil, err
 	}
-	return eraser{f}, nil
+	return writer{f}, nil
 }
 
-type eraser struct{ *os.File }
+type writer struct{ *os.File }
 
-// Zero implements carve.Eraser. The kernel lets the drive do it where the drive can
-// (BLKZEROOUT); otherwise zeros are written.
-func (e eraser) Zero(ctx context.Context, offset, length int64) error {
+// Write implements carve.Writer.
+func (e writer) Write(offset int64, blocks []byte) error {
+	buf, free, err := alignedBuffer()
+	if err != nil {
+		return err
+	}
+	defer free()
+	if len(blocks) > len(buf) {
+		return fmt.Errorf("write %d bytes to %s: at most %d can be written", len(blocks), e.Name(), len(buf))
+	}
+	if _, err := e.WriteAt(buf[:copy(buf, blocks)], offset); err != nil {
+		return err
+	}
+	return e.Sync()
+}
+
+// Zero implements carve.Writer, in the fastest way that guarantees zeros. Punching a hole
+// is Write Zeroes with leave to deallocate, and fails where the drive lacks that. Then
+// BLKZEROOUT has the kernel write zeros. A plain discard guarantees nothing.
+func (e writer) Zero(ctx context.Context, offset, length int64) error {
 	f, path := e.File, e.Name()
 	buf, free, err := alignedBuffer()
 	if err != nil {
@@ -114,7 +132,10 @@ func (e eraser) Zero(ctx context.Context, offset, length int64) error {
 			return fmt.Errorf("zero %s, %d bytes left: %w", path, end-offset, err)
 		}
 		n := min(chunk, end-offset)
-		err := zeroOut(f, offset, n)
+		err := unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, n)
+		if err != nil {
+			err = zeroOut(f, offset, n)
+		}
 		if errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.ENOTTY) {
 			n = min(buffer, end-offset)
 			_, err = f.WriteAt(buf[:n], offset)

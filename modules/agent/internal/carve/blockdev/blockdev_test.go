@@ -26,9 +26,9 @@ func file(t *testing.T, size int) string {
 	return path
 }
 
-func eraser(t *testing.T, path string) carve.Eraser {
+func writer(t *testing.T, path string) carve.Writer {
 	t.Helper()
-	e, err := blockdev.Host{}.Eraser(path)
+	e, err := blockdev.Host{}.Writer(path)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func eraser(t *testing.T, path string) carve.Eraser {
 
 func TestZeroTouchesItsRegionOnly(t *testing.T) {
 	path := file(t, 4*mib)
-	if err := eraser(t, path).Zero(t.Context(), mib, 2*mib+4096); err != nil {
+	if err := writer(t, path).Zero(t.Context(), mib, 2*mib+4096); err != nil {
 		t.Fatal(err)
 	}
 	got, err := os.ReadFile(path)
@@ -89,7 +89,7 @@ func TestContextEndStopsBetweenChunks(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	path := file(t, mib)
-	if err := eraser(t, path).Zero(ctx, 0, mib); !errors.Is(err, context.Canceled) {
+	if err := writer(t, path).Zero(ctx, 0, mib); !errors.Is(err, context.Canceled) {
 		t.Errorf("Zero = %v", err)
 	}
 	if _, err := (blockdev.Host{}).IsZero(ctx, path, 0, mib); !errors.Is(err, context.Canceled) {

@@ -53,8 +53,9 @@ type Drive struct {
 	backup  bool
 	pmbr    bool
 	sigs    []Signature
-	head    func() string // the first bytes, where no tool knows them
-	data    []extent      // what does not read zero, of volumes
+	head    func() string    // the first bytes, where no tool knows them
+	blocks  map[int64][]byte // what was written through a Writer, by offset
+	data    []extent         // what does not read zero, of volumes
 
 	// The kernel.
 	known    map[int]Partition
@@ -71,7 +72,7 @@ func NewDrive(serial string, size int64) *Drive {
 	d := &Drive{
 		serial: serial, name: "nvme3n1", size: size, block: 512,
 		entries: map[int]Partition{}, known: map[int]Partition{}, minors: map[int]uint32{}, minor: 1,
-		exported: map[int]bool{}, held: map[int]bool{},
+		exported: map[int]bool{}, held: map[int]bool{}, blocks: map[int64][]byte{},
 	}
 	d.runner = commandtest.New(map[string]commandtest.Program{
 		"sfdisk": d.program(d.sfdisk), "partx": d.program(d.partx),
@@ -142,15 +143,16 @@ func (d *Drive) UsesNow(device string) ([]inventory.Use, error) {
 	return out, nil
 }
 
-// Head returns the first bytes of the medium, as far as no tool knows them.
-func (d *Drive) Head(path string, n int) ([]byte, error) {
+// Read returns what a Writer wrote at the offset, or the first bytes of the drive.
+func (d *Drive) Read(path string, offset int64, n int) ([]byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if path != d.path() {
 		return nil, fmt.Errorf("open %s: no such device", path)
 	}
 	out := make([]byte, n)
-	if d.head != nil {
+	copy(out, d.blocks[offset])
+	if d.head != nil && offset == 0 {
 		copy(out, d.head())
 	}
 	return out, nil
@@ -183,20 +185,20 @@ func (d *Drive) IsZero(_ context.Context, path string, offset, length int64) (bo
 	return true, nil
 }
 
-// Eraser opens the whole drive for zeroing.
-func (d *Drive) Eraser(path string) (carve.Eraser, error) { return eraser{d, path}, nil }
+// Writer opens the whole drive for writing.
+func (d *Drive) Writer(path string) (carve.Writer, error) { return writer{d, path}, nil }
 
-type eraser struct {
+type writer struct {
 	drive *Drive
 	path  string
 }
 
-// Close implements carve.Eraser.
-func (eraser) Close() error { return nil }
+// Close implements carve.Writer.
+func (writer) Close() error { return nil }
 
-// Zero implements carve.Eraser. It counts as a call of the Runner, so that a kill can
+// Zero implements carve.Writer. It counts as a call of the Runner, so that a kill can
 // fall on it.
-func (e eraser) Zero(_ context.Context, offset, length int64) error {
+func (e writer) Zero(_ context.Context, offset, length int64) error {
 	d, path := e.drive, e.path
 	done, err := d.runner.Step()
 	if err != nil {
@@ -208,6 +210,22 @@ func (e eraser) Zero(_ context.Context, offset, length int64) error {
 		return err
 	}
 	d.punch(offset, offset+length)
+	return done()
+}
+
+// Write implements carve.Writer. It counts as a call of the Runner too.
+func (e writer) Write(offset int64, blocks []byte) error {
+	d := e.drive
+	done, err := d.runner.Step()
+	if err != nil {
+		return err
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if err := d.checkRegion(e.path, offset, int64(len(blocks))); err != nil {
+		return err
+	}
+	d.blocks[offset] = slices.Clone(blocks)
 	return done()
 }
 

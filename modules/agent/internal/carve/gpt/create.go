@@ -21,8 +21,11 @@ func (m *Manager) Create(ctx context.Context, d inventory.Drive, s carve.Slice) 
 		return carve.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
 	var v carve.Volume
-	err := m.change(ctx, d, func(ctx context.Context) (err error) {
-		v, err = m.create(ctx, d, s)
+	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
+		v, err = w.allocate(ctx, allocation{
+			choose: func(l layout) (span, error) { return chooseNew(d, l, s) },
+			commit: func(l layout, region span) (entry, error) { return m.add(ctx, d, l, s, region) },
+		})
 		return err
 	})
 	if err != nil {
@@ -31,40 +34,34 @@ func (m *Manager) Create(ctx context.Context, d inventory.Drive, s carve.Slice) 
 	return v, nil
 }
 
-func (m *Manager) create(ctx context.Context, d inventory.Drive, s carve.Slice) (carve.Volume, error) {
-	t, err := m.readProbed(ctx, d)
-	if err != nil {
-		return carve.Volume{}, err
-	}
-	e, ok := t.byUUID(s.UUID)
-	if !ok {
-		if e, err = m.add(ctx, d, t, s); err != nil {
-			return carve.Volume{}, err
+// chooseNew returns the region of a new partition: the one that is being zeroed for it, or
+// else the first gap that holds it.
+func chooseNew(d inventory.Drive, l layout, s carve.Slice) (span, error) {
+	if e, exists := l.byUUID(s.UUID); exists {
+		if !e.ours() || e.Size != s.SizeBytes {
+			return span{}, fmt.Errorf("drive %q: partition %s: %w: it has %d bytes and type %s, wanted %d bytes and type %s",
+				d.Serial, s.UUID, carve.ErrConflict, e.Size, e.Type, s.SizeBytes, TypeGUID)
 		}
+		return span{}, nil
 	}
-	if !e.ours() || e.Size != s.SizeBytes {
-		return carve.Volume{}, fmt.Errorf("drive %q: partition %s: %w: it has %d bytes and type %s, wanted %d bytes and type %s",
-			d.Serial, s.UUID, carve.ErrConflict, e.Size, e.Type, s.SizeBytes, TypeGUID)
+	start, _, err := place(d, l.table, l.taken, s.SizeBytes)
+	if begun := l.reserved[s.UUID]; begun.size() == s.SizeBytes && spans(gaps(l.table, l.taken)).within(begun).size() == begun.size() {
+		start = begun.start
 	}
-	return m.reveal(ctx, d, e)
+	return span{start, start + s.SizeBytes}, err
 }
 
-// add zeroes a free region, makes an entry for it and reads it back. The region
-// is clean before the entry exists, so an entry that a killed run left behind
-// never shows old data.
-func (m *Manager) add(ctx context.Context, d inventory.Drive, t table, s carve.Slice) (entry, error) {
-	parts, err := m.kernel.Partitions(d.Name)
-	if err != nil {
-		return entry{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+// add makes the entry of a new partition, if there is none yet, and reads it back.
+func (m *Manager) add(ctx context.Context, d inventory.Drive, l layout, s carve.Slice, region span) (entry, error) {
+	t, start := l.table, region.start
+	if e, exists := t.byUUID(s.UUID); exists {
+		return e, nil
 	}
-	start, number, err := place(d, t, parts, s.SizeBytes)
+	_, number, err := place(d, t, l.taken, s.SizeBytes)
 	if err != nil {
 		return entry{}, err
 	}
 	want := entry{Number: number, UUID: s.UUID, Type: TypeGUID, Name: s.Name, Start: start, Size: s.SizeBytes}
-	if err := m.clean(ctx, d, want); err != nil {
-		return entry{}, err
-	}
 	// The number comes first: without it sfdisk takes the lowest that the table has
 	// free, which the kernel may still use for a deleted partition.
 	script := fmt.Sprintf("%d : start=%d, size=%d, type=%s, uuid=%s, name=%q\n",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -30,7 +31,7 @@ func (m *Manager) Delete(ctx context.Context, d inventory.Drive, uuid string) er
 	if !uuidPattern.MatchString(uuid) {
 		return fmt.Errorf("drive %q: %w: partition UUID %q: must be a lower-case UUID", d.Serial, carve.ErrInvalid, uuid)
 	}
-	return m.change(ctx, d, func(ctx context.Context) error { return m.delete(ctx, d, uuid) })
+	return m.onVolume(ctx, d, uuid, func(ctx context.Context, w *work) error { return w.delete(ctx) })
 }
 
 // delete takes the partition from the kernel first: that is refused while anyone
@@ -40,60 +41,91 @@ func (m *Manager) Delete(ctx context.Context, d inventory.Drive, uuid string) er
 //
 // A drive that is slow to zero may take hours, longer than any call: the entry is
 // shrunk by what was zeroed at its end, so the table itself says what is left.
-func (m *Manager) delete(ctx context.Context, d inventory.Drive, uuid string) error {
-	t, err := m.readProbed(ctx, d)
-	if errors.Is(err, carve.ErrNotInitialised) {
-		return nil
+func (w *work) delete(ctx context.Context) error {
+	w.reserved.drop(w.drive.Serial, w.uuid)
+	var e entry
+	err := w.locked(ctx, func() (err error) {
+		e, err = w.withdraw(ctx)
+		return err
+	})
+	if err != nil || e == (entry{}) {
+		return err
 	}
+	// All of it, whatever it reads like: the next volume is another user's.
+	zeroed, err := w.zero(ctx, spans{e.span()})
 	if err != nil {
 		return err
 	}
-	e, ok := t.byUUID(uuid)
-	if !ok {
-		return nil
-	}
-	if !e.ours() {
-		return fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", d.Serial, uuid, carve.ErrForeign, e.Type, TypeGUID)
-	}
-	if err := m.hide(ctx, d, e); err != nil {
+	left := e.Size - zeroed.size()
+	if err := w.locked(ctx, func() error { return w.free(ctx, e, left) }); err != nil || left == 0 {
 		return err
 	}
-	// Open until the entry is gone, or udev would show the kernel the partition again.
-	if err := m.erasing(d, func(open carve.Eraser) error { return m.remove(ctx, d, open, t, &e) }); err != nil {
-		return err
-	}
-	after, err := m.read(ctx, d)
-	if err != nil {
-		return err
-	}
-	if !slices.Equal(after.entries, t.without(uuid)) {
-		return fmt.Errorf("drive %q: %w: after partition %s was deleted the table has %+v", d.Serial, carve.ErrDamaged, uuid, after.entries)
-	}
-	// udev may have read the table again in between and told the kernel.
-	return m.hide(ctx, d, e)
+	return &carve.ZeroingError{Serial: w.drive.Serial, Left: left}
 }
 
-// remove zeroes a partition that the kernel does not know, and takes its entry out of
-// the table. e shrinks as the entry does.
-func (m *Manager) remove(ctx context.Context, d inventory.Drive, open carve.Eraser, t table, e *entry) (err error) {
-	// All of it, whatever it reads like: the next volume is another user's.
-	for e.Size > m.step {
-		tail := entry{UUID: e.UUID, Start: e.end() - m.step, Size: m.step}
-		if err := m.erase(ctx, d, open, tail); err != nil {
-			return err
-		}
-		if t, *e, err = m.resize(ctx, d, t, *e, e.Size-m.step); err != nil {
-			return err
-		}
+// withdraw makes the kernel forget the partition and returns its entry; the zero entry when
+// there is none.
+func (w *work) withdraw(ctx context.Context) (entry, error) {
+	t, err := w.readProbed(ctx, w.drive)
+	if errors.Is(err, carve.ErrNotInitialised) {
+		return entry{}, nil
 	}
-	if err := m.erase(ctx, d, open, *e); err != nil {
+	if err != nil {
+		return entry{}, err
+	}
+	e, ok := t.byUUID(w.uuid)
+	switch {
+	case !ok:
+		return entry{}, w.recordClean(t, span{})
+	case !e.ours():
+		return entry{}, fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", w.drive.Serial, w.uuid, carve.ErrForeign, e.Type, TypeGUID)
+	}
+	return e, w.hide(ctx, w.drive, e)
+}
+
+// free takes what was zeroed out of the table: all but the first left bytes of the entry.
+func (w *work) free(ctx context.Context, e entry, left int64) error {
+	d := w.drive
+	t, err := w.read(ctx, d)
+	if err != nil {
 		return err
 	}
+	if now, _ := t.byUUID(e.UUID); now != e {
+		return fmt.Errorf("drive %q: %w: partition %+v became %+v while it was zeroed", d.Serial, carve.ErrDamaged, e, now)
+	}
+	if left > 0 {
+		if t, _, err = w.resize(ctx, d, t, e, left); err != nil {
+			return err
+		}
+		return w.recordClean(t, span{e.Start + left, e.end()})
+	}
 	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--quiet", "--delete", "--", d.Path, strconv.Itoa(e.Number))
-	if _, err := m.run.Run(ctx, cmd); err != nil {
+	if _, err := w.run.Run(ctx, cmd); err != nil {
 		return fmt.Errorf("drive %q: delete partition %s: %w", d.Serial, e.UUID, err)
 	}
-	return nil
+	after, err := w.read(ctx, d)
+	if err != nil {
+		return err
+	}
+	if !slices.Equal(after.entries, t.without(e.UUID)) {
+		return fmt.Errorf("drive %q: %w: after partition %s was deleted the table has %+v", d.Serial, carve.ErrDamaged, e.UUID, after.entries)
+	}
+	// udev may have read the table again in between and told the kernel.
+	return errors.Join(w.hide(ctx, d, e), w.recordClean(after, e.span()))
+}
+
+// recordClean adds a region to the clean map. A drive without partitions may be given back
+// and used by others, so its map keeps only what is being zeroed for a volume.
+func (w *work) recordClean(t table, region span) error {
+	stored, err := w.readMap(w.drive, t)
+	if err != nil {
+		return err
+	}
+	known := cleanMap{stored.clean.plus(region), stored.zeroed}.of(t)
+	if len(t.entries) == 0 {
+		known.clean = known.clean.within(slices.Collect(maps.Values(w.reserved.on(w.drive.Serial)))...)
+	}
+	return w.writeMap(t, stored, known)
 }
 
 // hide makes the kernel forget the partition.
@@ -138,7 +170,7 @@ func (m *Manager) checkTail(ctx context.Context, d inventory.Drive, e entry, p i
 	if p.SizeBytes <= e.Size {
 		return nil // equal, or its growth was cut off
 	}
-	blank, err := m.isBlank(ctx, d, entry{UUID: e.UUID, Start: e.end(), Size: p.SizeBytes - e.Size})
+	blank, err := m.looksBlank(ctx, d, span{e.end(), e.Start + p.SizeBytes})
 	if err != nil {
 		return err
 	}

@@ -17,19 +17,19 @@ type watched struct {
 	entries []int
 }
 
-func (w *watched) Eraser(path string) (carve.Eraser, error) {
-	open, err := w.Drive.Eraser(path)
-	return watchedEraser{open, w}, err
+func (w *watched) Writer(path string) (carve.Writer, error) {
+	open, err := w.Drive.Writer(path)
+	return watchedWriter{open, w}, err
 }
 
-type watchedEraser struct {
-	carve.Eraser
+type watchedWriter struct {
+	carve.Writer
 	drive *watched
 }
 
-func (e watchedEraser) Close() error {
+func (e watchedWriter) Close() error {
 	e.drive.entries = append(e.drive.entries, len(e.drive.Entries()))
-	return e.Eraser.Close()
+	return e.Writer.Close()
 }
 
 func TestDeleteClosesTheDriveOnceWhenTheEntryIsGone(t *testing.T) {

@@ -20,8 +20,18 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s carve.Slice, ke
 		return carve.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
 	var v carve.Volume
-	err := m.change(ctx, d, func(ctx context.Context) (err error) {
-		v, err = m.grow(ctx, d, s, kept)
+	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
+		// The table gets the new size first, and then the kernel, which takes it for an open
+		// partition too. A run that was killed in between is finished by the next call.
+		v, err = w.allocate(ctx, allocation{
+			choose: func(l layout) (span, error) { return chooseBehind(ctx, d, l, s, kept) },
+			commit: func(l layout, region span) (e entry, err error) {
+				if e, _ = l.byUUID(s.UUID); region.size() > 0 {
+					_, e, err = m.resize(ctx, d, l.table, e, s.SizeBytes)
+				}
+				return e, err
+			},
+		})
 		return err
 	})
 	if err != nil {
@@ -30,39 +40,22 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s carve.Slice, ke
 	return v, nil
 }
 
-// grow cleans the region behind the partition, then writes its new size to the
-// table, then tells the kernel, which takes it for a partition that is open too.
-// A run that was killed in between is finished by the next call, and by Create.
-func (m *Manager) grow(ctx context.Context, d inventory.Drive, s carve.Slice, kept func(context.Context) ([]carve.Slice, error)) (carve.Volume, error) {
-	t, err := m.readProbed(ctx, d)
-	if err != nil {
-		return carve.Volume{}, err
-	}
-	e, ok := t.byUUID(s.UUID)
+// chooseBehind returns the region by which the partition grows.
+func chooseBehind(ctx context.Context, d inventory.Drive, l layout, s carve.Slice, kept func(context.Context) ([]carve.Slice, error)) (span, error) {
+	e, ok := l.byUUID(s.UUID)
 	if !ok || !e.ours() {
-		return carve.Volume{}, fmt.Errorf("drive %q: %w: grow partition %s: the table has no volume of that UUID", d.Serial, carve.ErrInvalid, s.UUID)
+		return span{}, fmt.Errorf("drive %q: %w: grow partition %s: the table has no volume of that UUID", d.Serial, carve.ErrInvalid, s.UUID)
 	}
-	if e.Size < s.SizeBytes {
-		parts, err := m.kernel.Partitions(d.Name)
-		if err != nil {
-			return carve.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
-		}
-		reserved, err := kept(ctx)
-		if err != nil {
-			return carve.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
-		}
-		if err := roomBehind(d, t, parts, e, s.SizeBytes, reserved); err != nil {
-			return carve.Volume{}, err
-		}
-		behind := entry{UUID: e.UUID, Start: e.end(), Size: s.SizeBytes - e.Size}
-		if err := m.clean(ctx, d, behind); err != nil {
-			return carve.Volume{}, err
-		}
-		if _, e, err = m.resize(ctx, d, t, e, s.SizeBytes); err != nil {
-			return carve.Volume{}, err
-		}
+	if e.Size >= s.SizeBytes {
+		return span{}, nil
 	}
-	return m.reveal(ctx, d, e)
+	placed, err := kept(ctx)
+	if err != nil {
+		return span{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	// Those that are being zeroed have their region already.
+	placed = slices.DeleteFunc(slices.Clone(placed), func(p carve.Slice) bool { return l.reserved[p.UUID] != span{} })
+	return span{e.end(), e.Start + s.SizeBytes}, roomBehind(d, l.table, l.taken, e, s.SizeBytes, placed)
 }
 
 // roomBehind tells whether the partition can have that size, and what stays free

@@ -124,7 +124,7 @@ func (h *host) blank(t *testing.T, d inventory.Drive) {
 	for _, p := range parts {
 		h.forget(t, d, p)
 	}
-	open, err := h.blocks.Eraser(d.Path)
+	open, err := h.blocks.Writer(d.Path)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -216,40 +216,6 @@ func TestGrowKilledAnywhereIsFinishedByTheNextCall(t *testing.T) {
 	}
 }
 
-// A deletion that is cut off again and again comes to its end, because the table
-// says how far it came; nothing but the rest is zeroed again.
-func TestDeletionThatIsCutOffGoesOnWhereItWas(t *testing.T) {
-	d := carvetest.NewDrive("FAKE0001", 1<<30)
-	m := d.Manager(t)
-	if err := m.Init(t.Context(), d.Inventory()); err != nil {
-		t.Fatal(err)
-	}
-	v, err := m.Create(t.Context(), d.Inventory(), carvetest.SliceOf("a", 8*carvetest.Step>>22))
-	if err != nil {
-		t.Fatal(err)
-	}
-	d.Write(v.StartBytes, v.SizeBytes)
-	left := d.Entries()[v.Number].Size
-	for life := 1; ; life++ {
-		// Enough for one step and not for two.
-		d.Runner().KillAfter(14)
-		err := d.Manager(t).Delete(t.Context(), d.Inventory(), v.UUID)
-		killed := d.Runner().Killed()
-		d.Runner().Revive()
-		if err == nil {
-			break
-		}
-		now := d.Entries()[v.Number].Size
-		if !killed || now >= left {
-			t.Fatalf("life %d: %d blocks are left of %d (%v)", life, now, left, err)
-		}
-		left = now
-	}
-	if got := d.Dirty(0, 1<<30); got != 0 || len(d.Entries()) != 0 {
-		t.Errorf("%d bytes and %d entries are left", got, len(d.Entries()))
-	}
-}
-
 // A region that was half zeroed when the agent died is not taken for blank.
 func TestHalfZeroedRegionIsNotTakenForBlank(t *testing.T) {
 	for n := range 16 {

@@ -1,6 +1,6 @@
 // Package gpt cuts drives into GPT partitions with sfdisk and partx.
 //
-// What keeps it safe, with the measurements in the repository's fact sheet:
+// What keeps it safe:
 //   - a drive is changed only when blkid and wipefs show nothing but a whole
 //     table with the GUID that belongs to its serial number;
 //   - a partition is found by its unique GUID only;
@@ -9,16 +9,18 @@
 //   - sfdisk is told not to speak to the kernel, which refuses while a sibling is
 //     exported; partx tells it of one partition;
 //   - every change is read back, and what else is in the table must be unchanged;
-//   - a region is zeroed before its entry is removed, and again before a new
-//     entry is made, or one is made larger, where it does not read zero;
+//   - a region is zeroed before its entry is removed, and before an entry covers it
+//     unless the drive's clean map has it (see cleanMap);
 //   - an entry shrinks while its region is zeroed from the end to the start, so
 //     that a deletion that was cut off goes on where it was.
 package gpt
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -48,10 +50,11 @@ type Kernel interface {
 type Blocks interface {
 	Number(path string) (inventory.DevNum, error)
 	IsZero(ctx context.Context, path string, offset, length int64) (bool, error)
-	Eraser(path string) (carve.Eraser, error)
+	Read(path string, offset int64, n int) ([]byte, error)
+	Writer(path string) (carve.Writer, error)
 }
 
-// Config is what a Manager needs. All fields but Wait and Step are required.
+// Config is what a Manager needs. All fields but Wait, Step and Patience are required.
 type Config struct {
 	Runner command.Runner
 	Prober Prober
@@ -59,14 +62,18 @@ type Config struct {
 	Blocks Blocks
 	// Wait sleeps for d or until ctx ends; nil means a timer.
 	Wait func(ctx context.Context, d time.Duration) error
-	// Step is how many bytes of a volume are zeroed between two records of how far
-	// its deletion has come, a multiple of capacity.Unit; 0 means 64 GiB.
+	// Step is how many bytes are zeroed between two looks at the clock, a multiple of
+	// capacity.Unit; 0 means 1 GiB.
 	Step int64
+	// Patience is how long a call zeroes before it records its progress and returns; 0
+	// means 10 seconds.
+	Patience time.Duration
 }
 
-// defaultStep costs two starts of a program per 64 GiB, and at most some minutes
-// of zeroing when a deletion is cut off.
-const defaultStep = 64 << 30
+const (
+	defaultStep     = 1 << 30
+	defaultPatience = 10 * time.Second
+)
 
 // Manager is a carve.VolumeManager for GPT partitions.
 type Manager struct {
@@ -76,7 +83,11 @@ type Manager struct {
 	blocks Blocks
 	wait   func(context.Context, time.Duration) error
 	step   int64
-	locks  *devicelock.Locks
+
+	patience time.Duration
+	// locks are those of drives, by serial number; volumes those of single volumes.
+	locks, volumes *devicelock.Locks
+	reserved       reservations
 
 	mu      sync.Mutex
 	changes map[string]uint64
@@ -102,7 +113,8 @@ func New(c Config) (*Manager, error) {
 	}
 	return &Manager{
 		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, wait: wait, step: step,
-		locks: devicelock.New("drive"), changes: map[string]uint64{},
+		patience: cmp.Or(c.Patience, defaultPatience),
+		locks:    devicelock.New("drive"), volumes: devicelock.New("volume of drive"), changes: map[string]uint64{},
 	}, nil
 }
 
@@ -122,10 +134,13 @@ func (m *Manager) Init(ctx context.Context, d inventory.Drive) error {
 	if err := checkDrive(d); err != nil {
 		return err
 	}
-	return m.change(ctx, d, func(ctx context.Context) error { return m.init(ctx, d) })
+	return m.onVolume(ctx, d, "", func(ctx context.Context, w *work) error {
+		return w.locked(ctx, func() error { return w.init(ctx) })
+	})
 }
 
-func (m *Manager) init(ctx context.Context, d inventory.Drive) error {
+func (w *work) init(ctx context.Context) error {
+	m, d := w.Manager, w.drive
 	found := m.prober.Probe(ctx, d)
 	switch found.Verdict {
 	case media.Distort:
@@ -140,6 +155,14 @@ func (m *Manager) init(ctx context.Context, d inventory.Drive) error {
 	}
 	if len(uses) > 0 {
 		return fmt.Errorf("drive %q: %w: %s", d.Serial, carve.ErrBusy, uses[0])
+	}
+	// A map may be left from before the drive was wiped and used by somebody else.
+	stale, err := m.readMap(d, table{})
+	if err != nil {
+		return err
+	}
+	if err := w.writeMap(table{}, stale, cleanMap{}); err != nil {
+		return err
 	}
 	// An unknown old signature is never wiped: there is none, and never means never.
 	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--wipe", "never", "--quiet", "--", d.Path).
@@ -183,11 +206,16 @@ func (m *Manager) List(ctx context.Context, d inventory.Drive) ([]carve.Volume, 
 		if err != nil {
 			return fmt.Errorf("drive %q: %w", d.Serial, err)
 		}
+		known, err := m.readMap(d, t)
+		if err != nil {
+			return err
+		}
 		for _, e := range t.entries {
 			if !e.ours() {
 				continue
 			}
 			v := e.volume()
+			v.Zeroed = slices.Contains(known.zeroed, e.UUID)
 			if p, ok := find(parts, e); ok {
 				v.DevicePath, v.Dev = p.Path, p.Dev
 			}

@@ -9,11 +9,6 @@ import (
 	"github.com/distort-io/distort/modules/api/capacity"
 )
 
-// span is a region in bytes, end excluded.
-type span struct{ start, end int64 }
-
-func (s span) size() int64 { return s.end - s.start }
-
 // gaps are the free regions between multiples of capacity.Unit, by start. What
 // the kernel still knows counts as taken even when the table does not have it any
 // more: somebody may have it open.

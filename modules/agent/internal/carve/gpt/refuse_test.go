@@ -99,19 +99,19 @@ type sideEffect struct {
 	on func()
 }
 
-func (s sideEffect) Eraser(path string) (carve.Eraser, error) {
-	open, err := s.Drive.Eraser(path)
+func (s sideEffect) Writer(path string) (carve.Writer, error) {
+	open, err := s.Drive.Writer(path)
 	return eraseAnd{open, s.on}, err
 }
 
 type eraseAnd struct {
-	carve.Eraser
+	carve.Writer
 	on func()
 }
 
 func (e eraseAnd) Zero(ctx context.Context, offset, length int64) error {
 	defer e.on()
-	return e.Eraser.Zero(ctx, offset, length)
+	return e.Writer.Zero(ctx, offset, length)
 }
 
 func TestZeroingThatDoesNotTakeIsNoticed(t *testing.T) {
@@ -284,10 +284,10 @@ func TestChangeThatTouchesASiblingIsNoticed(t *testing.T) {
 	}
 }
 
-func TestOldDataIsFoundAtHeadMiddleAndTail(t *testing.T) {
+func TestOldDataIsZeroedWhereverItIs(t *testing.T) {
 	const units = 25
 	slice := carvetest.SliceOf("a", units)
-	for name, at := range map[string]int64{"head": 0, "middle": slice.SizeBytes / 2, "tail": slice.SizeBytes - 4096} {
+	for name, at := range map[string]int64{"head": 0, "middle": slice.SizeBytes / 2, "tail": slice.SizeBytes - 4096, "between samples": slice.SizeBytes / 4} {
 		d := carvetest.NewDrive("FAKE0001", 1<<30)
 		m := d.Manager(t)
 		if err := m.Init(t.Context(), d.Inventory()); err != nil {

@@ -14,7 +14,7 @@ func (m *Manager) Survey(ctx context.Context, d inventory.Drive, blank bool) (ca
 		return carve.Survey{}, err
 	}
 	if blank {
-		return carve.Survey{LargestFree: largest(gaps(empty(d), nil))}, nil
+		return carve.Survey{LargestFree: largest(gaps(empty(d), nil)), Entries: maxEntries}, nil
 	}
 	parts, err := m.kernel.Partitions(d.Name)
 	if err != nil {
@@ -24,16 +24,13 @@ func (m *Manager) Survey(ctx context.Context, d inventory.Drive, blank bool) (ca
 	if err != nil {
 		return carve.Survey{}, err
 	}
-	s := carve.Survey{LargestFree: largest(gaps(t, parts))}
+	s := carve.Survey{LargestFree: largest(gaps(t, parts)), Entries: maxEntries}
 	for _, e := range t.entries {
 		if e.ours() {
 			s.Volumes = append(s.Volumes, e.volume())
 			continue
 		}
 		s.Others = append(s.Others, fmt.Sprintf("number %d, UUID %s, type %s, name %q", e.Number, e.UUID, e.Type, e.Name))
-	}
-	if len(t.entries) >= maxEntries {
-		s.LargestFree = 0
 	}
 	return s, nil
 }
@@ -51,15 +48,8 @@ func (m *Manager) Changes(serial string) uint64 {
 	return m.changes[serial]
 }
 
-// change runs one change of a drive while nothing else changes it, and counts it
-// whatever came of it.
-func (m *Manager) change(ctx context.Context, d inventory.Drive, run func(context.Context) error) error {
-	return m.locks.Do(ctx, d.Serial, func(ctx context.Context) error {
-		defer func() {
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			m.changes[d.Serial]++
-		}()
-		return run(ctx)
-	})
+func (m *Manager) count(serial string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.changes[serial]++
 }

@@ -35,6 +35,8 @@ type entry struct {
 
 func (e entry) end() int64 { return e.Start + e.Size }
 
+func (e entry) span() span { return span{e.Start, e.end()} }
+
 func (e entry) ours() bool { return e.Type == TypeGUID }
 
 func (e entry) volume() carve.Volume {
