@@ -211,6 +211,7 @@ func (r *Reader) scanController(s *scan, name string) {
 		return
 	}
 	serial, err := readAttr(dir, "serial")
+	serial = strings.TrimLeft(serial, " ") // some drives pad on the left
 	if err != nil || !validSerial(serial) {
 		s.degrade(Problem{Source: SourceNVMe, Subject: name + " at PCI " + address,
 			Message: fmt.Sprintf("serial number %q cannot be used: it must be 1 to 20 printable ASCII characters (%v)", serial, err)})

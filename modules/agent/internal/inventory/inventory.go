@@ -45,6 +45,9 @@ type Config struct {
 	TCPInterface string
 	// TCPAddresses are the node's own addresses, used when TCPInterface is empty.
 	TCPAddresses []string
+	// RDMAInterfaces, RDMANetworks and TCPNetworks narrow the portals to those on one of these
+	// network interfaces, and in one of these CIDRs. An empty list allows all.
+	RDMAInterfaces, RDMANetworks, TCPNetworks []string
 	// Addresses answers which addresses an interface has; nil means the host's.
 	Addresses Addresses
 }
@@ -55,6 +58,8 @@ type Reader struct {
 	deny  map[string]bool
 	tcp   tcpSource
 	addrs Addresses
+
+	rdmaFilter, tcpFilter portalFilter
 
 	node          string
 	blockDevices  []string
@@ -83,6 +88,14 @@ func New(c Config) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	rdmaFilter, err := parsePortalFilter("RDMA", c.RDMAInterfaces, c.RDMANetworks)
+	if err != nil {
+		return nil, err
+	}
+	tcpFilter, err := parsePortalFilter("TCP", nil, c.TCPNetworks)
+	if err != nil {
+		return nil, err
+	}
 	addrs := c.Addresses
 	if addrs == nil {
 		addrs = HostAddresses{}
@@ -99,7 +112,7 @@ func New(c Config) (*Reader, error) {
 		c.DeviceNumber = deviceNumber
 	}
 	return &Reader{
-		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs,
+		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs, rdmaFilter: rdmaFilter, tcpFilter: tcpFilter,
 		node: c.NodeName, blockDevices: c.BlockDevices, deviceNumber: c.DeviceNumber, virtioSerials: &serialCache{byDir: map[string]cachedSerial{}},
 	}, nil
 }

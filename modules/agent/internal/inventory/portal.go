@@ -38,12 +38,15 @@ type PortalScan struct {
 	Complete bool
 }
 
-// Portals reads the addresses for targets: every active RDMA port with a usable
-// address, and TCP as configured.
+// Portals reads the addresses for targets: those of every active RDMA port, and TCP as
+// configured, as far as the administrator's choice allows them.
 func (r *Reader) Portals(ctx context.Context) PortalScan {
 	s := &portalScan{PortalScan{Complete: true}}
 	r.scanRDMA(ctx, s)
+	s.narrow(0, SourceRDMA, r.rdmaFilter)
+	rdma := len(s.Portals)
 	r.scanTCP(s)
+	s.narrow(rdma, SourceAddresses, r.tcpFilter)
 	slices.SortFunc(s.Portals, comparePortals)
 	s.Portals = slices.CompactFunc(s.Portals, func(a, b Portal) bool { return a.Fabric == b.Fabric && a.Address == b.Address })
 	return s.PortalScan
