@@ -26,6 +26,8 @@ type sight struct {
 	// not there; audited tells whether all pools were compared.
 	strangers, missing []string
 	audited            bool
+	// skew says how the versions of ZFS's programs and module differ; empty when they match.
+	skew string
 	// awaited: a volume waits for a sample of a later generation than is published.
 	awaited bool
 }
@@ -67,6 +69,11 @@ func (r *Reporter) look(ctx context.Context, n *v1alpha1.StorageNode) (*sight, e
 	if err != nil {
 		no(v1alpha1.ReasonDiscoveryFailed, "%v", err)
 		return s, nil
+	}
+	if v, err := r.ZFS.Versions(ctx); err != nil {
+		s.skew = err.Error()
+	} else if !v.Match() {
+		s.skew = fmt.Sprintf("the agent's zfs and zpool are %s and the node's module is %s; use an agent image of the module's release series", v.Programs, v.Module)
 	}
 	if err := zfs.Authorize(declared(n), slices.DeleteFunc(slices.Clone(pools), func(p zfs.Pool) bool { return !p.Online() })); err != nil {
 		no(v1alpha1.ReasonPoolIdentityMismatch, "%s", described(err, pools))
@@ -201,7 +208,7 @@ func (r *Reporter) audit(ctx context.Context, s *sight, p zfs.Pool, sample zfs.S
 		}
 	}
 	for _, v := range after {
-		still[string(v.UID)] = v.DeletionTimestamp.IsZero() && !v.IsImported() // the sample has only what DISTORT made
+		still[string(v.UID)] = !v1alpha1.Deleting(&v) && !v.IsImported() // the sample has only what DISTORT made
 	}
 	for _, v := range sample.Volumes {
 		there[v.GUID] = true

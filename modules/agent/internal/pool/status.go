@@ -31,6 +31,14 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *sight) v1alpha1.Storage
 		c.Message = c.Message[:maxMessage]
 	}
 	meta.SetStatusCondition(&st.Conditions, c)
+	if s.skew == "" {
+		meta.RemoveStatusCondition(&st.Conditions, v1alpha1.ConditionZFSCompatible)
+	} else {
+		meta.SetStatusCondition(&st.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionZFSCompatible, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonVersionsDiffer,
+			Message: s.skew, ObservedGeneration: have.Generation,
+		})
+	}
 	if s.audited {
 		c := audit.Condition(v1alpha1.ConditionAudited, s.strangers, s.missing)
 		c.ObservedGeneration = have.Generation

@@ -20,6 +20,7 @@ package zfs
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/distort-io/distort/modules/agent/internal/command"
@@ -79,6 +80,8 @@ type Manager struct {
 	wait    func(context.Context, time.Duration) error
 	// pools are locked by their GUID, vdevs and zvols by their path.
 	pools, opens *devicelock.Locks
+	// versions is nil until they were read.
+	versions atomic.Pointer[Versions]
 }
 
 // New returns a Manager.

@@ -1,6 +1,7 @@
 package zfstest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"regexp"
@@ -20,6 +21,8 @@ func (h *Host) zfs(_ context.Context, args []string, stdin string) (stdout, stde
 	switch args[0] {
 	case "list":
 		return finish(h.list(args[1:]))
+	case "version":
+		return finish("zfs-"+version+"\nzfs-kmod-"+cmp.Or(h.module, version)+"\n", nil)
 	case "get":
 		return finish(h.get(args[1:]))
 	case "create":

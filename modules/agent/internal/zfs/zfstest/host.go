@@ -27,6 +27,8 @@ type Host struct {
 	made   int
 	// late is how many lookups of a new zvol find no link yet.
 	late int
+	// module is the version of the kernel's module; empty is that of the programs.
+	module string
 }
 
 var (
@@ -66,6 +68,16 @@ func NewHost() *Host {
 	h := &Host{pools: map[string]*pool{}}
 	h.runner = commandtest.New(map[string]commandtest.Program{"zfs": h.zfs, "zpool": h.zpool})
 	return h
+}
+
+// version is what `zfs version` prints for the programs and for the module of Debian 12's backport.
+const version = "2.3.2-2~bpo12+2"
+
+// LoadModule gives the kernel's module another version than the programs have.
+func (h *Host) LoadModule(version string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.module = version
 }
 
 // Runner runs the programs, and can be killed at any of them.
