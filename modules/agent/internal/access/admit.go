@@ -41,6 +41,7 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	}
 	r.trace(a, began, f)
 	r.tell(a, f)
+	volume.ReportRetained(r.Recorder, a, a.Status.Conditions)
 	return r.next(f)
 }
 
@@ -70,7 +71,7 @@ func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 		return &failure{v1alpha1.ReasonGrantFailed, needsPerson, err}
 	case err != nil:
 		return &failure{v1alpha1.ReasonGrantFailed, tryAgain, err}
-	case !slices.Contains(outcome.Hosts, a.Spec.HostNQN):
+	case !slices.Contains(outcome.Hosts, volume.HostOf(p, a).NQN):
 		return &failure{v1alpha1.ReasonGrantFailed, waitForEvent, errOutdated}
 	}
 	if len(outcome.Changes) > 0 {
@@ -90,7 +91,7 @@ func refuse(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) *failure {
 	if rule := volume.Inadmissible(p, a); rule != "" {
 		return &failure{v1alpha1.ReasonGrantFailed, needsPerson, errors.New(rule)}
 	}
-	if !p.GetDeletionTimestamp().IsZero() {
+	if v1alpha1.Deleting(p) {
 		return &failure{v1alpha1.ReasonVolumeNotExported, waitForEvent, errors.New("the volume is being deleted")}
 	}
 	if c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionExported); c == nil {

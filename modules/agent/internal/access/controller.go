@@ -37,8 +37,8 @@ type Reconciler struct {
 	// cached one: an attachment is often made within a moment of the export. Nil: there is
 	// only the cache.
 	Latest func(v1alpha1.Slice) v1alpha1.Slice
-	// Restored is closed when the exports were restored (volume.Restore); nothing is
-	// done before. Nil: there is nothing to wait for.
+	// Restored is closed when the exports were restored (volume.Restore); nobody is
+	// admitted before. Nil: there is nothing to wait for.
 	Restored <-chan struct{}
 	// Delay is how long to wait for something outside Kubernetes; nil means 30 to 60
 	// seconds, at random.
@@ -59,11 +59,13 @@ func (r *Reconciler) validate() error {
 	return nil
 }
 
-// Reconcile implements reconcile.Reconciler.
+// Reconcile implements reconcile.Reconciler for attachments in any state.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	if err := volume.Await(ctx, r.Restored); err != nil {
-		return ctrl.Result{}, err
-	}
+	return r.reconcile(ctx, req, func(client.Object) bool { return true })
+}
+
+// reconcile leaves an attachment that is not chosen to the other queue.
+func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request, chosen func(client.Object) bool) (ctrl.Result, error) {
 	a := &v1alpha1.NVMeVolumeAttachment{}
 	switch err := r.Client.Get(ctx, req.NamespacedName, a); {
 	case apierrors.IsNotFound(err):
@@ -75,19 +77,24 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if a.Spec.TargetNode != r.NodeName {
 		return ctrl.Result{}, nil
 	}
-	a = r.written.Latest(a)
+	if a = r.written.Latest(a); !chosen(a) {
+		return ctrl.Result{}, nil
+	}
 	ctx = telemetry.Log(ctx, a, "volume", a.Spec.VolumeRef.Name, "host", a.Spec.NodeID, "attachmentID", a.Spec.AttachmentID)
 	held := controllerutil.ContainsFinalizer(a, v1alpha1.AccessFinalizer)
 	switch {
-	case !a.DeletionTimestamp.IsZero() && !held:
+	case v1alpha1.Deleting(a) && !held:
 		return ctrl.Result{}, nil
-	case !a.DeletionTimestamp.IsZero():
+	case v1alpha1.Deleting(a):
 		return retryConflict(r.revoke(ctx, a))
 	case !held:
 		// Its change wakes us: nobody is admitted whom we could not fence.
 		changed := a.DeepCopy()
 		controllerutil.AddFinalizer(changed, v1alpha1.AccessFinalizer)
 		return retryConflict(ctrl.Result{}, r.patch(ctx, a, changed, "add finalizer to"))
+	}
+	if err := volume.Await(ctx, r.Restored); err != nil {
+		return ctrl.Result{}, err
 	}
 	return retryConflict(r.admit(ctx, a))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/metrics"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
+	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -33,12 +34,12 @@ func (r *Reconciler) revoke(ctx context.Context, a *v1alpha1.NVMeVolumeAttachmen
 			if errors.Is(err, export.ErrUnsupported) {
 				f.remedy = needsPerson
 			}
-			if _, err := r.write(ctx, a, revocation(a, r.NodeName, nil, f)); err != nil {
+			if _, err := r.write(ctx, a, revocation(a, p, r.NodeName, nil, f)); err != nil {
 				return ctrl.Result{}, err
 			}
 			return r.next(f)
 		}
-		st := revocation(a, r.NodeName, evidence, nil)
+		st := revocation(a, p, r.NodeName, evidence, nil)
 		if a, err = r.write(ctx, a, st); err != nil {
 			return ctrl.Result{}, err
 		}
@@ -62,7 +63,7 @@ func (r *Reconciler) fence(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
 	started := time.Now()
-	evidence, err := r.Exporter.Revoke(ctx, a.Spec.VolumeRef.UID, backend, a.Spec.HostNQN)
+	evidence, err := r.Exporter.Revoke(ctx, a.Spec.VolumeRef.UID, backend, volume.HostOf(p, a))
 	metrics.Fenced(started, err)
 	r.Tracer.Did(telemetry.Work{Name: "revoke", Object: a, Phase: tracing.End, Began: started, Err: err, Place: r.NodeName, Changes: observations(evidence)})
 	if err == nil {

@@ -20,8 +20,13 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// concurrency is how many attachments are worked on at once.
-const concurrency = 16
+// How many attachments are worked on at once. Fences have a queue of their own, so that they
+// wait for no admission, and many workers, because each one on a drive that hangs takes
+// targetTimeout.
+const (
+	admitConcurrency = 16
+	fenceConcurrency = 256
+)
 
 // SetupWithManager registers the reconciler.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
@@ -31,13 +36,27 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := r.validate(); err != nil {
 		return err
 	}
+	deleting := func(o client.Object) bool { return v1alpha1.Deleting(o) }
+	live := func(o client.Object) bool { return !deleting(o) }
+	err := ctrl.NewControllerManagedBy(mgr).
+		Named("fence").
+		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(predicate.NewPredicateFuncs(deleting), attachmentChanged())).
+		WithOptions(controller.Options{MaxConcurrentReconciles: fenceConcurrency, RateLimiter: backoff.New()}).
+		Complete(r.only(deleting))
+	if err != nil {
+		return err
+	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("access").
 		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(attachmentChanged())).
 		Watches(&v1alpha1.NVMePartition{}, handler.EnqueueRequestsFromMapFunc(r.ofVolume), builder.WithPredicates(exportChanged())).
 		Watches(&v1alpha1.Volume{}, handler.EnqueueRequestsFromMapFunc(r.ofVolume), builder.WithPredicates(exportChanged())).
-		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, RateLimiter: backoff.New()}).
-		Complete(r)
+		WithOptions(controller.Options{MaxConcurrentReconciles: admitConcurrency, RateLimiter: backoff.New()}).
+		Complete(r.only(live))
+}
+
+func (r *Reconciler) only(chosen func(client.Object) bool) reconcile.Func {
+	return func(ctx context.Context, req ctrl.Request) (ctrl.Result, error) { return r.reconcile(ctx, req, chosen) }
 }
 
 // attachmentChanged leaves out our own status patches. A deletion raises the
@@ -46,6 +65,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 func attachmentChanged() predicate.Predicate {
 	return predicate.Or(
 		predicate.GenerationChangedPredicate{},
+		volume.DeletionChanged(),
 		predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 			before, after := e.ObjectOld.(*v1alpha1.NVMeVolumeAttachment), e.ObjectNew.(*v1alpha1.NVMeVolumeAttachment)
 			return !equality.Semantic.DeepEqual(before.Finalizers, after.Finalizers) ||
@@ -66,7 +86,7 @@ func exportChanged() predicate.Predicate {
 		before, after := e.ObjectOld.(v1alpha1.Slice), e.ObjectNew.(v1alpha1.Slice)
 		return meta.IsStatusConditionTrue(before.GetConditions(), v1alpha1.ConditionExported) !=
 			meta.IsStatusConditionTrue(after.GetConditions(), v1alpha1.ConditionExported) ||
-			before.GetDeletionTimestamp().IsZero() != after.GetDeletionTimestamp().IsZero()
+			v1alpha1.Deleting(before) != v1alpha1.Deleting(after)
 	}}
 }
 

@@ -7,6 +7,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/volume"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -46,11 +48,25 @@ func shorten(s string, limit int) string {
 	return s
 }
 
+// answer is what every status begins with. The NQNs go with the first one; see volume.HostOf.
+func answer(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) v1alpha1.NVMeVolumeAttachmentStatus {
+	st := *a.Status.DeepCopy()
+	st.ObservedAttachmentID = a.Spec.AttachmentID
+	host := volume.HostOf(p, a)
+	if host.NQN != a.Spec.HostNQN {
+		st.HostNQN = host.NQN
+	}
+	if host.Dedicated {
+		st.SubsystemNQN = identity.AttachmentNQN(identity.VolumeNQN(identity.ExternalID(string(a.Spec.VolumeRef.UID))), host.NQN)
+	}
+	volume.SetRetained(a, &st.Conditions)
+	return st
+}
+
 // admission is the status after admit; nil is success. The volume's format record
 // goes with it, for the node that is about to stage the volume.
 func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, f *failure) v1alpha1.NVMeVolumeAttachmentStatus {
-	st := *a.Status.DeepCopy()
-	st.ObservedAttachmentID = a.Spec.AttachmentID
+	st := answer(a, p)
 	if f != nil {
 		setReady(a, &st, metav1.ConditionFalse, f.reason, f.Error())
 		return st
@@ -64,9 +80,8 @@ func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, f *failure) v
 
 // revocation is the status of a deleting attachment: with its evidence, or with
 // what is missing.
-func revocation(a *v1alpha1.NVMeVolumeAttachment, node string, evidence []export.Evidence, f *failure) v1alpha1.NVMeVolumeAttachmentStatus {
-	st := *a.Status.DeepCopy()
-	st.ObservedAttachmentID = a.Spec.AttachmentID
+func revocation(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, node string, evidence []export.Evidence, f *failure) v1alpha1.NVMeVolumeAttachmentStatus {
+	st := answer(a, p)
 	if f != nil {
 		setReady(a, &st, metav1.ConditionFalse, f.reason, f.Error())
 		return st

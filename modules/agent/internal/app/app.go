@@ -182,7 +182,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 		node.exports[host.NFS.Name()], portals = host.NFS, volume.WithNFS(portals, host.NFS)
 	}
 	exporter := volume.NewExporter(mgr.GetClient(), node.exports, portals, node.hardware)
-	restore := volume.NewRestore(exporter, finders)
+	restore := volume.NewRestore(exporter, finders, host.Placeholders)
 	delay := jitter.HalfToFull(o.CheckInterval)
 	check := volume.NewCheck(mgr.GetClient(), volume.NewVerifier(exporter, finders), delay, audited)
 	for _, runnable := range []manager.Runnable{restore, check, gate.Watch(mgr.GetCache())} {

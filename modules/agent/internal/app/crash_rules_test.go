@@ -183,7 +183,7 @@ func (w *world) unfinished() []string {
 		case len(s.Namespaces) != 1 || !s.Namespaces[0].Enabled || s.Namespaces[0].UUID.String() != identity.NamespaceUUID(string(p.UID)) || s.AllowAnyHost:
 			say("%s is exported as %+v", p.Name, s)
 		default:
-			if want := volume.Hosts(p, ofVolume(p, attachments)); !slices.Equal(want, s.AllowedHosts) {
+			if want, _ := volume.Hosts(p, ofVolume(p, attachments)); !slices.Equal(want, s.AllowedHosts) {
 				say("%s admits %v, want %v", p.Name, s.AllowedHosts, want)
 			}
 		}
@@ -211,7 +211,7 @@ func (w *world) unfinished() []string {
 		case !w.contained(v):
 			say("%s is accounted with generation %d, which no sample has reached", v.Name, v.Status.AccountedGeneration)
 		default:
-			if want := volume.Hosts(v, ofVolume(v, attachments)); !slices.Equal(want, s.AllowedHosts) {
+			if want, _ := volume.Hosts(v, ofVolume(v, attachments)); !slices.Equal(want, s.AllowedHosts) {
 				say("%s admits %v, want %v", v.Name, s.AllowedHosts, want)
 			}
 		}

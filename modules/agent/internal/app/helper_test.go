@@ -48,7 +48,7 @@ func TestHelperAgent(t *testing.T) {
 	config.QPS, config.Burst = o.KubeAPIQPS, o.KubeAPIBurst
 	node := volumetest.NewNode(o.NodeName, os.Getenv("DISTORT_HELPER_SERIAL"), driveSize)
 	process := node.Boot(t, nil)
-	host := app.Host{Hardware: node, Media: media.NewProber(node.Drive.Runner(), node, node.Drive), Manager: process.Manager, ZFS: process.ZFS, Target: process.Target}
+	host := app.Host{Hardware: node, Media: media.NewProber(node.Drive.Runner(), node, node.Drive), Manager: process.Manager, ZFS: process.ZFS, Target: process.Target, Placeholders: node.Placeholders()}
 	if drives := os.Getenv("DISTORT_HELPER_DRIVES"); drives != "" {
 		count, err := strconv.Atoi(drives)
 		if err != nil {

@@ -14,13 +14,15 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/carve/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/carve/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/command"
+	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/media"
 	"github.com/distort-io/distort/modules/agent/internal/nfs"
+	"github.com/distort-io/distort/modules/agent/internal/placeholder"
 	"github.com/distort-io/distort/modules/agent/internal/report"
+	"github.com/distort-io/distort/modules/agent/internal/udev"
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/agent/internal/zfs"
-	"github.com/distort-io/distort/modules/nvmeof"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
 
@@ -37,7 +39,9 @@ type Host struct {
 	Media    report.Prober
 	Manager  carve.VolumeManager
 	ZFS      *zfs.Manager
-	Target   nvmeof.Target
+	Target   export.KernelTarget
+	// Placeholders stand in for missing devices.
+	Placeholders volume.Placeholders
 	// SPDK and NFS are nil on a node without them.
 	SPDK *SPDK
 	NFS  *nfs.Server
@@ -56,6 +60,7 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	reader, err := inventory.New(inventory.Config{
 		Roots: inventory.Roots{Sys: o.SysfsRoot, Proc: o.ProcfsRoot, Dev: o.DevRoot},
 		Deny:  o.DeviceDeny, TCPInterface: o.TCPInterface, TCPAddresses: o.TCPAddresses,
+		RDMAInterfaces: o.RDMAInterfaces, RDMANetworks: o.RDMANetworks, TCPNetworks: o.TCPNetworks,
 		BlockDevices: o.BlockDevices, NodeName: o.NodeName,
 	})
 	if err != nil {
@@ -76,6 +81,17 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		return Host{}, err
 	}
 	host := Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
+	host.Placeholders = placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
+	if err := checkKernel(ctx, o, target); err != nil && (o.NFS || withSPDK != nil) {
+		logger.Error(err, "volumes of the kernel target cannot be exported")
+	} else if err != nil {
+		return Host{}, err
+	}
+	if o.UdevRulesDir != "" {
+		if err := udev.Install(o.UdevRulesDir); err != nil {
+			return Host{}, fmt.Errorf("--udev-rules-dir %s: %w", o.UdevRulesDir, err)
+		}
+	}
 	if o.NFS {
 		node, err := nfs.OpenHost(run, o.ProcfsRoot)
 		if err != nil {

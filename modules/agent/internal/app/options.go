@@ -45,6 +45,10 @@ type Options struct {
 	// means TCPAddresses.
 	TCPInterface string
 	TCPAddresses []string
+	// RDMAInterfaces, RDMANetworks and TCPNetworks narrow the addresses that targets listen on.
+	RDMAInterfaces, RDMANetworks, TCPNetworks []string
+	// UdevRulesDir is where the udev rules for volumes are installed; empty installs none.
+	UdevRulesDir string
 	// TCPPort and RDMAPort are the ports of the targets.
 	TCPPort, RDMAPort int32
 	// DeviceDeny lists drives that are never touched, by serial number or PCI address.
@@ -81,7 +85,7 @@ type SPDKOptions struct {
 
 // modules are the kernel modules of the targets.
 func (o Options) modules() []string {
-	all := []string{"nvmet", "nvmet-tcp", "nvmet-rdma"}
+	all := []string{"nvmet", "nvmet-tcp", "nvmet-rdma", "loop"}
 	if o.SPDK.Socket != "" {
 		all = append(all, pci.VFIO, pci.UIO)
 	}
@@ -99,6 +103,7 @@ func Defaults(getenv func(string) string) Options {
 		NodeName: getenv("NODE_NAME"), Namespace: getenv("POD_NAMESPACE"), KubeAPIQPS: 50, KubeAPIBurst: 100,
 		ConfigfsRoot: "/sys/kernel/config", SysfsRoot: "/sys", ProcfsRoot: "/proc", DevRoot: "/dev",
 		TCPPort: 4420, RDMAPort: 4421, ScanInterval: time.Minute, CheckInterval: time.Minute,
+		UdevRulesDir:           getenv("DISTORT_UDEV_RULES_DIR"),
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
 		SPDK: SPDKOptions{
 			Socket: getenv("DISTORT_SPDK_SOCKET"), Target: getenv("DISTORT_SPDK_TARGET"),
@@ -127,10 +132,14 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.SysfsRoot, "sysfs-root", o.SysfsRoot, "where the host's sysfs is mounted")
 	flags.StringVar(&o.ProcfsRoot, "procfs-root", o.ProcfsRoot, "where the host's procfs is mounted: its process 1 has the host's mounts")
 	flags.StringVar(&o.DevRoot, "dev-root", o.DevRoot, "where the host's device nodes are; the kernel must know them under this path")
-	flags.BoolVar(&o.LoadModules, "load-modules", o.LoadModules, "load nvmet, nvmet-tcp and nvmet-rdma with modprobe at the start")
+	flags.BoolVar(&o.LoadModules, "load-modules", o.LoadModules, "load nvmet, nvmet-tcp, nvmet-rdma and loop with modprobe at the start")
 	flags.BoolVar(&o.NFS, "nfs", o.NFS, "export datasets through the NFS server of the node, with its exportfs and mount")
 	flags.StringVar(&o.TCPInterface, "tcp-interface", o.TCPInterface, "network interface whose addresses NVMe/TCP targets listen on")
 	flags.StringSliceVar(&o.TCPAddresses, "tcp-address", o.TCPAddresses, "address that NVMe/TCP targets listen on, instead of --tcp-interface; may be given again (NODE_IP)")
+	flags.StringSliceVar(&o.TCPNetworks, "tcp-cidr", o.TCPNetworks, "NVMe/TCP targets listen only on addresses in this network; may be given again")
+	flags.StringSliceVar(&o.RDMAInterfaces, "rdma-interface", o.RDMAInterfaces, "NVMe/RDMA targets listen only on addresses of this network interface; may be given again")
+	flags.StringSliceVar(&o.RDMANetworks, "rdma-cidr", o.RDMANetworks, "NVMe/RDMA targets listen only on addresses in this network; may be given again")
+	flags.StringVar(&o.UdevRulesDir, "udev-rules-dir", o.UdevRulesDir, "where the host's /etc/udev/rules.d is mounted, for rules that keep the host from activating what is inside volumes (DISTORT_UDEV_RULES_DIR)")
 	flags.Int32Var(&o.TCPPort, "tcp-port", o.TCPPort, "port of NVMe/TCP targets")
 	flags.Int32Var(&o.RDMAPort, "rdma-port", o.RDMAPort, "port of NVMe/RDMA targets")
 	flags.StringSliceVar(&o.DeviceDeny, "device-deny", o.DeviceDeny, "drive that is never touched, by serial number or PCI address; may be given again")

@@ -57,7 +57,7 @@ func (w *world) zfs(args ...string) {
 func (w *world) changing(from int) []string {
 	var out []string
 	for _, c := range w.node.Pools.Runner().Calls()[from:] {
-		if c.Name == "zfs" && c.Args[0] != "get" {
+		if c.Name == "zfs" && c.Args[0] != "get" && c.Args[0] != "version" {
 			out = append(out, c.String())
 		}
 	}

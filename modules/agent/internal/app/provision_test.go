@@ -39,9 +39,12 @@ func provisionCarvesExportsAndWritesOnce(t *testing.T, on site) {
 	want := v1alpha1.NVMePartitionStatus{
 		State: v1alpha1.PartitionExported, ExternalID: identity.ExternalID(uid),
 		VolumeHandle: "partition:distort-system:pvc-1:" + uid, AllocatedCapacity: sliceSize,
-		Backend: w.backendIdentity(p), Zeroed: w.node.Backend() == v1alpha1.BackendSPDK,
+		Backend: w.backendIdentity(p), Zeroed: true,
 		NQN: volumetest.NQN(p), NamespaceUUID: identity.NamespaceUUID(uid), NamespaceNGUID: identity.NamespaceNGUID(uid),
 		Portals: []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
+	}
+	if w.node.Backend() == v1alpha1.BackendKernel {
+		want.LogicalBlockSize = 512
 	}
 	status := p.Status
 	conditions := map[string]string{}

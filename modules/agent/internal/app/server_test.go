@@ -141,6 +141,7 @@ func (c *cluster) start(t *testing.T, node *volumetest.Node) *running {
 	ctx, cancel := context.WithCancel(t.Context())
 	mgr, err := app.New(ctx, config, o, app.Host{
 		Hardware: node, Media: media.NewProber(node.Drive.Runner(), node, node.Drive), Manager: process.Manager, ZFS: process.ZFS, Target: process.Target,
+		Placeholders: node.Placeholders(),
 	}, nil)
 	if err != nil {
 		t.Fatal(err)

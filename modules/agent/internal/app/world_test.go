@@ -181,7 +181,7 @@ func (w *world) newAgent() *agent {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	restore := volume.NewRestore(p.Exporter, finders)
+	restore := volume.NewRestore(p.Exporter, finders, w.node.Placeholders())
 	return &agent{
 		pools:     pools,
 		snapshots: &snapshot.Reconciler{Client: p.Client, Recorder: recorder, NodeName: nodeName, Pools: zvols.Pools, ZFS: p.ZFS, Locators: p.Locators, Delay: noDelay},

@@ -34,8 +34,22 @@ type Volume struct {
 	Former []v1alpha1.Portal
 	// Hosts are the NQNs of the hosts that are admitted, and no others.
 	Hosts []string
+	// Dedicated are those of the Hosts that have a subsystem of their own
+	// (identity.AttachmentNQN). Only the kernel target has them.
+	Dedicated []string
+	// Standby keeps hosts connected and their I/O queued while the volume's device is
+	// missing. DevicePath is then a placeholder of the same geometry, which no I/O reaches.
+	// Only the kernel target can.
+	Standby bool
 	// Share is how a dataset is exported.
 	Share Share
+}
+
+// Host is whom an attachment admits.
+type Host struct {
+	NQN string
+	// Dedicated: see Volume.Dedicated.
+	Dedicated bool
 }
 
 // Share is what an export over NFS has besides.
@@ -79,8 +93,11 @@ type Observation interface {
 	// Differences says in what the export of the volume is not as it should be;
 	// empty means that Ensure would change nothing.
 	Differences(v Volume) ([]string, error)
-	// Serving tells whether the volume has an export that hosts can reach.
-	Serving(volume types.UID) bool
+	// Serving tells whether the volume has an export that hosts reach on all its portals.
+	Serving(v Volume) bool
+	// Device returns what a subsystem of the volume exports, and whether that is a
+	// placeholder; "" without such an export.
+	Device(volume types.UID) (path string, standby bool)
 	// Sessions counts the hosts that are connected to the volume; false where the target
 	// does not show who is.
 	Sessions(volume types.UID) (int, bool)
@@ -116,7 +133,7 @@ type Backend interface {
 	Remove(ctx context.Context, volume types.UID) error
 	// Revoke fences the host: without an error, none of its writes can reach the
 	// medium any more. No export is a success, with that as the evidence.
-	Revoke(ctx context.Context, volume types.UID, hostNQN string) (Evidence, error)
+	Revoke(ctx context.Context, volume types.UID, host Host) (Evidence, error)
 	// Revalidate shows the present size of the slice to the hosts, which stay
 	// connected. Without an error, that size is what the target serves.
 	Revalidate(ctx context.Context, volume types.UID) error
@@ -135,6 +152,8 @@ var (
 	// ErrInvalid: the volume can never be exported as it is; trying again is
 	// useless.
 	ErrInvalid = errors.New("volume cannot be exported")
+	// ErrNotListening: the target cannot listen on a portal now, whatever the volume.
+	ErrNotListening = errors.New("portal cannot be opened")
 	// ErrConnected: hosts are connected to the export.
 	ErrConnected = errors.New("hosts are connected")
 )

@@ -158,14 +158,14 @@ func TestFormerAddressesStayWhereTheyAreAndAreNeverMade(t *testing.T) {
 func TestRevokeGivesEvidenceAlsoWithoutAnExport(t *testing.T) {
 	_, _, backend := newKernel()
 	host := volume().Hosts[0]
-	absent, err := backend.Revoke(t.Context(), uid, host)
+	absent, err := backend.Revoke(t.Context(), uid, export.Host{NQN: host})
 	if err != nil || absent.At.IsZero() || !strings.Contains(absent.Observed, "no subsystem") {
 		t.Errorf("evidence = %+v, %v", absent, err)
 	}
 	if _, err := backend.Ensure(t.Context(), volume()); err != nil {
 		t.Fatal(err)
 	}
-	e, err := backend.Revoke(t.Context(), uid, host)
+	e, err := backend.Revoke(t.Context(), uid, export.Host{NQN: host})
 	if err != nil || e.Source != "configfs" || e.At.IsZero() || !strings.Contains(e.Observed, "/dev/nvme1n1p1") || !strings.Contains(e.Observed, host) {
 		t.Errorf("evidence = %+v, %v", e, err)
 	}

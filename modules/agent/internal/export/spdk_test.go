@@ -91,8 +91,8 @@ func TestSPDKExportIsExactAndRepaired(t *testing.T) {
 	if got := o.Unseen(); got != "" {
 		t.Errorf("unseen: %q; SPDK shows its controllers", got)
 	}
-	if got := o.Strangers(nil); len(got) != 1 || !o.Serving(uid) {
-		t.Errorf("strangers %v, serving %t", got, o.Serving(uid))
+	if got := o.Strangers(nil); len(got) != 1 || !o.Serving(v) {
+		t.Errorf("strangers %v, serving %t", got, o.Serving(v))
 	}
 	if r, err := backend.Ensure(t.Context(), v); err != nil || !r.Repaired() {
 		t.Errorf("%+v, %v; want a repair", r, err)
@@ -141,11 +141,11 @@ func TestSPDKRevocationIsProvedByControllersThatAreGone(t *testing.T) {
 		}
 		cancel()
 	}(fake.Calls() + 12)
-	if e, err := backend.Revoke(short, uid, consumer); err == nil {
+	if e, err := backend.Revoke(short, uid, export.Host{NQN: consumer}); err == nil {
 		t.Fatalf("evidence %+v while a write is in flight", e)
 	}
 	fake.Complete()
-	e, err := backend.Revoke(t.Context(), uid, consumer)
+	e, err := backend.Revoke(t.Context(), uid, export.Host{NQN: consumer})
 	if err != nil || e.Source != "nvmf_subsystem_get_controllers" || e.At.IsZero() || !strings.Contains(e.Observed, consumer) {
 		t.Errorf("evidence %+v, %v", e, err)
 	}

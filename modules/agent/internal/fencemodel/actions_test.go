@@ -6,7 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/distort-io/distort/modules/api/identity"
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Actions are named "verb object". Those that idle does not list are what somebody
@@ -21,6 +23,7 @@ const (
 	// The CSI controller dies, and its request is still on its way.
 	dieCreating  = "csi dies publishing to "
 	dieDeleting  = "csi dies unpublishing from "
+	stage        = "node stages: "
 	connect      = "host connects: "
 	send         = "host writes: "
 	receive      = "target takes what is in the sockets of "
@@ -39,7 +42,7 @@ const (
 // idle tells of actions that may be left undone for ever: faults, and hosts that
 // want nothing more.
 func idle(action string) bool {
-	for _, begin := range []string{crash, connect, send, rebootHost, land, dieCreating, dieDeleting} {
+	for _, begin := range []string{crash, stage, connect, send, rebootHost, land, dieCreating, dieDeleting} {
 		if strings.HasPrefix(action, begin) {
 			return true
 		}
@@ -82,13 +85,15 @@ func (w *world) actions(snapshot []string) []string {
 	}
 	served := has("ports/1/subsystems/"+nqn+" ->", "")
 	for _, node := range w.names {
-		host := identity.HostNQN(node)
-		live := w.hosts[node].ctrl != nil && w.hosts[node].ctrl.Live()
-		add(!live && w.left.writes[node] > 0 && served && has("subsystems/"+nqn+"/allowed_hosts/"+host+" ->", ""), connect+node)
+		c := w.hosts[node]
+		live := c.ctrl != nil && c.ctrl.Live()
+		published := w.holder() == node && meta.IsStatusConditionTrue(w.api.attachment.Status.Conditions, v1alpha1.ConditionAccessReady)
+		add(published && w.left.writes[node] > 0 && (c.disk == nil || c.disk.attachmentID != w.api.attachment.Spec.AttachmentID), stage+node)
+		add(!live && w.left.writes[node] > 0 && served && c.disk != nil && has("subsystems/"+nqn+"/allowed_hosts/"+c.disk.hostNQN+" ->", ""), connect+node)
 		add(live && w.left.writes[node] > 0, send+node)
 		add(live && w.left.hostReboots > 0, rebootHost+node)
 		add(w.hosts[node].abandoned() > 0, expire+node)
-		add(has("connection of "+host+":", "socket [{"), receive+node)
+		add(slices.ContainsFunc(c.nqns, func(host string) bool { return has("connection of "+host+":", "socket [{") }), receive+node)
 	}
 	add(has("in flight", ""), complete)
 	add(has("connection of ", "ended true"), teardown)
@@ -134,7 +139,7 @@ func (w *world) do(action string) {
 	case verb+": " == rebootHost:
 		w.left.hostReboots--
 		h := w.hosts[node]
-		h.lost, h.ctrl = append(h.lost, h.ctrl), nil
+		h.lost, h.ctrl, h.disk = append(h.lost, h.ctrl), nil, nil
 	case strings.HasPrefix(action, expire):
 		for _, c := range w.hosts[node].lost {
 			w.kernel.Disconnect(c)
@@ -142,29 +147,33 @@ func (w *world) do(action string) {
 		w.hosts[node].lost = nil
 	case strings.HasPrefix(action, publish):
 		w.left.publishes = w.left.publishes[1:]
-		must(w.api.create(newAttachment(node)))
+		must(w.api.create(newAttachment(node, w.bugs)))
 	case strings.HasPrefix(action, unpublish):
 		must(w.api.delete(w.api.attachment.UID))
 	case strings.HasPrefix(action, dieCreating):
 		w.left.csiCrashes--
-		w.delay("create for "+node, func() error { return w.api.create(newAttachment(node)) })
+		w.delay("create for "+node, func() error { return w.api.create(newAttachment(node, w.bugs)) })
 	case strings.HasPrefix(action, dieDeleting):
 		w.left.csiCrashes--
 		uid := w.api.attachment.UID
 		w.delay("delete "+number(uid), func() error { return w.api.delete(uid) })
+	case verb+": " == stage:
+		w.hosts[node].stage(w.api.attachment, w.bugs)
 	case verb+": " == connect:
-		ctrl, err := w.kernel.Connect(identity.HostNQN(node), nqn, portal)
+		ctrl, err := w.kernel.Connect(w.hosts[node].disk.hostNQN, nqn, portal)
 		if err != nil {
 			w.breaks("%s is on the list and cannot connect: %v", node, err)
 		}
 		w.hosts[node].ctrl = ctrl
 	case verb+": " == send:
 		w.left.writes[node]--
-		if err := w.hosts[node].ctrl.Send(1, fmt.Sprintf("%s life %d", node, w.hosts[node].life)); err != nil {
+		if err := w.hosts[node].ctrl.Send(1, fmt.Sprintf("%s life %d", node, w.hosts[node].disk.life)); err != nil {
 			w.breaks("%s is connected and cannot send: %v", node, err)
 		}
 	case strings.HasPrefix(action, receive):
-		w.kernel.Receive(identity.HostNQN(node))
+		for _, host := range w.hosts[node].nqns {
+			w.kernel.Receive(host)
+		}
 	case action == complete:
 		w.kernel.Complete()
 	case action == teardown:

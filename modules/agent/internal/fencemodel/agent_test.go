@@ -230,4 +230,4 @@ type silent struct{}
 
 func (silent) Eventf(runtime.Object, runtime.Object, string, string, string, string, ...any) {}
 
-var attachmentKey = types.NamespacedName{Namespace: newAttachment(hostA).Namespace, Name: newAttachment(hostA).Name}
+var attachmentKey = types.NamespacedName{Namespace: newAttachment(hostA, bugs{}).Namespace, Name: newAttachment(hostA, bugs{}).Name}

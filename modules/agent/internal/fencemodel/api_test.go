@@ -26,6 +26,8 @@ type apiServer struct {
 	events []*v1alpha1.NVMeVolumeAttachment
 	// gone is told of an attachment that is no more.
 	gone func(*v1alpha1.NVMeVolumeAttachment)
+	// created counts the attachments so far.
+	created int
 }
 
 func (s *apiServer) store(a *v1alpha1.NVMeVolumeAttachment) {
@@ -48,7 +50,8 @@ func (s *apiServer) create(a *v1alpha1.NVMeVolumeAttachment) error {
 	}
 	a = a.DeepCopy()
 	a.UID = types.UID(fmt.Sprintf("00000000-0000-4000-8000-%012d", s.version+1))
-	a.Spec.AttachmentID = fmt.Sprintf("22222222-2222-4222-8222-%012d", s.version+1)
+	a.Spec.AttachmentID = fmt.Sprintf("22222222-2222-4222-8222-%012d", s.created)
+	s.created++
 	a.Generation = 1
 	s.store(a)
 	return nil

@@ -5,7 +5,7 @@
 // attachments and answers when one is gone; it may die with such a request still
 // on its way, which the next one sends again), the agent (the real access
 // reconciler, exporter and target library, paused before each effect), two hosts
-// that connect and write whenever they can, and the kernel's target (the model of
+// that keep their queue beyond an attachment and reconnect whenever they are admitted, and the kernel's target (the model of
 // nvmeoftest, with writes in sockets and in flight, and controllers that linger
 // after they were told to end). Between any two steps any other party may act; the
 // agent may die at each effect, with a request to the API server lost, answered

@@ -20,6 +20,7 @@ const envDeep = "FENCE_MODEL_DEEP"
 func small() map[string]bounds {
 	return map[string]bounds{
 		"takeover, no faults":                  {publishes: []string{hostA, hostB}, writes: counts(1, 0)},
+		"the same node again, no faults":       {publishes: []string{hostA, hostA}, writes: counts(1, 0)},
 		"revocation, the agent dies once":      {publishes: []string{hostA}, writes: counts(1, 0), crashes: 1},
 		"revocation, the storage node reboots": {publishes: []string{hostA}, writes: counts(1, 0), storageReboots: 1},
 		"revocation, the CSI controller dies":  {publishes: []string{hostA}, writes: counts(1, 0), csiCrashes: 1},
@@ -74,6 +75,8 @@ func TestFenceModelFindsPlantedBugs(t *testing.T) {
 			func(b *bugs) { b.configfs = func(fs kernel.FS) kernel.FS { return &keepsSubsystem{FS: fs} } },
 			"can reach the volume while \"\" holds it",
 		},
+		"one host NQN for all attachments of a node": {func(b *bugs) { b.nodeNQN = true }, "sent in its life 0, landed"},
+		"the old disk is kept":                       {func(b *bugs) { b.keepsHead = true }, "sent in its life 0, landed"},
 		"evidence without a fence": {
 			func(b *bugs) { b.backend = func(x export.Backend) export.Backend { return &believer{x} } },
 			"can reach the volume",
@@ -82,7 +85,7 @@ func TestFenceModelFindsPlantedBugs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			planted := noBugs()
 			c.plant(&planted)
-			e := explore(bounds{publishes: []string{hostA, hostB}, writes: counts(1, 0)}, planted)
+			e := explore(bounds{publishes: []string{hostA, hostA}, writes: counts(1, 0)}, planted)
 			if !strings.Contains(e.broken, c.finds) {
 				t.Errorf("%d states, and found %q; want %q", len(e.ids), e.broken, c.finds)
 			}
@@ -125,6 +128,6 @@ func (k *keepsSubsystem) ReadDir(path string) ([]string, error) {
 // believer takes a host for fenced without a look.
 type believer struct{ export.Backend }
 
-func (believer) Revoke(context.Context, types.UID, string) (export.Evidence, error) {
+func (believer) Revoke(context.Context, types.UID, export.Host) (export.Evidence, error) {
 	return export.Evidence{Observed: "nothing", Source: "belief", At: time.Unix(0, 0)}, nil
 }

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof"
@@ -45,6 +46,11 @@ type bounds struct {
 type bugs struct {
 	configfs func(kernel.FS) kernel.FS
 	backend  func(export.Backend) export.Backend
+	// nodeNQN: all attachments of a node have its host NQN, as in the first release.
+	nodeNQN bool
+	// keepsHead: a node connects for a new attachment while it has the old disk, whose queue
+	// native multipath then sends down the new path.
+	keepsHead bool
 }
 
 func noBugs() bugs {
@@ -83,6 +89,27 @@ type consumer struct {
 	lost []*nvmeoftest.Controller
 	// life counts the attachments that are gone, of which unpublish has answered OK.
 	life int
+	// disk is nil until the node has staged the volume.
+	disk *disk
+	// nqns are all host NQNs that it has used.
+	nqns []string
+}
+
+// disk is a volume as the host's kernel has it. It outlives its attachment: it keeps its
+// queue, and reconnects whenever its host NQN is admitted, however much later.
+type disk struct {
+	attachmentID, hostNQN string
+	// life is that in which its writes were queued.
+	life int
+}
+
+// stage is what the node's plugin does for an attachment: it removes the old disk.
+func (c *consumer) stage(a *v1alpha1.NVMeVolumeAttachment, planted bugs) {
+	next := &disk{a.Spec.AttachmentID, cmp.Or(a.Status.HostNQN, a.Spec.HostNQN), c.life}
+	if planted.keepsHead && c.disk != nil {
+		next.life = c.disk.life
+	}
+	c.disk, c.ctrl, c.nqns = next, nil, append(c.nqns, next.hostNQN)
 }
 
 // abandoned counts the connections that the target keeps for a host that is gone.
@@ -109,13 +136,13 @@ func newVolume() *v1alpha1.NVMePartition {
 	}
 }
 
-func newAttachment(node string) *v1alpha1.NVMeVolumeAttachment {
+func newAttachment(node string, planted bugs) *v1alpha1.NVMeVolumeAttachment {
 	p := newVolume()
 	return &v1alpha1.NVMeVolumeAttachment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: identity.AttachmentName(volumeUID), Finalizers: []string{v1alpha1.AccessFinalizer}},
 		Spec: v1alpha1.NVMeVolumeAttachmentSpec{
 			VolumeRef:  v1alpha1.VolumeReference{Kind: v1alpha1.KindNVMePartition, Namespace: p.Namespace, Name: p.Name, UID: p.UID},
-			TargetNode: storageNode, NodeID: node, HostNQN: identity.HostNQN(node),
+			TargetNode: storageNode, NodeID: node, HostNQN: identity.HostNQN(node), UniqueNQNs: !planted.nodeNQN,
 		},
 	}
 }
@@ -201,7 +228,7 @@ func (w *world) check() {
 	w.seen = len(landed)
 	writers := w.kernel.Writers(device)
 	for _, h := range append(writers, w.allowed()...) {
-		if w.holder() == "" || h != identity.HostNQN(w.holder()) {
+		if w.holder() == "" || h != volume.HostOf(w.api.volume, w.api.attachment).NQN {
 			w.breaks("%s can reach the volume while %q holds it", h, w.holder())
 		}
 	}
@@ -230,7 +257,7 @@ func (w *world) settled() {
 
 // key tells states apart: two worlds with equal keys behave alike.
 func (w *world) key(snapshot []string) string {
-	parts := append(slices.Clip(snapshot), fmt.Sprint(w.left), describe(w.api.attachment), describe(w.cache), string(w.running), w.agent.wrote)
+	parts := append(slices.Clip(snapshot), fmt.Sprint(w.left, w.api.created), describe(w.api.attachment), describe(w.cache), string(w.running), w.agent.wrote)
 	for _, e := range w.api.events {
 		parts = append(parts, "event "+describe(e))
 	}
@@ -239,7 +266,7 @@ func (w *world) key(snapshot []string) string {
 	}
 	for _, node := range w.names {
 		c := w.hosts[node]
-		parts = append(parts, fmt.Sprintf("%s life %d live %t abandoned %d", node, c.life, c.ctrl != nil && c.ctrl.Live(), c.abandoned()))
+		parts = append(parts, fmt.Sprintf("%s life %d disk %v live %t abandoned %d", node, c.life, c.disk, c.ctrl != nil && c.ctrl.Live(), c.abandoned()))
 	}
 	for _, j := range []job{rebuild, attend} {
 		parts = append(parts, fmt.Sprint(j, w.pending[j]))
@@ -274,5 +301,5 @@ func describe(a *v1alpha1.NVMeVolumeAttachment) string {
 		reason = c.Reason
 	}
 	return fmt.Sprintf("%s %s version #%s deleting %t held %t %s observed %s evidence %t", a.Spec.NodeID, number(a.UID), a.ResourceVersion,
-		a.DeletionTimestamp != nil, slices.Contains(a.Finalizers, v1alpha1.AccessFinalizer), reason, number(a.Status.ObservedAttachmentID), a.Status.Revocation != nil)
+		a.DeletionTimestamp != nil, slices.Contains(a.Finalizers, v1alpha1.AccessFinalizer), reason, a.Spec.AttachmentID+"/"+a.Status.ObservedAttachmentID, a.Status.Revocation != nil)
 }

@@ -6,11 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/nvmeof"
 )
 
 // Target is the node's target.
-func (n *Node) Target() nvmeof.Target { return (*target)(n) }
+func (n *Node) Target() export.KernelTarget { return (*target)(n) }
 
 type target Node
 
@@ -99,3 +100,7 @@ func stateOf(s nvmeof.Subsystem) nvmeof.State {
 	}
 	return state
 }
+
+// Names implements export.KernelTarget, which looks there for the subsystems of shared
+// volumes. Nobody shares volumes of this node.
+func (*target) Names(context.Context) ([]string, error) { return nil, nil }

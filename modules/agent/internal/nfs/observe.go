@@ -63,7 +63,9 @@ func differences(want, live []entry) []string {
 	return out
 }
 
-func (o observation) Serving(volume types.UID) bool { return o.mounts[pathOf(volume)] != mount{} }
+func (o observation) Serving(v export.Volume) bool { return o.mounts[pathOf(v.UID)] != mount{} }
+
+func (observation) Device(types.UID) (string, bool) { return "", false }
 
 func (o observation) Sessions(volume types.UID) (int, bool) {
 	count := 0

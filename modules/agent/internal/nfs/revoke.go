@@ -14,7 +14,7 @@ import (
 // Revoke implements export.Backend. The unexport is the fence. A host that still has
 // files of the dataset open did not unmount it: nfsd is told to forget that client, which
 // waits for its requests and frees its locks for whoever comes next.
-func (s *Server) Revoke(ctx context.Context, volume types.UID, hostNQN string) (export.Evidence, error) {
+func (s *Server) Revoke(ctx context.Context, volume types.UID, host export.Host) (export.Evidence, error) {
 	dir := pathOf(volume)
 	var observed string
 	err := s.paths.Do(ctx, dir, func(ctx context.Context) error {
@@ -22,7 +22,7 @@ func (s *Server) Revoke(ctx context.Context, volume types.UID, hostNQN string) (
 		if err != nil {
 			return err
 		}
-		others := slices.DeleteFunc(parseEntries(text), func(e entry) bool { return e.host == hostNQN })
+		others := slices.DeleteFunc(parseEntries(text), func(e entry) bool { return e.host == host.NQN })
 		if _, err := s.serve(ctx, dir, others); err != nil {
 			return err
 		}

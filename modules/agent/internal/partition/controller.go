@@ -14,6 +14,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -30,8 +31,8 @@ const (
 	// targetTimeout bounds one change of an export. Draining a namespace takes as
 	// long as its device does; after this the condition says what is stuck.
 	targetTimeout = 30 * time.Second
-	// carveTimeout bounds one change of a drive's table. It is long because a deletion
-	// zeroes the slice, and begins anew when it is cut off.
+	// carveTimeout bounds one change of a drive's table. It is long because SPDK
+	// zeroes a whole store or logical volume in one call.
 	carveTimeout = 2 * time.Hour
 )
 
@@ -106,9 +107,9 @@ func (r *Reconciler) reconcile(ctx context.Context, p *v1alpha1.NVMePartition) (
 	held := controllerutil.ContainsFinalizer(p, v1alpha1.SliceFinalizer)
 	s := &scope{partition: p}
 	switch {
-	case !p.DeletionTimestamp.IsZero() && !held:
+	case v1alpha1.Deleting(p) && !held:
 		return ctrl.Result{}, nil
-	case !p.DeletionTimestamp.IsZero():
+	case v1alpha1.Deleting(p):
 		return r.delete(ctx, s)
 	case !held:
 		// Nothing is carved for an object that could go without us.
@@ -164,6 +165,7 @@ func (r *Reconciler) write(ctx context.Context, p *v1alpha1.NVMePartition, st v1
 
 // tell logs what was done, and records events of what is worth a person's notice.
 func (r *Reconciler) tell(ctx context.Context, s *scope) {
+	volume.ReportRetained(r.Recorder, s.partition, s.partition.Status.Conditions)
 	logger := log.FromContext(ctx)
 	if s.exported != nil && len(s.exported.Changes) > 0 {
 		logger.Info("export changed", "created", s.exported.Created, "changes", s.exported.Changes)
@@ -198,6 +200,7 @@ func (r *Reconciler) tellAttempt(s *scope, a *attempt, condition, action, done s
 	switch f := a.failure; {
 	case f == nil:
 		r.Recorder.Eventf(s.partition, nil, corev1.EventTypeNormal, condition, action, "%s", done)
+	case f.remedy == resume:
 	case before == nil || before.Reason != f.reason || before.ObservedGeneration != s.partition.Generation:
 		r.Recorder.Eventf(s.partition, nil, corev1.EventTypeWarning, f.reason, action, "%s", shorten(f.Error()))
 	}
@@ -211,6 +214,8 @@ func (r *Reconciler) next(f *failure) (ctrl.Result, error) {
 	switch f.remedy {
 	case waitForEvent:
 		return ctrl.Result{}, nil
+	case resume:
+		return ctrl.Result{RequeueAfter: time.Millisecond, Priority: new(handler.LowPriority)}, nil
 	case waitForHost:
 		return ctrl.Result{RequeueAfter: r.Delay()}, nil
 	case needsPerson:

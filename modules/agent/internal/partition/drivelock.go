@@ -58,7 +58,7 @@ func (r *Reconciler) unlockDrive(ctx context.Context, gone *v1alpha1.NVMePartiti
 	}
 	for i := range all {
 		p := r.written.Latest(&all[i])
-		if p.UID != gone.UID && (p.DeletionTimestamp == nil || len(p.Finalizers) > 0) {
+		if p.UID != gone.UID && (!v1alpha1.Deleting(p) || len(p.Finalizers) > 0) {
 			return nil
 		}
 	}

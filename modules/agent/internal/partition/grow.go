@@ -23,9 +23,11 @@ func (r *Reconciler) grow(ctx context.Context, s *scope) error {
 	}
 	began := time.Now()
 	err := r.enlargeAndServe(ctx, s)
-	r.Tracer.Did(telemetry.Work{
-		Name: "grow", Object: s.partition, Phase: tracing.Resize(s.partition.Spec.Size), Began: began, Err: err, Place: s.drive.Serial,
-	})
+	if !errors.Is(err, carve.ErrZeroing) {
+		r.Tracer.Did(telemetry.Work{
+			Name: "grow", Object: s.partition, Phase: tracing.Resize(s.partition.Spec.Size), Began: began, Err: err, Place: s.drive.Serial,
+		})
+	}
 	s.growth = &attempt{}
 	if err != nil {
 		s.growth.failure = growthFailure(err)
@@ -80,6 +82,8 @@ func (r *Reconciler) serve(ctx context.Context, s *scope) error {
 func growthFailure(err error) *failure {
 	f := &failure{condition: v1alpha1.ConditionResized, reason: v1alpha1.ReasonResizeFailed, remedy: tryAgain, err: err}
 	switch {
+	case errors.Is(err, carve.ErrZeroing):
+		f.reason, f.remedy = v1alpha1.ReasonZeroing, resume
 	case errors.Is(err, carve.ErrNoSpace):
 		f.reason, f.remedy = v1alpha1.ReasonGrowthNoSpace, needsPerson
 	case errors.Is(err, carve.ErrForeign), errors.Is(err, carve.ErrDamaged), errors.Is(err, carve.ErrInvalid):

@@ -110,7 +110,9 @@ func (r *Reconciler) carve(ctx context.Context, s *scope) error {
 		v, err = s.carver.Find(ctx, s.partition, s.drive)
 	} else {
 		began := time.Now()
-		v, err = r.make(ctx, s)
+		if v, err = r.make(ctx, s); errors.Is(err, carve.ErrZeroing) {
+			return carveFailure(err)
+		}
 		metrics.Carved(began, err)
 		r.Tracer.Did(telemetry.Work{
 			Name: "carve", Object: s.partition, Phase: tracing.Begin, Began: began, Err: err, Place: s.drive.Serial,
@@ -126,6 +128,8 @@ func (r *Reconciler) carve(ctx context.Context, s *scope) error {
 func carveFailure(err error) *failure {
 	f := &failure{condition: v1alpha1.ConditionProvisioned, reason: v1alpha1.ReasonCarveFailed, remedy: tryAgain, err: err}
 	switch {
+	case errors.Is(err, carve.ErrZeroing):
+		f.reason, f.remedy = v1alpha1.ReasonZeroing, resume
 	case errors.Is(err, volume.ErrSliceMissing):
 		f.reason, f.remedy = v1alpha1.ReasonDataLoss, needsPerson
 		f.err = fmt.Errorf("the recorded slice is lost and is not made anew: %w", err)

@@ -62,6 +62,8 @@ type remedy int
 const (
 	// tryAgain: the same pass may succeed a little later.
 	tryAgain remedy = iota
+	// resume: the pass made progress, and the next one goes on after everything else that waits.
+	resume
 	// waitForEvent: an object has to change, and its change wakes us.
 	waitForEvent
 	// waitForHost: something outside Kubernetes has to change, of which no event

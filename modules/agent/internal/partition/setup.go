@@ -23,8 +23,8 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// concurrency is how many partitions are worked on at once. Changes of one drive
-// queue up behind its lock, and a deletion may hold that for minutes.
+// concurrency is how many partitions are worked on at once. Changes of one drive's table
+// queue up behind its lock; zeroing takes turns with other work.
 const concurrency = 16
 
 // SetupWithManager registers the reconciler. The check tells it of exports that
@@ -39,7 +39,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, check *volume.Check) err
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("partition").
 		// Our own status patches do not wake us; a deletion raises the generation.
-		For(&v1alpha1.NVMePartition{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, abandoned()))).
+		For(&v1alpha1.NVMePartition{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, volume.DeletionChanged()))).
 		Watches(&v1alpha1.NVMeDevice{}, handler.EnqueueRequestsFromMapFunc(r.ofDevice), builder.WithPredicates(deviceChanged())).
 		// An attachment that goes lets a deletion proceed; one that went without its
 		// finalizer is taken off the target.
@@ -123,13 +123,6 @@ func referred(ref *v1alpha1.VolumeReference) []reconcile.Request {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}}
-}
-
-// abandoned lets through that somebody gives up what is on a missing drive.
-func abandoned() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return e.ObjectOld.GetAnnotations()[v1alpha1.AbandonDataAnnotation] != e.ObjectNew.GetAnnotations()[v1alpha1.AbandonDataAnnotation]
-	}}
 }
 
 func onlyDeletes() predicate.Predicate {

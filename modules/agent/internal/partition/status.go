@@ -27,8 +27,11 @@ func statusOf(s *scope) v1alpha1.NVMePartitionStatus {
 	if s.slice != nil {
 		st.AllocatedCapacity = s.slice.SizeBytes
 		st.Backend = volume.Identity(*s.slice)
-		// A store was zeroed as a whole. Of a partition only samples were read.
-		st.Zeroed = s.slice.StoreUUID != "" && p.Spec.Source == nil
+		// A store was zeroed as a whole; a partition says so when it is created.
+		st.Zeroed = st.Zeroed || s.slice.Zeroed || s.slice.StoreUUID != "" && p.Spec.Source == nil
+		if s.slice.StoreUUID == "" {
+			st.LogicalBlockSize = s.drive.BlockBytes
+		}
 		st.Filesystem = cmp.Or(st.Filesystem, s.filesystem)
 	}
 	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)
@@ -43,6 +46,7 @@ func statusOf(s *scope) v1alpha1.NVMePartitionStatus {
 	}
 	st.State = stateOf(s)
 	conditions(s, &st.Conditions)
+	volume.SetRetained(p, &st.Conditions)
 	return st
 }
 
@@ -124,6 +128,7 @@ func waiting(s *scope, f *failure) v1alpha1.NVMePartitionStatus {
 	}
 	st := *p.Status.DeepCopy()
 	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)
+	volume.SetRetained(p, &st.Conditions)
 	meta.SetStatusCondition(&st.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: reason,
 		Message: tracing.Note(p, tracing.End, shorten(f.Error())), ObservedGeneration: p.Generation,

@@ -37,6 +37,9 @@ func (r *Reconciler) teardown(ctx context.Context, s *scope) error {
 	}{{"unexport", r.unexport}, {"uncarve", r.uncarve}} {
 		began := time.Now()
 		err := step.do(ctx, s)
+		if errors.Is(err, carve.ErrZeroing) {
+			return err
+		}
 		r.Tracer.Did(telemetry.Work{Name: step.name, Object: s.partition, Phase: tracing.End, Began: began, Err: err, Place: r.NodeName})
 		if err != nil {
 			return err
@@ -103,6 +106,9 @@ func (r *Reconciler) uncarve(ctx context.Context, s *scope) error {
 		return stuck(waitForHost, fmt.Errorf("waits for the drive, to delete the slice: %w", err))
 	}
 	err = s.carver.Delete(ctx, s.partition, d)
+	if errors.Is(err, carve.ErrZeroing) {
+		return stuck(resume, err)
+	}
 	if errors.Is(err, carve.ErrForeign) && !s.recorded() {
 		// The drive was refused, so nothing was carved on it.
 		return nil

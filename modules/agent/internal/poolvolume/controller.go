@@ -109,9 +109,9 @@ func (r *Reconciler) reconcile(ctx context.Context, v *v1alpha1.Volume) (ctrl.Re
 	held := controllerutil.ContainsFinalizer(v, v1alpha1.SliceFinalizer)
 	s := &scope{volume: v}
 	switch {
-	case !v.DeletionTimestamp.IsZero() && !held:
+	case v1alpha1.Deleting(v) && !held:
 		return ctrl.Result{}, nil
-	case !v.DeletionTimestamp.IsZero():
+	case v1alpha1.Deleting(v):
 		return r.delete(ctx, s)
 	case !held:
 		// Nothing is made for an object that could go without us.
@@ -168,6 +168,7 @@ func (r *Reconciler) write(ctx context.Context, v *v1alpha1.Volume, st v1alpha1.
 
 // tell logs what was done, and records events of what is worth a person's notice.
 func (r *Reconciler) tell(ctx context.Context, s *scope) {
+	volume.ReportRetained(r.Recorder, s.volume, s.volume.Status.Conditions)
 	if s.exported != nil && len(s.exported.Changes) > 0 {
 		log.FromContext(ctx).Info("export changed", "created", s.exported.Created, "changes", s.exported.Changes)
 	}

@@ -38,7 +38,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, check *volume.Check) err
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("poolvolume").
 		// Our own status patches do not wake us; a deletion raises the generation.
-		For(&v1alpha1.Volume{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, abandoned()))).
+		For(&v1alpha1.Volume{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, volume.DeletionChanged()))).
 		// An attachment that goes lets a deletion proceed; one that went without its
 		// finalizer is taken off the target.
 		Watches(&v1alpha1.NVMeVolumeAttachment{}, handler.EnqueueRequestsFromMapFunc(ofAttachment), builder.WithPredicates(onlyDeletes())).
@@ -64,7 +64,7 @@ func (r *Reconciler) waiting(ctx context.Context, o client.Object) []reconcile.R
 	var out []reconcile.Request
 	for i := range all.Items {
 		v := &all.Items[i]
-		if v.Spec.OwnerNode == r.NodeName && (v.Status.AccountedGeneration == 0 || v.DeletionTimestamp != nil ||
+		if v.Spec.OwnerNode == r.NodeName && (v.Status.AccountedGeneration == 0 || v1alpha1.Deleting(v) ||
 			!meta.IsStatusConditionTrue(v.Status.Conditions, v1alpha1.ConditionExported)) {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(v)})
 		}
@@ -81,7 +81,7 @@ func (r *Reconciler) ofSnapshot(ctx context.Context, o client.Object) []reconcil
 	var out []reconcile.Request
 	for i := range all.Items {
 		v := &all.Items[i]
-		if of := v.Spec.SourceSnapshot; v.DeletionTimestamp != nil || of != nil && of.UID == o.GetUID() && v.Status.DatasetGUID == "" {
+		if of := v.Spec.SourceSnapshot; v1alpha1.Deleting(v) || of != nil && of.UID == o.GetUID() && v.Status.DatasetGUID == "" {
 			out = append(out, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(v)})
 		}
 	}
@@ -115,13 +115,6 @@ func ofAttachment(_ context.Context, o client.Object) []reconcile.Request {
 		return nil
 	}
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Name: ref.Name}}}
-}
-
-// abandoned lets through that somebody gives up what is on a missing pool.
-func abandoned() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return e.ObjectOld.GetAnnotations()[v1alpha1.AbandonDataAnnotation] != e.ObjectNew.GetAnnotations()[v1alpha1.AbandonDataAnnotation]
-	}}
 }
 
 func onlyDeletes() predicate.Predicate {

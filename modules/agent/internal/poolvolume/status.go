@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/agent/internal/zfs"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/tracing"
@@ -49,6 +50,7 @@ func statusOf(s *scope) v1alpha1.VolumeStatus {
 	}
 	st.State = stateOf(s)
 	conditions(s, &st.Conditions)
+	volume.SetRetained(s.volume, &st.Conditions)
 	return st
 }
 
@@ -129,6 +131,7 @@ func waiting(v *v1alpha1.Volume, f *failure) v1alpha1.VolumeStatus {
 	}
 	st := *v.Status.DeepCopy()
 	st.State = v1alpha1.VolumeDeleting
+	volume.SetRetained(v, &st.Conditions)
 	meta.SetStatusCondition(&st.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: reason,
 		Message: tracing.Note(v, tracing.End, shorten(f.Error())), ObservedGeneration: v.Generation,

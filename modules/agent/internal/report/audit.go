@@ -27,6 +27,8 @@ type survey struct {
 	probed      time.Time
 	condition   metav1.Condition
 	largestFree int64
+	// partitionLimit is nil for a drive without a partition table.
+	partitionLimit *int32
 }
 
 // survey adds what the table of a usable drive holds. When it cannot be read now,
@@ -71,7 +73,11 @@ func (r *Reporter) look(ctx context.Context, s *sight) (survey, error) {
 		return survey{}, err
 	}
 	strangers, missing := compare(table, before, after)
-	return survey{condition: audit.Condition(v1alpha1.ConditionAudited, strangers, missing), largestFree: table.LargestFree}, nil
+	found := survey{condition: audit.Condition(v1alpha1.ConditionAudited, strangers, missing), largestFree: table.LargestFree}
+	if table.Entries > 0 {
+		found.partitionLimit = new(int32(table.Entries - len(strangers)))
+	}
+	return found, nil
 }
 
 // part is something that an object asks for on a drive.
@@ -117,7 +123,7 @@ func partOf(p *v1alpha1.NVMePartition) part {
 	if out.uuid == "" {
 		out.names = []string{identity.ExternalID(string(p.UID)), identity.CopyID(string(p.UID))}
 	}
-	if volume.Carved(p) && p.DeletionTimestamp.IsZero() {
+	if volume.Carved(p) && !v1alpha1.Deleting(p) {
 		out.due = fmt.Sprintf("%s/%s (%s %s)", p.Namespace, p.Name, kind, out.uuid)
 	}
 	return out
@@ -127,7 +133,7 @@ func partOfSnapshot(s *v1alpha1.Snapshot) part {
 	out := part{uuid: s.Status.BackendGUID}
 	if out.uuid == "" {
 		out.names = []string{identity.SnapshotID(string(s.UID))}
-	} else if s.DeletionTimestamp.IsZero() {
+	} else if !v1alpha1.Deleting(s) {
 		out.due = fmt.Sprintf("Snapshot %s (logical volume %s)", s.Name, out.uuid)
 	}
 	return out
@@ -180,7 +186,7 @@ func (r *Reporter) targetAudit(partitions []v1alpha1.NVMePartition) (metav1.Cond
 	}
 	var missing []string
 	for _, p := range partitions {
-		if p.Status.Backend != nil && p.DeletionTimestamp.IsZero() && meta.IsStatusConditionFalse(p.Status.Conditions, v1alpha1.ConditionExported) {
+		if p.Status.Backend != nil && !v1alpha1.Deleting(&p) && meta.IsStatusConditionFalse(p.Status.Conditions, v1alpha1.ConditionExported) {
 			missing = append(missing, "export of "+p.Namespace+"/"+p.Name)
 		}
 	}

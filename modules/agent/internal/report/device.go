@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -112,8 +113,9 @@ func (r *Reporter) reportConditions(ctx context.Context, s *sight, have *v1alpha
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, c) || changed
 	}
 	if v := s.survey; v != nil {
-		changed = r.setCondition(&want.Status.Conditions, want.Generation, v.condition) || changed || want.Status.LargestFreeExtent != v.largestFree
-		want.Status.LargestFreeExtent = v.largestFree
+		changed = r.setCondition(&want.Status.Conditions, want.Generation, v.condition) || changed ||
+			want.Status.LargestFreeExtent != v.largestFree || !ptr.Equal(want.Status.PartitionLimit, v.partitionLimit)
+		want.Status.LargestFreeExtent, want.Status.PartitionLimit = v.largestFree, v.partitionLimit
 	}
 	if !changed {
 		return nil

@@ -70,12 +70,15 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	s = r.written.Latest(s)
 	held := controllerutil.ContainsFinalizer(s, v1alpha1.SliceFinalizer)
 	switch {
-	case !s.DeletionTimestamp.IsZero() && !held:
+	case v1alpha1.Deleting(s) && !held:
 		return ctrl.Result{}, nil
-	case !s.DeletionTimestamp.IsZero():
+	case v1alpha1.Deleting(s):
 		return r.delete(ctx, s)
 	case s.Status.BackendGUID != "":
-		return ctrl.Result{}, nil // taken
+		st := *s.Status.DeepCopy()
+		volume.SetRetained(s, &st.Conditions)
+		volume.ReportRetained(r.Recorder, s, s.Status.Conditions)
+		return ctrl.Result{}, r.write(ctx, s, st)
 	case !held:
 		// Nothing is taken for an object that could go without us.
 		changed := s.DeepCopy()
@@ -98,7 +101,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 
 func (r *Reconciler) delete(ctx context.Context, s *v1alpha1.Snapshot) (ctrl.Result, error) {
 	if err := r.destroy(ctx, s); err != nil {
-		if err := r.write(ctx, s, deleting(s, err)); err != nil {
+		st := deleting(s, err)
+		volume.SetRetained(s, &st.Conditions)
+		if err := r.write(ctx, s, st); err != nil {
 			return ctrl.Result{}, err
 		}
 		return r.next(err)

@@ -49,7 +49,7 @@ func (r *Reconciler) take(ctx context.Context, s *v1alpha1.Snapshot) (t taken, e
 	if err != nil {
 		return taken{}, takeFailure(err)
 	}
-	if source.GetDeletionTimestamp() != nil {
+	if v1alpha1.Deleting(source) {
 		return taken{}, terminal(v1alpha1.ReasonSourceGone, "%s is being deleted", volume.Name(source))
 	}
 	// What is recorded now is on the medium.

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
+	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -64,19 +65,41 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 // Admitted tells whether the attachment admits its host now. One without our
 // finalizer does not: its host could not be fenced before it goes.
 func Admitted(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) bool {
-	return a.DeletionTimestamp.IsZero() && controllerutil.ContainsFinalizer(a, v1alpha1.AccessFinalizer) &&
+	return !v1alpha1.Deleting(a) && controllerutil.ContainsFinalizer(a, v1alpha1.AccessFinalizer) &&
 		Refers(a, s) && Inadmissible(s, a) == ""
 }
 
-// Hosts are the NQNs of the hosts that the volume's live attachments admit,
-// sorted.
-func Hosts(s v1alpha1.Slice, attachments []v1alpha1.NVMeVolumeAttachment) []string {
-	var out []string
+// HostOf is whom the attachment admits to the volume, which is nil when its object is gone.
+//
+// An attachment that an agent without unique NQNs has answered keeps the node's NQN: the
+// node may be connected by it. The kernel fences by removing a subsystem, so there each
+// node of a shared volume has its own.
+func HostOf(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) export.Host {
+	answeredWithout := a.Status.ObservedAttachmentID != "" && a.Status.HostNQN == ""
+	if !a.Spec.UniqueNQNs || answeredWithout || len(a.Spec.ClientAddresses) > 0 {
+		return export.Host{NQN: a.Spec.HostNQN}
+	}
+	host := export.Host{NQN: identity.AttachmentHostNQN(a.Spec.NodeID, a.Spec.AttachmentID), Dedicated: a.Status.SubsystemNQN != ""}
+	if s != nil {
+		mode := s.GetAccessMode()
+		host.Dedicated = s.GetTargetBackend() == v1alpha1.BackendKernel && (mode == v1alpha1.ReadWriteMany || mode == v1alpha1.ReadOnlyMany)
+	}
+	return host
+}
+
+// Hosts are the NQNs of the hosts that the volume's live attachments admit, and of those of
+// them that have a subsystem of their own, both sorted.
+func Hosts(s v1alpha1.Slice, attachments []v1alpha1.NVMeVolumeAttachment) (all, dedicated []string) {
 	for i := range attachments {
-		if Admitted(s, &attachments[i]) {
-			out = append(out, attachments[i].Spec.HostNQN)
+		if !Admitted(s, &attachments[i]) {
+			continue
+		}
+		host := HostOf(s, &attachments[i])
+		if all = append(all, host.NQN); host.Dedicated {
+			dedicated = append(dedicated, host.NQN)
 		}
 	}
-	slices.Sort(out)
-	return slices.Compact(out)
+	slices.Sort(all)
+	slices.Sort(dedicated)
+	return slices.Compact(all), dedicated
 }

@@ -50,7 +50,7 @@ func PlacedBeside(cache client.Reader, p *v1alpha1.NVMePartition) Kept {
 		all, err := OnDrive(ctx, cache, p.Spec.ParentDeviceSerialNumber)
 		var out []carve.Slice
 		for i := range all {
-			if o := &all[i]; o.UID != p.UID && o.DeletionTimestamp.IsZero() && !Carved(o) {
+			if o := &all[i]; o.UID != p.UID && !v1alpha1.Deleting(o) && !Carved(o) {
 				out = append(out, sliceOf(o))
 			}
 		}

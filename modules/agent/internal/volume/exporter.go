@@ -43,8 +43,8 @@ type Exporter struct {
 	drives   Drives
 	locks    volumelock.Locks
 
-	// remake makes what a backend has forgotten (Restore.again); nil makes nothing.
-	remake func(ctx context.Context, backend export.Backend) error
+	// restore is asked before a portal is used; nil asks nobody.
+	restore *Restore
 
 	mu sync.Mutex
 	// good is what the last Ensure that succeeded was given; the periodic check
@@ -74,15 +74,18 @@ func (o Outcome) Repaired() bool { return !o.Readmitted && o.Result.Repaired() }
 // volume's lock, from the same cache that told the caller: what a caller has seen
 // deleted is deleted here too.
 func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath string) (Outcome, error) {
-	if err := e.remember(ctx, s.GetTargetBackend()); err != nil {
-		return Outcome{}, err
+	portals := readOnce(e.portals)
+	if e.restore != nil {
+		if err := e.restore.prepare(ctx, s, portals); err != nil {
+			return Outcome{}, err
+		}
 	}
 	backend, unlock, err := e.take(ctx, s)
 	if err != nil {
 		return Outcome{}, err
 	}
 	defer unlock()
-	v, err := e.desired(ctx, s, devicePath, e.portals)
+	v, err := e.desired(ctx, s, devicePath, portals)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -96,29 +99,17 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 		return Outcome{}, err
 	}
 	e.set(v.UID, &v)
+	if !known && !result.Created {
+		e.endStandby(ctx, backend, v.UID)
+	}
 	return Outcome{Result: result, Volume: v, Readmitted: known && onlyHosts(last, v)}, nil
 }
 
 // onlyHosts tells whether the volumes differ in their hosts and in nothing else.
 func onlyHosts(a, b export.Volume) bool {
 	same := slices.Equal(a.Hosts, b.Hosts)
-	a.Hosts, a.Share.Clients, a.Share.Blank = b.Hosts, b.Share.Clients, b.Share.Blank
+	a.Hosts, a.Dedicated, a.Share.Clients, a.Share.Blank = b.Hosts, b.Dedicated, b.Share.Clients, b.Share.Blank
 	return !same && reflect.DeepEqual(a, b)
-}
-
-// remember makes sure that the backend has not forgotten all other exports: the first
-// one that is made again must not listen before the others are there. No lock of a
-// volume may be held.
-func (e *Exporter) remember(ctx context.Context, name v1alpha1.TargetBackend) error {
-	backend, err := e.backends.Get(name)
-	if err != nil || e.remake == nil {
-		return err
-	}
-	fresh, err := backend.Fresh(ctx)
-	if err != nil || !fresh {
-		return err
-	}
-	return e.remake(ctx, backend)
 }
 
 // take returns the backend of the volume and its lock.
@@ -154,7 +145,7 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		return export.Volume{}, fmt.Errorf("%w: %s", ErrGone, Name(s))
 	case err != nil:
 		return export.Volume{}, fmt.Errorf("read %s: %w", Name(s), err)
-	case now.GetUID() != s.GetUID() || !now.GetDeletionTimestamp().IsZero():
+	case now.GetUID() != s.GetUID() || v1alpha1.Deleting(now):
 		return export.Volume{}, fmt.Errorf("%w: %s", ErrGone, Name(s))
 	}
 	attachments, err := Attachments(ctx, e.cache, s.GetUID())
@@ -170,7 +161,8 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		// them, and the address may come back.
 		return export.Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
 	}
-	v := export.Volume{UID: s.GetUID(), DevicePath: devicePath, Portals: portals, Hosts: Hosts(s, attachments)}
+	v := export.Volume{UID: s.GetUID(), DevicePath: devicePath, Portals: portals}
+	v.Hosts, v.Dedicated = Hosts(s, attachments)
 	if dataset := datasetOf(s); dataset != nil {
 		v.Share = shareOf(dataset, attachments)
 	} else if len(v.Hosts) > 0 {
@@ -210,14 +202,18 @@ func (e *Exporter) Remove(ctx context.Context, s v1alpha1.Slice) error {
 		return err
 	}
 	defer unlock()
+	_, known := e.last(s.GetUID())
 	e.set(s.GetUID(), nil)
-	return backend.Remove(ctx, s.GetUID())
+	if err = backend.Remove(ctx, s.GetUID()); err == nil && !known {
+		e.endStandby(ctx, backend, s.GetUID())
+	}
+	return err
 }
 
 // Revoke fences the host from the volume. The backend is that of the volume's
 // object; it is empty when there is no such object any more, and then each
 // backend is asked.
-func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.TargetBackend, hostNQN string) ([]export.Evidence, error) {
+func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.TargetBackend, host export.Host) ([]export.Evidence, error) {
 	backends := e.backends
 	if name != "" {
 		backend, err := e.backends.Get(name)
@@ -233,7 +229,7 @@ func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.T
 	defer unlock()
 	var out []export.Evidence
 	for _, backend := range backends {
-		evidence, err := backend.Revoke(ctx, volume, hostNQN)
+		evidence, err := backend.Revoke(ctx, volume, host)
 		if err != nil {
 			return nil, err
 		}

@@ -44,7 +44,7 @@ func TestAnAdmissionIsNoRepair(t *testing.T) {
 		t.Fatal(err)
 	}
 	ensure("admitted", true, true, false)
-	if _, err := backend.Revoke(t.Context(), p.UID, identity.HostNQN("consumer-0")); err != nil {
+	if _, err := backend.Revoke(t.Context(), p.UID, export.Host{NQN: identity.HostNQN("consumer-0")}); err != nil {
 		t.Fatal(err)
 	}
 	ensure("a host that was lost", true, false, true)

@@ -75,3 +75,24 @@ func (h *HostPortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.
 	slices.SortFunc(out, func(a, b v1alpha1.Portal) int { return strings.Compare(a.Address, b.Address) })
 	return out, nil
 }
+
+// oncePortals reads the portals of each transport once. After that it may be used concurrently.
+type oncePortals struct {
+	from Portals
+	read map[v1alpha1.Transport][]v1alpha1.Portal
+}
+
+func readOnce(from Portals) Portals {
+	return oncePortals{from: from, read: map[v1alpha1.Transport][]v1alpha1.Portal{}}
+}
+
+func (o oncePortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.Portal, error) {
+	if list, ok := o.read[t]; ok {
+		return list, nil
+	}
+	list, err := o.from.On(ctx, t)
+	if err == nil {
+		o.read[t] = list
+	}
+	return list, err
+}

@@ -71,11 +71,11 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 	slices.Sort(unseen)
 	out.Unseen = strings.Join(unseen, "; ")
 	device := v.finder.Survey(ctx)
-	at := oncePortals{from: v.exporter.portals, read: map[v1alpha1.Transport][]v1alpha1.Portal{}}
+	at := readOnce(v.exporter.portals)
 	for _, s := range all {
 		last, ok := v.exporter.last(s.GetUID())
 		o, name := observed[s.GetTargetBackend()], s.GetTargetBackend()
-		if !ok || !s.GetDeletionTimestamp().IsZero() {
+		if !ok || v1alpha1.Deleting(s) {
 			continue
 		}
 		if o == nil {
@@ -136,21 +136,4 @@ func portals(list []v1alpha1.Portal) string {
 		out = append(out, fmt.Sprintf("%s %s %d", p.Transport, p.Address, p.Port))
 	}
 	return "[" + strings.Join(out, ", ") + "]"
-}
-
-// oncePortals reads the portals of each transport once.
-type oncePortals struct {
-	from Portals
-	read map[v1alpha1.Transport][]v1alpha1.Portal
-}
-
-func (o oncePortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.Portal, error) {
-	if list, ok := o.read[t]; ok {
-		return list, nil
-	}
-	list, err := o.from.On(ctx, t)
-	if err == nil {
-		o.read[t] = list
-	}
-	return list, err
 }

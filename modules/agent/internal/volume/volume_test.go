@@ -51,13 +51,13 @@ func (c *counted) Portals(ctx context.Context) inventory.PortalScan {
 
 // countedTarget counts bulk reads.
 type countedTarget struct {
-	nvmeof.Target
+	export.KernelTarget
 	calls map[string]int
 }
 
 func (c *countedTarget) List(ctx context.Context) ([]nvmeof.State, error) {
 	c.calls["list"]++
-	return c.Target.List(ctx)
+	return c.KernelTarget.List(ctx)
 }
 
 // countedManager counts looks at the table.
@@ -298,7 +298,7 @@ func TestAdmission(t *testing.T) {
 			if got := volume.Admitted(p, a); got != c.want {
 				t.Errorf("admitted = %v, want %v (%s)", got, c.want, volume.Inadmissible(p, a))
 			}
-			hosts := volume.Hosts(p, []v1alpha1.NVMeVolumeAttachment{*a, *a})
+			hosts, _ := volume.Hosts(p, []v1alpha1.NVMeVolumeAttachment{*a, *a})
 			if (len(hosts) == 1) != c.want {
 				t.Errorf("hosts = %v", hosts)
 			}

@@ -49,8 +49,10 @@ type Node struct {
 	// devices are the partitions that nvmet knows as devices, by path.
 	devices map[string]inventory.DevNum
 	// zvols are those that nvmet knows as devices: their GUIDs by path.
-	zvols   map[string]string
-	uses    map[string]string
+	zvols map[string]string
+	uses  map[string]string
+	// standby are the geometries of the placeholders, by name.
+	standby map[string]string
 	portals []inventory.Portal
 	clients []*rpc.Client // of all processes
 	others  []string      // namespaces besides 1
@@ -91,6 +93,7 @@ func (n *Node) Reboot() {
 	n.NFS.Reboot()
 	n.mu.Lock()
 	clear(n.devices)
+	clear(n.standby)
 	clear(n.zvols)
 	n.mu.Unlock()
 	n.couple()

@@ -22,7 +22,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/volume"
 	"github.com/distort-io/distort/modules/agent/internal/zfs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/nvmeof"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest"
 	"github.com/distort-io/distort/modules/nvmeof/spdk"
@@ -47,7 +46,7 @@ type Process struct {
 	Portals    volume.Portals
 	Manager    carve.VolumeManager
 	ZFS        *zfs.Manager
-	Target     nvmeof.Target
+	Target     export.KernelTarget
 
 	node  *Node
 	sites *Sites
