@@ -17,8 +17,8 @@ const event = "POST events"
 var costs = map[string]requests{
 	create:    {"POST nvmepartitions": 1, "PATCH nvmepartitions": 1, "PATCH nvmepartitions/status": 1, event: 1},
 	publish:   {"POST nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1, event: 1},
-	unpublish: {"DELETE nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1, "PATCH nvmevolumeattachments": 1, event: 1},
-	remove:    {"DELETE nvmepartitions": 1, "PATCH nvmepartitions": 1, event: 1},
+	unpublish: {"DELETE nvmevolumeattachments": 1, "PATCH nvmevolumeattachments/status": 1, "PATCH nvmevolumeattachments": 2, event: 1},
+	remove:    {"DELETE nvmepartitions": 1, "PATCH nvmepartitions": 2, event: 1},
 }
 
 // ofVolumes leaves out the writes of the inventory, which volumes share as they come.

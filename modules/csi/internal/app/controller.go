@@ -48,6 +48,10 @@ func (p *parts) newController(ctx context.Context, o Options, config *rest.Confi
 	p.ready.requireToServe("caches synced", synced.Load)
 	p.group.Go(func() error { return informers.Start(ctx) })
 	p.group.Go(func() error {
+		server.Run(ctx)
+		return nil
+	})
+	p.group.Go(func() error {
 		synced.Store(informers.WaitForCacheSync(ctx))
 		return nil
 	})

@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/csi/internal/features"
 	"github.com/distort-io/distort/modules/csi/internal/formatrecord"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -38,16 +39,21 @@ func newNodeClient(config *rest.Config) (client.Client, error) {
 	return c, nil
 }
 
-func newNode(ctx context.Context, o Options, c client.Client, host Host, log logr.Logger) (*node.Server, error) {
+func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Host, log logr.Logger) (*node.Server, error) {
 	domain, err := networkDomain(ctx, o, c)
 	if err != nil {
 		return nil, err
 	}
+	announcer := features.NewAnnouncer(c, o.NodeID)
+	p.group.Go(func() error {
+		announcer.Run(logr.NewContext(ctx, log))
+		return nil
+	})
 	return node.New(node.Options{
 		NodeID: o.NodeID, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes,
 		Initiator: host.Initiator, Filesystems: host.Filesystems, Records: host.Records,
-		Recorder: formatrecord.New(o.NodeID, c),
-		Log:      log,
+		Recorder: formatrecord.New(o.NodeID, c), Registering: announcer.Announce,
+		Log: log,
 	})
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/identity"
 	"github.com/distort-io/distort/modules/csi/internal/metrics"
+	"github.com/distort-io/distort/modules/csi/internal/protection"
 	"github.com/distort-io/distort/modules/csi/internal/redact"
 	"github.com/distort-io/distort/modules/csi/internal/registration"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -39,7 +40,7 @@ func Run(ctx context.Context, o Options, config *rest.Config, host Host, log log
 	// The API server's priority and fairness bound us; a second limit here
 	// would only queue attachments behind each other (design.md §9).
 	config.QPS = -1
-	config.UserAgent = "distort-csi/" + Version()
+	config.UserAgent = protection.FieldManager + "/" + Version()
 
 	described := []attribute.KeyValue{attribute.String("service.name", "distort-csi-"+string(o.Mode)), attribute.String("service.version", Version())}
 	if o.Mode.node() {

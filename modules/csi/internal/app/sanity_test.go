@@ -126,7 +126,7 @@ func (h *host) targets(pools bool) controlplanetest.Behaviour {
 		Exported:   export,
 		Unexported: func(v v1alpha1.Slice) error { return h.kernel.Unexport(v.GetNQN()) },
 		Granted: func(v v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) error {
-			admitted[v.GetNQN()] = []string{a.Spec.HostNQN}
+			admitted[v.GetNQN()] = []string{cmp.Or(a.Status.HostNQN, a.Spec.HostNQN)}
 			return export(v)
 		},
 		Revoked: func(v v1alpha1.Slice, _ *v1alpha1.NVMeVolumeAttachment) error {

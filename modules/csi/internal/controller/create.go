@@ -121,6 +121,7 @@ func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Sl
 			p.SetNamespace(key.Namespace)
 			p.SetFinalizers([]string{v1alpha1.SliceFinalizer})
 			telemetry.Mark(ctx, p)
+			s.protection.Protect(p)
 			if err = s.client.Create(ctx, p); apierrors.IsAlreadyExists(err) {
 				// The cache is behind, or another replica was faster.
 				p, cached = f.empty(), false
@@ -132,7 +133,7 @@ func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Sl
 		if err != nil {
 			return nil, fmt.Errorf("make %s %s: %w", f.kind, name(key), err)
 		}
-		if p.GetDeletionTimestamp() == nil {
+		if !v1alpha1.Deleting(p) {
 			return p, nil
 		}
 		// An earlier volume of this name goes first; it is another volume.

@@ -81,11 +81,11 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	return err
 }
 
-// remove asks for the deletion of an object in this life, once. That it is
+// remove confirms and asks for the deletion of an object in this life, once. That it is
 // gone already, or that another one has its name, is success.
 func (s *Server) remove(ctx context.Context, o client.Object) error {
-	if o.GetDeletionTimestamp() != nil {
-		return nil
+	if err := s.protection.Confirm(ctx, o); err != nil || o.GetDeletionTimestamp() != nil {
+		return err
 	}
 	uid := o.GetUID()
 	err := s.client.Delete(ctx, o, client.Preconditions{UID: &uid})

@@ -19,11 +19,11 @@ func notFound(key client.ObjectKey) error {
 	return apierrors.NewNotFound(v1alpha1.GroupVersion.WithResource("objects").GroupResource(), key.Name)
 }
 
-func TestDeleteIsOneDELETEAndLeavesNothing(t *testing.T) {
+func TestDeleteIsOnePATCHOneDELETEAndLeavesNothing(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	h.must(h.delete(h.within(enough), id))
-	h.wantRequests("DELETE nvmepartitions/NAME")
+	h.wantRequests("PATCH nvmepartitions/NAME", "DELETE nvmepartitions/NAME")
 	if left := h.partitions(); len(left) != 0 {
 		t.Errorf("left behind: %v", left)
 	}

@@ -92,7 +92,7 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 // expandable refuses what no growth can help, before anything is changed.
 func expandable(p v1alpha1.Slice, limit int64) error {
 	switch allocated := p.GetActualSize(); {
-	case p.GetDeletionTimestamp() != nil:
+	case v1alpha1.Deleting(p):
 		return refusef(errState, "the volume is being deleted")
 	case p.IsImported():
 		return refusef(errState, "the volume was imported, and keeps its size")

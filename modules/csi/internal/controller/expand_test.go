@@ -9,7 +9,6 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -333,6 +332,10 @@ func TestAVolumeThatIsDeletedWhileItGrowsEndsTheCall(t *testing.T) {
 	h.cacheShows("pvc-1", func(p *v1alpha1.NVMePartition) bool { return p.Spec.Size == large })
 	_, err := h.expand(h.within(enough), id, large, 0, nil)
 	wantError(t, err, codes.Aborted, "another operation")
-	h.must(server.Client().Delete(t.Context(), &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: "pvc-1"}}))
+	p := &h.partitions()[0]
+	before := client.MergeFrom(p.DeepCopy())
+	p.Annotations[v1alpha1.ConfirmDeleteAnnotation] = string(p.UID)
+	h.must(server.Client().Patch(t.Context(), p, before))
+	h.must(server.Client().Delete(t.Context(), p))
 	wantError(t, <-ended, codes.FailedPrecondition, "being deleted")
 }

@@ -60,7 +60,7 @@ func (s *Server) health(ctx context.Context, p v1alpha1.Slice) (*csi.VolumeHealt
 // ailments lists what is wrong with a volume that was once exported; node is
 // nil when nobody reports it any more.
 func ailments(p v1alpha1.Slice, node *v1alpha1.RDMAStorageNode) []*csi.VolumeHealth_VolumeHealthEntry {
-	if p.GetDeletionTimestamp() != nil || !p.IsCarved() {
+	if v1alpha1.Deleting(p) || !p.IsCarved() {
 		return nil
 	}
 	var found []*csi.VolumeHealth_VolumeHealthEntry

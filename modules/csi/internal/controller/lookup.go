@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/features"
 	"github.com/distort-io/distort/modules/csi/internal/index"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -82,9 +83,14 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 	return p, nil
 }
 
-// knownNode returns what kubelet wrote into the CSINode when it registered this
-// driver, and refuses a node on which the driver does not run.
-func (s *Server) knownNode(ctx context.Context, nodeID string) (*storagev1.CSINodeDriver, error) {
+// registeredNode is what a CSINode says of this driver.
+type registeredNode struct {
+	storagev1.CSINodeDriver
+	uniqueNQNs bool
+}
+
+// knownNode reads the node's CSINode, and refuses a node on which the driver does not run.
+func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode, error) {
 	var n storagev1.CSINode
 	err := s.client.Get(ctx, types.NamespacedName{Name: nodeID}, &n)
 	if client.IgnoreNotFound(err) != nil {
@@ -96,13 +102,13 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*storagev1.CSINo
 	if err != nil || i < 0 {
 		return nil, refusef(errNotFound, "node %s: no CSINode says that driver %s runs there", nodeID, v1alpha1.DriverName)
 	}
-	return &n.Spec.Drivers[i], nil
+	return &registeredNode{n.Spec.Drivers[i], features.Has(&n, v1alpha1.FeatureUniqueNQNs)}, nil
 }
 
 // hasSlot refuses one more volume on a node that has as many as it takes
 // (NodeGetInfo, max_volumes_per_node). The scheduler keeps count too; it does
 // not for a pod that names its node (known fault PL5).
-func (s *Server) hasSlot(ctx context.Context, node *storagev1.CSINodeDriver) error {
+func (s *Server) hasSlot(ctx context.Context, node *registeredNode) error {
 	if node.Allocatable == nil || node.Allocatable.Count == nil {
 		return nil
 	}

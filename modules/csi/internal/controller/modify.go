@@ -67,7 +67,7 @@ func (s *Server) modify(ctx context.Context, want request.Modify) error {
 
 // modifiable refuses what no change can help, before anything is changed.
 func modifiable(p v1alpha1.Slice) error {
-	if p.GetDeletionTimestamp() != nil {
+	if v1alpha1.Deleting(p) {
 		return refusef(errState, "the volume is being deleted")
 	}
 	if p.IsImported() {

@@ -21,7 +21,7 @@ func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
 		o := telemetry.Origin{Volume: identity.VolumeName(r.GetName())}
 		for _, f := range s.families {
 			p := f.empty()
-			if err := s.client.Get(ctx, f.key(o.Volume), p); err == nil && p.GetDeletionTimestamp() == nil {
+			if err := s.client.Get(ctx, f.key(o.Volume), p); err == nil && !v1alpha1.Deleting(p) {
 				o.Earlier = tracing.Traceparent(p)
 			}
 		}
@@ -40,7 +40,7 @@ func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
 		return s.unpublishOrigin(ctx, r)
 	case *csi.CreateSnapshotRequest:
 		o := newSnapshot()
-		if err := s.client.Get(ctx, client.ObjectKey{Name: identity.VolumeName(r.GetName())}, o); err == nil && o.DeletionTimestamp == nil {
+		if err := s.client.Get(ctx, client.ObjectKey{Name: identity.VolumeName(r.GetName())}, o); err == nil && !v1alpha1.Deleting(o) {
 			return telemetry.Origin{Earlier: tracing.Traceparent(o)}
 		}
 	case *csi.DeleteSnapshotRequest:
@@ -69,7 +69,7 @@ func (s *Server) publishOrigin(ctx context.Context, r *csi.ControllerPublishVolu
 	if err == nil {
 		err = s.client.Get(ctx, s.key(name), a)
 	}
-	if err == nil && a.Spec.NodeID == r.GetNodeId() && a.DeletionTimestamp == nil {
+	if err == nil && a.Spec.NodeID == r.GetNodeId() && !v1alpha1.Deleting(a) {
 		o.Earlier = tracing.Traceparent(a)
 	}
 	return o

@@ -63,7 +63,7 @@ func progress(p v1alpha1.Slice) string {
 	if p.GetTargetNode() == "" {
 		return "not placed yet (distort-manager)"
 	}
-	if !p.GetDeletionTimestamp().IsZero() {
+	if v1alpha1.Deleting(p) {
 		return fmt.Sprintf("not erased yet (distort-agent on %s)", p.GetTargetNode())
 	}
 	return fmt.Sprintf("not exported yet (distort-agent on %s)", p.GetTargetNode())

@@ -106,9 +106,9 @@ func TestALifeOnAPoolCostsWhatOneOnADriveDoes(t *testing.T) {
 	h.wantRequests("PATCH volumes/NAME")
 
 	h.must(h.unpublish(h.within(enough), id, nodeA))
-	h.wantRequests("DELETE nvmevolumeattachments/NAME")
+	h.wantRequests("PATCH nvmevolumeattachments/NAME", "DELETE nvmevolumeattachments/NAME")
 	h.must(h.delete(h.within(enough), id))
-	h.wantRequests("DELETE volumes/NAME")
+	h.wantRequests("PATCH volumes/NAME", "DELETE volumes/NAME")
 	if n := len(h.volumes()); n != 0 {
 		t.Errorf("%d volumes are left", n)
 	}

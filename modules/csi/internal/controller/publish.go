@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
-	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -49,7 +48,7 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 	switch err := want.Access.Suits(p); {
 	case err != nil:
 		return nil, err
-	case p.GetDeletionTimestamp() != nil:
+	case v1alpha1.Deleting(p):
 		return nil, refusef(errState, "the volume is being deleted")
 	case p.GetTargetNode() == "":
 		return nil, refusef(errNotYet, "the volume is not placed yet")
@@ -67,7 +66,7 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 	latest := a
 	a, err = sub.Until(ctx, await.Present(a.UID, func(a *v1alpha1.NVMeVolumeAttachment) (bool, error) {
 		latest = a
-		if a.DeletionTimestamp != nil {
+		if v1alpha1.Deleting(a) {
 			return false, refusef(errBusy, "NVMeVolumeAttachment %s is being withdrawn", a.Name)
 		}
 		return granted(a)
@@ -108,7 +107,7 @@ func (s *Server) attachmentName(ctx context.Context, p v1alpha1.Slice, nodeID st
 // attach returns the node's attachment, made now or before. One of the same
 // node that is being revoked goes first, and so does another node's that a person
 // permits to be taken over; any other is that node's.
-func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.NVMeVolumeAttachment], name string, p v1alpha1.Slice, node *storagev1.CSINodeDriver) (*v1alpha1.NVMeVolumeAttachment, error) {
+func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.NVMeVolumeAttachment], name string, p v1alpha1.Slice, node *registeredNode) (*v1alpha1.NVMeVolumeAttachment, error) {
 	key, nodeID := s.key(name), node.NodeID
 	for {
 		a, cached := newAttachment(), true
@@ -118,10 +117,12 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 				return nil, err
 			}
 			a = s.newAttachmentFor(name, p, nodeID)
+			a.Spec.UniqueNQNs = node.uniqueNQNs && p.GetTransport() != v1alpha1.TransportNFS
 			if a.Spec.ClientAddresses, err = s.clientAddresses(ctx, p, nodeID); err != nil {
 				return nil, err
 			}
 			telemetry.Mark(ctx, a)
+			s.protection.Protect(a)
 			if err = s.client.Create(ctx, a); apierrors.IsAlreadyExists(err) {
 				a, cached = newAttachment(), false
 				if err = s.live.Get(ctx, key, a); apierrors.IsNotFound(err) {
@@ -135,7 +136,7 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 		switch {
 		case a.Spec.VolumeRef.UID != p.GetUID():
 			return nil, refusef(errFailed, "NVMeVolumeAttachment %s is of volume %s", key, a.Spec.VolumeRef.UID)
-		case a.Spec.NodeID != nodeID && a.DeletionTimestamp != nil:
+		case a.Spec.NodeID != nodeID && v1alpha1.Deleting(a):
 			return nil, refusef(errState, "access of node %s is still being revoked (%s)", a.Spec.NodeID, access(a))
 		case a.Spec.NodeID != nodeID:
 			if err := s.takeOver(ctx, a); err != nil {
@@ -144,7 +145,7 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 				}
 				return nil, err
 			}
-		case a.DeletionTimestamp == nil:
+		case !v1alpha1.Deleting(a):
 			return a, nil
 		}
 		if err := s.revoked(ctx, sub, a, cached); err != nil {

@@ -214,7 +214,7 @@ func TestOnlyAMultiWriterBlockVolumeHasTwoNodes(t *testing.T) {
 		t.Error(diff)
 	}
 	h.must(h.unpublish(h.within(enough), id, nodeA))
-	h.wantRequests("DELETE nvmevolumeattachments/NAME")
+	h.wantRequests("PATCH nvmevolumeattachments/NAME", "DELETE nvmevolumeattachments/NAME")
 	if diff := cmp.Diff([]string{nodeB}, h.attached()); diff != "" {
 		t.Error(diff)
 	}

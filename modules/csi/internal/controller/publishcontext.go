@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"net/netip"
 	"time"
 
@@ -19,7 +20,7 @@ import (
 // else, from what distort-agent observed.
 func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) (map[string]string, error) {
 	c := publishcontext.Context{
-		HostNQN:      a.Spec.HostNQN,
+		HostNQN:      cmp.Or(a.Status.HostNQN, a.Spec.HostNQN),
 		Attachment:   formatonce.AttachmentRef{Namespace: a.Namespace, Name: a.Name, UID: string(a.UID)},
 		AttachmentID: a.Spec.AttachmentID,
 		Traceparent:  tracing.Traceparent(p),
@@ -43,10 +44,11 @@ func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) (map[str
 // describeDevice adds what a volume over NVMe-oF has.
 func describeDevice(c *publishcontext.Context, p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) error {
 	uid := string(p.GetUID())
-	c.Namespace = initiator.Identity{NQN: p.GetNQN(), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid)}
+	c.Namespace = initiator.Identity{NQN: cmp.Or(a.Status.SubsystemNQN, p.GetNQN()), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid)}
 	c.FilesystemUUID, c.Zeroed, c.Imported = identity.FilesystemUUID(uid), p.IsZeroed(), p.IsImported()
 	c.Recorded = recorded(p.GetFilesystemStatus(), a.Status.Filesystem)
-	for _, portal := range p.GetPortals() {
+	portals := p.GetPortals()
+	for _, portal := range portals[:min(len(portals), publishcontext.MaxPortals)] {
 		address, err := netip.ParseAddr(portal.Address)
 		if err != nil {
 			return refusef(errFailed, "portal of %s %s: %v", p.GetReference().Kind, p.GetName(), err)

@@ -30,7 +30,14 @@ func (s *Server) takeOver(ctx context.Context, held *v1alpha1.NVMeVolumeAttachme
 			holder, held.Name, v1alpha1.ForceDetachAnnotation, permitted)
 	}
 	uid, version := held.UID, held.ResourceVersion
-	err := s.client.Delete(ctx, held, client.Preconditions{UID: &uid, ResourceVersion: &version})
+	unchanged := client.Preconditions{UID: &uid, ResourceVersion: &version}
+	if v1alpha1.DeletionProtected(held) {
+		unchanged.ResourceVersion = nil // the confirmation compares it, and changes it
+	}
+	err := s.protection.Confirm(ctx, held, client.MergeFromWithOptimisticLock{})
+	if err == nil {
+		err = s.client.Delete(ctx, held, unchanged)
+	}
 	switch {
 	case apierrors.IsConflict(err):
 		return refusef(errBusy, "NVMeVolumeAttachment %s of node %s has just changed", held.Name, holder)

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/await"
 	"github.com/distort-io/distort/modules/csi/internal/inflight"
 	"github.com/distort-io/distort/modules/csi/internal/inventory"
+	"github.com/distort-io/distort/modules/csi/internal/protection"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -49,6 +50,7 @@ type Server struct {
 	families        []*family
 	snapshots       *await.Kind[*v1alpha1.Snapshot]
 	attachments     *await.Kind[*v1alpha1.NVMeVolumeAttachment]
+	protection      *protection.Guard
 	newAttachmentID func() string
 	busy            inflight.Set
 }
@@ -87,8 +89,14 @@ func New(ctx context.Context, o Options) (*Server, error) {
 	if s.inventory, err = inventory.New(ctx, o.Cache, o.Client, o.DefaultDomain); err != nil {
 		return nil, err
 	}
+	if s.protection, err = protection.New(ctx, o.Cache, o.Client, o.Live, o.Namespace); err != nil {
+		return nil, err
+	}
 	return s, registerReads(ctx, o.Cache)
 }
+
+// Run does the work that no call asks for, until the context of New ends.
+func (s *Server) Run(ctx context.Context) { s.protection.Run(ctx) }
 
 // CacheOptions are those of a cache that sees what the service needs: of the
 // volumes only those in the driver's namespace.

@@ -92,7 +92,7 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 			switch {
 			case source.IsImported():
 				return nil, refusef(errState, "source_volume_id: Volume %s was imported, and has no snapshots", source.GetName())
-			case source.GetDeletionTimestamp() != nil:
+			case v1alpha1.Deleting(source):
 				return nil, refusef(errState, "source_volume_id: %s %s is being deleted", want.Source.Kind, source.GetName())
 			case !source.IsCarved():
 				return nil, refusef(errNotYet, "source_volume_id: %s %s is not made yet", want.Source.Kind, source.GetName())
@@ -102,6 +102,7 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 				Spec:       v1alpha1.SnapshotSpec{Source: source.GetReference(), NodeName: source.GetTargetNode(), RequestFingerprint: fingerprint},
 			}
 			telemetry.Mark(ctx, o)
+			s.protection.Protect(o)
 			if err = s.client.Create(ctx, o); apierrors.IsAlreadyExists(err) {
 				o, cached = newSnapshot(), false
 				if err = s.live.Get(ctx, key, o); apierrors.IsNotFound(err) {
@@ -112,7 +113,7 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 		if err != nil {
 			return nil, fmt.Errorf("make Snapshot %s: %w", key.Name, err)
 		}
-		if o.DeletionTimestamp == nil {
+		if !v1alpha1.Deleting(o) {
 			return o, nil
 		}
 		// An earlier snapshot of this name goes first; it is another one.

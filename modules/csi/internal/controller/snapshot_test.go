@@ -62,7 +62,7 @@ func (h *harness) listedSnapshots(r *csi.ListSnapshotsRequest) []string {
 	}
 }
 
-func TestASnapshotIsOnePOSTAndOneDELETE(t *testing.T) {
+func TestASnapshotIsOnePOSTOnePATCHAndOneDELETE(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	volume := h.created("pvc-1", pool)
 	s, err := h.snapshot("snap-1", volume)
@@ -108,7 +108,7 @@ func TestASnapshotIsOnePOSTAndOneDELETE(t *testing.T) {
 	h.wantRequests()
 
 	h.must(h.deleteSnapshot(id))
-	h.wantRequests("DELETE snapshots/NAME")
+	h.wantRequests("PATCH snapshots/NAME", "DELETE snapshots/NAME")
 	h.must(h.deleteSnapshot(id))
 	h.must(h.deleteSnapshot(second.GetSnapshotId()))
 	h.requests.Take()

@@ -76,7 +76,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		if err != nil {
 			return content{}, err
 		}
-		if snapshot.DeletionTimestamp != nil || !snapshot.Status.ReadyToUse {
+		if v1alpha1.Deleting(snapshot) || !snapshot.Status.ReadyToUse {
 			return content{}, refusef(errNotYet, "Snapshot %s is not ready to use: %s", h.Name, snapshotProgress(snapshot))
 		}
 		of := &v1alpha1.Volume{}
@@ -94,7 +94,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 	switch {
 	case err != nil:
 		return content{}, err
-	case v.GetDeletionTimestamp() != nil:
+	case v1alpha1.Deleting(v):
 		return content{}, refusef(errState, "%s %s is being deleted", h.Kind, h.Name)
 	case v.IsImported():
 		return content{}, refusef(errState, "%s %s was imported, and has no clones", h.Kind, h.Name)

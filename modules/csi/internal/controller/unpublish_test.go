@@ -17,12 +17,12 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
 )
 
-func TestUnpublishIsOneDELETEAndLeavesNothing(t *testing.T) {
+func TestUnpublishIsOnePATCHOneDELETEAndLeavesNothing(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	h.published(id, nodeA, mountCapability())
 	h.must(h.unpublish(h.within(enough), id, nodeA))
-	h.wantRequests("DELETE nvmevolumeattachments/NAME")
+	h.wantRequests("PATCH nvmevolumeattachments/NAME", "DELETE nvmevolumeattachments/NAME")
 	if got := h.attached(); len(got) != 0 {
 		t.Errorf("attached: %v", got)
 	}

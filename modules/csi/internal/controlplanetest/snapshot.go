@@ -15,10 +15,10 @@ func (s *Stub) takeOrDrop(ctx context.Context, b Behaviour, o *v1alpha1.Snapshot
 	old := o.DeepCopy()
 	st := &o.Status
 	switch {
-	case o.DeletionTimestamp != nil && b.HoldDelete:
+	case v1alpha1.Deleting(o) && b.HoldDelete:
 		setCondition(o, &st.Conditions, v1alpha1.ConditionReadyToUse, false, v1alpha1.ReasonDeleting, "held by the test")
 		return s.patchStatus(ctx, o, old)
-	case o.DeletionTimestamp != nil:
+	case v1alpha1.Deleting(o):
 		controllerutil.RemoveFinalizer(o, v1alpha1.SliceFinalizer)
 		return client.IgnoreNotFound(s.client.Patch(ctx, o, client.MergeFrom(old)))
 	case st.BackendGUID != "":

@@ -11,12 +11,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // volume places and exports a volume, or takes it away.
 func (s *Stub) volume(ctx context.Context, b Behaviour, v v1alpha1.Slice) error {
-	if v.GetDeletionTimestamp() != nil {
+	if v1alpha1.Deleting(v) {
 		return s.removeVolume(ctx, b, v)
 	}
 	old := copyOf(v)
@@ -110,13 +111,19 @@ func (s *Stub) attachment(ctx context.Context, b Behaviour, a *v1alpha1.NVMeVolu
 		return err
 	}
 	old := a.DeepCopy()
-	if a.DeletionTimestamp != nil {
+	if v1alpha1.Deleting(a) {
 		return s.revoke(ctx, b, v, a)
 	}
 	if b.HoldGrant {
 		return nil
 	}
 	a.Status.ObservedAttachmentID = a.Spec.AttachmentID
+	if a.Spec.UniqueNQNs {
+		a.Status.HostNQN = identity.AttachmentHostNQN(a.Spec.NodeID, a.Spec.AttachmentID)
+		if v1alpha1.AttachesSideBySide(v) {
+			a.Status.SubsystemNQN = identity.AttachmentNQN(v.GetNQN(), a.Status.HostNQN)
+		}
+	}
 	if b.GrantReason != "" {
 		setCondition(a, &a.Status.Conditions, v1alpha1.ConditionAccessReady, false, b.GrantReason, "refused by the test")
 		return s.patchStatus(ctx, a, old)

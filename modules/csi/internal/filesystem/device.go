@@ -22,6 +22,8 @@ type Devices interface {
 	// SetReadOnly lets the kernel refuse writes to the device, or take them again
 	// (BLKROSET), of every program and filesystem of this host.
 	SetReadOnly(path string, readOnly bool) error
+	// Flush is fsync(2) of the device.
+	Flush(path string) error
 	// Number is the number of the block device node at path; symbolic links are
 	// not followed.
 	Number(path string) (blockdev.Number, error)
@@ -73,6 +75,15 @@ func (LinuxDevices) SetReadOnly(path string, readOnly bool) (err error) {
 		return &os.PathError{Op: "BLKROSET", Path: path, Err: err}
 	}
 	return nil
+}
+
+// Flush implements Devices.
+func (LinuxDevices) Flush(path string) error {
+	f, err := os.OpenFile(path, os.O_RDONLY|unix.O_NOFOLLOW, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
 }
 
 // Number implements Devices.

@@ -1,6 +1,7 @@
 package filesystem
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 
@@ -16,6 +17,12 @@ type Mounter interface {
 	Unmount(target string) error
 	// Abandon is Unmount that fails what waits for a server, and waits for nobody.
 	Abandon(target string) error
+	// RemoveMountpoint is rmdir(2), which also detaches what other mount namespaces have
+	// mounted on the directory.
+	RemoveMountpoint(dir string) error
+	// Shutdown flushes the ext4 or xfs that is mounted at dir, leaves it clean, and makes it
+	// refuse everything after that.
+	Shutdown(dir string) error
 	// Statfs is stat(2), which a filesystem that the kernel shut down refuses,
 	// and then statfs(2), which it may not.
 	Statfs(path string) (unix.Statfs_t, error)
@@ -46,6 +53,25 @@ func (LinuxMounter) Unmount(target string) error {
 // Abandon implements Mounter.
 func (LinuxMounter) Abandon(target string) error {
 	return unix.Unmount(target, unix.UMOUNT_NOFOLLOW|unix.MNT_FORCE|unix.MNT_DETACH)
+}
+
+// RemoveMountpoint implements Mounter.
+func (LinuxMounter) RemoveMountpoint(dir string) error { return unix.Rmdir(dir) }
+
+// EXT4_IOC_SHUTDOWN and XFS_IOC_GOINGDOWN are one request, _IOR('X', 125, __u32). With the
+// default flags it freezes the filesystem first.
+const (
+	shutdownRequest = 0x8004587d
+	shutdownDefault = 0
+)
+
+// Shutdown implements Mounter.
+func (LinuxMounter) Shutdown(dir string) error {
+	fd, err := unix.Open(dir, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(unix.IoctlSetPointerInt(fd, shutdownRequest, shutdownDefault), unix.Close(fd))
 }
 
 // Statfs implements Mounter.

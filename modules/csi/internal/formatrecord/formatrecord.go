@@ -89,7 +89,7 @@ func (r *Recorder) check(a *v1alpha1.NVMeVolumeAttachment, ref formatonce.Attach
 		return fmt.Errorf("%w: its UID is %s, the volume was published with %s", ErrNotOurs, a.UID, ref.UID)
 	case a.Spec.NodeID != r.nodeID:
 		return fmt.Errorf("%w: it is of node %s, this is %s", ErrNotOurs, a.Spec.NodeID, r.nodeID)
-	case a.DeletionTimestamp != nil:
+	case v1alpha1.Deleting(a):
 		return fmt.Errorf("%w: it is being withdrawn", ErrNotOurs)
 	}
 	return nil

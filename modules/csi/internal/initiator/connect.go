@@ -159,5 +159,9 @@ func (i *Initiator) recordInstance(instance int, nqn string, p Portal) error {
 
 // connecting lists the writes in flight that may yet make a controller of nqn.
 func (i *Initiator) connecting(nqn string) []string {
-	return i.calls.Running(func(key string) bool { return strings.HasPrefix(key, "connect "+nqn+" at ") })
+	return i.calls.Running(func(key string) bool {
+		rest, connects := strings.CutPrefix(key, "connect ")
+		subsystem, _, _ := strings.Cut(rest, " at ")
+		return connects && covers(nqn, subsystem)
+	})
 }

@@ -17,5 +17,7 @@
 //     (3 s for TCP). So what is connected already is looked up, not written again.
 //   - Only attributes that the kernel answers from memory are read. Others
 //     (nuse, hwmon) send commands and hang on a dead controller.
-//   - Reading a controller's address can panic the kernel: see portalCache.
+//   - Reading a controller's address can panic the kernel: see portalCache. No other
+//     attribute that is used here touches a socket or a queue: they read fields of the
+//     controller, its options or the disk, which live as long as the attribute does.
 package initiator

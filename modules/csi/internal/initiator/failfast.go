@@ -39,7 +39,7 @@ func (i *Initiator) wanted(p Params) Params {
 	return p
 }
 
-// FailFast makes every connection of the host NQN, present and future, give up
+// FailFast makes every connection with a host NQN of ours, present and future, give up
 // within seconds of losing its target, so that a host that is going down does
 // not wait for ever for a filesystem to be unmounted. What is live stays live:
 // pods still write back what they have. It returns how many controllers it
@@ -49,7 +49,7 @@ func (i *Initiator) wanted(p Params) Params {
 // ctrl_loss_tmo at every failed attempt. A controller that is reconnecting
 // already therefore goes at its next attempt; where that may be too far away, it
 // goes now.
-func (i *Initiator) FailFast(ctx context.Context, hostNQN string) (int, error) {
+func (i *Initiator) FailFast(ctx context.Context, isOurs func(hostNQN string) bool) (int, error) {
 	i.failFast.Store(true)
 	list, err := i.sysfs.controllers("")
 	if err != nil {
@@ -58,7 +58,7 @@ func (i *Initiator) FailFast(ctx context.Context, hostNQN string) (int, error) {
 	ours := 0
 	results := make(chan error)
 	for _, c := range list {
-		if c.hostNQN == hostNQN && !c.goingAway() {
+		if isOurs(c.hostNQN) && !c.goingAway() {
 			ours++
 			go func() { results <- i.giveUpSoon(ctx, c) }()
 		}

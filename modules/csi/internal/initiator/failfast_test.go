@@ -29,7 +29,7 @@ func TestFailFastShortensOurTimeoutsOnly(t *testing.T) {
 	_, err := k.Connect("nqn=" + nqn4 + ",transport=tcp,traddr=10.77.0.10,trsvcid=4420,hostnqn=" + other + ",hostid=07b7028d-b822-404b-9cde-ee475895701b")
 	must(t, err)
 
-	n, err := i.FailFast(t.Context(), hostNQN)
+	n, err := i.FailFast(t.Context(), isOurs)
 	if err != nil || n != 3 {
 		t.Fatalf("%d connections, %v, want 3", n, err)
 	}

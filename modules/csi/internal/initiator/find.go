@@ -146,7 +146,7 @@ func (i *Initiator) pick(missing *NotFoundError, live map[string]bool, matching 
 }
 
 func (n namespace) matches(id Identity) bool {
-	return n.identity.NQN == id.NQN && n.identity.NSID == id.NSID &&
+	return covers(id.NQN, n.identity.NQN) && n.identity.NSID == id.NSID &&
 		normalUUID(n.identity.UUID) == normalUUID(id.UUID) &&
 		(id.NGUID == "" || normalUUID(n.identity.NGUID) == normalUUID(id.NGUID))
 }
@@ -183,7 +183,7 @@ func (i *Initiator) explain(missing *NotFoundError) error {
 			continue
 		}
 		for _, n := range list {
-			if n.identity.NQN != missing.Want.NQN && normalUUID(n.identity.UUID) == normalUUID(missing.Want.UUID) {
+			if !covers(missing.Want.NQN, n.identity.NQN) && normalUUID(n.identity.UUID) == normalUUID(missing.Want.UUID) {
 				missing.Duplicate = fmt.Sprintf("%s of subsystem %s", n.name, n.identity.NQN)
 				return missing
 			}

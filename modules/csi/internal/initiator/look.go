@@ -5,6 +5,7 @@ import "fmt"
 // Path is one connection of a subsystem, as sysfs shows it.
 type Path struct {
 	Controller string
+	HostNQN    string
 	Portal     Portal
 	// State is the kernel's word, for example live or connecting.
 	State string
@@ -25,15 +26,15 @@ func (i *Initiator) Look(id Identity) (Device, []Path, error) {
 	return device, pathsOf(controllers), err
 }
 
-// Paths lists the paths of every subsystem that this host NQN is connected to.
-func (i *Initiator) Paths(hostNQN string) ([]Path, error) {
+// Paths lists the paths of every subsystem that a host NQN of ours is connected to.
+func (i *Initiator) Paths(isOurs func(hostNQN string) bool) ([]Path, error) {
 	list, err := i.sysfs.controllers("")
 	if err != nil {
 		return nil, fmt.Errorf("list controllers: %w", err)
 	}
 	var ours []controller
 	for _, c := range list {
-		if c.hostNQN == hostNQN {
+		if isOurs(c.hostNQN) {
 			ours = append(ours, c)
 		}
 	}
@@ -45,7 +46,7 @@ func pathsOf(controllers []controller) []Path {
 	var paths []Path
 	for _, c := range controllers {
 		if !c.goingAway() && c.state != "" && c.portal != (Portal{}) {
-			paths = append(paths, Path{Controller: c.name, Portal: c.portal, State: c.state})
+			paths = append(paths, Path{Controller: c.name, HostNQN: c.hostNQN, Portal: c.portal, State: c.state})
 		}
 	}
 	return paths

@@ -22,7 +22,7 @@ func use(t *testing.T, i *initiator.Initiator, to initiator.Target) map[initiato
 	must(t, err)
 	_, _, err = i.Look(volume1)
 	must(t, err)
-	paths, err := i.Paths(hostNQN)
+	paths, err := i.Paths(isOurs)
 	must(t, err)
 	portals := map[initiator.Portal]bool{}
 	for _, p := range paths {
@@ -69,7 +69,7 @@ func TestNoAddressIsReadOfAControllerThatIsTornDown(t *testing.T) {
 		must(t, before.Connect(t.Context(), target(portalA)))
 		must(t, k.SetState(nqn1, state))
 		reads := initiator.CountReads(k.Sysfs(), "address")
-		_, err := withGrace(k, time.Minute).Paths(hostNQN)
+		_, err := withGrace(k, time.Minute).Paths(isOurs)
 		must(t, err)
 		if n := reads.Load(); n != 0 {
 			t.Errorf("%s: %d reads of its address, want none", state, n)
@@ -84,7 +84,7 @@ func TestNoAddressIsReadOnceItsDeletionHasBegun(t *testing.T) {
 	reads := initiator.CountReads(k.Sysfs(), "address")
 	var i *initiator.Initiator
 	i = initiator.New(initiator.Options{Sysfs: k.Sysfs(), Dev: k.Dev(), Kernel: insteadOfWrites{k, func() error {
-		_, err := i.Paths(hostNQN)
+		_, err := i.Paths(isOurs)
 		return errors.Join(err, unix.EPERM)
 	}}})
 	if err := i.Disconnect(t.Context(), nqn1); !errors.Is(err, unix.EPERM) {
@@ -94,7 +94,7 @@ func TestNoAddressIsReadOnceItsDeletionHasBegun(t *testing.T) {
 		t.Errorf("%d reads of its address, want none", n)
 	}
 	// The kernel has refused, so the controller stays, and is a path as before.
-	if paths, err := i.Paths(hostNQN); err != nil || len(paths) != 1 || paths[0].Portal != portalA {
+	if paths, err := i.Paths(isOurs); err != nil || len(paths) != 1 || paths[0].Portal != portalA {
 		t.Errorf("paths are %v, %v; want one at %s", paths, err, portalA)
 	}
 }
@@ -106,3 +106,5 @@ type insteadOfWrites struct {
 }
 
 func (b insteadOfWrites) WriteAttribute(string, string) error { return b.run() }
+
+func isOurs(nqn string) bool { return nqn == hostNQN }

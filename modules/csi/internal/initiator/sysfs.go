@@ -127,7 +127,14 @@ func attribute(dir, name string) (string, error) {
 	return strings.TrimSpace(string(text)), err
 }
 
-// subsystems lists the directories of the subsystem instances with this NQN,
+// covers tells whether a subsystem has this NQN, or this NQN with a colon and a suffix. So a
+// volume's NQN also finds the subsystems of single attachments.
+func covers(nqn, subsystem string) bool {
+	rest, ok := strings.CutPrefix(subsystem, nqn)
+	return ok && (rest == "" || rest[0] == ':')
+}
+
+// subsystems lists the directories of the subsystem instances that this NQN covers,
 // or of all when nqn is empty. An instance may have no controller any more.
 func (s *sysfs) subsystems(nqn string) ([]string, error) {
 	class := s.classDir("nvme-subsystem")
@@ -141,7 +148,7 @@ func (s *sysfs) subsystems(nqn string) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		if got != "" && (nqn == "" || got == nqn) {
+		if got != "" && (nqn == "" || covers(nqn, got)) {
 			found = append(found, filepath.Join(class, entry.Name()))
 		}
 	}

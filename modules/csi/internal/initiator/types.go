@@ -88,7 +88,7 @@ type Params struct {
 // from the publish context and nowhere else (known fault ST23).
 type Target struct {
 	NQN string
-	// HostNQN and HostID are one pair per node: the kernel refuses either with
+	// HostNQN and HostID are a pair: the kernel refuses either with
 	// another partner (known fault ST1), and neither is read from /etc/nvme
 	// (ST4).
 	HostNQN string

@@ -9,6 +9,9 @@ import (
 
 // NodeGetInfo names the node, its place and its limit.
 func (s *Server) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.NodeGetInfoResponse, error) {
+	if s.registering != nil {
+		s.registering()
+	}
 	r := &csi.NodeGetInfoResponse{NodeId: s.nodeID, MaxVolumesPerNode: s.maxVolumes}
 	if len(s.topology) > 0 {
 		r.AccessibleTopology = &csi.Topology{Segments: maps.Clone(s.topology)}

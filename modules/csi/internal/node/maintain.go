@@ -1,15 +1,18 @@
 package node
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
 )
 
 // target is what a stage connected, or connects, to.
 func (s *Server) target(r staging.Record) initiator.Target {
-	return initiator.Target{NQN: r.Identity.NQN, HostNQN: s.hostNQN, HostID: s.hostID, Portals: r.Portals, Params: r.Params}
+	host := cmp.Or(r.HostNQN, identity.HostNQN(s.nodeID))
+	return initiator.Target{NQN: r.Identity.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params}
 }
 
 // maintain has paths of a staged volume made that were not, or that the kernel
@@ -53,7 +56,7 @@ func (s *Server) Resume(ctx context.Context) {
 // waits longer than seconds for a target that is lost (ST19). What is live stays
 // live, and nothing is unmounted.
 func (s *Server) FailFast(ctx context.Context) {
-	connections, err := s.initiator.FailFast(ctx, s.hostNQN)
+	connections, err := s.initiator.FailFast(ctx, identity.IsHostNQN)
 	if err != nil {
 		s.log.Error(err, "some connections may hold up the shutdown")
 	}

@@ -36,7 +36,7 @@ func TestDatasetIsMountedOnceWhereverTheDriverIsKilled(t *testing.T) {
 		if m := h.fs.Mounts(); len(m) != 2 || m[1].Source != "[fd00::1]:"+identity.ExportPath(uid) || len(h.fs.Ran()) > 0 {
 			t.Errorf("mounts %v, programs %v", m, h.fs.Ran())
 		}
-		wantCode(t, h.useDataset("second"), codes.FailedPrecondition)
+		h.must(h.useDataset("second")) // the node was fenced, and mounts anew
 		wantCode(t, h.unstage(), codes.FailedPrecondition)
 		_, err := h.server().NodeUnpublishVolume(t.Context(), &csi.NodeUnpublishVolumeRequest{VolumeId: volumeID(otherUID), TargetPath: h.target()})
 		wantCode(t, err, codes.FailedPrecondition)

@@ -12,8 +12,8 @@ import (
 	"github.com/go-logr/logr"
 	"google.golang.org/grpc/codes"
 
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/detach"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/inflight"
@@ -28,10 +28,10 @@ type Initiator interface {
 	Maintain(ctx context.Context, t initiator.Target) error
 	Find(ctx context.Context, id initiator.Identity) (initiator.Device, error)
 	Look(id initiator.Identity) (initiator.Device, []initiator.Path, error)
-	Paths(hostNQN string) ([]initiator.Path, error)
+	Paths(isOurs func(hostNQN string) bool) ([]initiator.Path, error)
 	Resize(ctx context.Context, id initiator.Identity, atLeast int64) (initiator.Device, error)
 	Hold(ctx context.Context, d initiator.Device) (io.Closer, error)
-	FailFast(ctx context.Context, hostNQN string) (int, error)
+	FailFast(ctx context.Context, isOurs func(hostNQN string) bool) (int, error)
 	Disconnect(ctx context.Context, nqn string) error
 	Owner(number blockdev.Number) (nqn string, found bool, err error)
 	Blocks(nqn string) ([]initiator.Block, error)
@@ -48,6 +48,8 @@ type Filesystems interface {
 	SetReadOnly(ctx context.Context, device string, readOnly bool) error
 	BindDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string) error
 	Unmount(ctx context.Context, target string) error
+	Quiesce(ctx context.Context, device string, is func(blockdev.Number) bool, dir string) error
+	Flush(ctx context.Context, device string) error
 	Check(ctx context.Context, device string, t filesystem.Type) error
 	Grow(ctx context.Context, m filesystem.Mount, deviceSize int64) (int64, error)
 	Usage(ctx context.Context, path string) (filesystem.Usage, error)
@@ -67,8 +69,8 @@ type Records interface {
 
 // Options configure a Server. NodeID and the interfaces are required.
 type Options struct {
-	// NodeID is the CSI node ID, the name of the Kubernetes node. Host NQN and
-	// host ID follow from it (identity.HostNQN, identity.HostID).
+	// NodeID is the CSI node ID, the name of the Kubernetes node. Host NQNs follow
+	// from it.
 	NodeID string
 	// Topology is this node's place, for example {key: network domain}.
 	Topology map[string]string
@@ -80,6 +82,9 @@ type Options struct {
 	Records     Records
 	// Recorder keeps the format records in the control plane.
 	Recorder formatonce.Recorder
+
+	// Registering is called when kubelet asks who the node is; it may be nil.
+	Registering func()
 
 	// Timeout bounds an RPC whose caller sets no deadline, or a later one; 0
 	// means 2 min, which is kubelet's.
@@ -94,19 +99,21 @@ type Options struct {
 type Server struct {
 	csi.UnimplementedNodeServer
 
-	nodeID          string
-	hostNQN, hostID string
-	topology        map[string]string
-	maxVolumes      int64
-	initiator       Initiator
-	filesystems     Filesystems
-	records         Records
-	recorder        formatonce.Recorder
-	formatter       *formatonce.Formatter
-	now             func() time.Time
-	timeout         time.Duration
-	log             logr.Logger
-	busy            inflight.Set
+	nodeID      string
+	registering func()
+	topology    map[string]string
+	maxVolumes  int64
+	initiator   Initiator
+	filesystems Filesystems
+	records     Records
+	recorder    formatonce.Recorder
+	formatter   *formatonce.Formatter
+	now         func() time.Time
+	timeout     time.Duration
+	log         logr.Logger
+	busy        inflight.Set
+	// mounting are the jobs that format, check and mount, by mountJob.
+	mounting detach.Jobs
 }
 
 var _ csi.NodeServer = (*Server)(nil)
@@ -123,7 +130,7 @@ func New(o Options) (*Server, error) {
 		o.Now = time.Now
 	}
 	s := &Server{
-		nodeID: o.NodeID, hostNQN: identity.HostNQN(o.NodeID), hostID: identity.HostID(o.NodeID),
+		nodeID: o.NodeID, registering: o.Registering,
 		topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes,
 		initiator: o.Initiator, filesystems: o.Filesystems, records: o.Records,
 		recorder: o.Recorder, formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now), now: o.Now,

@@ -25,6 +25,9 @@ func (s *Server) NodePublishVolume(ctx context.Context, req *csi.NodePublishVolu
 		return nil, toStatus(err)
 	}
 	defer done()
+	if err := s.restage(ctx, req, r); err != nil {
+		return nil, toStatus(err)
+	}
 	if err := s.publish(ctx, r); err != nil {
 		return nil, toStatus(err)
 	}
@@ -138,17 +141,10 @@ func (s *Server) publishBlock(ctx context.Context, r publishRequest, record stag
 	if err != nil {
 		return err
 	}
-	hold, err := s.initiator.Hold(ctx, device)
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err := hold.Close(); err != nil {
-			s.log.Error(err, "close device", "device", device.Path)
+	return s.holding(ctx, device, func() error {
+		if err := s.filesystems.MakeFile(r.targetPath); err != nil {
+			return err
 		}
-	}()
-	if err := s.filesystems.MakeFile(r.targetPath); err != nil {
-		return err
-	}
-	return s.filesystems.BindDevice(ctx, device.Path, device.Is, r.targetPath)
+		return s.filesystems.BindDevice(ctx, device.Path, device.Is, r.targetPath)
+	})
 }

@@ -54,11 +54,6 @@ func TestPublishReadOnly(t *testing.T) {
 
 func TestPublishNeedsTheStageItIsPublishedFor(t *testing.T) {
 	for name, change := range map[string]func(*host, *csi.NodePublishVolumeRequest){
-		"other attachment": func(h *host, r *csi.NodePublishVolumeRequest) {
-			c := contextOf(uid)
-			c.AttachmentID = "eeeeeeee-0000-4000-8000-00000000000e"
-			r.PublishContext = h.encode(c)
-		},
 		"other staging path": func(h *host, r *csi.NodePublishVolumeRequest) { r.StagingTargetPath = filepath.Join(h.dir, "x") },
 		"other volume": func(h *host, r *csi.NodePublishVolumeRequest) {
 			r.VolumeId, r.PublishContext = volumeID(otherUID), h.encode(contextOf(otherUID))

@@ -43,7 +43,10 @@ func (s *Server) stage(ctx context.Context, r stageRequest) error {
 		return err
 	}
 	before, known, _ := s.records.Load(r.id) // recordStage says what is wrong with it
-	if err := s.recordStage(r); err != nil {
+	if err := s.supersede(ctx, r); err != nil {
+		return err
+	}
+	if err := s.recordStage(ctx, r); err != nil {
 		return err
 	}
 	err := s.bringUp(ctx, r)
@@ -62,9 +65,16 @@ func (s *Server) stage(ctx context.Context, r stageRequest) error {
 // of another volume cannot pass.
 func (s *Server) checkContext(v volume, u use) error {
 	uid := v.handle.UID
+	host, subsystem := identity.HostNQN(s.nodeID), volumeNQN(v)
+	if unique := identity.AttachmentHostNQN(s.nodeID, u.publish.AttachmentID); u.publish.HostNQN == unique {
+		host = unique
+	}
+	if dedicated := identity.AttachmentNQN(subsystem, host); u.publish.Namespace.NQN == dedicated {
+		subsystem = dedicated
+	}
 	checks := []struct{ what, got, want string }{
-		{"host NQN", u.publish.HostNQN, s.hostNQN},
-		{"subsystem NQN", u.publish.Namespace.NQN, volumeNQN(v)},
+		{"host NQN", u.publish.HostNQN, host},
+		{"subsystem NQN", u.publish.Namespace.NQN, subsystem},
 		{"namespace UUID", u.publish.Namespace.UUID, identity.NamespaceUUID(uid)},
 		{"filesystem UUID", u.publish.FilesystemUUID, identity.FilesystemUUID(uid)},
 	}
@@ -82,10 +92,9 @@ func (s *Server) checkContext(v volume, u use) error {
 
 func volumeNQN(v volume) string { return identity.VolumeNQN(identity.ExternalID(v.handle.UID)) }
 
-// recordStage writes the staging record before the first side effect, and
-// refuses to build on a mount of another attachment: that host may have been
-// fenced in between, and its dirty pages must not come back.
-func (s *Server) recordStage(r stageRequest) error {
+// recordStage writes the staging record before the first side effect, and refuses to stage
+// a volume in another way or place while it is in use.
+func (s *Server) recordStage(ctx context.Context, r stageRequest) error {
 	want := r.record(staging.Staging)
 	old, found, err := s.records.Load(r.id)
 	if err != nil && !errors.Is(err, staging.ErrCorrupt) {
@@ -94,6 +103,9 @@ func (s *Server) recordStage(r stageRequest) error {
 	if found {
 		if old.SameStage(want) {
 			return nil
+		}
+		if err := s.mounting.Stop(ctx, mountJob(r.volume)); err != nil {
+			return err
 		}
 		inUse, err := s.users(r.volume, nil, "")
 		if err != nil {
@@ -115,7 +127,7 @@ func (s *Server) recordStage(r stageRequest) error {
 // record is the staging record of this stage.
 func (r stageRequest) record(state staging.State) staging.Record {
 	return staging.Record{
-		VolumeHandle: r.id, AttachmentID: r.publish.AttachmentID, Identity: r.publish.Namespace,
+		VolumeHandle: r.id, AttachmentID: r.publish.AttachmentID, HostNQN: r.publish.HostNQN, Identity: r.publish.Namespace,
 		StagingPath: r.stagingPath, Block: r.block, State: state, Portals: r.publish.Portals, Params: r.context.Connection,
 	}
 }
@@ -132,7 +144,28 @@ func (s *Server) bringUp(ctx context.Context, r stageRequest) error {
 	if err != nil {
 		return err
 	}
-	// Held until the mount holds it: meanwhile no other volume can get its name.
+	if r.block {
+		return s.holding(ctx, device, func() error { return s.records.Save(staged) })
+	}
+	// mkfs or a check may take longer than any call.
+	return s.mounting.Join(ctx, mountJob(r.volume), func(job context.Context) error {
+		err := s.holding(job, device, func() error {
+			if err := s.mountStage(job, r, device); err != nil {
+				return err
+			}
+			return s.records.Save(staged)
+		})
+		if err != nil && ctx.Err() != nil {
+			s.log.Error(err, "a stage failed after its call had ended", "volume", r.id)
+		}
+		return err
+	})
+}
+
+func mountJob(v volume) string { return "format, check and mount of " + v.id }
+
+// holding keeps the device open while do runs, so that no other volume gets its name.
+func (s *Server) holding(ctx context.Context, device initiator.Device, do func() error) error {
 	hold, err := s.initiator.Hold(ctx, device)
 	if err != nil {
 		return err
@@ -142,12 +175,7 @@ func (s *Server) bringUp(ctx context.Context, r stageRequest) error {
 			s.log.Error(err, "close device", "device", device.Path)
 		}
 	}()
-	if !r.block {
-		if err := s.mountStage(ctx, r, device); err != nil {
-			return err
-		}
-	}
-	return s.records.Save(staged)
+	return do()
 }
 
 func (s *Server) mountStage(ctx context.Context, r stageRequest, device initiator.Device) error {
@@ -251,13 +279,12 @@ func (s *Server) neverFormat(r stageRequest, device initiator.Device) (string, e
 // forget the volume. It never touches what is mounted, and what it cannot undo
 // the record keeps for an unstage.
 func (s *Server) undo(ctx context.Context, r stageRequest) {
-	nqn := volumeNQN(r.volume)
 	inUse, err := s.users(r.volume, nil, "")
 	if err != nil || len(inUse) > 0 {
 		s.log.Info("left a refused stage as it is", "volume", r.id, "inUse", len(inUse), "error", fmt.Sprint(err))
 		return
 	}
-	if err := s.initiator.Disconnect(ctx, nqn); err != nil {
+	if err := s.disconnect(ctx, r.volume); err != nil {
 		s.log.Error(err, "disconnect after a refused stage", "volume", r.id)
 		return
 	}

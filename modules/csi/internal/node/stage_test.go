@@ -220,16 +220,13 @@ func TestStageThatMayWorkLaterIsRetryable(t *testing.T) {
 	}
 }
 
-// Design.md §6: an old attachment's mount is not built upon; its record alone
-// is no obstacle (the host was rebooted).
+// The record of an old attachment is no obstacle after a reboot.
 func TestStageForAnotherAttachment(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage())
 	later := h.withContext(func(c *publishcontext.Context) { c.AttachmentID = "eeeeeeee-0000-4000-8000-00000000000e" })
-	wantCode(t, h.stage(later), codes.FailedPrecondition)
-	h.wantStaged()
-
 	h.must(h.fs.Unmount(h.staging()))
+	h.must(h.initiator().Disconnect(t.Context(), nqnOf(uid)))
 	h.must(h.stage(later))
 	if r, _, _ := h.records.Load(volumeID(uid)); !strings.HasPrefix(r.AttachmentID, "eeee") {
 		t.Errorf("record of attachment %s, want the later", r.AttachmentID)

@@ -5,15 +5,17 @@ import (
 	"errors"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
+	"golang.org/x/sys/unix"
 	"google.golang.org/grpc/codes"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
 )
 
-// NodeUnstageVolume unmounts the staging path and disconnects. It answers OK
-// only when sysfs shows no controller of the volume's subsystem.
+// NodeUnstageVolume unmounts the staging path, waits until everything is written, and
+// disconnects. It answers OK only when sysfs shows no controller of the volume's subsystem.
 func (s *Server) NodeUnstageVolume(ctx context.Context, req *csi.NodeUnstageVolumeRequest) (*csi.NodeUnstageVolumeResponse, error) {
 	r, err := parseUnstage(req)
 	if err != nil {
@@ -33,7 +35,9 @@ func (s *Server) NodeUnstageVolume(ctx context.Context, req *csi.NodeUnstageVolu
 // unstage needs no staging record: the NQN follows from the handle, the rest
 // from mount table and sysfs. A record adds where the volume was staged.
 func (s *Server) unstage(ctx context.Context, r pathRequest) error {
-	nqn := volumeNQN(r.volume)
+	if err := s.mounting.Stop(ctx, mountJob(r.volume)); err != nil {
+		return err
+	}
 	record, found, err := s.records.Load(r.id)
 	switch {
 	case errors.Is(err, staging.ErrCorrupt):
@@ -55,10 +59,41 @@ func (s *Server) unstage(ctx context.Context, r pathRequest) error {
 	if err := s.filesystems.Unmount(ctx, r.path); err != nil {
 		return err
 	}
-	if err := s.initiator.Disconnect(ctx, nqn); err != nil {
+	if err := s.settle(ctx, r, record.Block); err != nil {
+		return err
+	}
+	if err := s.disconnect(ctx, r.volume); err != nil {
 		return err
 	}
 	return s.records.Delete(r.id)
+}
+
+// settle makes durable what was written, and keeps more from being written. Without a live
+// path nothing can be written, and waiting for one would keep the volume on this node.
+func (s *Server) settle(ctx context.Context, r pathRequest, block bool) error {
+	device, _, missing := s.initiator.Look(identityOf(r.volume))
+	if missing != nil {
+		return nil //nolint:nilerr // no device, nothing to write to
+	}
+	err := s.holding(ctx, device, func() error {
+		if block {
+			return s.filesystems.Flush(ctx, device.Path)
+		}
+		return s.filesystems.Quiesce(ctx, device.Path, device.Is, r.path)
+	})
+	if errors.Is(err, unix.EIO) {
+		s.log.Error(err, "the device fails, and is disconnected as it is", "volume", r.id)
+		return nil
+	}
+	return err
+}
+
+// disconnect ends all connections of the volume, of whichever attachment.
+func (s *Server) disconnect(ctx context.Context, v volume) error {
+	if err := s.mounting.Stop(ctx, mountJob(v)); err != nil {
+		return err
+	}
+	return s.initiator.Disconnect(ctx, volumeNQN(v))
 }
 
 // checkReleasable refuses while somebody still uses the volume (known faults
@@ -97,7 +132,7 @@ func (s *Server) checkOwner(r pathRequest, m filesystem.Mount) error {
 	if err != nil {
 		return err
 	}
-	if found && owner != nqn {
+	if exported, _ := identity.VolumeNQNOf(owner); found && exported != nqn {
 		return refusef(codes.FailedPrecondition, "%s is a mount of subsystem %s, volume %s is %s", r.path, owner, r.id, nqn)
 	}
 	return nil

@@ -91,8 +91,8 @@ var (
 	traceparentPattern = regexp.MustCompile(`^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$`)
 )
 
-// maxPortals bounds what one volume can make a node connect to.
-const maxPortals = 16
+// MaxPortals bounds what one volume can make a node connect to.
+const MaxPortals = 16
 
 // Validate tells what is wrong; its errors are ErrMalformed.
 func (c Context) Validate() error {
@@ -131,8 +131,8 @@ func (c Context) validateDevice() error {
 	if err := c.Namespace.Validate(); err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
-	if n := len(c.Portals); n == 0 || n > maxPortals {
-		return fmt.Errorf("%w: %d portals, want 1 to %d", ErrMalformed, n, maxPortals)
+	if n := len(c.Portals); n == 0 || n > MaxPortals {
+		return fmt.Errorf("%w: %d portals, want 1 to %d", ErrMalformed, n, MaxPortals)
 	}
 	for _, p := range c.Portals {
 		if err := p.Validate(); err != nil {

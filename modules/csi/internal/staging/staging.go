@@ -35,6 +35,11 @@ type Record struct {
 	// AttachmentID is the lifetime of the attachment that the stage relied on;
 	// a publish with another one is refused (design.md §6).
 	AttachmentID string
+	// HostNQN is the name by which the node connects. A record of an older version has
+	// none, and means the node's own.
+	HostNQN string
+	// Supersedes: the stage replaces that of an earlier attachment, and is not finished.
+	Supersedes bool
 	// Identity is that of the device; a dataset has none.
 	Identity    initiator.Identity
 	StagingPath string
@@ -77,8 +82,10 @@ type file struct {
 	Block        bool   `json:"block"`
 	State        State  `json:"state"`
 
-	Portals []string         `json:"portals,omitempty"`
-	Params  initiator.Params `json:"params"`
+	HostNQN    string           `json:"hostNQN,omitempty"`
+	Supersedes bool             `json:"supersedes,omitempty"`
+	Portals    []string         `json:"portals,omitempty"`
+	Params     initiator.Params `json:"params"`
 }
 
 // Store keeps records in a directory. Calls for one volume must not overlap.
@@ -104,7 +111,7 @@ func (s *Store) Save(r Record) error {
 
 func (s *Store) save(r Record) error {
 	text, err := json.Marshal(file{
-		Version: version, VolumeHandle: r.VolumeHandle, AttachmentID: r.AttachmentID,
+		Version: version, VolumeHandle: r.VolumeHandle, AttachmentID: r.AttachmentID, HostNQN: r.HostNQN, Supersedes: r.Supersedes,
 		NQN: r.Identity.NQN, NSID: r.Identity.NSID, UUID: r.Identity.UUID, NGUID: r.Identity.NGUID,
 		StagingPath: r.StagingPath, Block: r.Block, State: r.State, Portals: initiator.PortalTexts(r.Portals), Params: r.Params,
 	})
@@ -193,7 +200,7 @@ func read(path, handle string) (Record, error) {
 		return Record{}, of("%w", err)
 	}
 	return Record{
-		VolumeHandle: f.VolumeHandle, AttachmentID: f.AttachmentID,
+		VolumeHandle: f.VolumeHandle, AttachmentID: f.AttachmentID, HostNQN: f.HostNQN, Supersedes: f.Supersedes,
 		Identity:    initiator.Identity{NQN: f.NQN, NSID: f.NSID, UUID: f.UUID, NGUID: f.NGUID},
 		StagingPath: f.StagingPath, Block: f.Block, State: f.State, Portals: portals, Params: f.Params,
 	}, nil

@@ -67,7 +67,8 @@ func (h *Host) OpenExclusive(path string) (io.Closer, error) {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if slices.ContainsFunc(h.mounts, func(m mount) bool { return m.Number == device.Number }) {
+	if slices.ContainsFunc(h.mounts, func(m mount) bool { return m.Number == device.Number }) ||
+		slices.ContainsFunc(h.copies, func(c mountCopy) bool { return c.Number == device.Number }) {
 		return nil, unix.EBUSY
 	}
 	return io.NopCloser(nil), nil

@@ -40,6 +40,8 @@ type Medium struct {
 	ReadError error
 	// Formats counts finished runs of mkfs.
 	Formats int
+	// Flushes and Shutdowns count those of the device and of its filesystem.
+	Flushes, Shutdowns int
 }
 
 // Device is what a device path stands for at the moment.
@@ -66,6 +68,8 @@ type Host struct {
 	mu     sync.Mutex
 	media  map[string]*Medium
 	mounts []mount
+	// copies are mounts of other mount namespaces.
+	copies []mountCopy
 	// refusing are the devices that take no writes.
 	refusing map[blockdev.Number]bool
 	ran      [][]string
