@@ -47,7 +47,7 @@ func (s *Snapshot) forEach(pods []*corev1.Pod, judge func(*corev1.Pod) Finding) 
 func (s *Snapshot) revocation() *Finding {
 	for i := range s.Attachments {
 		a := &s.Attachments[i]
-		if a.DeletionTimestamp == nil {
+		if !v1alpha1.Deleting(a) {
 			continue
 		}
 		owner := Owner{Component: Agent, Node: a.Spec.TargetNode}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
@@ -80,7 +81,7 @@ func plain(message string) string {
 // provisioning is what csi-provisioner last reported of a claim that has no
 // volume; nil when it reported no failure, or when the volume object itself tells.
 func (s *Snapshot) provisioning() (*corev1.Event, sign) {
-	if s.Claim == nil || s.Claim.Spec.VolumeName != "" || s.Slice() != nil && s.Slice().GetDeletionTimestamp() == nil {
+	if s.Claim == nil || s.Claim.Spec.VolumeName != "" || s.Slice() != nil && !v1alpha1.Deleting(s.Slice()) {
 		return nil, sign{}
 	}
 	e := s.latest(s.Claim.UID, func(e *corev1.Event) bool { return e.Reason == "ProvisioningFailed" })

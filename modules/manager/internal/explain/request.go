@@ -55,7 +55,7 @@ func judgePending(s *Snapshot) Finding {
 	if f := s.provisioningFailed(Claim); f != nil {
 		return *f
 	}
-	if p != nil && p.GetDeletionTimestamp() == nil {
+	if p != nil && !v1alpha1.Deleting(p) {
 		if meta.IsStatusConditionTrue(p.GetConditions(), v1alpha1.ConditionExported) {
 			return s.waiting(Owner{Component: CSIController}, transition(p.GetConditions(), v1alpha1.ConditionExported, c.CreationTimestamp.Time),
 				"the volume is exported and the claim is not bound to it yet")
@@ -120,7 +120,7 @@ func judgeClaimless(s *Snapshot) Finding {
 		owner = Owner{Component: Agent, Node: p.GetTargetNode()}
 	}
 	object := NameOf(p)
-	if p.GetDeletionTimestamp() != nil {
+	if v1alpha1.Deleting(p) {
 		if f := s.agentDead(); f != nil {
 			return *f
 		}

@@ -96,7 +96,7 @@ func (s *Snapshot) consumers() []*corev1.Pod {
 	for i := range s.Pods {
 		p := &s.Pods[i]
 		ended := p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
-		if p.DeletionTimestamp == nil && !ended {
+		if !v1alpha1.Deleting(p) && !ended {
 			pods = append(pods, p)
 		}
 	}

@@ -34,7 +34,7 @@ func judgePlacement(s *Snapshot) Finding {
 		}
 	}
 	switch e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionPlaced); {
-	case p.GetDeletionTimestamp() != nil && s.Claim != nil:
+	case v1alpha1.Deleting(p) && s.Claim != nil:
 		return broken(Owner{Component: CSIController}, object+" is being deleted under its claim",
 			Evidence{Object: object, Reason: "Deleting", Message: fmt.Sprintf("waits for %s", strings.Join(p.GetFinalizers(), ", ")), Since: at(p.GetDeletionTimestamp().Time)})
 	case p.GetTargetNode() != "":
@@ -178,7 +178,7 @@ func (s *Snapshot) agentDead() *Finding {
 	for i := range s.Attachments {
 		a := &s.Attachments[i]
 		e := conditionOf(name(KindAttachment, a.Namespace, a.Name), a.Status.Conditions, v1alpha1.ConditionAccessReady)
-		if a.DeletionTimestamp != nil && e != nil && e.Reason == v1alpha1.ReasonStorageNodeSilent {
+		if v1alpha1.Deleting(a) && e != nil && e.Reason == v1alpha1.ReasonStorageNodeSilent {
 			message += fmt.Sprintf(", and access of node %s is not proven to be revoked", a.Spec.NodeID)
 			silent = append(silent, *e)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/tracing/waterfall"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/explain"
 	"github.com/distort-io/distort/modules/manager/internal/jaeger"
 	"github.com/distort-io/distort/modules/manager/internal/timeline"
@@ -121,11 +122,11 @@ func phasesOf(s explain.Snapshot) []phase {
 	for i := range s.Attachments {
 		a := &s.Attachments[i]
 		add("attach to "+a.Spec.NodeID, a, tracing.Begin)
-		if a.DeletionTimestamp != nil {
+		if v1alpha1.Deleting(a) {
 			add("detach from "+a.Spec.NodeID, a, tracing.End)
 		}
 	}
-	if s.Slice().GetDeletionTimestamp() != nil {
+	if v1alpha1.Deleting(s.Slice()) {
 		add("delete", s.Slice(), tracing.End)
 	}
 	return phases

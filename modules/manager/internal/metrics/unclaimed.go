@@ -44,7 +44,7 @@ func countUnclaimed(ctx context.Context, cache client.Reader, now time.Time) (in
 	}
 	count := 0
 	look := func(s v1alpha1.Slice) {
-		if !claimed[s.GetUID()] && s.GetDeletionTimestamp() == nil && now.Sub(s.GetCreationTimestamp().Time) >= unclaimedAfter {
+		if !claimed[s.GetUID()] && !v1alpha1.Deleting(s) && now.Sub(s.GetCreationTimestamp().Time) >= unclaimedAfter {
 			count++
 		}
 	}

@@ -1,6 +1,7 @@
 package nodehealth
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -55,7 +56,7 @@ func (r *RevocationReconciler) SetupWithManager(ctx context.Context, mgr ctrl.Ma
 }
 
 func storageNodeToRevoke(o client.Object) []string {
-	if a := o.(*v1alpha1.NVMeVolumeAttachment); a.DeletionTimestamp != nil {
+	if a := o.(*v1alpha1.NVMeVolumeAttachment); v1alpha1.Deleting(a) {
 		return []string{a.Spec.TargetNode}
 	}
 	return nil
@@ -65,9 +66,9 @@ func storageNodeToRevoke(o client.Object) []string {
 // works, whatever became of its Lease, has the last word.
 func deletionBegan() predicate.Predicate {
 	return predicate.Funcs{
-		CreateFunc: func(e event.CreateEvent) bool { return e.Object.GetDeletionTimestamp() != nil },
+		CreateFunc: func(e event.CreateEvent) bool { return v1alpha1.Deleting(e.Object) },
 		UpdateFunc: func(e event.UpdateEvent) bool {
-			return e.ObjectOld.GetDeletionTimestamp() == nil && e.ObjectNew.GetDeletionTimestamp() != nil
+			return !v1alpha1.Deleting(e.ObjectOld) && v1alpha1.Deleting(e.ObjectNew)
 		},
 		DeleteFunc: func(event.DeleteEvent) bool { return false },
 	}
@@ -109,7 +110,7 @@ func (r *RevocationReconciler) Reconcile(ctx context.Context, request reconcile.
 	if err := r.Client.Get(ctx, request.NamespacedName, a); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
-	if a.DeletionTimestamp == nil {
+	if !v1alpha1.Deleting(a) {
 		return reconcile.Result{}, nil
 	}
 	node := &v1alpha1.RDMAStorageNode{}
@@ -132,7 +133,7 @@ func (r *RevocationReconciler) Reconcile(ctx context.Context, request reconcile.
 // missingProof names the observation without which nothing is released.
 func missingProof(a *v1alpha1.NVMeVolumeAttachment, why string) string {
 	return fmt.Sprintf("%s; access of node %s is not released before distort-agent on %s has observed that host %s is off the target's list, that its writes are drained and that it has no controller",
-		why, a.Spec.NodeID, a.Spec.TargetNode, a.Spec.HostNQN)
+		why, a.Spec.NodeID, a.Spec.TargetNode, cmp.Or(a.Status.HostNQN, a.Spec.HostNQN))
 }
 
 // say writes the condition, unless it is there or the proof is: an agent may have

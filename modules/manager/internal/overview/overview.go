@@ -195,7 +195,7 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 	if ref := device.Status.ClaimRef; ref != nil {
 		d.Claim = ref.Namespace + "/" + ref.Name
 		d.Free = max(d.Total-d.Reserved, 0)
-		if largest := device.Status.LargestFreeExtent; largest > 0 {
+		if largest := device.Status.LargestFreeExtent; largest > 0 || device.Status.PartitionLimit != nil {
 			d.Largest = &largest
 		}
 	}
@@ -203,7 +203,7 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 }
 
 func volumeOf(i *gather.Inventory, p v1alpha1.Slice, bytes int64) Volume {
-	v := Volume{Partition: path.Join(p.GetNamespace(), p.GetName()), Bytes: bytes, Deleting: p.GetDeletionTimestamp() != nil}
+	v := Volume{Partition: path.Join(p.GetNamespace(), p.GetName()), Bytes: bytes, Deleting: v1alpha1.Deleting(p)}
 	if claim, ok := i.ClaimOf(p); ok {
 		v.Claim = claim.String()
 	}

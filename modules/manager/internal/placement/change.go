@@ -106,7 +106,7 @@ func poolDifference(before, after *Node, nodeChanged bool) Change {
 // roomierThan tells whether the drive may hold something that it refused before.
 func (d *Drive) roomierThan(old *Drive) bool {
 	left := func(b v1alpha1.TargetBackend) bool { return !slices.Contains(d.Holders, b) }
-	return old.Refusal != "" || d.Free > old.Free || d.Contiguous > old.Contiguous || old.Full && !d.Full || slices.ContainsFunc(old.Holders, left)
+	return old.Refusal != "" || d.Free > old.Free || d.Contiguous > old.Contiguous || old.Full && !d.Full || old.TableFull && !d.TableFull || slices.ContainsFunc(old.Holders, left)
 }
 
 // Subscribe calls f, which must not block, after each change until the returned

@@ -24,14 +24,14 @@ func UpgradeAgent(i *gather.Inventory, now time.Time, node string) (*Plan, error
 		}
 		p.affect(i, v, Stored, i.PodsOf(v), outage)
 		switch {
-		case v.GetDeletionTimestamp() != nil:
+		case v1alpha1.Deleting(v):
 			p.refuse(explain.NameOf(v), "is being deleted: that waits for the new agent")
 		case !meta.IsStatusConditionTrue(v.GetConditions(), v1alpha1.ConditionExported):
 			p.refuse(explain.NameOf(v), "is not exported: that waits for the new agent")
 		}
 	}
 	for j := range i.Attachments {
-		if a := &i.Attachments[j]; a.Spec.TargetNode == node && a.DeletionTimestamp != nil {
+		if a := &i.Attachments[j]; a.Spec.TargetNode == node && v1alpha1.Deleting(a) {
 			p.refuse("NVMeVolumeAttachment "+a.Namespace+"/"+a.Name, "node %s is being fenced: its volume is detached only by the new agent", a.Spec.NodeID)
 		}
 	}
