@@ -62,8 +62,16 @@ agent:
     type: RollingUpdate
     rollingUpdate: {maxUnavailable: 1}
   # The network interface whose addresses NVMe/TCP targets listen on; when empty,
-  # the node's internal address. RDMA ports are found by themselves.
+  # the node's internal address.
   tcpInterface: ""
+  # Networks, such as 10.0.0.0/24, outside which NVMe/TCP targets do not listen; when empty, any.
+  tcpCIDRs: []
+  # The network interfaces whose addresses NVMe/RDMA targets listen on; when empty, those of
+  # every active RDMA port.
+  rdmaInterfaces: []
+  # Networks outside which NVMe/RDMA targets do not listen; when empty, any. It keeps virtual
+  # addresses out. A host connects to at most 16 addresses of a volume.
+  rdmaCIDRs: []
   tcpPort: 4420
   rdmaPort: 4421
   # Ports on the node: probes, on the loopback address only; metrics, when enabled.
@@ -81,7 +89,10 @@ agent:
   # The Secrets of the release's namespace that hold keys of encrypted volumes. Agents may
   # read these, and no others.
   encryptionSecrets: []
-  # Load nvmet, nvmet-tcp and nvmet-rdma at start.
+  # The node's directory for udev rules. The agent installs one there that keeps the node from
+  # activating LVM or md devices inside volumes. Empty installs none, for a read-only /etc.
+  udevRulesDir: /etc/udev/rules.d
+  # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
   loadModules: true
   resources:
     requests: {cpu: 20m, memory: 48Mi}

@@ -34,6 +34,15 @@ spec:
             {{- else }}
             - --tcp-address=$(NODE_IP)
             {{- end }}
+            {{- range .Values.agent.tcpCIDRs }}
+            - --tcp-cidr={{ . }}
+            {{- end }}
+            {{- range .Values.agent.rdmaInterfaces }}
+            - --rdma-interface={{ . }}
+            {{- end }}
+            {{- range .Values.agent.rdmaCIDRs }}
+            - --rdma-cidr={{ . }}
+            {{- end }}
             - --namespace={{ .Release.Namespace }}
             - --tcp-port={{ .Values.agent.tcpPort }}
             - --rdma-port={{ .Values.agent.rdmaPort }}
@@ -69,6 +78,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             - name: NODE_IP
               valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+            {{- if .Values.agent.udevRulesDir }}
+            # Not a flag, which an older agent would refuse.
+            - {name: DISTORT_UDEV_RULES_DIR, value: /host/udev-rules}
+            {{- end }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}
@@ -95,6 +108,9 @@ spec:
             - {name: sys, mountPath: /sys}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if .Values.agent.udevRulesDir }}
+            - {name: udev-rules, mountPath: /host/udev-rules}
+            {{- end }}
             {{- if ne .Values.spdk.mode "none" }}
             - {name: spdk, mountPath: {{ include "distort.spdkFolder" . }}}
             {{- end }}
@@ -107,6 +123,9 @@ spec:
         - {name: sys, hostPath: {path: /sys, type: Directory}}
         - {name: modules, hostPath: {path: /lib/modules, type: Directory}}
         - {name: tmp, emptyDir: {}}
+        {{- with .Values.agent.udevRulesDir }}
+        - {name: udev-rules, hostPath: {path: {{ . }}, type: DirectoryOrCreate}}
+        {{- end }}
         {{- if eq .Values.spdk.mode "external" }}
         - {name: spdk, hostPath: {path: {{ include "distort.spdkFolder" . }}, type: DirectoryOrCreate}}
         {{- else if eq .Values.spdk.mode "managed" }}

@@ -5,7 +5,7 @@ refused. `of` is the node that an object belongs to; the object before the chang
 is looked at too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
-{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
+{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
 {{- range $policy := list
   (dict "name" "drives" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "nvmedevices" "nvmedevices/status")
@@ -53,7 +53,13 @@ is looked at too, so that none can be taken over. What must hold besides is in
       (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record")
       (dict "expression" "object.?status.?revocation == oldObject.?status.?revocation" "message" "a node does not say that it is fenced: status.revocation is the agent's")
       (dict "expression" "object.?status.?conditions == oldObject.?status.?conditions" "message" "status.conditions are the agent's")
-      (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")))
+      (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")
+      (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")))
+  (dict "name" "features" "component" "csi-node" "group" "storage.k8s.io" "version" "v1"
+    "resources" (list "csinodes")
+    "of" "OBJECT.metadata.name"
+    "also" (list
+      (dict "expression" "object.spec == oldObject.spec && object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers && [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(a, a == 'storage.distort.io/features' || object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a]))" "message" "a node changes nothing of its CSINode but the annotation storage.distort.io/features")))
 }}
 {{- $name := printf "%s-%s" (include "distort.name" $policy.component) $policy.name }}
 {{- $user := include "distort.user" (dict "root" $ "component" $policy.component) }}

@@ -149,7 +149,16 @@ rules:
   # distort-csi: their snapshots.
   - apiGroups: [storage.distort.io]
     resources: [snapshots]
-    verbs: [get, list, watch, create, delete]
+    verbs: [get, list, watch, create, delete, patch]
+  # distort-csi: whether an attachment is deleted only because its namespace or CRD is.
+  - apiGroups: [""]
+    resources: [namespaces]
+    resourceNames: [{{ .Release.Namespace | quote }}]
+    verbs: [get]
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    resourceNames: [nvmevolumeattachments.storage.distort.io]
+    verbs: [get]
   # csi-provisioner; csi-attacher and csi-resizer where they ask for the same
   - apiGroups: [""]
     resources: [persistentvolumes]
@@ -208,13 +217,10 @@ metadata:
   labels:
     {{- include "distort.labels" (dict "root" . "component" "csi-controller") | nindent 4 }}
 rules:
+  # It patches the size of a volume, and confirms deletions.
   - apiGroups: [storage.distort.io]
     resources: [nvmepartitions, nvmevolumeattachments]
-    verbs: [get, list, watch, create, delete]
-  # The size of a volume.
-  - apiGroups: [storage.distort.io]
-    resources: [nvmepartitions]
-    verbs: [patch]
+    verbs: [get, list, watch, create, delete, patch]
   {{- if .Values.csiController.storageCapacity.publish }}
   # csi-provisioner: capacities, and the way from its pod to the Deployment that
   # owns them
@@ -256,6 +262,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get]
+  # The annotation by which it tells the controller its features.
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
