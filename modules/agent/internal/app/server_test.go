@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -300,6 +301,40 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 		if own, other := agent.heardOf(here.Name), agent.heardOf(there.Name); !own || other {
 			t.Errorf("the agent heard of its own node: %t, of the other: %t", own, other)
 		}
+	})
+
+	t.Run("a fence waits for no admission", func(t *testing.T) {
+		const workers = 16
+		node := volumetest.NewNode("hanging", "HANGING1", driveSize)
+		var drive sync.RWMutex
+		var scanning atomic.Int32
+		node.BeforeScan = func() {
+			scanning.Add(1)
+			defer scanning.Add(-1)
+			drive.RLock()
+			defer drive.RUnlock()
+		}
+		c.start(t, node)
+		c.claimDrive(t, node)
+		var attachments []*v1alpha1.NVMeVolumeAttachment
+		for i := range workers + 3 {
+			attachments = append(attachments, node.Attachment(c.provision(t, node, fmt.Sprint("hanging-", i)), consumer))
+		}
+		leaving := attachments[0]
+		c.create(t, leaving)
+		eventually(t, "granted", c.isGranted(t, leaving))
+
+		drive.Lock()
+		defer drive.Unlock()
+		for _, at := range attachments[1:] {
+			c.create(t, at)
+		}
+		// The reporter and the check of the exports scan too.
+		eventually(t, "all workers hang", func() bool { return scanning.Load() >= workers+2 })
+		if err := c.client.Delete(t.Context(), leaving); err != nil {
+			t.Fatal(err)
+		}
+		eventually(t, "fenced", func() bool { return !c.get(t, leaving) })
 	})
 
 	t.Run("a volume's whole life in the fewest writes", func(t *testing.T) {

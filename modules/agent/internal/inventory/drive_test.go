@@ -288,3 +288,11 @@ func TestAdoptedDrivesCompleteTheScan(t *testing.T) {
 		}
 	}
 }
+
+func TestASerialNumberLosesItsLeadingBlanks(t *testing.T) {
+	roots := unpack(t, "storage-all-bound")
+	write(t, roots.Sys+"/class/nvme/nvme1/serial", "      S4EVNF0M  \n")
+	if _, err := newReader(t, roots).Scan(t.Context()).Find("S4EVNF0M"); err != nil {
+		t.Error(err)
+	}
+}

@@ -129,6 +129,13 @@ func waiting(s *scope, f *failure) v1alpha1.NVMePartitionStatus {
 	st := *p.Status.DeepCopy()
 	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)
 	volume.SetRetained(p, &st.Conditions)
+	if f.remedy == resume {
+		meta.SetStatusCondition(&st.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionProvisioned, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonZeroing, Message: f.Error(), ObservedGeneration: p.Generation,
+		})
+	} else if c := meta.FindStatusCondition(st.Conditions, v1alpha1.ConditionProvisioned); c != nil && c.Reason == v1alpha1.ReasonZeroing {
+		meta.RemoveStatusCondition(&st.Conditions, v1alpha1.ConditionProvisioned)
+	}
 	meta.SetStatusCondition(&st.Conditions, metav1.Condition{
 		Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: reason,
 		Message: tracing.Note(p, tracing.End, shorten(f.Error())), ObservedGeneration: p.Generation,

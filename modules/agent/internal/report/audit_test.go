@@ -186,6 +186,15 @@ func TestTableIsReadWhenItChangedOrTheMediumWasProbed(t *testing.T) {
 	}
 }
 
+func TestOrphansCountAgainstThePartitionLimit(t *testing.T) {
+	w := newWorld(t)
+	w.tables["B"] = carve.Survey{Entries: 128, Volumes: []carve.Volume{{UUID: "orphan"}}, Others: []string{"number 2"}}
+	w.look(t)
+	if limit := w.device(t, "B").Status.PartitionLimit; limit == nil || *limit != 126 {
+		t.Errorf("partition limit %v, want 126", limit)
+	}
+}
+
 func timeout(serial string) media.Finding {
 	err := fmt.Errorf("run blkid on %s: %w", serial, context.DeadlineExceeded)
 	return media.Finding{Verdict: media.Unreadable, Err: err, Message: "the drive cannot be probed: " + err.Error()}

@@ -1,6 +1,7 @@
 package controller_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -259,5 +260,22 @@ func TestTakeoverNeedsThePermissionAndTheSameProof(t *testing.T) {
 	h.must(h.unpublish(h.within(enough), id, nodeA))
 	if diff := cmp.Diff([]string{nodeB}, h.attached()); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestAVolumeWithManyPortalsAttachesByTheFirstSixteen(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	id := h.created("pvc-1")
+	p := &h.partitions()[0]
+	before := client.MergeFrom(p.DeepCopy())
+	for i := range 20 {
+		p.Status.Portals = append(p.Status.Portals, v1alpha1.Portal{Transport: p.Spec.Transport, Address: fmt.Sprint("10.9.0.", i+1), Port: 4420})
+	}
+	h.must(server.Client().Status().Patch(t.Context(), p, before))
+	h.cacheShows("pvc-1", func(p *v1alpha1.NVMePartition) bool { return len(p.Status.Portals) > 16 })
+	published, err := h.publish(t.Context(), id, nodeA, mountCapability())
+	h.must(err)
+	if portals := strings.Fields(published["portals"]); len(portals) != 16 {
+		t.Errorf("portals %v, want 16", portals)
 	}
 }

@@ -154,6 +154,13 @@ func TestExplainNamesTheFirstBrokenBoundary(t *testing.T) {
 			},
 			want{explain.Broken, explain.Storage, v1alpha1.ReasonDataLoss, "agent on node storage-a (pod distort-agent-1)", time.Minute, "slice is lost", ""},
 		},
+		"space is being zeroed": {
+			func(s *explain.Snapshot) {
+				unset(&s.Partition.Status.Conditions, v1alpha1.ConditionExported)
+				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionProvisioned, metav1.ConditionFalse, v1alpha1.ReasonZeroing, "4096 MiB left", time.Hour))
+			},
+			want{explain.Waiting, explain.Storage, "InProgress", "agent on node storage-a (pod distort-agent-1)", 0, "4096 MiB left", ""},
+		},
 		"drive with somebody's data": {
 			func(s *explain.Snapshot) {
 				unset(&s.Partition.Status.Conditions, v1alpha1.ConditionProvisioned, v1alpha1.ConditionExported)

@@ -127,6 +127,9 @@ func judgeClaimless(s *Snapshot) Finding {
 		if f := s.revocation(); f != nil {
 			return *f
 		}
+		if f := s.zeroing(owner); f != nil {
+			return *f
+		}
 		f := s.waiting(owner, p.GetDeletionTimestamp().Time, object+" is being deleted")
 		if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionExported); e != nil && (e.Reason == v1alpha1.ReasonDeleting || e.Reason == v1alpha1.ReasonHostsConnected || e.Reason == v1alpha1.ReasonHasDependants) {
 			f.Evidence = append(f.Evidence, *e)

@@ -94,6 +94,9 @@ func judgeStorage(s *Snapshot) Finding {
 	if e := s.poolNotReady(); e != nil {
 		return brokenBy(owner, e)
 	}
+	if f := s.zeroing(owner); f != nil {
+		return *f
+	}
 	if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionProvisioned); e != nil {
 		return brokenBy(owner, e)
 	}
@@ -102,6 +105,9 @@ func judgeStorage(s *Snapshot) Finding {
 		// A volume that cannot grow works as before.
 		if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionResized); e != nil {
 			f.Note = fmt.Sprintf("cannot grow: %s: %s", e.Reason, e.Message)
+			if e.Reason == v1alpha1.ReasonZeroing {
+				f.Note = "is being expanded: " + e.Message
+			}
 		}
 		return f
 	}
@@ -111,6 +117,15 @@ func judgeStorage(s *Snapshot) Finding {
 		}
 	}
 	return s.waiting(owner, transition(p.GetConditions(), v1alpha1.ConditionPlaced, p.GetCreationTimestamp().Time), "not carved yet")
+}
+
+// zeroing is the finding while the volume's space is zeroed, which may take hours; else nil.
+func (s *Snapshot) zeroing(owner Owner) *Finding {
+	e := falseCondition(NameOf(s.Slice()), s.Slice().GetConditions(), v1alpha1.ConditionProvisioned)
+	if e == nil || e.Reason != v1alpha1.ReasonZeroing {
+		return nil
+	}
+	return new(s.waiting(owner, time.Time{}, e.Message))
 }
 
 // medium is the drive or pool of the volume.

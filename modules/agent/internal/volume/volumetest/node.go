@@ -41,6 +41,8 @@ type Node struct {
 	Sysfs *pcitest.Sysfs
 	// Sites collects where in the code effects came from; it may be nil.
 	Sites *Sites
+	// BeforeScan, if set, may hold up every look at the drives.
+	BeforeScan func()
 
 	mu        sync.Mutex
 	namedPath string
@@ -129,6 +131,9 @@ func (n *Node) NameDrive(path string) {
 
 // Scan is what inventory.Reader.Scan answers.
 func (n *Node) Scan(context.Context) inventory.Scan {
+	if n.BeforeScan != nil {
+		n.BeforeScan()
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.pulled {
