@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -82,6 +83,8 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 			Type: v1alpha1.ConditionAccessReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRevoked, LastTransitionTime: metav1.Now(),
 		}},
 		"observedAttachmentID": "0f9e8d7c-6b5a-4c3d-8e2f-1a0b9c8d7e6f",
+		"hostNQN":              "nqn.2026-01.io.distort:host-other",
+		"subsystemNQN":         "nqn.2026-02.io.distort:volume-other",
 	}
 	mine := attached(t, "node-c")
 	c := on(t, "csi-node", "node-c")
@@ -124,4 +127,21 @@ func TestNodeReads(t *testing.T) {
 			t.Errorf("a node may %s: %v", what, fmt.Errorf("want Forbidden, got %w", err))
 		}
 	}
+}
+
+// TestNodeAnnouncesItsFeaturesAndNothingElse: the right to patch CSINodes reaches one
+// annotation of the node's own.
+func TestNodeAnnouncesItsFeaturesAndNothingElse(t *testing.T) {
+	installed(t)
+	mine := made(t, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: "node-features"}})
+	patch := func(by, text string) func(context.Context) error {
+		return func(ctx context.Context) error {
+			return on(t, "csi-node", by).Patch(ctx, mine.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(text)), client.DryRunAll)
+		}
+	}
+	const policy, announce = "distort-csi-node-features", `{"metadata":{"annotations":{"` + v1alpha1.NodeFeaturesAnnotation + `":"unique-nqns"}}}`
+	denied(t, policy, patch("node-c", announce))
+	denied(t, policy, patch(mine.Name, `{"metadata":{"annotations":{"example.com/other":"x"}}}`))
+	denied(t, policy, patch(mine.Name, `{"spec":{"drivers":[{"name":"example.com","nodeID":"x"}]}}`))
+	own(t, "its features", patch(mine.Name, announce)(t.Context()))
 }

@@ -34,6 +34,8 @@ type Pod struct {
 	Name, Image string
 	// Claim is the PersistentVolumeClaim it mounts.
 	Claim string
+	// HostPath is a directory of the node that it mounts in place of a claim.
+	HostPath string
 	// Node is where it must run; empty means anywhere.
 	Node string
 	// Block is for a claim of a raw device.
@@ -105,7 +107,7 @@ func (p Pod) spec() corev1.PodSpec {
 	}
 	if p.Block {
 		container.VolumeDevices = []corev1.VolumeDevice{{Name: volumeName, DevicePath: DevicePath}}
-	} else if p.Claim != "" {
+	} else if p.Claim != "" || p.HostPath != "" {
 		container.VolumeMounts = []corev1.VolumeMount{{Name: volumeName, MountPath: DataDir}}
 	}
 	spec := corev1.PodSpec{Containers: []corev1.Container{container}, TerminationGracePeriodSeconds: &grace, DNSPolicy: corev1.DNSDefault}
@@ -119,6 +121,9 @@ func (p Pod) spec() corev1.PodSpec {
 		spec.Volumes = []corev1.Volume{{Name: volumeName, VolumeSource: corev1.VolumeSource{
 			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: p.Claim},
 		}}}
+	}
+	if p.HostPath != "" {
+		spec.Volumes = []corev1.Volume{{Name: volumeName, VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: p.HostPath}}}}
 	}
 	return spec
 }

@@ -139,7 +139,7 @@ func (s *stage) writeFrom(ctx context.Context, node, name string) (stop func()) 
 	s.attach(ctx, node)
 	_, err := s.connect(ctx, node)
 	s.must(err)
-	stop = s.background(ctx, node, "write", s.bound.Partition.Status.NQN, name)
+	stop = s.background(ctx, node, "write", s.subsystem(node), name)
 	s.must(flow.Eventually(ctx, node+" writes", time.Minute, func(ctx context.Context) (string, error) {
 		return missing(s.records(ctx), name), nil
 	}))

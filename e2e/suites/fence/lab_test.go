@@ -83,6 +83,8 @@ type stage struct {
 	bound  flow.Bound
 	portal v1alpha1.Portal
 	device string // of the storage node
+	// last is each node's latest attachment, which has the names that it connects by.
+	last map[string]*v1alpha1.NVMeVolumeAttachment
 }
 
 func (s *stage) must(err error) {
@@ -146,6 +148,7 @@ func (s *stage) attach(ctx context.Context, node string) {
 		}
 		return "", nil
 	}))
+	s.held(ctx, node)
 }
 
 // attachIsRefused asks for an attachment and waits for the refusal.
@@ -216,7 +219,8 @@ func (s *stage) held(ctx context.Context, node string) *v1alpha1.NVMeVolumeAttac
 	s.must(s.flow.Client().List(ctx, list, client.InNamespace(v1alpha1.DefaultNamespace)))
 	for i, a := range list.Items {
 		if a.Spec.VolumeRef.UID == s.bound.Partition.UID && a.Spec.NodeID == node {
-			return &list.Items[i]
+			s.last[node] = &list.Items[i]
+			return s.last[node]
 		}
 	}
 	s.t.Fatalf("no NVMeVolumeAttachment of %s to %s", s.bound.Partition.Name, node)
@@ -250,23 +254,32 @@ func (s *stage) wantEvidence(ctx context.Context, of *v1alpha1.NVMeVolumeAttachm
 	if len(notes) != 1 {
 		s.t.Errorf("%d Events about the end of attachment %s: %q", len(notes), of.Spec.AttachmentID, notes)
 	}
-	for _, part := range []string{"Node " + of.Spec.NodeID + " was fenced", storage + " saw in ", of.Spec.HostNQN} {
+	for _, part := range []string{"Node " + of.Spec.NodeID + " was fenced", storage + " saw in ", of.Status.HostNQN} {
 		if !strings.Contains(notes[0], part) {
 			s.t.Errorf("the evidence does not say %q: %s", part, notes[0])
 		}
 	}
 }
 
+// subsystem is the one that serves a node's latest attachment.
+func (s *stage) subsystem(node string) string {
+	if a := s.last[node]; a != nil && a.Status.SubsystemNQN != "" {
+		return a.Status.SubsystemNQN
+	}
+	return s.bound.Partition.Status.NQN
+}
+
 // connect connects a host, and returns its device.
 func (s *stage) connect(ctx context.Context, node string) (string, error) {
-	return s.run(ctx, node, "connect", s.bound.Partition.Status.NQN, identity.HostNQN(node), identity.HostID(node),
+	host := s.last[node].Status.HostNQN
+	return s.run(ctx, node, "connect", s.subsystem(node), host, identity.HostIDOf(host),
 		string(s.portal.Transport), s.portal.Address, strconv.Itoa(int(s.portal.Port)))
 }
 
 // disconnect ends all that a host has of the volume.
 func (s *stage) disconnect(ctx context.Context, node string) {
 	s.t.Helper()
-	nqn := s.bound.Partition.Status.NQN
+	nqn := s.subsystem(node)
 	s.must(flow.Eventually(ctx, node+" has no controller of the volume", goneTimeout, func(ctx context.Context) (string, error) {
 		if _, err := s.guests[node].Output(ctx, "nvme", "disconnect", "-n", nqn); err != nil {
 			return "", err
@@ -282,7 +295,7 @@ func (s *stage) disconnect(ctx context.Context, node string) {
 // states are those of a host's controllers of the volume.
 func (s *stage) states(ctx context.Context, node string) ([]string, error) {
 	const script = `for c in /sys/class/nvme/*; do [ "$(cat $c/subsysnqn 2>/dev/null)" = "$1" ] && cat $c/state 2>/dev/null; done; true`
-	out, err := s.guests[node].Output(ctx, "sh", "-c", script, "sh", s.bound.Partition.Status.NQN)
+	out, err := s.guests[node].Output(ctx, "sh", "-c", script, "sh", s.subsystem(node))
 	return strings.Fields(out), err
 }
 
@@ -369,7 +382,7 @@ type volume struct {
 func setUp(t *testing.T, f *flow.Flow, guests map[string]*guestexec.Client, v volume) *stage {
 	t.Helper()
 	ctx := t.Context()
-	s := &stage{t: t, flow: f, guests: guests, name: v.name}
+	s := &stage{last: map[string]*v1alpha1.NVMeVolumeAttachment{}, t: t, flow: f, guests: guests, name: v.name}
 	parameters := map[string]string{"transport": v.transport}
 	claim := flow.Claim{Name: v.name, Class: className(v.name), Size: "64Mi", Block: !v.filesystem}
 	if v.shared {

@@ -2,56 +2,54 @@ package fence
 
 import (
 	"context"
-	"fmt"
+	"regexp"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/layout"
 )
 
-// TestTheOtherHostOfASharedVolumeWritesOn fences one of two writers. A fence of the
-// kernel's target ends the controllers of both; the other one comes back by itself.
-func TestTheOtherHostOfASharedVolumeWritesOn(t *testing.T) {
+// The host that stays writes through one descriptor, and ends at its first error. Its
+// controller is never reset, which the kernel would log.
+func TestTheOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
 	_, f, guests, done := open(t)
 	defer done()
 	ctx := t.Context()
 	s := setUp(t, f, guests, volume{name: "fence-shared", transport: "tcp", shared: true})
-	fenced, other := layout.Consumers()[0], layout.Consumers()[1]
-	stopFenced := s.writeFrom(ctx, fenced, "fenced")
-	defer stopFenced()
-	stopOther := s.writeFrom(ctx, other, "other")
-	defer stopOther()
-	held := s.held(ctx, fenced)
+	leaves, stays := layout.Consumers()[0], layout.Consumers()[1]
+	s.attach(ctx, stays)
+	device, err := s.connect(ctx, stays)
+	s.must(err)
+	_, err = s.guests[stays].Output(ctx, "dmesg", "-C")
+	s.must(err)
+	writing, stop := context.WithCancel(ctx)
+	defer stop()
+	ended := make(chan error, 1)
+	go func() {
+		_, err := s.run(writing, stays, "sequence", device)
+		ended <- err
+	}()
 
-	s.detach(ctx, fenced)
-	s.wantEvidence(ctx, held)
-	s.waitOnly(ctx, "other")
-	s.waitStates(ctx, other, "live")
-	s.waitRefused(ctx, fenced)
-	wait(ctx, watched)
-	for slot, r := range s.records(ctx) {
-		if r.Writer() != "other" {
-			t.Errorf("slot %d has %q in the end", slot, r)
+	for round := range 3 * rounds(t) {
+		s.attach(ctx, leaves)
+		_, err := s.connect(ctx, leaves)
+		s.must(err)
+		s.detach(ctx, leaves)
+		s.wantEvidence(ctx, s.last[leaves])
+		s.waitRefused(ctx, leaves)
+		select {
+		case err := <-ended:
+			t.Fatalf("round %d: the writer that stays has ended: %v", round+1, err)
+		default:
 		}
 	}
-	stopFenced()
-	stopOther()
-	for _, node := range []string{fenced, other} {
-		s.disconnect(ctx, node)
+	log, err := s.guests[stays].Output(ctx, "dmesg")
+	s.must(err)
+	if found := regexp.MustCompile(`.*nvme.*(error recovery|Reconnecting|rescanning|I/O error).*`).FindString(log); found != "" {
+		t.Errorf("the host that stays was disturbed: %s", found)
 	}
-	s.detach(ctx, other)
+	stop()
+	<-ended
+	s.disconnect(ctx, stays)
+	s.detach(ctx, stays)
 	s.tearDown(ctx)
-}
-
-// waitOnly waits until each slot was written last by that writer.
-func (s *stage) waitOnly(ctx context.Context, writer string) {
-	s.t.Helper()
-	s.must(flow.Eventually(ctx, writer+" writes on, and nobody else", refuseTimeout, func(ctx context.Context) (string, error) {
-		for slot, r := range s.records(ctx) {
-			if r.Writer() != writer {
-				return fmt.Sprintf("slot %d has %q", slot, r), nil
-			}
-		}
-		return "", nil
-	}))
 }

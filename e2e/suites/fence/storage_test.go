@@ -36,7 +36,7 @@ func TestStorageNodeWithoutPowerReleasesNothing(t *testing.T) {
 	suite.Must(t, l.PowerOff(ctx, storage))
 	s.askDetach(ctx, older)
 	s.waitAccess(ctx, held, metav1.ConditionUnknown, v1alpha1.ReasonStorageNodeSilent,
-		"storage node "+storage+" is silent", "was last renewed at", held.Spec.HostNQN, "drained", "no controller")
+		"storage node "+storage+" is silent", "was last renewed at", held.Status.HostNQN, "drained", "no controller")
 	s.waitDetachError(ctx, older, "not proven to be revoked", v1alpha1.ReasonStorageNodeSilent)
 	var explained bytes.Buffer
 	suite.Must(t, l.Explain(ctx, &explained))
