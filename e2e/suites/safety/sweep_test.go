@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -30,12 +31,14 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 	attachment := &attachments.Items[0]
 
 	t.Log("the CRDs of volumes and attachments are deleted under the running programs")
+	var definitions []client.Object
 	for _, plural := range []string{"nvmepartitions", "nvmevolumeattachments"} {
 		definition := &unstructured.Unstructured{}
 		definition.SetAPIVersion("apiextensions.k8s.io/v1")
 		definition.SetKind("CustomResourceDefinition")
 		definition.SetName(plural + "." + v1alpha1.GroupVersion.Group)
 		w.must(w.Client().Delete(ctx, definition))
+		definitions = append(definitions, definition)
 	}
 	w.must(flow.Eventually(ctx, "both objects say that they are retained", patience, func(ctx context.Context) (string, error) {
 		for _, o := range []client.Object{v.partition, attachment} {
@@ -73,11 +76,13 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 	for _, o := range []client.Object{attachment, v.partition, claim} {
 		w.must(w.Client().Patch(ctx, o, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"finalizers":null}}`))))
 	}
-	w.must(flow.Eventually(ctx, "the namespace is gone", patience, func(ctx context.Context) (string, error) {
-		if err := w.Client().Get(ctx, client.ObjectKeyFromObject(system), system); err != nil {
-			return "", client.IgnoreNotFound(err)
+	w.must(flow.Eventually(ctx, "namespace and CRDs are gone", patience, func(ctx context.Context) (string, error) {
+		for _, o := range append(definitions, system) {
+			if err := w.Client().Get(ctx, client.ObjectKeyFromObject(o), o); !apierrors.IsNotFound(err) {
+				return o.GetName() + " is there", err
+			}
 		}
-		return fmt.Sprint(system.Status.Conditions), nil
+		return "", nil
 	}))
 	suite.Upgrade(t, w.lab, install.Chart{})
 	w.mustWriteOn(v)
