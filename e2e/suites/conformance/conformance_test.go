@@ -54,8 +54,8 @@ func TestFilesystems(t *testing.T) {
 		output(t, guest, "modprobe", "--", module)
 	}
 	runInGuest(t, guest, program{
-		module: "csi", pkg: "./internal/filesystem", run: "^(TestOnTheRunningHost|TestExt4Size)$",
-		passes: []string{"TestOnTheRunningHost/ext4", "TestOnTheRunningHost/xfs", "TestExt4Size"},
+		module: "csi", pkg: "./internal/filesystem", run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
+		passes: []string{"TestOnTheRunningHost/ext4", "TestOnTheRunningHost/xfs", "TestExt4Size", "TestMkfsTakesEveryAcceptedOption/ext4", "TestMkfsTakesEveryAcceptedOption/xfs"},
 	})
 }
 

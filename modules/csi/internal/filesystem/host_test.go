@@ -346,20 +346,6 @@ func TestUnmountThatHangsIsAbandonedAndJoined(t *testing.T) {
 	})
 }
 
-// SE4
-func TestMountOptionsAreAnAllowList(t *testing.T) {
-	for _, fine := range []string{"ro", "noatime", "nosuid", "discard", "errors=remount-ro"} {
-		if _, err := filesystem.ParseMountOptions(filesystem.Ext4, []string{fine}); err != nil {
-			t.Errorf("%q: %v", fine, err)
-		}
-	}
-	for _, bad := range []string{"", "noatime,suid", "bind", "remount", "loop", "errors=panic", "logbsize=32k", "journal_path=/dev/sda", "ro\n", "context=x", "nouuid"} {
-		if _, err := filesystem.ParseMountOptions(filesystem.Ext4, []string{"noatime", bad}); !errors.Is(err, filesystem.ErrInvalid) {
-			t.Errorf("%q: %v, want ErrInvalid", bad, err)
-		}
-	}
-}
-
 func TestTargetsAreMadeAndRemovedWithoutTouchingContents(t *testing.T) {
 	_, h := newHost(t)
 	dir := filepath.Join(t.TempDir(), "d")

@@ -91,6 +91,8 @@ func onTheRunningHost(t *testing.T, fs filesystem.Type, life life) {
 		t.Fatalf("after mkfs: %+v, %v", c, err)
 	}
 
+	mountOptionsOnTheRunningHost(t, h, fs, device, is)
+
 	dir := t.TempDir()
 	staging, target, node := filepath.Join(dir, "a staging path"), filepath.Join(dir, "target"), filepath.Join(dir, "node")
 	must(t, h.MakeDir(staging))

@@ -66,8 +66,18 @@ func (h *Host) MountDevice(ctx context.Context, device string, is func(blockdev.
 	if err != nil || mounted {
 		return err
 	}
+	var always []string
+	if t == XFS {
+		// XFS refuses to mount a clone beside its source, whose UUID it has. That the
+		// device is the volume's was proved by its namespace.
+		always = []string{"nouuid"}
+	}
+	data, err := h.mountData(o, always...)
+	if err != nil {
+		return err
+	}
 	err = h.calls.Do(ctx, "mount at "+resolved, func() error {
-		return h.mounter.Mount(device, resolved, string(t), o.flags, o.text(t))
+		return h.mounter.Mount(device, resolved, string(t), o.flags, data)
 	})
 	if err != nil {
 		return fmt.Errorf("mount %s (%s) at %s: %w", device, t, target, err)

@@ -1,6 +1,7 @@
 package filesystem
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,7 @@ func (m Mount) Export() string {
 	return ""
 }
 
-// MountNFS mounts a directory of a server at target by NFS 4.2, hard: while the server is
+// MountNFS mounts a directory of a server at target by NFS 4, hard: while the server is
 // away I/O waits. When that directory is there already, from whichever address, that is
 // success; anything else there is ErrOccupied. ErrServer: the kernel refused.
 func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target string, o MountOptions) error {
@@ -40,7 +41,10 @@ func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target s
 		return err
 	}
 	source := net.JoinHostPort(server.String(), export) // IPv6 in brackets
-	data := strings.Join(append([]string{"vers=4.2", "hard", "addr=" + server.String()}, o.data...), ",")
+	data, err := h.mountData(o, "vers="+cmp.Or(o.nfsVersion, "4.2"), "hard", "addr="+server.String())
+	if err != nil {
+		return err
+	}
 	err = h.calls.Do(ctx, "mount at "+resolved, func() error { return h.mounter.Mount(source, resolved, string(NFS), o.flags, data) })
 	if err != nil {
 		return fmt.Errorf("%w: %s at %s: %w", ErrServer, source, target, err)

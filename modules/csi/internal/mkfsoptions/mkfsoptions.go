@@ -66,15 +66,33 @@ var allowed = map[string]map[string]option{
 			"su":      {min: 512, max: 1 << 30, bytes: true},
 			"sw":      {min: 1, max: 1 << 16},
 		}},
-		"-l": {suboptions: map[string]numbers{"size": {min: 1 << 20, max: 2 << 30, bytes: true}}},
+		"-l": {suboptions: map[string]numbers{"size": {min: 64 << 20, max: 2 << 30, bytes: true}}},
 		"-m": {suboptions: map[string]numbers{
-			"bigtime":  {min: 0, max: 1},
-			"finobt":   {min: 0, max: 1},
-			"inobtcnt": {min: 0, max: 1},
-			"reflink":  {min: 0, max: 1},
-			"rmapbt":   {min: 0, max: 1},
+			"bigtime":    {min: 0, max: 1},
+			"finobt":     {min: 0, max: 1},
+			"inobtcount": {min: 0, max: 1},
+			"reflink":    {min: 0, max: 1},
+			"rmapbt":     {min: 0, max: 1},
 		}},
 	},
+}
+
+// respelt has other names of suboptions. mkfs.xfs knows no inobtcnt, but volumes of b9cc91e may ask for it.
+var respelt = strings.NewReplacer("inobtcnt=", "inobtcount=", "stripe-width=", "stripe_width=")
+
+// Accepted lists the options of a filesystem, such as "-m" and "-E stride=".
+func Accepted(filesystem string) []string {
+	var all []string
+	for flag, o := range allowed[filesystem] {
+		if o.value != nil {
+			all = append(all, flag)
+		}
+		for key := range o.suboptions {
+			all = append(all, flag+" "+key+"=")
+		}
+	}
+	slices.Sort(all)
+	return all
 }
 
 // Parse reads the options for a filesystem (ext4 or xfs) as the arguments that
@@ -91,7 +109,14 @@ func Parse(filesystem, text string) ([]string, error) {
 	}
 	// Split at spaces alone: a tab or a control byte stays in its word and is
 	// refused with it.
-	words := slices.DeleteFunc(strings.Split(text, " "), func(w string) bool { return w == "" })
+	var words []string
+	for _, word := range strings.FieldsFunc(respelt.Replace(text), func(r rune) bool { return r == ' ' }) {
+		if len(words)%2 == 0 && len(word) > 2 && word[0] == '-' && word[1] != '-' {
+			words = append(words, word[:2], word[2:]) // -m0
+		} else {
+			words = append(words, word)
+		}
+	}
 	if len(words)%2 != 0 {
 		return nil, fmt.Errorf("%w: %q is not a list of flags with one value each", ErrInvalid, text)
 	}
@@ -100,7 +125,7 @@ func Parse(filesystem, text string) ([]string, error) {
 		flag, value := words[i], words[i+1]
 		o, known := flags[flag]
 		if !known {
-			return nil, fmt.Errorf("%w: %q is not allowed for %s, only %s", ErrInvalid, flag, filesystem, names(flags))
+			return nil, fmt.Errorf("%w: %q is not allowed for %s, only %s", ErrInvalid, flag, filesystem, strings.Join(Accepted(filesystem), ", "))
 		}
 		if seen[flag] {
 			return nil, fmt.Errorf("%w: %s is given twice", ErrInvalid, flag)
@@ -138,7 +163,7 @@ func (o option) check(value string) error {
 func (n numbers) check(text string) error {
 	digits, factor := text, int64(1)
 	if n.bytes && text != "" {
-		if shift := strings.IndexByte("kmg", text[len(text)-1]); shift >= 0 {
+		if shift := strings.Index("kmg", strings.ToLower(text[len(text)-1:])); shift >= 0 {
 			digits, factor = text[:len(text)-1], int64(1)<<(10*(shift+1))
 		}
 	}
@@ -159,6 +184,6 @@ func (n numbers) check(text string) error {
 	return nil
 }
 
-func names[V any](m map[string]V) string {
+func names(m map[string]numbers) string {
 	return strings.Join(slices.Sorted(maps.Keys(m)), ", ")
 }

@@ -20,6 +20,8 @@ func TestParseAcceptsGeometryAndFeatures(t *testing.T) {
 		"ext4 reserved blocks":         {"ext4", "-m 0", []string{"-m", "0"}},
 		"ext4 stripe":                  {"ext4", "-b 4096  -E stride=128,stripe_width=256", []string{"-b", "4096", "-E", "stride=128,stripe_width=256"}},
 		"xfs with suffixes":            {"xfs", "-d su=64k,sw=4 -l size=128m", []string{"-d", "su=64k,sw=4", "-l", "size=128m"}},
+		"a value joined to its flag":   {"ext4", "-m0 -E stripe-width=8", []string{"-m", "0", "-E", "stripe_width=8"}},
+		"a name that b9cc91e took":     {"xfs", "-m inobtcnt=1", []string{"-m", "inobtcount=1"}},
 		"xfs features":                 {"xfs", "-m reflink=0,rmapbt=1", []string{"-m", "reflink=0,rmapbt=1"}},
 		"xfs sector size with a unit":  {"xfs", "-s size=4k", []string{"-s", "size=4k"}},
 		"xfs inode size without a one": {"xfs", "-i size=512", []string{"-i", "size=512"}},
@@ -58,7 +60,7 @@ func TestParseRefusesAndNamesTheRule(t *testing.T) {
 		"an empty value":              {"xfs", "-d su=", "not a number"},
 		"a unit where none is read":   {"ext4", "-i 4k", "not a number"},
 		"a control byte":              {"ext4", "-m 0\n", "not a number"},
-		"a tab for a space":           {"ext4", "-m\t0", "not a list of flags"},
+		"a tab for a space":           {"ext4", "-m\t0", "not a number"},
 		"endless":                     {"ext4", strings.Repeat(" ", 600), "at most 512"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +85,7 @@ func FuzzParse(f *testing.F) {
 				continue
 			}
 			for i, w := range words {
-				if strings.Trim(w, "-abcdefghijklmnopqrstuvwxyzEIJN_0123456789=,") != "" {
+				if strings.Trim(w, "-abcdefghijklmnopqrstuvwxyzEGIJKMN_0123456789=,") != "" {
 					t.Errorf("%q: word %q was accepted", text, w)
 				}
 				if (i%2 == 0) != strings.HasPrefix(w, "-") {
