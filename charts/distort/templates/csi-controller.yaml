@@ -41,10 +41,12 @@ spec:
             {{- with .Values.csiController.extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- with include "distort.otel" . }}
           env:
+            # Not a flag, which an older image would refuse.
+            - {name: SPDK_CORE_MASK, value: {{ .Values.spdk.coreMask | quote }}}
+            {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
-          {{- end }}
+            {{- end }}
           ports:
             - {name: health, containerPort: 8081}
             {{- if .Values.metrics.enabled }}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
-	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/hack/tools/internal/repo"
@@ -68,27 +67,4 @@ func kindIn(path string, f *ast.File) string {
 		}
 	}
 	return name
-}
-
-// writeParameters lists what a StorageClass can say, by the constants that name it.
-func writeParameters(tree *repo.Tree, b *bytes.Buffer) error {
-	b.WriteString("\nA parameter that is not here is refused, with the name of the nearest that is. [The driver's README](../../modules/csi/README.md) says what they are for.\n")
-	var rows [][]string
-	for _, from := range []struct{ dir, prefix string }{
-		{"modules/csi/internal/request", "Parameter"}, {"modules/csi/internal/volumecontext", "Key"},
-	} {
-		err := eachFile(tree, from.dir, func(_ string, f *ast.File) error {
-			for _, c := range constants(f) {
-				if strings.HasPrefix(c.name, from.prefix) {
-					rows = append(rows, []string{code(c.value), c.doc})
-				}
-			}
-			return nil
-		})
-		if err != nil {
-			return err
-		}
-	}
-	slices.SortFunc(rows, func(a, b []string) int { return strings.Compare(a[0], b[0]) })
-	return table(b, []string{"parameter", "what"}, rows)
 }

@@ -1,7 +1,7 @@
 // Package reference writes the pages of docs/reference from what the code says: the
-// kinds from their CRDs, conditions and StorageClass parameters from the constants
-// that declare them, metrics from the calls that make them, and the chart's values
-// from values.yaml. Nothing in these pages is written by hand.
+// kinds from their CRDs, conditions from the constants that declare them, StorageClass
+// parameters from the driver's table, metrics from the calls that make them, and the chart's
+// values from values.yaml. Nothing in these pages is written by hand.
 package reference
 
 import (
@@ -26,7 +26,7 @@ type page struct {
 var pages = []page{
 	{"kinds.md", "Kinds", "modules/api/v1alpha1", writeKinds},
 	{"conditions.md", "Conditions and their reasons", "modules/api/v1alpha1", writeConditions},
-	{"parameters.md", "Parameters of a StorageClass", "modules/csi", writeParameters},
+	{"parameters.md", "Parameters of a StorageClass", parameterTable, writeParameters},
 	{"metrics.md", "Metrics", "modules", writeMetrics},
 	{"chart-values.md", "Values of the chart", "charts/distort/values.yaml", writeValues},
 }

@@ -147,7 +147,7 @@ func TestPagesOfTheRepository(t *testing.T) {
 		}
 		for n, line := range strings.Split(b.String(), "\n") {
 			if name == "parameters.md" && strings.HasSuffix(line, "|  |") {
-				t.Errorf("%s, line %d: %s says nothing; its constant needs a comment", name, n+1, line)
+				t.Errorf("%s, line %d: %s says nothing; its row needs a text", name, n+1, line)
 			}
 		}
 		if _, err := os.Stat(filepath.Join(tree.Root, filepath.FromSlash(Dir), name)); err != nil {

@@ -37,7 +37,7 @@ func (p *parts) newController(ctx context.Context, o Options, config *rest.Confi
 	}
 	server, err := controller.New(ctx, controller.Options{
 		Namespace:     o.Namespace,
-		Defaults:      request.Defaults{Backend: v1alpha1.TargetBackend(o.DefaultBackend), TopologyKey: o.TopologyKey},
+		Defaults:      request.Defaults{Backend: v1alpha1.TargetBackend(o.DefaultBackend), SPDKCoreMask: o.SPDKCoreMask, TopologyKey: o.TopologyKey},
 		DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain),
 		Cache:         informers, Client: reader, Live: live,
 	})

@@ -51,6 +51,7 @@ type Options struct {
 	RegistrationDir      string
 	Namespace            string
 	DefaultBackend       string
+	SPDKCoreMask         string
 	TopologyKey          string
 	NetworkDomain        string
 	DefaultNetworkDomain string
@@ -81,6 +82,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.StringVar(&o.RegistrationDir, "registration-dir", "", "kubelet's plugin registry directory; default <kubelet-dir>/plugins_registry; \"none\" does not register (modes node and all)")
 	f.StringVar(&o.Namespace, "namespace", or(getenv("POD_NAMESPACE"), v1alpha1.DefaultNamespace), "namespace of the volume objects; default $POD_NAMESPACE")
 	f.StringVar(&o.DefaultBackend, "default-backend", string(v1alpha1.BackendKernel), "target-backend of a StorageClass that names none")
+	f.StringVar(&o.SPDKCoreMask, "spdk-core-mask", or(getenv("SPDK_CORE_MASK"), "0x1"), "core mask of the nodes' SPDK targets, which a StorageClass may repeat; default $SPDK_CORE_MASK (modes controller and all)")
 	f.StringVar(&o.TopologyKey, "topology-key", v1alpha1.TopologyKey, "node label and CSI topology segment that hold a node's network domain")
 	f.StringVar(&o.NetworkDomain, "network-domain", "", "this node's network domain; default the value of its label (modes node and all)")
 	f.StringVar(&o.DefaultNetworkDomain, "default-network-domain", v1alpha1.DefaultNetworkDomain, "network domain of storage nodes that no StorageNode describes (modes controller and all)")

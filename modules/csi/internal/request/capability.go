@@ -1,6 +1,9 @@
 package request
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -8,6 +11,11 @@ import (
 
 // defaultFilesystem is made when neither StorageClass nor capability names one.
 const defaultFilesystem = v1alpha1.Ext4
+
+// nfsFilesystem is what classes for NFS often name as their filesystem. Over removes it.
+const nfsFilesystem v1alpha1.FilesystemType = "nfs"
+
+var errNFSOnBlock = invalidf("filesystem %q: needs %s %q", nfsFilesystem, ParameterTransport, transportNFS)
 
 // Access is how a volume is to be used.
 type Access struct {
@@ -64,6 +72,8 @@ func (a Access) Over(nfs bool) (Access, error) {
 		return Access{}, invalidf("access type block: a volume of %s %q is a filesystem", ParameterTransport, transportNFS)
 	case nfs:
 		a.Filesystem = ""
+	case a.Filesystem == nfsFilesystem:
+		return Access{}, errNFSOnBlock
 	case a.Type == v1alpha1.AccessMount && a.Mode == v1alpha1.ReadWriteMany:
 		return Access{}, invalidf("access mode %s with access type mount: on a block device a filesystem has one writer; use access type block, or %s %q",
 			csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER, ParameterTransport, transportNFS)
@@ -71,18 +81,20 @@ func (a Access) Over(nfs bool) (Access, error) {
 	return a, nil
 }
 
-// parseCapabilities reads what a new volume must be able to do, which has to be
-// one thing: its way of use decides what is made.
+// parseCapabilities reads what a volume must be able to do: one access type, one filesystem,
+// and the widest of the access modes.
 func parseCapabilities(all []*csi.VolumeCapability) (Access, error) {
 	if len(all) == 0 {
 		return Access{}, invalidf("volume_capabilities are missing")
 	}
 	var sum Access
+	var asked []v1alpha1.AccessMode
 	for i, c := range all {
 		a, err := ParseCapability(c)
 		if err != nil {
 			return Access{}, err
 		}
+		asked = append(asked, a.Mode)
 		switch {
 		case i == 0:
 			sum = a
@@ -91,23 +103,39 @@ func parseCapabilities(all []*csi.VolumeCapability) (Access, error) {
 			return Access{}, invalidf("volume_capabilities ask for access types %s and %s: a volume has one", sum.Type, a.Type)
 		case sum.Filesystem != "" && a.Filesystem != "" && a.Filesystem != sum.Filesystem:
 			return Access{}, invalidf("volume_capabilities ask for filesystems %s and %s: a volume has one", sum.Filesystem, a.Filesystem)
-		case a.Mode != sum.Mode && (!SingleNode(a.Mode) || !SingleNode(sum.Mode)):
-			return Access{}, invalidf("volume_capabilities ask for access modes %s and %s: writers of one node and users of many cannot share a volume", sum.Mode, a.Mode)
-		case a.Mode == v1alpha1.ReadWriteOnce:
-			// The wider of the two single-node modes.
-			sum.Mode = a.Mode
 		}
 		if sum.Filesystem == "" {
 			sum.Filesystem = a.Filesystem
 		}
 	}
-	return sum, nil
+	var err error
+	sum.Mode, err = widest(asked)
+	return sum, err
+}
+
+// widest is the access mode that serves all of them. Kubernetes attaches by all modes of a
+// PersistentVolume, but kubelet mounts by the first.
+func widest(asked []v1alpha1.AccessMode) (v1alpha1.AccessMode, error) {
+	many, readers := slices.Contains(asked, v1alpha1.ReadWriteMany), slices.Contains(asked, v1alpha1.ReadOnlyMany)
+	switch {
+	case many && asked[0] == v1alpha1.ReadOnlyMany:
+		return "", invalidf("access modes %v: kubelet mounts by the first, so no pod could write; list %s first", asked, v1alpha1.ReadWriteMany)
+	case many:
+		return v1alpha1.ReadWriteMany, nil
+	case readers && slices.ContainsFunc(asked, SingleNode):
+		return "", invalidf("access modes %v: Kubernetes cannot attach a volume that has a single writer and %s; choose one", asked, v1alpha1.ReadOnlyMany)
+	case slices.Contains(asked, v1alpha1.ReadWriteOnce):
+		return v1alpha1.ReadWriteOnce, nil
+	}
+	return asked[0], nil
 }
 
 func parseFilesystem(name string) (v1alpha1.FilesystemType, error) {
-	switch f := v1alpha1.FilesystemType(name); f {
+	switch f := v1alpha1.FilesystemType(strings.ToLower(strings.TrimSpace(name))); f {
 	case "", v1alpha1.Ext4, v1alpha1.XFS:
 		return f, nil
+	case nfsFilesystem, "nfs4":
+		return nfsFilesystem, nil
 	default:
 		return "", invalidf("filesystem %s: want %q or %q", shown(name), v1alpha1.Ext4, v1alpha1.XFS)
 	}

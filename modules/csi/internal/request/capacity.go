@@ -1,6 +1,7 @@
 package request
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -28,15 +29,15 @@ type Capacity struct {
 }
 
 // ParseCapacity validates the request by the rules of CreateVolume; its errors
-// are ErrInvalid.
+// are ErrInvalid, and also ErrBadClass if the parameters are at fault.
 func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 	own := maps.Clone(r.GetParameters())
 	maps.DeleteFunc(own, func(key, _ string) bool {
 		return strings.HasPrefix(key, sidecarPrefix) && key != ParameterFilesystem
 	})
-	p, err := parseParameters(own, d.Backend)
+	p, err := parseParameters(own, d)
 	if err != nil {
-		return Capacity{}, err
+		return Capacity{}, fmt.Errorf("%w: %w", ErrBadClass, err)
 	}
 	// Older sidecars send a capability of mode UNKNOWN, which asks for nothing.
 	asked := slices.DeleteFunc(slices.Clone(r.GetVolumeCapabilities()), func(c *csi.VolumeCapability) bool {

@@ -3,6 +3,7 @@ package request
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"unicode"
 	"unicode/utf8"
 
@@ -24,6 +25,8 @@ const maxName = 128
 type Defaults struct {
 	// Backend for a StorageClass without target-backend.
 	Backend v1alpha1.TargetBackend
+	// SPDKCoreMask is what the nodes' SPDK targets run with.
+	SPDKCoreMask string
 	// TopologyKey of the segment that holds the network domain.
 	TopologyKey string
 	// Namespace of the volumes that have one.
@@ -37,6 +40,8 @@ type CreateVolume struct {
 	ObjectName string
 	// Size in bytes, a multiple of capacity.Unit.
 	Size int64
+	// Padding is what Size has beyond the request, so that the filesystem fits.
+	Padding int64
 	// Kind of the object.
 	Kind v1alpha1.VolumeKind
 	// Backend and VolumeManager of an NVMePartition.
@@ -66,7 +71,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err := validateName(r.GetName()); err != nil {
 		return CreateVolume{}, err
 	}
-	p, err := parseParameters(r.GetParameters(), d.Backend)
+	p, err := parseParameters(r.GetParameters(), d)
 	if err != nil {
 		return CreateVolume{}, err
 	}
@@ -91,6 +96,10 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err != nil {
 		return CreateVolume{}, err
 	}
+	padding, err := paddingFor(access.Filesystem, size, r.GetCapacityRange().GetLimitBytes())
+	if err != nil {
+		return CreateVolume{}, err
+	}
 	topology, err := parseTopology(r.GetAccessibilityRequirements(), d.TopologyKey)
 	if err != nil {
 		return CreateVolume{}, err
@@ -105,7 +114,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	}
 	return CreateVolume{
 		Source: source,
-		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size,
+		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size + padding, Padding: padding,
 		Kind: p.kind, Backend: p.backend, VolumeManager: p.volumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Context: p.context,
@@ -124,6 +133,8 @@ func (p parameters) complete(a Access) (Access, error) {
 		return Access{}, err
 	}
 	switch {
+	case wanted == nfsFilesystem:
+		return Access{}, errNFSOnBlock
 	case a.Mode == v1alpha1.ReadWriteMany && !p.allowMultiWriter:
 		return Access{}, invalidf("access mode %s: several nodes may write a raw block volume only if parameter %s is \"true\"", a.Mode, ParameterAllowMultiWriter)
 	case a.Type == v1alpha1.AccessBlock && p.context.MkfsOptions != "":
@@ -154,6 +165,19 @@ func parseSize(r *csi.CapacityRange) (int64, error) {
 		return 0, invalidf("capacity_range: %w", err)
 	}
 	return size, nil
+}
+
+// minXFS is the smallest filesystem that mkfs.xfs makes, in bytes.
+const minXFS = 300 << 20
+
+func paddingFor(f v1alpha1.FilesystemType, size, limit int64) (int64, error) {
+	switch {
+	case f != v1alpha1.XFS || size >= minXFS:
+		return 0, nil
+	case limit > 0 && limit < minXFS:
+		return 0, fmt.Errorf("%w: limit_bytes %d: xfs needs at least %d bytes (300 MiB)", ErrOutOfRange, limit, minXFS)
+	}
+	return minXFS - size, nil
 }
 
 func validateName(name string) error {
@@ -195,7 +219,7 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		Source        string                  `json:"source,omitempty"`
 		Context       map[string]string       `json:"context,omitempty"`
 	}{
-		Size: c.Size, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
+		Size: c.Size - c.Padding, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
 		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
 		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(),

@@ -15,7 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
 )
 
-var defaults = request.Defaults{Backend: v1alpha1.BackendKernel, TopologyKey: v1alpha1.TopologyKey}
+var defaults = request.Defaults{Backend: v1alpha1.BackendKernel, TopologyKey: v1alpha1.TopologyKey, SPDKCoreMask: "0x1"}
 
 type (
 	create     = csi.CreateVolumeRequest
@@ -76,7 +76,7 @@ func TestParseCreateVolumeReadsEverything(t *testing.T) {
 	}
 	got, err := request.ParseCreateVolume(&create{
 		Name:               strings.Repeat("n", 128),
-		CapacityRange:      &csi.CapacityRange{RequiredBytes: 5 << 20, LimitBytes: 9 << 20},
+		CapacityRange:      &csi.CapacityRange{RequiredBytes: 305 << 20, LimitBytes: 309 << 20},
 		VolumeCapabilities: []*capability{mount(singleWriter, "xfs", "noatime"), mount(multiWriter, "")},
 		Parameters: map[string]string{
 			"target-backend": "kernel", "volume-manager": "partition", "transport": "tcp", "mkfs-options": "-m reflink=0",
@@ -95,7 +95,7 @@ func TestParseCreateVolumeReadsEverything(t *testing.T) {
 	}
 	got.Name, got.ObjectName = "", ""
 	want := request.CreateVolume{
-		Size: 8 << 20, Kind: v1alpha1.KindNVMePartition, Backend: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition, Transport: v1alpha1.TransportTCP,
+		Size: 308 << 20, Kind: v1alpha1.KindNVMePartition, Backend: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition, Transport: v1alpha1.TransportTCP,
 		// The wider of both modes.
 		Access:   request.Access{Type: v1alpha1.AccessMount, Mode: v1alpha1.ReadWriteOnce, Filesystem: v1alpha1.XFS},
 		Topology: &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{"a", "b"}, Preferred: []v1alpha1.DomainName{"b"}},
@@ -135,6 +135,9 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 	parameter := func(key, value string) func(*create) {
 		return func(r *create) { r.Parameters[key] = value }
 	}
+	both := func(key, value, key2, value2 string) func(*create) {
+		return func(r *create) { r.Parameters[key], r.Parameters[key2] = value, value2 }
+	}
 	capabilities := func(c ...*capability) func(*create) {
 		return func(r *create) { r.VolumeCapabilities = c }
 	}
@@ -156,25 +159,29 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		"a name that is not UTF-8": {func(r *create) { r.Name = "\xff" }, []string{"UTF-8"}},
 
 		"a typo":                     {parameter("transprot", "tcp"), []string{`"transprot"`, `did you mean "transport"`}},
-		"a typo in case and hyphens": {parameter("TargetBackend", "kernel"), []string{`did you mean "target-backend"`}},
+		"a typo in case and hyphens": {parameter("TargetBakend", "kernel"), []string{`did you mean "target-backend"`}},
 		"a key like no other":        {parameter("qwertyuiop", "x"), []string{"want one of", "ctrl-loss-tmo", "target-backend"}},
 		"a reserved key":             {parameter("csi.storage.k8s.io/provisioner-secret-name", "x"), []string{"unknown parameter"}},
 		"an unknown backend":         {parameter("target-backend", "iscsi"), []string{"target-backend", `"iscsi"`, `want "kernel", "spdk" or "zfs"`}},
 		"cores of a target": {func(r *create) {
 			r.Parameters["target-backend"], r.Parameters["spdk-core-mask"] = "spdk", "0x3"
 		}, []string{"spdk-core-mask", `"0x3"`, "one target for each node"}},
-		"an unknown transport":        {parameter("transport", "fc"), []string{"transport", `"fc"`, `want "rdma", "tcp" or "nfs"`}},
-		"nfs without its backend":     {parameter("transport", "nfs"), []string{`"nfs"`, `needs target-backend "zfs"`}},
-		"an unknown volume manager":   {parameter("volume-manager", "lvm"), []string{"volume-manager", `"lvm"`, `want "partition"`}},
-		"a parameter of zfs":          {parameter("compression", "lz4"), []string{"compression", `"lz4"`, `target-backend "zfs"`}},
-		"a parameter of spdk":         {parameter("spdk-core-mask", "0x3"), []string{"spdk-core-mask", `target-backend "spdk"`}},
-		"a connection out of range":   {parameter("queue-size", "8"), []string{"queue-size 8", "16 to 1024"}},
-		"a connection with a comma":   {parameter("ctrl-loss-tmo", "1,hostnqn=x"), []string{"ctrl-loss-tmo", "whole number"}},
-		"mkfs with a device":          {parameter("mkfs-options", "-m 0 /dev/sda"), []string{"mkfs-options"}},
-		"mkfs for another filesystem": {parameter("mkfs-options", "-d su=64k"), []string{"mkfs-options", "ext4"}},
-		"a check of another tongue":   {parameter("check-filesystem", "ja"), []string{"check-filesystem", `"true" or "false"`}},
-		"an unknown filesystem":       {parameter("csi.storage.k8s.io/fstype", "btrfs"), []string{`"btrfs"`, `want "ext4" or "xfs"`}},
-		"a boolean of another tongue": {parameter("allow-multi-writer", "yes"), []string{`"yes"`, `"true" or "false"`}},
+		"an unknown transport":              {parameter("transport", "fc"), []string{"transport", `"fc"`, `want "rdma", "tcp" or "nfs"`}},
+		"nfs with another backend":          {both("transport", "nfs", "target-backend", "kernel"), []string{`"nfs"`, `needs target-backend "zfs"`}},
+		"an unknown volume manager":         {parameter("volume-manager", "lvm"), []string{"volume-manager", `"lvm"`, `want "partition"`}},
+		"a parameter of zfs":                {parameter("compression", "lz4"), []string{"compression", `target-backend "zfs"`}},
+		"a parameter of spdk":               {both("spdk-core-mask", "0x3", "target-backend", "kernel"), []string{"spdk-core-mask", `target-backend "spdk"`}},
+		"a connection out of range":         {parameter("queue-size", "8"), []string{"queue-size 8", "16 to 1024"}},
+		"a connection with a comma":         {parameter("ctrl-loss-tmo", "1,hostnqn=x"), []string{"ctrl-loss-tmo", "whole number"}},
+		"mkfs with a device":                {parameter("mkfs-options", "-m 0 /dev/sda"), []string{"mkfs-options"}},
+		"mkfs for another filesystem":       {parameter("mkfs-options", "-d su=64k"), []string{"mkfs-options", "ext4"}},
+		"a check of another tongue":         {parameter("check-filesystem", "ja"), []string{"check-filesystem", `"true" or "false"`}},
+		"an unknown filesystem":             {parameter("csi.storage.k8s.io/fstype", "btrfs"), []string{`"btrfs"`, `want "ext4" or "xfs"`}},
+		"a boolean of another tongue":       {parameter("allowMultiWriter", "oui"), []string{`allowMultiWriter "oui"`, `"true" or "false"`}},
+		"two spellings that disagree":       {both("fsType", "xfs", "csi.storage.k8s.io/fstype", "ext4"), []string{`"fsType"`, `"csi.storage.k8s.io/fstype"`, "differ"}},
+		"a type and its opposite":           {both("type", "block", "transport", "nfs"), []string{`type "block" and transport "nfs"`}},
+		"lvol on the kernel":                {both("volume-manager", "lvol", "target-backend", "kernel"), []string{`needs target-backend "spdk"`}},
+		"nfs as the filesystem of a device": {capabilities(mount(writer, "nfs")), []string{`needs transport "nfs"`}},
 
 		"no capability":           {capabilities(), []string{"volume_capabilities are missing"}},
 		"an empty capability":     {capabilities(&capability{}), []string{"access mode UNKNOWN"}},
@@ -189,8 +196,10 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		"a raw volume to read":       {capabilities(block(readers)), []string{"raw device"}},
 		"both access types":          {capabilities(mount(writer, ""), block(writer)), []string{"mount and block"}},
 		"two filesystems":            {capabilities(mount(writer, "ext4"), mount(writer, "xfs")), []string{"ext4 and xfs"}},
-		"one writer and many":        {capabilities(block(writer), block(writers)), []string{"ReadWriteOnce and ReadWriteMany"}},
-		"a foreign mount option SE4": {capabilities(mount(writer, "", "noatime,user_id=0")), []string{"mount_flags", "noatime,user_id=0"}},
+		"one writer and many":        {capabilities(block(writer), block(writers)), []string{"allow-multi-writer"}},
+		"one writer and readers":     {capabilities(mount(writer, ""), mount(readers, "")), []string{"[ReadWriteOnce ReadOnlyMany]", "choose one"}},
+		"readers before writers":     {capabilities(mount(readers, ""), mount(writers, "")), []string{"list ReadWriteMany first"}},
+		"a foreign mount option SE4": {capabilities(mount(writer, "", "noatime,user_id=0")), []string{"mount_flags", `"user_id=0"`}},
 		"an option of another":       {capabilities(mount(writer, "ext4", "inode64")), []string{"inode64", "ext4"}},
 		"capability and parameter": {func(r *create) {
 			r.VolumeCapabilities = []*capability{mount(writer, "ext4")}

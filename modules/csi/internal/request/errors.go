@@ -9,6 +9,8 @@ var (
 	// ErrInvalid: the request breaks a rule; the message names field, value and
 	// rule.
 	ErrInvalid = errors.New("invalid request")
+	// ErrBadClass: the parameters of a StorageClass break a rule.
+	ErrBadClass = errors.New("invalid StorageClass")
 	// ErrOutOfRange: no volume can have the requested size.
 	ErrOutOfRange = errors.New("capacity out of range")
 	// ErrNoVolume: the volume ID is no text that this driver ever returned, so

@@ -10,11 +10,11 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/parameter"
 )
 
-// mutable are the parameters that can change, each with the backend that owns it. A
-// partition has nothing but its size.
-var mutable = []string{ParameterCompression, ParameterReadWriteIOPS, ParameterReadWriteMiBps, ParameterReadMiBps, ParameterWriteMiBps}
+// mutable are the parameters that can change.
+var mutable = parameter.Names(func(p parameter.Parameter) bool { return p.Mutable })
 
 // Modify is a ControllerModifyVolumeRequest. Which parameters are valid depends on the
 // volume; see Attributes.
@@ -45,15 +45,22 @@ func (m Modify) Attributes(volume v1alpha1.Slice) (v1alpha1.Attributes, error) {
 
 // setMutable reads mutable_parameters for a volume of the backend.
 func setMutable(a *v1alpha1.Attributes, backend string, values map[string]string) error {
-	known := slices.DeleteFunc(slices.Clone(mutable), func(key string) bool { return owners[key] != backend })
+	known := slices.DeleteFunc(slices.Clone(mutable), func(key string) bool {
+		p, _ := parameter.Find(key)
+		return !p.Serves(backend)
+	})
 	var others []string
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if !slices.Contains(known, key) {
+		if p, _ := parameter.Find(key); !slices.Contains(known, p.Name) {
 			others = append(others, shown(key))
 		}
 	}
 	switch {
 	case len(others) == 0:
+		values, err := canonical("mutable_parameters", values)
+		if err != nil {
+			return err
+		}
 		return setAttributes(a, "mutable_parameters", values)
 	case len(known) == 0:
 		return invalidf("mutable_parameters %s: volumes of %s %q have no parameter that can change", strings.Join(others, ", "), ParameterTargetBackend, backend)

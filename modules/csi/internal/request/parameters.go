@@ -1,110 +1,48 @@
 package request
 
 import (
+	"cmp"
 	"maps"
+	"math/big"
 	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/parameter"
 	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
 )
 
-// StorageClass parameters (design.md §7). The connection parameters and
-// mkfs-options are declared in package volumecontext.
+// Canonical names of StorageClass parameters; package parameter declares what they mean.
+// Those that nodes read are in package volumecontext.
 const (
-	// ParameterTargetBackend is what the volume is made of, and what exports it: kernel
-	// (a partition), spdk (a logical volume) or zfs (a zvol or dataset).
-	ParameterTargetBackend = "target-backend"
-	// ParameterVolumeManager is what cuts a drive: partition or lvol, which follows from
-	// the backend.
-	ParameterVolumeManager = "volume-manager"
-	// ParameterTransport is rdma, the default, or tcp; or nfs, which makes a volume of zfs
-	// a dataset that many nodes can write.
-	ParameterTransport = "transport"
-	// ParameterSPDKCoreMask is refused: a node has one target, whose cores the chart
-	// names.
-	ParameterSPDKCoreMask = "spdk-core-mask"
-	// ParameterThin "true" has a logical volume take its clusters when they are first
-	// written. It counts with its whole size all the same.
-	ParameterThin = "thin-provision"
-	// ParameterReadWriteIOPS limits the reads and writes of a logical volume in a second: a
-	// multiple of 1000, or 0 for no limit.
-	ParameterReadWriteIOPS = "rw-ios-per-sec"
-	// ParameterReadWriteMiBps limits the MiB that are read from and written to a logical
-	// volume in a second; 0 is no limit.
-	ParameterReadWriteMiBps = "rw-mbytes-per-sec"
-	// ParameterReadMiBps limits the MiB that are read from a logical volume in a second; 0
-	// is no limit.
-	ParameterReadMiBps = "r-mbytes-per-sec"
-	// ParameterWriteMiBps limits the MiB that are written to a logical volume in a second;
-	// 0 is no limit.
-	ParameterWriteMiBps = "w-mbytes-per-sec"
-	// ParameterFilesystem is ext4, the default, or xfs.
-	ParameterFilesystem = "csi.storage.k8s.io/fstype"
-	// ParameterPool is the name of the pools that volumes are placed on; default any.
-	ParameterPool = "pool"
-	// ParameterBlockSize is the volblocksize of a zvol in bytes, a power of two.
-	ParameterBlockSize = "blocksize"
-	// ParameterEncryptionSecret has ZFS encrypt the volume: it names a Secret in the
-	// driver's namespace whose field "key" has 32 bytes.
+	ParameterTargetBackend    = "target-backend"
+	ParameterVolumeManager    = "volume-manager"
+	ParameterTransport        = "transport"
+	ParameterSPDKCoreMask     = "spdk-core-mask"
+	ParameterThin             = "thin-provision"
+	ParameterReadWriteIOPS    = "rw-ios-per-sec"
+	ParameterReadWriteMiBps   = "rw-mbytes-per-sec"
+	ParameterReadMiBps        = "r-mbytes-per-sec"
+	ParameterWriteMiBps       = "w-mbytes-per-sec"
+	ParameterFilesystem       = "csi.storage.k8s.io/fstype"
+	ParameterPool             = "pool"
+	ParameterType             = "type"
+	ParameterBlockSize        = "blocksize"
 	ParameterEncryptionSecret = "encryption-secret"
-	// ParameterCompression is that of ZFS, such as lz4, zstd-3 or off.
-	ParameterCompression = "compression"
-	// ParameterNFSCIDRs are the networks from which attached nodes may mount, with commas
-	// between them; default any.
-	ParameterNFSCIDRs = "nfs-export-cidrs"
-	// ParameterNFSAccessMode is rw, the default, or ro.
-	ParameterNFSAccessMode = "nfs-access-mode"
-	// ParameterNFSRootSquash "false" lets root of a pod be root of the dataset, as chown
-	// and fsGroup need; default "true".
-	ParameterNFSRootSquash = "nfs-root-squash"
-	// ParameterAllowMultiWriter "true" is how a StorageClass asks for raw block
-	// volumes that several nodes write at once (design.md §6).
+	ParameterCompression      = "compression"
+	ParameterNFSCIDRs         = "nfs-export-cidrs"
+	ParameterNFSAccessMode    = "nfs-access-mode"
+	ParameterNFSRootSquash    = "nfs-root-squash"
 	ParameterAllowMultiWriter = "allow-multi-writer"
 )
 
 const (
-	backendSPDK      = string(v1alpha1.BackendSPDK)
-	backendZFS       = "zfs"
-	transportNFS     = string(v1alpha1.TransportNFS)
-	defaultTransport = v1alpha1.TransportRDMA
+	backendSPDK  = string(v1alpha1.BackendSPDK)
+	backendZFS   = "zfs"
+	managerLvol  = "lvol"
+	transportNFS = string(v1alpha1.TransportNFS)
+	yes          = "true"
 )
-
-// sidecarKeys are added by external-provisioner --extra-create-metadata. They
-// change nothing about the volume.
-var sidecarKeys = []string{
-	"csi.storage.k8s.io/pvc/name",
-	"csi.storage.k8s.io/pvc/namespace",
-	"csi.storage.k8s.io/pv/name",
-}
-
-// owners names, for each parameter that not every backend has, the backend
-// that it belongs to.
-var owners = map[string]string{
-	ParameterSPDKCoreMask:     backendSPDK,
-	ParameterThin:             backendSPDK,
-	ParameterReadWriteIOPS:    backendSPDK,
-	ParameterReadWriteMiBps:   backendSPDK,
-	ParameterReadMiBps:        backendSPDK,
-	ParameterWriteMiBps:       backendSPDK,
-	ParameterPool:             backendZFS,
-	ParameterEncryptionSecret: backendZFS,
-	ParameterBlockSize:        backendZFS,
-	ParameterCompression:      backendZFS,
-	ParameterNFSCIDRs:         backendZFS,
-	ParameterNFSAccessMode:    backendZFS,
-	ParameterNFSRootSquash:    backendZFS,
-}
-
-// ParameterKeys lists every parameter that a StorageClass may have.
-func ParameterKeys() []string {
-	keys := append(volumecontext.Keys(),
-		ParameterTargetBackend, ParameterVolumeManager, ParameterTransport,
-		ParameterFilesystem, ParameterAllowMultiWriter)
-	keys = slices.AppendSeq(keys, maps.Keys(owners))
-	slices.Sort(keys)
-	return keys
-}
 
 // parameters are the parameters of a StorageClass as values.
 type parameters struct {
@@ -122,127 +60,110 @@ type parameters struct {
 	context          volumecontext.Context
 }
 
-func parseParameters(values map[string]string, defaultBackend v1alpha1.TargetBackend) (parameters, error) {
-	if err := refuseUnknown(values); err != nil {
+func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
+	values, err := canonical("parameter", typed)
+	if err != nil {
 		return parameters{}, err
 	}
 	p := parameters{
-		kind:       v1alpha1.KindNVMePartition,
-		backend:    defaultBackend,
-		transport:  defaultTransport,
-		filesystem: values[ParameterFilesystem],
+		filesystem:       values[ParameterFilesystem],
+		allowMultiWriter: values[ParameterAllowMultiWriter] == yes,
+		thin:             values[ParameterThin] == yes,
 	}
-	if err := p.setBackend(values); err != nil {
+	if err := p.setBackend(values, d); err != nil {
 		return parameters{}, err
 	}
 	if err := p.setTransport(values); err != nil {
 		return parameters{}, err
 	}
-	carve := p.setVolumeManager
 	if p.kind == v1alpha1.KindVolume {
-		carve = p.setPool
+		err = p.setPool(values)
+	} else {
+		err = p.setDrive(values, d)
 	}
-	if err := carve(values); err != nil {
-		return parameters{}, err
-	}
-	var err error
-	if p.allowMultiWriter, err = parseBool(values, ParameterAllowMultiWriter, false); err != nil {
-		return parameters{}, err
-	}
-	if p.thin, err = parseBool(values, ParameterThin, false); err != nil {
+	if err != nil {
 		return parameters{}, err
 	}
 	if err := setAttributes(&p.attributes, "parameter", values); err != nil {
 		return parameters{}, err
 	}
-	own := map[string]string{}
-	for _, key := range volumecontext.Keys() {
-		if v, given := values[key]; given {
-			own[key] = v
-		}
-	}
-	if p.context, err = volumecontext.Decode(own); err != nil {
+	maps.DeleteFunc(values, func(key, _ string) bool { return !slices.Contains(volumecontext.Keys(), key) })
+	if p.context, err = volumecontext.Decode(values); err != nil {
 		return parameters{}, invalidf("parameters: %w", err)
 	}
 	return p, nil
 }
 
-func parseBool(values map[string]string, key string, absent bool) (bool, error) {
-	switch v, given := values[key]; {
-	case !given:
-		return absent, nil
-	case v == "true", v == "false":
-		return v == "true", nil
-	default:
-		return false, invalidf("parameter %s %s: want \"true\" or \"false\"", key, shown(v))
-	}
-}
-
 // backendName is the value of target-backend.
 func (p *parameters) backendName() string { return BackendName(p.kind, p.backend) }
 
-// setBackend refuses what no backend of this version can serve, before
-// anything is made. Whether a node serves the backend, placement tells.
-func (p *parameters) setBackend(values map[string]string) error {
-	value, given := values[ParameterTargetBackend]
-	if !given {
-		value = string(p.backend)
+// impliedBackend is the only backend that a class can mean, or empty.
+func impliedBackend(values map[string]string) string {
+	switch {
+	case values[ParameterPool] != "", values[ParameterType] != "", values[ParameterTransport] == transportNFS:
+		return backendZFS
+	case values[ParameterSPDKCoreMask] != "", values[ParameterVolumeManager] == managerLvol:
+		return backendSPDK
 	}
-	switch value {
-	case string(v1alpha1.BackendKernel):
-		p.backend = v1alpha1.BackendKernel
-	case backendZFS:
+	return ""
+}
+
+// setBackend refuses parameters of another backend. Whether a node serves the backend,
+// placement tells.
+func (p *parameters) setBackend(values map[string]string, d Defaults) error {
+	backend := cmp.Or(values[ParameterTargetBackend], impliedBackend(values), string(d.Backend))
+	p.kind, p.backend = v1alpha1.KindNVMePartition, v1alpha1.TargetBackend(backend)
+	if backend == backendZFS {
 		// Zvols are exported by the kernel.
 		p.kind, p.backend = v1alpha1.KindVolume, v1alpha1.BackendKernel
-	case string(v1alpha1.BackendSPDK):
-		p.backend = v1alpha1.BackendSPDK
-	default:
-		return invalidf("parameter %s %s: want %q, %q or %q", ParameterTargetBackend, shown(value), v1alpha1.BackendKernel, v1alpha1.BackendSPDK, backendZFS)
 	}
-	for _, key := range slices.Sorted(maps.Keys(owners)) {
-		if v, set := values[key]; set && owners[key] != value {
-			return invalidf("parameter %s %s: belongs to %s %q, not %q", key, shown(v), ParameterTargetBackend, owners[key], value)
+	for _, row := range parameter.All() {
+		if _, given := values[row.Name]; given && !row.Serves(backend) {
+			return invalidf("parameter %s: belongs to %s %s, not %q", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), backend)
 		}
-	}
-	if v, given := values[ParameterSPDKCoreMask]; given {
-		return invalidf("parameter %s %s: this version has one target for each node, whose cores are those that it was started with", ParameterSPDKCoreMask, shown(v))
 	}
 	return nil
 }
 
 func (p *parameters) setTransport(values map[string]string) error {
-	switch value, given := values[ParameterTransport]; {
-	case !given:
-	case value == string(v1alpha1.TransportRDMA), value == string(v1alpha1.TransportTCP), value == transportNFS && p.kind == v1alpha1.KindVolume:
-		p.transport = v1alpha1.Transport(value)
-	case value == transportNFS:
-		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterTransport, value, ParameterTargetBackend, backendZFS, p.backend)
+	volumeType := v1alpha1.VolumeType(values[ParameterType])
+	switch named := values[ParameterTransport]; {
+	case named != "":
+		p.transport = v1alpha1.Transport(named)
+	case volumeType == v1alpha1.VolumeFilesystem:
+		p.transport = v1alpha1.TransportNFS
+	case p.kind == v1alpha1.KindVolume && values[ParameterTargetBackend] == "":
+		// Such classes come from drivers for ZFS, whose default is TCP.
+		p.transport = v1alpha1.TransportTCP
 	default:
-		return invalidf("parameter %s %s: want %q, %q or %q", ParameterTransport, shown(value), v1alpha1.TransportRDMA, v1alpha1.TransportTCP, transportNFS)
+		p.transport = v1alpha1.TransportRDMA
+	}
+	switch nfs := p.transport == v1alpha1.TransportNFS; {
+	case nfs && p.kind != v1alpha1.KindVolume:
+		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterTransport, p.transport, ParameterTargetBackend, backendZFS, p.backend)
+	case volumeType != "" && nfs != (volumeType == v1alpha1.VolumeFilesystem):
+		return invalidf("parameter %s %q and %s %q: a filesystem is served over NFS, a block volume over NVMe-oF", ParameterType, volumeType, ParameterTransport, p.transport)
 	}
 	return nil
 }
 
-func (p *parameters) setVolumeManager(values map[string]string) error {
+// setDrive reads how a volume of a drive is made.
+func (p *parameters) setDrive(values map[string]string, d Defaults) error {
+	// The API has this one value for partitions and logical volumes.
 	p.volumeManager = v1alpha1.VolumeManagerPartition
-	if v, given := values[ParameterVolumeManager]; given && v != string(p.volumeManager) {
-		return invalidf("parameter %s %s: want %q", ParameterVolumeManager, shown(v), p.volumeManager)
+	if values[ParameterVolumeManager] == managerLvol && p.backend != v1alpha1.BackendSPDK {
+		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterVolumeManager, managerLvol, ParameterTargetBackend, backendSPDK, p.backend)
+	}
+	if mask, given := values[ParameterSPDKCoreMask]; given && !sameMask(mask, d.SPDKCoreMask) {
+		return invalidf("parameter %s %s: there is one target for each node, and its mask is %q (the chart's spdk.coreMask)", ParameterSPDKCoreMask, shown(mask), d.SPDKCoreMask)
 	}
 	return nil
 }
 
-// refuseUnknown names the key and never its value: what somebody put under a
-// key that is not ours may be a secret.
-func refuseUnknown(values map[string]string) error {
-	known := ParameterKeys()
-	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if slices.Contains(known, key) || slices.Contains(sidecarKeys, key) {
-			continue
-		}
-		if near := nearest(key, known); near != "" {
-			return invalidf("unknown parameter %s: did you mean %q?", shown(key), near)
-		}
-		return invalidf("unknown parameter %s: want one of %s", shown(key), strings.Join(known, ", "))
-	}
-	return nil
+// sameMask compares hexadecimal masks, with or without 0x.
+func sameMask(a, b string) bool {
+	var x, y big.Int
+	_, okA := x.SetString(strings.TrimPrefix(a, "0x"), 16)
+	_, okB := y.SetString(strings.TrimPrefix(b, "0x"), 16)
+	return okA && okB && x.Cmp(&y) == 0
 }

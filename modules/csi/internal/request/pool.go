@@ -1,10 +1,12 @@
 package request
 
 import (
+	"cmp"
 	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -28,9 +30,6 @@ const maxCIDRs = 64
 
 // setPool reads how the zvol or dataset is made.
 func (p *parameters) setPool(values map[string]string) error {
-	if v, given := values[ParameterVolumeManager]; given {
-		return invalidf("parameter %s %s: belongs to %s %q, not %q", ParameterVolumeManager, shown(v), ParameterTargetBackend, v1alpha1.BackendKernel, backendZFS)
-	}
 	if v, given := values[ParameterPool]; given && !poolName.MatchString(v) {
 		return invalidf("parameter %s %s: want the name of a pool, matching %s", ParameterPool, shown(v), poolName)
 	}
@@ -54,16 +53,12 @@ func (p *parameters) setDataset(values map[string]string) error {
 			return invalidf("parameter %s %s: belongs to block devices, and %s is %q", key, shown(v), ParameterTransport, transportNFS)
 		}
 	}
-	squash, err := parseBool(values, ParameterNFSRootSquash, true)
-	if err != nil {
-		return err
+	e := &v1alpha1.NFSExport{
+		CIDRs:      []string{"0.0.0.0/0", "::/0"},
+		AccessMode: cmp.Or(v1alpha1.NFSAccessMode(values[ParameterNFSAccessMode]), v1alpha1.NFSReadWrite),
+		RootSquash: new(cmp.Or(values[ParameterNFSRootSquash], yes) == yes),
 	}
-	e := &v1alpha1.NFSExport{CIDRs: []string{"0.0.0.0/0", "::/0"}, AccessMode: v1alpha1.NFSReadWrite, RootSquash: &squash}
-	if v, given := values[ParameterNFSAccessMode]; given {
-		if e.AccessMode = v1alpha1.NFSAccessMode(v); e.AccessMode != v1alpha1.NFSReadWrite && e.AccessMode != v1alpha1.NFSReadOnly {
-			return invalidf("parameter %s %s: want %q or %q", ParameterNFSAccessMode, shown(v), v1alpha1.NFSReadWrite, v1alpha1.NFSReadOnly)
-		}
-	}
+	var err error
 	if v, given := values[ParameterNFSCIDRs]; given {
 		e.CIDRs, err = parseCIDRs(v)
 	}
@@ -73,8 +68,15 @@ func (p *parameters) setDataset(values map[string]string) error {
 
 func parseCIDRs(list string) ([]string, error) {
 	var out []string
-	for text := range strings.SplitSeq(list, ",") {
-		network, err := netip.ParsePrefix(strings.TrimSpace(text))
+	texts := strings.FieldsFunc(list, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+	if len(texts) == 0 {
+		texts = []string{list}
+	}
+	for _, text := range texts {
+		network, err := netip.ParsePrefix(text)
+		if address, notOne := netip.ParseAddr(text); notOne == nil {
+			network, err = address.Prefix(address.BitLen())
+		}
 		if err != nil || network != network.Masked() || network.Addr().Is4In6() || len(out) == maxCIDRs {
 			return nil, invalidf("parameter %s has %s: want up to %d networks such as 10.0.0.0/24 or fd00::/64", ParameterNFSCIDRs, shown(text), maxCIDRs)
 		}

@@ -86,18 +86,16 @@ func ParseValidate(r *csi.ValidateVolumeCapabilitiesRequest, namespace string) (
 // Confirm tells why a volume made for one use does not have the capabilities,
 // context and parameters that a ValidateVolumeCapabilitiesRequest names.
 func (Validate) Confirm(r *csi.ValidateVolumeCapabilitiesRequest, defaults Defaults, suits func(Access) error) error {
-	for _, c := range r.GetVolumeCapabilities() {
-		access, err := ParseCapability(c)
-		if err != nil {
-			return err
-		}
-		if err := suits(access); err != nil {
-			return err
-		}
+	access, err := parseCapabilities(r.GetVolumeCapabilities())
+	if err != nil {
+		return err
+	}
+	if err := suits(access); err != nil {
+		return err
 	}
 	if _, err := volumecontext.Decode(r.GetVolumeContext()); err != nil {
 		return invalidf("volume_context: %w", err)
 	}
-	_, err := parseParameters(r.GetParameters(), defaults.Backend)
+	_, err = parseParameters(r.GetParameters(), defaults)
 	return err
 }

@@ -133,17 +133,3 @@ func TestAccessSuitsVolumesThatWereMadeForIt(t *testing.T) {
 		})
 	}
 }
-
-// TestParameterKeysAreThoseOfTheContract is design.md §7's list, and those that
-// ask for several writers, a check of the filesystem, a key, rate limits and thin volumes.
-func TestParameterKeysAreThoseOfTheContract(t *testing.T) {
-	want := []string{
-		"allow-multi-writer", "blocksize", "check-filesystem", "compression", "csi.storage.k8s.io/fstype", "ctrl-loss-tmo", "encryption-secret", "fast-io-fail-tmo",
-		"keep-alive-tmo", "mkfs-options", "nfs-access-mode", "nfs-export-cidrs", "nfs-root-squash", "nr-io-queues", "pool",
-		"queue-size", "r-mbytes-per-sec", "reconnect-delay", "rw-ios-per-sec", "rw-mbytes-per-sec",
-		"spdk-core-mask", "target-backend", "thin-provision", "transport", "volume-manager", "w-mbytes-per-sec",
-	}
-	if diff := cmp.Diff(want, request.ParameterKeys()); diff != "" {
-		t.Error(diff)
-	}
-}

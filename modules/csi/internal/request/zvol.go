@@ -24,7 +24,7 @@ func (p *parameters) setZvol(values map[string]string) error {
 	if v, given := values[ParameterBlockSize]; given {
 		bytes, err := strconv.ParseInt(v, 10, 32)
 		if err != nil || bytes < minBlockSize || bytes > maxBlockSize || bytes&(bytes-1) != 0 {
-			return invalidf("parameter %s %s: want a power of two from %d to %d, in bytes", ParameterBlockSize, shown(v), minBlockSize, maxBlockSize)
+			return invalidf("parameter %s %s: want a power of two from %d to %d bytes", ParameterBlockSize, shown(v), minBlockSize, maxBlockSize)
 		}
 		p.blockSize = int32(bytes)
 	}

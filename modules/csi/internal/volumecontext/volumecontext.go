@@ -17,33 +17,17 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/mkfsoptions"
 )
 
-// Keys of the volume context, which are also StorageClass parameters. The
-// ranges of the connection parameters are those of initiator.Params.Validate.
+// Keys of the volume context, which are also StorageClass parameters; package parameter
+// declares what they mean.
 const (
-	// KeyCtrlLossTimeout is for how many seconds the kernel tries to connect again,
-	// -1 to 86400; -1, the default, is for ever.
-	KeyCtrlLossTimeout = "ctrl-loss-tmo"
-	// KeyReconnectDelay is how many seconds are between two attempts, 1 to 3600;
-	// default 10.
-	KeyReconnectDelay = "reconnect-delay"
-	// KeyKeepAliveTimeout is after how many seconds without an answer a connection is
-	// lost, 1 to 3600; default the kernel's.
-	KeyKeepAliveTimeout = "keep-alive-tmo"
-	// KeyFastIOFailTimeout is after how many seconds without a connection I/O fails,
-	// -1 to 86400 and not above ctrl-loss-tmo; -1, the default, is never.
+	KeyCtrlLossTimeout   = "ctrl-loss-tmo"
+	KeyReconnectDelay    = "reconnect-delay"
+	KeyKeepAliveTimeout  = "keep-alive-tmo"
 	KeyFastIOFailTimeout = "fast-io-fail-tmo"
-	// KeyIOQueues is how many queues a connection has, 1 to 1024; default one for each
-	// CPU, up to 8.
-	KeyIOQueues = "nr-io-queues"
-	// KeyQueueSize is how many commands a queue holds, 16 to 1024; default the
-	// kernel's.
-	KeyQueueSize = "queue-size"
-	// KeyMkfsOptions are options of mkfs, from a closed list for each filesystem
-	// (package mkfsoptions).
-	KeyMkfsOptions = "mkfs-options"
-	// KeyCheckFilesystem "true" has the filesystem checked for damage before it
-	// is mounted on a node. A damaged one is refused, never repaired.
-	KeyCheckFilesystem = "check-filesystem"
+	KeyIOQueues          = "nr-io-queues"
+	KeyQueueSize         = "queue-size"
+	KeyMkfsOptions       = "mkfs-options"
+	KeyCheckFilesystem   = "check-filesystem"
 )
 
 // ErrInvalid: a value or key of the context breaks a rule.

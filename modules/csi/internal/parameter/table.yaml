@@ -1,0 +1,120 @@
+# The parameters of a StorageClass. The driver reads this table, and `make generate` makes
+# docs/reference/parameters.md of it. Fields: see Parameter in table.go.
+- name: target-backend
+  type: enum
+  values: [[kernel, nvmet], [spdk], [zfs]]
+  text: >-
+    What the volume is: a partition, a logical volume of SPDK, or a zvol or dataset. Without it,
+    `pool`, `type` and `transport: nfs` mean `zfs`; `spdk-core-mask` and `volume-manager: lvol` mean `spdk`;
+    the default is `kernel`.
+- name: volume-manager
+  type: enum
+  values: [[partition], [lvol]]
+  backends: [kernel, spdk]
+  text: How a drive is divided, which follows from the backend. `lvol` needs `spdk`, where both values mean logical volumes.
+- name: transport
+  type: enum
+  values: [[rdma, nvme-rdma], [tcp, nvme-tcp], [nfs, nfs4]]
+  text: >-
+    How nodes reach the volume; `nfs` makes it a dataset that many nodes can write. The default is
+    `rdma`; in a class that chooses ZFS by `pool` or `type` alone it is `tcp`.
+- name: csi.storage.k8s.io/fstype
+  aliases: [fsType]
+  type: word
+  text: "`ext4`, the default, or `xfs`, for which a claim is rounded up to 300 MiB. A dataset ignores it, and may say `nfs`."
+- name: allow-multi-writer
+  type: boolean
+  text: Allows raw block volumes that several nodes write at once (ReadWriteMany).
+- name: mkfs-options
+  type: arguments
+  text: Options of mkfs.ext4 or mkfs.xfs; see [mount and mkfs options](../operations/mount-options.md).
+- name: check-filesystem
+  type: boolean
+  text: Checks the filesystem before a node mounts it. A damaged one is refused, never repaired.
+
+- name: ctrl-loss-tmo
+  type: seconds
+  text: How long the kernel tries to reconnect, -1 to 86400; -1, the default, is for ever.
+- name: reconnect-delay
+  type: seconds
+  text: The time between two attempts, 1 to 3600; default 10.
+- name: keep-alive-tmo
+  type: seconds
+  text: After how long without an answer a connection is lost, 1 to 3600; default the kernel's.
+- name: fast-io-fail-tmo
+  type: seconds
+  text: After how long without a connection I/O fails, -1 to 86400 and not above `ctrl-loss-tmo`; -1, the default, is never.
+- name: nr-io-queues
+  type: integer
+  text: Queues of a connection, 1 to 1024; default one for each CPU, up to 8.
+- name: queue-size
+  type: integer
+  text: Commands in a queue, 16 to 1024; default the kernel's.
+
+- name: spdk-core-mask
+  type: word
+  backends: [spdk]
+  text: Must equal the chart's `spdk.coreMask`, because all volumes of a node share one target.
+- name: thin-provision
+  type: boolean
+  backends: [spdk]
+  text: Allocates clusters when they are first written. The volume still counts with its whole size.
+- name: rw-ios-per-sec
+  type: integer
+  backends: [spdk]
+  mutable: true
+  text: Limits reads and writes per second, in steps of 1000; 0 is no limit.
+- name: rw-mbytes-per-sec
+  type: integer
+  backends: [spdk]
+  mutable: true
+  text: Limits the MiB read and written per second; 0 is no limit.
+- name: r-mbytes-per-sec
+  type: integer
+  backends: [spdk]
+  mutable: true
+  text: Limits the MiB read per second; 0 is no limit.
+- name: w-mbytes-per-sec
+  type: integer
+  backends: [spdk]
+  mutable: true
+  text: Limits the MiB written per second; 0 is no limit.
+
+- name: pool
+  type: text
+  backends: [zfs]
+  text: The name of the pools to place volumes on; default any.
+- name: type
+  type: enum
+  values: [[block, zvol], [filesystem, dataset]]
+  backends: [zfs]
+  text: "A zvol over NVMe-oF, or a dataset over NFS; `filesystem` says the same as `transport: nfs`."
+- name: blocksize
+  aliases: [volblocksize]
+  type: size
+  backends: [zfs]
+  text: The volblocksize of a zvol, a power of two from 512 to 128k.
+- name: compression
+  type: word
+  values: [["on", "true", "yes"], ["off", "false", "no", none]]
+  backends: [zfs]
+  mutable: true
+  text: A value of the ZFS property, such as `lz4`, `zstd-3` or `off`.
+- name: encryption-secret
+  type: text
+  backends: [zfs]
+  text: Has ZFS encrypt the volume. Names a Secret in the driver's namespace whose field `key` has 32 bytes.
+- name: nfs-export-cidrs
+  type: text
+  backends: [zfs]
+  text: The networks or addresses from which attached nodes may mount, separated by commas or blanks; default any.
+- name: nfs-access-mode
+  aliases: [nfsExportAccessMode]
+  type: enum
+  values: [[rw, read-write], [ro, read-only]]
+  backends: [zfs]
+  text: The default is `rw`.
+- name: nfs-root-squash
+  type: boolean
+  backends: [zfs]
+  text: "`false` lets root of a pod be root of the dataset, as chown and fsGroup need; default `true`."
