@@ -20,7 +20,7 @@ func growthRefused(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	bound := provision(t, f, map[string]string{"transport": "tcp"}, flow.Claim{Name: name, Size: "64Mi"})
 	provision(t, f, map[string]string{"transport": "tcp"}, flow.Claim{Name: next, Size: "64Mi"})
 	suite.Must(t, f.RequestSize(t.Context(), name, "128Mi"))
-	message, err := f.WaitEvent(t.Context(), "PersistentVolumeClaim", name, "VolumeResizeFailed", "ResourceExhausted")
+	message, err := f.WaitEvent(t.Context(), "PersistentVolumeClaim", name, "VolumeResizeFailed", "OutOfRange")
 	suite.Must(t, err)
 	t.Log(message)
 	want := bound.Partition.Status.AllocatedCapacity

@@ -2,6 +2,8 @@ package controller
 
 import (
 	"context"
+	"errors"
+	"math"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/protobuf/types/known/wrapperspb"
@@ -15,6 +17,11 @@ import (
 // PL2).
 func (s *Server) GetCapacity(ctx context.Context, r *csi.GetCapacityRequest) (*csi.GetCapacityResponse, error) {
 	want, err := request.ParseCapacity(r, s.defaults)
+	if errors.Is(err, request.ErrBadClass) {
+		// An error would only reach the sidecar's log, and pods would wait for "enough free
+		// storage". Let them be scheduled: CreateVolume then names the mistake on the claim.
+		return &csi.GetCapacityResponse{MaximumVolumeSize: wrapperspb.Int64(math.MaxInt64)}, nil
+	}
 	if err != nil {
 		return nil, toStatus(err)
 	}

@@ -1,6 +1,7 @@
 package controller_test
 
 import (
+	"math"
 	"testing"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -167,8 +168,6 @@ func TestGetCapacityJudgesAClassAsCreateVolumeDoes(t *testing.T) {
 		"the filesystem":        {parameter("csi.storage.k8s.io/fstype", "xfs"), ""},
 		"an unknown capability": {capability(&csi.VolumeCapability{AccessType: &csi.VolumeCapability_Mount{}}), ""},
 		"a capability":          {capability(mountCapability()), ""},
-		"an unknown parameter":  {parameter("transprot", "tcp"), `did you mean "transport"`},
-		"an unknown backend":    {parameter("target-backend", "nvmf"), "nvmf"},
 		"shared without asking": {capability(sharedBlockCapability()), "allow-multi-writer"},
 		"another segment": {func(r *csi.GetCapacityRequest) {
 			r.AccessibleTopology = &csi.Topology{Segments: map[string]string{"zone": "a"}}
@@ -182,5 +181,16 @@ func TestGetCapacityJudgesAClassAsCreateVolumeDoes(t *testing.T) {
 			}
 			wantError(t, err, codes.InvalidArgument, c.says)
 		})
+	}
+}
+
+func TestGetCapacityLetsTheClaimsOfAnInvalidClassReachCreateVolume(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	for key, value := range map[string]string{"transprot": "tcp", "target-backend": "nvmf"} {
+		got, err := h.GetCapacity(h.within(enough), capacityIn("rack-none", func(r *csi.GetCapacityRequest) { r.Parameters[key] = value }))
+		h.must(err)
+		if got.GetAvailableCapacity() != 0 || got.GetMaximumVolumeSize().GetValue() != math.MaxInt64 {
+			t.Errorf("%s: %v, want no capacity and no limit of the size", key, got)
+		}
 	}
 }

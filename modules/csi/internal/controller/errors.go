@@ -26,6 +26,10 @@ var (
 	errState = errors.New("refused in this state")
 	// errNoCapacity: nothing was changed, since there is no room for it.
 	errNoCapacity = errors.New("no capacity")
+	// errNoRoomToGrow is errNoCapacity for an expansion. external-resizer takes
+	// ResourceExhausted for "still going on" and never tries a corrected, smaller size;
+	// after OutOfRange it does.
+	errNoRoomToGrow = errors.New("no capacity")
 	// errFailed: a person must act.
 	errFailed = errors.New("failed")
 	// errNotYet: what the call needs is not there now.
@@ -55,7 +59,7 @@ func codeOf(err error) codes.Code {
 		return codes.Canceled
 	case is(request.ErrInvalid):
 		return codes.InvalidArgument
-	case is(request.ErrOutOfRange):
+	case is(request.ErrOutOfRange), is(errNoRoomToGrow):
 		return codes.OutOfRange
 	case is(request.ErrNoVolume), is(request.ErrNoSnapshot), is(errNotFound):
 		return codes.NotFound

@@ -123,7 +123,7 @@ func (s *Server) hasRoom(ctx context.Context, p v1alpha1.Slice, size int64) erro
 	if more -= now; err != nil || more <= free {
 		return err
 	}
-	return refusef(errNoCapacity, "%d bytes more are wanted, %s of node %s has %d free", more, where, p.GetTargetNode(), free)
+	return refusef(errNoRoomToGrow, "%d bytes more are wanted, %s of node %s has %d free", more, where, p.GetTargetNode(), free)
 }
 
 // resize writes the size that the volume shall have.

@@ -133,7 +133,7 @@ func TestAGrowthThatTheDriveHasNoRoomForIsRefusedBeforeAnythingChanges(t *testin
 	h := newHarness(t, controlplanetest.Behaviour{StorageNode: node})
 	id := h.created("pvc-1")
 	_, err := h.expand(h.within(enough), id, large, 0, nil)
-	wantError(t, err, codes.ResourceExhausted, "67108864 bytes more", controlplanetest.SerialOn(node), node, "33554432 free")
+	wantError(t, err, codes.OutOfRange, "67108864 bytes more", controlplanetest.SerialOn(node), node, "33554432 free")
 	h.wantRequests()
 	h.wantSize(small, small)
 	h.wantExpanded(id, small+32*mib, small+32*mib)
@@ -144,7 +144,7 @@ func TestARefusedGrowthIsWithdrawn(t *testing.T) {
 	id := h.created("pvc-1")
 	for range 2 {
 		_, err := h.expand(h.within(enough), id, large, 0, nil)
-		wantError(t, err, codes.ResourceExhausted, "134217728 bytes are wanted, 67108864 can be had")
+		wantError(t, err, codes.OutOfRange, "134217728 bytes are wanted, 67108864 can be had")
 		h.wantRequests(patched, patched)
 		h.wantSize(small, small)
 		h.cacheShows("pvc-1", func(p *v1alpha1.NVMePartition) bool { return p.Spec.Size == small && observed(p) })
@@ -191,7 +191,7 @@ func TestExpandContinuesWhereAnEarlierCallWasKilled(t *testing.T) {
 		},
 		"refused and not withdrawn": {
 			refuses, refuses, refused,
-			large, codes.ResourceExhausted, small, []string{patched},
+			large, codes.OutOfRange, small, []string{patched},
 		},
 		"refused and given up for a smaller size": {
 			refuses, allows, refused,

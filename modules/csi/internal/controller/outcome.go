@@ -70,14 +70,14 @@ func progress(p v1alpha1.Slice) string {
 }
 
 // growthRefusal is distort-agent's final answer to the size that the spec now
-// asks for, errNoCapacity; nil as long as there is none.
+// asks for, errNoRoomToGrow; nil as long as there is none.
 func growthRefusal(p v1alpha1.Slice) error {
 	c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionResized)
 	if p.GetSize() <= p.GetActualSize() || c == nil || c.Status != metav1.ConditionFalse ||
 		c.Reason != v1alpha1.ReasonGrowthNoSpace || c.ObservedGeneration != p.GetGeneration() {
 		return nil
 	}
-	return refusef(errNoCapacity, "%s", c.Message)
+	return refusef(errNoRoomToGrow, "%s", c.Message)
 }
 
 // growth says what a volume waits for that is to have more space.

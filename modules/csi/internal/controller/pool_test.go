@@ -188,7 +188,7 @@ func TestAGrowthThatThePoolHasNoRoomForIsRefusedBeforeAnythingChanges(t *testing
 	h := newPoolHarness(t, controlplanetest.Behaviour{StorageNode: storage.Owner.Name})
 	id := h.created("pvc-1", pool)
 	_, err := h.expand(h.within(enough), id, large, 0, nil)
-	wantError(t, err, codes.ResourceExhausted, "pool "+controlplanetest.PoolGUID, "grow-full")
+	wantError(t, err, codes.OutOfRange, "pool "+controlplanetest.PoolGUID, "grow-full")
 	h.wantRequests()
 	if v := h.volumes()[0]; v.Spec.Capacity != small {
 		t.Errorf("capacity %d", v.Spec.Capacity)
@@ -199,7 +199,7 @@ func TestARefusedGrowthOfAPoolIsWithdrawn(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{MaxSize: small, GrowthReason: v1alpha1.ReasonGrowthNoSpace})
 	id := h.created("pvc-1", pool)
 	_, err := h.expand(h.within(enough), id, large, 0, nil)
-	wantError(t, err, codes.ResourceExhausted, "can be had")
+	wantError(t, err, codes.OutOfRange, "can be had")
 	if v := h.volumes()[0]; v.Spec.Capacity != small || v.Status.ActualCapacity != small {
 		t.Errorf("capacity %d, actual %d", v.Spec.Capacity, v.Status.ActualCapacity)
 	}
