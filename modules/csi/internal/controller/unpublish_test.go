@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -141,7 +142,7 @@ func TestUnpublishNamesTheStorageNodeThatDoesNotAnswer(t *testing.T) {
 	// distort-manager says it in the condition, too.
 	h.must(retry.RetryOnConflict(retry.DefaultRetry, func() error { // the stub writes too
 		list := &v1alpha1.NVMeVolumeAttachmentList{}
-		h.must(server.Client().List(h.within(enough), list))
+		h.must(server.Client().List(h.within(enough), list, client.InNamespace(h.namespace)))
 		for i := range list.Items {
 			a := &list.Items[i]
 			meta.SetStatusCondition(&a.Status.Conditions, metav1.Condition{
