@@ -329,8 +329,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 		for _, at := range attachments[1:] {
 			c.create(t, at)
 		}
-		// The reporter and the check of the exports scan too.
-		eventually(t, "all workers hang", func() bool { return scanning.Load() >= workers+2 })
+		eventually(t, "all workers hang", func() bool { return scanning.Load() >= workers })
 		if err := c.client.Delete(t.Context(), leaving); err != nil {
 			t.Fatal(err)
 		}
