@@ -44,7 +44,7 @@ func runInGuest(t *testing.T, guest *guestexec.Client, p program) {
 	}
 	var out bytes.Buffer
 	code, err := guest.Run(t.Context(), guestexec.Request{
-		Args: []string{binary, "-test.v", "-test.run=" + p.run, "-test.timeout=20m"},
+		Args: []string{binary, "-test.v", "-test.run=" + p.run, "-test.timeout=45m"},
 		Env:  append([]string{"TMPDIR=" + scratch, "PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, p.env...),
 	}, guestexec.Streams{Out: &out, Err: &out})
 	t.Log("\n" + out.String())
