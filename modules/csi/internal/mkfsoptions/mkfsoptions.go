@@ -131,57 +131,59 @@ func Parse(filesystem, text string) ([]string, error) {
 			return nil, fmt.Errorf("%w: %s is given twice", ErrInvalid, flag)
 		}
 		seen[flag] = true
-		if err := o.check(value); err != nil {
+		var err error
+		if words[i+1], err = o.plain(value); err != nil {
 			return nil, fmt.Errorf("%w: %s %w", ErrInvalid, flag, err)
 		}
 	}
 	return words, nil
 }
 
-func (o option) check(value string) error {
+// plain checks the value of a flag, and returns it without suffixes, which mkfs.xfs takes
+// for some sizes only.
+func (o option) plain(value string) (string, error) {
 	if o.value != nil {
-		return o.value.check(value)
+		return o.value.plain(value)
 	}
 	seen := map[string]bool{}
-	for _, pair := range strings.Split(value, ",") {
+	pairs := strings.Split(value, ",")
+	for i, pair := range pairs {
 		key, number, _ := strings.Cut(pair, "=")
 		rule, known := o.suboptions[key]
 		if !known {
-			return fmt.Errorf("%q is not allowed, only %s", key, names(o.suboptions))
+			return "", fmt.Errorf("%q is not allowed, only %s", key, names(o.suboptions))
 		}
 		if seen[key] {
-			return fmt.Errorf("%s is given twice", key)
+			return "", fmt.Errorf("%s is given twice", key)
 		}
 		seen[key] = true
-		if err := rule.check(number); err != nil {
-			return fmt.Errorf("%s: %w", key, err)
+		number, err := rule.plain(number)
+		if err != nil {
+			return "", fmt.Errorf("%s: %w", key, err)
 		}
+		pairs[i] = key + "=" + number
 	}
-	return nil
+	return strings.Join(pairs, ","), nil
 }
 
-func (n numbers) check(text string) error {
+func (n numbers) plain(text string) (string, error) {
 	digits, factor := text, int64(1)
 	if n.bytes && text != "" {
 		if shift := strings.Index("kmg", strings.ToLower(text[len(text)-1:])); shift >= 0 {
 			digits, factor = text[:len(text)-1], int64(1)<<(10*(shift+1))
 		}
 	}
-	v, err := strconv.ParseInt(digits, 10, 40)
+	v, err := strconv.ParseInt(digits, 10, 33)
 	if err != nil || strconv.FormatInt(v, 10) != digits {
-		return fmt.Errorf("%q is not a number", text)
+		return "", fmt.Errorf("%q is not a number", text)
 	}
-	v *= factor
-	if len(n.oneOf) > 0 {
-		if !slices.Contains(n.oneOf, v) {
-			return fmt.Errorf("%s is not one of %v", text, n.oneOf)
-		}
-		return nil
+	switch v *= factor; {
+	case len(n.oneOf) > 0 && !slices.Contains(n.oneOf, v):
+		return "", fmt.Errorf("%s is not one of %v", text, n.oneOf)
+	case len(n.oneOf) == 0 && (v < n.min || v > n.max):
+		return "", fmt.Errorf("%s is not within %d to %d", text, n.min, n.max)
 	}
-	if v < n.min || v > n.max {
-		return fmt.Errorf("%s is not within %d to %d", text, n.min, n.max)
-	}
-	return nil
+	return strconv.FormatInt(v, 10), nil
 }
 
 func names(m map[string]numbers) string {

@@ -19,11 +19,11 @@ func TestParseAcceptsGeometryAndFeatures(t *testing.T) {
 		"nothing for no filesystem":    {"", "", nil},
 		"ext4 reserved blocks":         {"ext4", "-m 0", []string{"-m", "0"}},
 		"ext4 stripe":                  {"ext4", "-b 4096  -E stride=128,stripe_width=256", []string{"-b", "4096", "-E", "stride=128,stripe_width=256"}},
-		"xfs with suffixes":            {"xfs", "-d su=64k,sw=4 -l size=128m", []string{"-d", "su=64k,sw=4", "-l", "size=128m"}},
+		"xfs with suffixes":            {"xfs", "-d su=64k,sw=4 -l size=128m", []string{"-d", "su=65536,sw=4", "-l", "size=134217728"}},
 		"a value joined to its flag":   {"ext4", "-m0 -E stripe-width=8", []string{"-m", "0", "-E", "stripe_width=8"}},
 		"a name that b9cc91e took":     {"xfs", "-m inobtcnt=1", []string{"-m", "inobtcount=1"}},
 		"xfs features":                 {"xfs", "-m reflink=0,rmapbt=1", []string{"-m", "reflink=0,rmapbt=1"}},
-		"xfs sector size with a unit":  {"xfs", "-s size=4k", []string{"-s", "size=4k"}},
+		"xfs sector size with a unit":  {"xfs", "-s size=4k", []string{"-s", "size=4096"}},
 		"xfs inode size without a one": {"xfs", "-i size=512", []string{"-i", "size=512"}},
 	} {
 		t.Run(name, func(t *testing.T) {
