@@ -39,9 +39,11 @@ func TestBadRequestsHaveNoEffect(t *testing.T) {
 		"stage: handle of a snapshot": stage(func(r *csi.NodeStageVolumeRequest) {
 			r.VolumeId = "snapshot::x:" + uid
 		}),
-		"stage: no capability":                 stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = nil }),
-		"stage: filesystem btrfs":              stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = mountCapability("btrfs") }),
-		"stage: mount flag injection":          stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = mountCapability("ext4", "ro,journal_path=/dev/sda") }),
+		"stage: no capability":    stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = nil }),
+		"stage: filesystem btrfs": stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = mountCapability("btrfs") }),
+		"stage: mount flag injection": stage(func(r *csi.NodeStageVolumeRequest) {
+			r.VolumeCapability = mountCapability("ext4", "ro,journal_path=/dev/sda")
+		}),
 		"stage: no publish context":            stage(func(r *csi.NodeStageVolumeRequest) { r.PublishContext = nil }),
 		"stage: context with a secret":         stage(func(r *csi.NodeStageVolumeRequest) { r.PublishContext["dhchap"] = "x" }),
 		"stage: comma in NQN":                  stage(func(r *csi.NodeStageVolumeRequest) { r.PublishContext["nqn"] += ",x=y" }),
