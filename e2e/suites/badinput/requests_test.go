@@ -4,7 +4,9 @@
 package badinput
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -58,9 +60,12 @@ func TestRequestsAreRefused(t *testing.T) {
 		suite.Must(t, f.DeleteClaim(ctx, c.name))
 		suite.Must(t, f.DeleteClass(ctx, c.claim.Class))
 	}
-	partitions := &v1alpha1.NVMePartitionList{}
-	suite.Must(t, f.Client().List(ctx, partitions, client.InNamespace(v1alpha1.DefaultNamespace)))
-	for _, partition := range partitions.Items {
-		t.Errorf("NVMePartition %s is left", partition.Name)
-	}
+	// A retry of the provisioner may be under way, which withdraws its object again.
+	suite.Must(t, flow.Eventually(ctx, "no NVMePartition is left", 4*time.Minute, func(ctx context.Context) (string, error) {
+		partitions := &v1alpha1.NVMePartitionList{}
+		if err := f.Client().List(ctx, partitions, client.InNamespace(v1alpha1.DefaultNamespace)); err != nil || len(partitions.Items) == 0 {
+			return "", err
+		}
+		return partitions.Items[0].Name + " is there", nil
+	}))
 }
