@@ -89,7 +89,9 @@ func (o *MountOptions) add(t Type, option string) error {
 		return err
 	case r.effect == passed:
 		o.data = append(o.data, option)
-	case r.effect == version && value != "4":
+	case r.effect == version && value == "4":
+		o.nfsVersion = ""
+	case r.effect == version:
 		o.nfsVersion = value
 	}
 	return nil

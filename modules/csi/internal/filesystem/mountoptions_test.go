@@ -61,6 +61,7 @@ func TestMountOptionsReachTheKernel(t *testing.T) {
 		{filesystem.Ext4, []string{"ro", "rw"}, unix.MS_RDONLY, ""},
 		{filesystem.Ext4, []string{"usrjquota=Quota.user,jqfmt=vfsv1"}, 0, "usrjquota=Quota.user,jqfmt=vfsv1"},
 		{filesystem.XFS, []string{"nouuid,prjquota,allocsize=64M", "logbufs=8"}, 0, "nouuid,prjquota,allocsize=64m,logbufs=8"},
+		{filesystem.NFS, []string{"vers=4.1", "nfsvers=4"}, 0, "vers=4.2" + server},
 		{filesystem.NFS, nil, 0, "vers=4.2" + server},
 		{filesystem.NFS, []string{"nfsvers=4", "hard", "intr", "proto=tcp"}, 0, "vers=4.2" + server},
 		{filesystem.NFS, []string{"vers=4.1,rsize=1048576,timeo=600", "nconnect=3", "noatime"}, unix.MS_NOATIME, "vers=4.1" + server + ",rsize=1048576,timeo=600,nconnect=3"},
