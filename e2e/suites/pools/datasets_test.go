@@ -54,9 +54,12 @@ func (w *world) sh(t *testing.T, node, script string, args ...string) string {
 
 func written(t *testing.T, w *world) {
 	suite.Must(t, w.CreateClass(t.Context(), flow.Class{Name: nfsClass, Parameters: map[string]string{
-		"target-backend": "zfs", "transport": "nfs", "pool": pool, "nfs-export-cidrs": "10.77.0.0/24",
-	}}))
+		"target-backend": "zfs", "transport": "nfs", "pool": pool, "nfs-export-cidrs": "10.77.0.0/24", "recordsize": "16K",
+	}, MountOptions: []string{"nfsvers=4.2", "hard", "noatime"}}))
 	v := w.provision(t, flow.Claim{Name: shared, Class: nfsClass, Size: "64Mi", AccessMode: corev1.ReadWriteMany})
+	if size := w.sh(t, w.node, `zfs get -Hp -o value recordsize "$1"`, v.Status.DatasetPath); size != "16384" {
+		t.Errorf("the dataset has recordsize %s, want 16384", size)
+	}
 	w.start(t, shared, first)
 	if out := w.sh(t, second, `mount -t nfs4 -o retry=0 "$1" /mnt 2>&1 || true`, v.Status.NFSServer+":"+v.Status.ExportPath); !strings.Contains(out, "denied") {
 		t.Errorf("a node of the network without an attachment mounts: %q", out)

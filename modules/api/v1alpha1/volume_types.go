@@ -170,6 +170,8 @@ type Adoption struct {
 // +kubebuilder:validation:XValidation:rule="self.transport == oldSelf.transport",message="transport is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.fsType) == has(oldSelf.fsType) && (!has(self.fsType) || self.fsType == oldSelf.fsType)",message="fsType is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.volBlockSize) == has(oldSelf.volBlockSize) && (!has(self.volBlockSize) || self.volBlockSize == oldSelf.volBlockSize)",message="volBlockSize is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.recordSize) == has(oldSelf.recordSize) && (!has(self.recordSize) || self.recordSize == oldSelf.recordSize)",message="recordSize is immutable"
+// +kubebuilder:validation:XValidation:rule="self.type == 'filesystem' || !has(self.recordSize)",message="recordSize needs type filesystem"
 // +kubebuilder:validation:XValidation:rule="self.provenance == oldSelf.provenance",message="provenance is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.sourceSnapshot) == has(oldSelf.sourceSnapshot) && (!has(self.sourceSnapshot) || self.sourceSnapshot == oldSelf.sourceSnapshot)",message="sourceSnapshot is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.sourceVolume) == has(oldSelf.sourceVolume) && (!has(self.sourceVolume) || self.sourceVolume == oldSelf.sourceVolume)",message="sourceVolume is immutable"
@@ -208,6 +210,11 @@ type VolumeSpec struct {
 	// +kubebuilder:validation:Enum=512;1024;2048;4096;8192;16384;32768;65536;131072
 	// +optional
 	VolBlockSize int32 `json:"volBlockSize,omitempty"`
+	// RecordSize of the dataset in bytes, a power of two from 512 to 16 MiB; absent leaves
+	// it to the pool.
+	// +kubebuilder:validation:Enum=512;1024;2048;4096;8192;16384;32768;65536;131072;262144;524288;1048576;2097152;4194304;8388608;16777216
+	// +optional
+	RecordSize int32 `json:"recordSize,omitempty"`
 	// Compression is the ZFS property of that name; absent leaves it to the pool. It may
 	// change, and then holds for what is written from then on.
 	// +kubebuilder:validation:Pattern=`^(on|off|lz4|lzjb|zle|gzip(-[1-9])?|zstd(-([1-9]|1[0-9]))?|zstd-fast(-([1-9]|10|20|30|40|50|60|70|80|90|100|500|1000))?)$`

@@ -34,7 +34,8 @@ var _ volume.Finder = (*Locator)(nil)
 func (l *Locator) specOf(v *v1alpha1.Volume) zfs.Spec {
 	s := zfs.Spec{
 		ID: identity.ExternalID(string(v.UID)), UID: string(v.UID), SizeBytes: v.Spec.Capacity,
-		BlockSize: v.Spec.VolBlockSize, Compression: v.Spec.Compression, Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem,
+		BlockSize: v.Spec.VolBlockSize, RecordSize: v.Spec.RecordSize, Compression: v.Spec.Compression,
+		Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem,
 	}
 	if v.Spec.Adopts != nil {
 		s.Adopted = string(v.Spec.Adopts.Dataset)

@@ -62,6 +62,9 @@ func (s Spec) options() []string {
 	if s.Compression != "" {
 		args = append(args, "-o", "compression="+s.Compression)
 	}
+	if s.RecordSize != 0 {
+		args = append(args, "-o", "recordsize="+strconv.Itoa(int(s.RecordSize)))
+	}
 	return args
 }
 

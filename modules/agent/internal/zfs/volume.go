@@ -27,6 +27,8 @@ type Spec struct {
 	SizeBytes int64
 	// BlockSize is its volblocksize in bytes; 0 means ZFS's default.
 	BlockSize int32
+	// RecordSize is a filesystem's recordsize in bytes; 0 means that of the pool.
+	RecordSize int32
 	// Compression is the property of that name; "" means that of the pool.
 	Compression string
 	// Filesystem asks for one, and not for a zvol.

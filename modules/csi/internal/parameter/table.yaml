@@ -94,6 +94,10 @@
   type: size
   backends: [zfs]
   text: The volblocksize of a zvol, a power of two from 512 to 128k.
+- name: recordsize
+  type: size
+  backends: [zfs]
+  text: The recordsize of a dataset, a power of two from 512 to 16M; default that of the pool.
 - name: compression
   type: word
   values: [["on", "true", "yes"], ["off", "false", "no", none]]

@@ -24,6 +24,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 			AccessMode:         c.Access.Mode,
 			FSType:             c.Access.Filesystem,
 			VolBlockSize:       c.BlockSize,
+			RecordSize:         c.OnPool.RecordSize,
 			Compression:        c.Compression,
 			Provenance:         v1alpha1.ProvenanceDynamic,
 			DeletionPolicy:     v1alpha1.DeletionDelete,

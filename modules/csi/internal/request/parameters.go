@@ -28,6 +28,7 @@ const (
 	ParameterPool             = "pool"
 	ParameterType             = "type"
 	ParameterBlockSize        = "blocksize"
+	ParameterRecordSize       = "recordsize"
 	ParameterEncryptionSecret = "encryption-secret"
 	ParameterCompression      = "compression"
 	ParameterNFSCIDRs         = "nfs-export-cidrs"

@@ -19,6 +19,8 @@ type OnPool struct {
 	// Name of the pool; empty means any.
 	Name       string               `json:"name,omitempty"`
 	Encryption *v1alpha1.Encryption `json:"encryption,omitempty"`
+	// RecordSize of a dataset in bytes; 0 leaves it to the pool.
+	RecordSize int32 `json:"recordSize,omitempty"`
 	// NFSExport is nil for a zvol.
 	NFSExport *v1alpha1.NFSExport `json:"nfsExport,omitempty"`
 }
@@ -59,6 +61,9 @@ func (p *parameters) setDataset(values map[string]string) error {
 		RootSquash: new(cmp.Or(values[ParameterNFSRootSquash], yes) == yes),
 	}
 	var err error
+	if p.onPool.RecordSize, err = powerOfTwo(values, ParameterRecordSize, maxRecordSize); err != nil {
+		return err
+	}
 	if v, given := values[ParameterNFSCIDRs]; given {
 		e.CIDRs, err = parseCIDRs(v)
 	}

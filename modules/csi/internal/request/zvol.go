@@ -5,10 +5,11 @@ import (
 	"strconv"
 )
 
-// Limits of a zvol's volblocksize in bytes; it is a power of two.
+// Limits of volblocksize and recordsize in bytes.
 const (
-	minBlockSize = 512
-	maxBlockSize = 128 << 10
+	minBlockSize  = 512
+	maxBlockSize  = 128 << 10
+	maxRecordSize = 16 << 20
 )
 
 // compressions are the values of the ZFS property that a Volume can have.
@@ -16,19 +17,27 @@ var compressions = regexp.MustCompile(`^(on|off|lz4|lzjb|zle|gzip(-[1-9])?|zstd(
 
 // setZvol reads how the zvol is made.
 func (p *parameters) setZvol(values map[string]string) error {
-	for _, key := range []string{ParameterNFSCIDRs, ParameterNFSAccessMode, ParameterNFSRootSquash} {
+	for _, key := range []string{ParameterNFSCIDRs, ParameterNFSAccessMode, ParameterNFSRootSquash, ParameterRecordSize} {
 		if v, given := values[key]; given {
 			return invalidf("parameter %s %s: needs %s %q", key, shown(v), ParameterTransport, transportNFS)
 		}
 	}
-	if v, given := values[ParameterBlockSize]; given {
-		bytes, err := strconv.ParseInt(v, 10, 32)
-		if err != nil || bytes < minBlockSize || bytes > maxBlockSize || bytes&(bytes-1) != 0 {
-			return invalidf("parameter %s %s: want a power of two from %d to %d bytes", ParameterBlockSize, shown(v), minBlockSize, maxBlockSize)
-		}
-		p.blockSize = int32(bytes)
+	var err error
+	p.blockSize, err = powerOfTwo(values, ParameterBlockSize, maxBlockSize)
+	return err
+}
+
+// powerOfTwo reads a block size in bytes; 0 when the parameter is absent.
+func powerOfTwo(values map[string]string, key string, most int64) (int32, error) {
+	v, given := values[key]
+	if !given {
+		return 0, nil
 	}
-	return nil
+	bytes, err := strconv.ParseInt(v, 10, 32)
+	if err != nil || bytes < minBlockSize || bytes > most || bytes&(bytes-1) != 0 {
+		return 0, invalidf("parameter %s %s: want a power of two from %d to %d bytes", key, shown(v), minBlockSize, most)
+	}
+	return int32(bytes), nil
 }
 
 // checkCompression refuses what is no value of the property; in says where it came

@@ -40,12 +40,13 @@ func TestAVolumeOfAPoolIsWhatWasAskedFor(t *testing.T) {
 		"a dataset": {
 			func(r *create) {
 				maps.Copy(r.Parameters, map[string]string{
-					"transport": "nfs", "pool": "tank", "encryption-secret": "key",
+					"transport": "nfs", "pool": "tank", "encryption-secret": "key", "recordSize": "1M",
 					"nfs-export-cidrs": "fd00::/64, 10.0.0.0/24", "nfs-access-mode": "ro", "nfs-root-squash": "false",
 				})
 			},
 			func(s *v1alpha1.VolumeSpec) {
 				s.Type, s.Transport, s.Pool, s.Encryption = v1alpha1.VolumeFilesystem, v1alpha1.ProtocolNFS, "tank", &v1alpha1.Encryption{SecretName: "key"}
+				s.RecordSize = 1 << 20
 				s.NFSExport = &v1alpha1.NFSExport{CIDRs: []string{"10.0.0.0/24", "fd00::/64"}, AccessMode: v1alpha1.NFSReadOnly, RootSquash: new(false)}
 			},
 		},
@@ -115,6 +116,7 @@ func TestWhatNoVolumeOfAPoolCanBeIsRefused(t *testing.T) {
 	}{
 		"a key in place of its Secret": {"encryption-secret", "K3Y=", []string{"encryption-secret: want the name"}},
 		"options of a dataset":         {"nfs-export-cidrs", "10.0.0.0/8", []string{"nfs-export-cidrs", `needs transport "nfs"`}},
+		"the record size of a dataset": {"recordsize", "16k", []string{"recordsize", `needs transport "nfs"`}},
 		"a dataset as the pool":        {"pool", "tank/a", []string{`pool "tank/a"`, "name of a pool"}},
 		"a volume manager":             {"volume-manager", "partition", []string{"volume-manager", `target-backend "kernel"`}},
 		"SPDK's parameter":             {"spdk-core-mask", "0x3", []string{"spdk-core-mask", `target-backend "spdk"`}},
@@ -147,6 +149,7 @@ func TestWhatNoDatasetCanBeIsRefused(t *testing.T) {
 		`nfs-access-mode "rw,async"`: set("nfs-access-mode", "rw,async"),
 		`nfs-root-squash "all"`:      set("nfs-root-squash", "all"),
 		`has ""`:                     set("nfs-export-cidrs", " "),
+		`recordsize "33554432"`:      set("recordsize", "32M"),
 		`blocksize "4096"`:           set("blocksize", "4096"),
 		`ctrl-loss-tmo "5"`:          set("ctrl-loss-tmo", "5"),
 		"access type block":          func(r *create) { r.VolumeCapabilities = []*capability{block(writers)} },

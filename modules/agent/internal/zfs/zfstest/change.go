@@ -161,7 +161,7 @@ func (d *dataset) take(o string, refuse func(string, ...any) error) error {
 		d.block = n
 	case name == "compression" && !compressions.MatchString(value):
 		return refuse("'compression' must be one of 'on | off | lzjb | gzip | gzip-[1-9] | zle | lz4 | zstd | zstd-[1-19] | zstd-fast | zstd-fast-[1-10,20,30,40,50,60,70,80,90,100,500,1000]'")
-	case (name == "quota" || name == "refquota" || name == "canmount" || name == "mountpoint") && d.kind == "volume":
+	case (name == "quota" || name == "refquota" || name == "canmount" || name == "mountpoint" || name == "recordsize") && d.kind == "volume":
 		return refuse("'%s' does not apply to datasets of this type", name)
 	case !slices.Contains(native, name):
 		return refuse("invalid property '%s'", name)

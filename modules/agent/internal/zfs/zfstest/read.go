@@ -245,7 +245,7 @@ func (h *Host) get(args []string) (string, error) {
 var native = []string{
 	"name", "type", "guid", "used", "available", "referenced", "volsize", "volblocksize", "refreservation", "reservation", "quota", "refquota",
 	"origin", "clones", "userrefs", "defer_destroy", "mounted", "mountpoint", "canmount", "compression", "volmode", "creation", "logicalused",
-	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation",
+	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation", "recordsize",
 }
 
 // property is the value of a dataset's property, and where it comes from.
