@@ -63,7 +63,7 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 		return snapshotTaken(o)
 	}))
 	switch {
-	case errors.Is(err, errFailed), errors.Is(err, errNoCapacity):
+	case errors.Is(err, errFailed):
 		// Nothing was taken, and nobody may ask for its deletion.
 		if gone := s.deleteSnapshotObject(ctx, sub, latest, true); gone != nil {
 			return nil, refusef(errBusy, "%v; the request could not be withdrawn yet: %v", err, gone)
@@ -192,8 +192,7 @@ func (s *Server) existingSnapshot(ctx context.Context, h handle.Handle) (*v1alph
 	return o, err
 }
 
-// snapshotTaken tells whether the snapshot is ready; errFailed or errNoCapacity when it
-// will not be.
+// snapshotTaken tells whether the snapshot is ready; errFailed when it will not be.
 func snapshotTaken(o *v1alpha1.Snapshot) (bool, error) {
 	c := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReadyToUse)
 	switch {
@@ -204,7 +203,9 @@ func snapshotTaken(o *v1alpha1.Snapshot) (bool, error) {
 	case c.Reason == v1alpha1.ReasonSourceUnsupported, c.Reason == v1alpha1.ReasonSourceGone:
 		return false, refusef(errFailed, "%s", describe(c))
 	case c.Reason == v1alpha1.ReasonNoSpace:
-		return false, refusef(errNoCapacity, "%s", describe(c))
+		// Not errNoCapacity: external-snapshotter takes ResourceExhausted for "still going on",
+		// and then the VolumeSnapshot cannot be deleted.
+		return false, refusef(errFailed, "%s", describe(c))
 	}
 	return false, nil
 }

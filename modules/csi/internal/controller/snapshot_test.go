@@ -175,7 +175,7 @@ func TestAVolumeIsMadeOfASnapshotOrOfAVolume(t *testing.T) {
 func TestASnapshotThatCannotBeTakenIsWithdrawn(t *testing.T) {
 	for reason, code := range map[string]codes.Code{
 		v1alpha1.ReasonSourceGone: codes.FailedPrecondition, v1alpha1.ReasonSourceUnsupported: codes.FailedPrecondition,
-		v1alpha1.ReasonNoSpace: codes.ResourceExhausted,
+		v1alpha1.ReasonNoSpace: codes.FailedPrecondition,
 	} {
 		t.Run(reason, func(t *testing.T) {
 			h := newPoolHarness(t, controlplanetest.Behaviour{RefuseSnapshot: reason})
