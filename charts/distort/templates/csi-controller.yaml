@@ -67,7 +67,6 @@ spec:
             - --http-endpoint=:8082
             {{- include "distort.sidecarElection" . | nindent 12 }}
             - --feature-gates=Topology=true{{ if .Values.csiController.volumeAttributesClasses }},VolumeAttributesClass=true{{ end }}
-            - --default-fstype=ext4
             - --extra-create-metadata
             - --timeout={{ .Values.csiController.timeout }}
             - --worker-threads={{ .Values.csiController.workerThreads }}
@@ -92,7 +91,6 @@ spec:
             - --csi-address=/csi/private/csi.sock
             - --http-endpoint=:8083
             {{- include "distort.sidecarElection" . | nindent 12 }}
-            - --default-fstype=ext4
             - --timeout={{ .Values.csiController.timeout }}
             - --worker-threads={{ .Values.csiController.workerThreads }}
             - --kube-api-qps={{ .Values.csiController.kubeAPIQPS }}

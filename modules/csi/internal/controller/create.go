@@ -47,15 +47,15 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 }
 
 func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1alpha1.Slice, error) {
-	wanted, err := want.Object()
-	if err != nil {
-		return nil, err
-	}
 	f := s.family(want.Kind)
 	if err := s.nameIsFree(ctx, f, want.ObjectName); err != nil {
 		return nil, err
 	}
-	if err := s.sourceIsThere(ctx, f, want); err != nil {
+	if err := s.resolveSource(ctx, f, &want); err != nil {
+		return nil, err
+	}
+	wanted, err := want.Object()
+	if err != nil {
 		return nil, err
 	}
 	sub := f.volumes.Subscribe(f.key(want.ObjectName))

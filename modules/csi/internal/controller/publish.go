@@ -77,7 +77,7 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 	if err != nil {
 		return nil, err
 	}
-	return publishContext(p, a)
+	return publishContext(p, a, want.Access)
 }
 
 // attachmentName is one for the volume where it has one user, so that two

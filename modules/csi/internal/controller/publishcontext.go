@@ -14,11 +14,12 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
 // publishContext is what the node must know to find the volume and nothing
 // else, from what distort-agent observed.
-func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) (map[string]string, error) {
+func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment, use request.Access) (map[string]string, error) {
 	c := publishcontext.Context{
 		HostNQN:      cmp.Or(a.Status.HostNQN, a.Spec.HostNQN),
 		Attachment:   formatonce.AttachmentRef{Namespace: a.Namespace, Name: a.Name, UID: string(a.UID)},
@@ -33,6 +34,10 @@ func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) (map[str
 		}
 	} else if err := describeDevice(&c, p, a); err != nil {
 		return nil, err
+	}
+	// Only where the node would guess wrong: one of an earlier version refuses the key.
+	if use.Filesystem == "" && p.GetFilesystem() == v1alpha1.XFS && !c.Recorded.Finished() {
+		c.Filesystem = filesystem.XFS
 	}
 	encoded, err := c.Encode()
 	if err != nil {

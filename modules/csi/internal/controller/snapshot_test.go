@@ -13,6 +13,8 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -266,13 +268,38 @@ func TestAVolumeHasTheFilesystemOfItsSource(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	volume := h.created("pvc-1", pool)
 	h.formatted("pvc-1", v1alpha1.XFS)
-	_, err := h.CreateVolume(h.within(enough), createRequest("pvc-2", pool, fromVolume(volume)))
+	named := func(filesystem string) func(*csi.CreateVolumeRequest) {
+		return func(r *csi.CreateVolumeRequest) { r.Parameters[request.ParameterFilesystem] = filesystem }
+	}
+	mountedWith := func(option string) func(*csi.CreateVolumeRequest) {
+		return func(r *csi.CreateVolumeRequest) { r.VolumeCapabilities[0].GetMount().MountFlags = []string{option} }
+	}
+	_, err := h.CreateVolume(h.within(enough), createRequest("pvc-2", pool, fromVolume(volume), named("ext4")))
 	wantError(t, err, codes.InvalidArgument, "filesystem xfs", "ext4")
+	_, err = h.CreateVolume(h.within(enough), createRequest("pvc-2", pool, fromVolume(volume), mountedWith("data=journal")))
+	wantError(t, err, codes.InvalidArgument, "data=journal", "xfs")
 	if n := len(h.volumes()); n != 1 {
 		t.Errorf("%d volumes", n)
 	}
-	_, err = h.CreateVolume(h.within(enough), createRequest("pvc-2", pool, fromVolume(volume), func(r *csi.CreateVolumeRequest) {
-		r.Parameters[request.ParameterFilesystem] = "xfs"
-	}))
+	h.created("pvc-2", pool, fromVolume(volume), named("xfs"))
+	for range 2 {
+		h.created("pvc-3", pool, fromVolume(volume), mountedWith("inode64"))
+	}
+	for _, v := range h.volumes() {
+		if v.Name != "pvc-1" && v.Spec.FSType != v1alpha1.XFS {
+			t.Errorf("copy %s has filesystem %s, want xfs", v.Name, v.Spec.FSType)
+		}
+	}
+}
+
+// external-provisioner leaves the PersistentVolume's fsType empty unless the class spells the
+// key as it does.
+func TestTheNodeIsToldTheFilesystemThatTheCapabilityLeavesOpen(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	id := h.created("pvc-1", func(r *csi.CreateVolumeRequest) { r.Parameters["fs-type"] = "xfs" })
+	encoded, err := h.publish(h.within(enough), id, nodeA, mountCapability())
 	h.must(err)
+	if c, err := publishcontext.Decode(encoded); err != nil || c.Filesystem != filesystem.XFS {
+		t.Errorf("publish context has filesystem %q, %v; want xfs", c.Filesystem, err)
+	}
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// sourceIsThere refuses a volume whose source does not exist, is larger, or has another
-// backend, filesystem or block size, before anything is made. A volume that an earlier call asked
-// for has its source already.
-func (s *Server) sourceIsThere(ctx context.Context, f *family, want request.CreateVolume) error {
+// resolveSource gives a copy the filesystem of its source. It refuses a source that does not
+// exist, is larger, or has another backend, filesystem or block size, before anything is
+// created. A volume that an earlier call asked for has its source already.
+func (s *Server) resolveSource(ctx context.Context, f *family, want *request.CreateVolume) error {
 	if want.Source == nil {
 		return nil
 	}
@@ -31,12 +31,14 @@ func (s *Server) sourceIsThere(ctx context.Context, f *family, want request.Crea
 			request.ParameterTargetBackend, request.BackendName(want.Kind, want.Backend), c.backend)
 	case want.Size < c.size:
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
-	case c.pooled != nil && unlike(c.pooled, want) != nil:
-		err = unlike(c.pooled, want)
+	case c.pooled != nil && unlike(c.pooled, *want) != nil:
+		err = unlike(c.pooled, *want)
 	case c.filesystem == nil && want.OnPool.NFSExport == nil && want.Access.Mode == v1alpha1.ReadOnlyMany:
 		err = refusef(errState, "the source has no filesystem yet, and no node could make one in a volume of access mode %s", want.Access.Mode)
-	case c.filesystem != nil && want.Access.Filesystem != "" && want.Access.Filesystem != c.filesystem.Type:
-		err = refusef(request.ErrInvalid, "the source has filesystem %s, asked for is %s", c.filesystem.Type, want.Access.Filesystem)
+	case c.filesystem == nil:
+		err = want.Inherit("")
+	default:
+		err = want.Inherit(c.filesystem.Type)
 	}
 	if err != nil {
 		return fmt.Errorf("volume_content_source: %w", err)

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"path/filepath"
 	"strings"
 
@@ -198,19 +199,13 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (use, error) {
 	if _, err := access.Over(u.publish.IsNFS()); err != nil {
 		return use{}, invalidf("volume_capability: %w", err)
 	}
+	u.fsType = cmp.Or(u.fsType, u.publish.Filesystem)
 	if u.publish.IsNFS() {
 		u.fsType = filesystem.NFS
 	}
-	// Checked again when the recorded filesystem turns out to be another.
-	if _, err := filesystem.ParseMountOptions(u.typeOr(filesystem.Ext4), u.mountFlags); err != nil {
+	// Checked again when the filesystem turns out to be another.
+	if _, err := filesystem.ParseMountOptions(cmp.Or(u.fsType, u.publish.Recorded.Type, filesystem.Ext4), u.mountFlags); err != nil {
 		return use{}, invalidf("mount_flags: %w", err)
 	}
 	return u, nil
-}
-
-func (u use) typeOr(fallback filesystem.Type) filesystem.Type {
-	if u.fsType == "" {
-		return fallback
-	}
-	return u.fsType
 }

@@ -312,3 +312,15 @@ func TestDeadlineIsDeadlineExceeded(t *testing.T) {
 		h.wantStaged()
 	})
 }
+
+func TestStageFormatsWithTheFilesystemOfThePublishContext(t *testing.T) {
+	h := newHost(t)
+	c := contextOf(uid)
+	c.Filesystem = "xfs"
+	h.must(h.stage(func(r *csi.NodeStageVolumeRequest) {
+		r.VolumeCapability, r.PublishContext = mountCapability("", "inode64"), h.encode(c)
+	}))
+	if got := h.fs.Medium(nqnOf(uid)).Type; got != "xfs" {
+		t.Errorf("formatted with %q, want xfs", got)
+	}
+}

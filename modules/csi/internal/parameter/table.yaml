@@ -21,7 +21,7 @@
 - name: csi.storage.k8s.io/fstype
   aliases: [fsType]
   type: word
-  text: "`ext4`, the default, or `xfs`, for which a claim is rounded up to 300 MiB. A dataset ignores it, and may say `nfs`."
+  text: "`ext4`, the default, or `xfs`, for which a claim is rounded up to 300 MiB. A copy defaults to its source's. A dataset ignores it, and may say `nfs`."
 - name: allow-multi-writer
   type: boolean
   text: Allows raw block volumes that several nodes write at once (ReadWriteMany).

@@ -41,6 +41,7 @@ const (
 	keyAttachmentUID       = "attachment-uid"
 	keyAttachmentID        = "attachment-id"
 	keyFilesystemUUID      = "filesystem-uuid"
+	keyFilesystem          = "filesystem-type"
 	keyZeroed              = "zeroed"
 	keyImported            = "imported"
 	keyNFSServer           = "nfs-server"
@@ -70,6 +71,8 @@ type Context struct {
 	AttachmentID string
 	// FilesystemUUID is what a new filesystem gets (identity.FilesystemUUID).
 	FilesystemUUID string
+	// Filesystem is the type to format with, where the capability names none; empty means ext4.
+	Filesystem filesystem.Type
 	// Zeroed: the backend is known to return zeros for what was never written.
 	Zeroed bool
 	// Imported: somebody else made the filesystem, and the device is never formatted.
@@ -139,6 +142,9 @@ func (c Context) validateDevice() error {
 			return fmt.Errorf("%w: %w", ErrMalformed, err)
 		}
 	}
+	if _, err := filesystem.ParseType(string(c.Filesystem)); c.Filesystem != "" && err != nil {
+		return fmt.Errorf("%w: %s: %w", ErrMalformed, keyFilesystem, err)
+	}
 	if !c.Recorded.Finished() {
 		return nil
 	}
@@ -180,6 +186,9 @@ func (c Context) Encode() (map[string]string, error) {
 	if c.Namespace.NGUID != "" {
 		m[keyNamespaceNGUID] = c.Namespace.NGUID
 	}
+	if c.Filesystem != "" {
+		m[keyFilesystem] = string(c.Filesystem)
+	}
 	if c.Imported {
 		m[keyImported] = "true"
 	}
@@ -199,7 +208,7 @@ func keysOf(m map[string]string) (required, optional []string) {
 		return append(required, keyNFSServer), optional
 	}
 	return append(required, keyNQN, keyNSID, keyNamespaceUUID, keyPortals, keyFilesystemUUID, keyZeroed),
-		append(optional, keyNamespaceNGUID, keyImported, keyRecordedType, keyRecordedUUID, keyRecordedAt)
+		append(optional, keyNamespaceNGUID, keyFilesystem, keyImported, keyRecordedType, keyRecordedUUID, keyRecordedAt)
 }
 
 // Decode reads what Encode writes, and nothing else.
@@ -241,7 +250,7 @@ func decodeDevice(c Context, m map[string]string) (Context, error) {
 	if err != nil || strconv.FormatUint(nsid, 10) != m[keyNSID] {
 		return Context{}, fmt.Errorf("%w: %s %q is not a number", ErrMalformed, keyNSID, m[keyNSID])
 	}
-	c.Namespace.NSID = uint32(nsid)
+	c.Namespace.NSID, c.Filesystem = uint32(nsid), filesystem.Type(m[keyFilesystem])
 	if v := m[keyZeroed]; v != "true" && v != "false" {
 		return Context{}, fmt.Errorf("%w: %s %q, want true or false", ErrMalformed, keyZeroed, v)
 	}

@@ -63,6 +63,12 @@ type CreateVolume struct {
 	Topology *v1alpha1.TopologyRequirement
 	// Context is what the nodes are told.
 	Context volumecontext.Context
+
+	// filesystemOpen: the request names none, and Access has the default.
+	filesystemOpen bool
+	// inherited replaces that default. The fingerprint is of the request alone, without it.
+	inherited  v1alpha1.FilesystemType
+	mountFlags [][]string
 }
 
 // ParseCreateVolume validates the whole request; its errors are ErrInvalid or
@@ -83,13 +89,19 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err != nil {
 		return CreateVolume{}, err
 	}
+	open := access.Filesystem == "" && p.filesystem == ""
 	if access, err = p.complete(access); err != nil {
 		return CreateVolume{}, err
 	}
-	mounted := cmp.Or(filesystem.Type(access.Filesystem), filesystem.NFS)
+	open = open && access.Filesystem != ""
+	var flags [][]string
 	for _, c := range r.GetVolumeCapabilities() {
-		if _, err := filesystem.ParseMountOptions(mounted, c.GetMount().GetMountFlags()); err != nil {
-			return CreateVolume{}, invalidf("mount_flags: %w", err)
+		flags = append(flags, c.GetMount().GetMountFlags())
+	}
+	// Those of a copy wait for its source's filesystem.
+	if !open || r.GetVolumeContentSource() == nil {
+		if err := checkMountFlags(access.Filesystem, flags); err != nil {
+			return CreateVolume{}, err
 		}
 	}
 	size, err := parseSize(r.GetCapacityRange())
@@ -117,8 +129,31 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size + padding, Padding: padding,
 		Kind: p.kind, Backend: p.backend, VolumeManager: p.volumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
-		Access: access, Topology: topology, Context: p.context,
+		Access: access, Topology: topology, Context: p.context, filesystemOpen: open, mountFlags: flags,
 	}, nil
+}
+
+// Inherit gives a copy the filesystem of its source, which is empty if it was never formatted.
+// It refuses a request that names another one; its errors are ErrInvalid.
+func (c *CreateVolume) Inherit(source v1alpha1.FilesystemType) error {
+	switch asked := c.Access.Filesystem; {
+	case c.filesystemOpen:
+		c.inherited = source
+		return checkMountFlags(cmp.Or(source, asked), c.mountFlags)
+	case source != "" && asked != "" && asked != source:
+		return invalidf("the source has filesystem %s, asked for is %s", source, asked)
+	}
+	return nil
+}
+
+// checkMountFlags takes an empty filesystem for NFS.
+func checkMountFlags(f v1alpha1.FilesystemType, all [][]string) error {
+	for _, flags := range all {
+		if _, err := filesystem.ParseMountOptions(cmp.Or(filesystem.Type(f), filesystem.NFS), flags); err != nil {
+			return invalidf("mount_flags: %w", err)
+		}
+	}
+	return nil
 }
 
 // complete joins what the parameters and the capabilities say about the use.

@@ -1,6 +1,8 @@
 package request
 
 import (
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -12,7 +14,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 	if err != nil {
 		return nil, err
 	}
-	named := metav1.ObjectMeta{Name: c.ObjectName}
+	named, filesystem := metav1.ObjectMeta{Name: c.ObjectName}, cmp.Or(c.inherited, c.Access.Filesystem)
 	if c.Kind == v1alpha1.KindVolume {
 		v := &v1alpha1.Volume{ObjectMeta: named, Spec: v1alpha1.VolumeSpec{
 			Type:               v1alpha1.VolumeBlock,
@@ -22,7 +24,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 			Encryption:         c.OnPool.Encryption,
 			NFSExport:          c.OnPool.NFSExport,
 			AccessMode:         c.Access.Mode,
-			FSType:             c.Access.Filesystem,
+			FSType:             filesystem,
 			VolBlockSize:       c.BlockSize,
 			RecordSize:         c.OnPool.RecordSize,
 			Compression:        c.Compression,
@@ -53,7 +55,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		Transport:          c.Transport,
 		AccessMode:         c.Access.Mode,
 		AccessType:         c.Access.Type,
-		Filesystem:         c.Access.Filesystem,
+		Filesystem:         filesystem,
 		RequestFingerprint: fingerprint,
 		Topology:           c.Topology,
 	}}, nil
