@@ -40,6 +40,8 @@ type Pod struct {
 	Node string
 	// Block is for a claim of a raw device.
 	Block bool
+	// ReadOnly asks for the claim read-only.
+	ReadOnly bool
 	// User is who runs in it, and the fsGroup of its volume; zero is root.
 	User int64
 	// Command runs in place of the wait for commands, once: the pod ends with it.
@@ -119,7 +121,7 @@ func (p Pod) spec() corev1.PodSpec {
 	}
 	if p.Claim != "" {
 		spec.Volumes = []corev1.Volume{{Name: volumeName, VolumeSource: corev1.VolumeSource{
-			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: p.Claim},
+			PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: p.Claim, ReadOnly: p.ReadOnly},
 		}}}
 	}
 	if p.HostPath != "" {

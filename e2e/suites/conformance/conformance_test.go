@@ -59,6 +59,13 @@ func TestFilesystems(t *testing.T) {
 	})
 }
 
+// TestReadOnlyLoopDevices are what pods get of a raw volume that they may not write.
+func TestReadOnlyLoopDevices(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--", "loop")
+	runInGuest(t, guest, program{module: "csi", pkg: "./internal/loop", run: "^TestOnTheRunningHost$", passes: []string{"TestOnTheRunningHost"}})
+}
+
 func output(t *testing.T, guest *guestexec.Client, args ...string) {
 	t.Helper()
 	_, err := guest.Output(t.Context(), args...)

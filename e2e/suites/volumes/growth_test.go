@@ -75,10 +75,23 @@ func grownOffline(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	remove(t, f, name, name)
 }
 
-func rawDeviceGrown(t *testing.T, _ *lab.Lab, f *flow.Flow) {
+func rawDeviceGrown(t *testing.T, l *lab.Lab, f *flow.Flow) {
 	const name = "raw-grown"
 	provision(t, f, map[string]string{"transport": "rdma"}, flow.Claim{Name: name, Size: "64Mi", Block: true})
+	const reader = name + "-reader"
 	start(t, f, flow.Pod{Name: name, Claim: name, Node: layout.Consumers()[0], Block: true})
+	start(t, f, flow.Pod{Name: reader, Claim: name, Node: layout.Consumers()[0], Block: true, ReadOnly: true})
+	write := func(pod string) error {
+		_, err := f.Exec(t.Context(), pod, "sh", "-c", "echo "+pod+" | dd conv=fsync,notrunc of="+flow.DevicePath)
+		return err
+	}
+	suite.Must(t, write(name))
+	if write(reader) == nil {
+		t.Error("a pod that asked for a read-only device has written it")
+	}
+	if out, err := f.Exec(t.Context(), reader, "head", "-n1", flow.DevicePath); err != nil || out != name+"\n" {
+		t.Errorf("the reader sees %q, %v; want what the writer wrote", out, err)
+	}
 	for _, step := range []struct {
 		grow string
 		mib  int
@@ -86,11 +99,16 @@ func rawDeviceGrown(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 		if step.grow != "" {
 			suite.Must(t, f.GrowClaim(t.Context(), name, step.grow))
 		}
-		out, err := f.Exec(t.Context(), name, "sh", "-c", fmt.Sprintf("dd if=%s bs=1M 2>/dev/null | wc -c", flow.DevicePath))
-		suite.Must(t, err)
-		if want := strconv.Itoa(step.mib << 20); strings.TrimSpace(out) != want {
-			t.Errorf("the pod reads %s bytes from its device, want %s", strings.TrimSpace(out), want)
+		for _, pod := range []string{name, reader} {
+			out, err := f.Exec(t.Context(), pod, "sh", "-c", fmt.Sprintf("dd if=%s bs=1M 2>/dev/null | wc -c", flow.DevicePath))
+			suite.Must(t, err)
+			if want := strconv.Itoa(step.mib << 20); strings.TrimSpace(out) != want {
+				t.Errorf("pod %s reads %s bytes from its device, want %s", pod, strings.TrimSpace(out), want)
+			}
 		}
 	}
-	remove(t, f, name, name)
+	remove(t, f, name, name, reader)
+	if left, err := suite.Guest(t, l, layout.Consumers()[0]).Output(t.Context(), "losetup", "--list"); err != nil || strings.Contains(left, "distort") {
+		t.Errorf("loop devices are left: %s, %v", left, err)
+	}
 }

@@ -41,7 +41,7 @@ func TestVolumes(t *testing.T) {
 		{"a node takes as many volumes as the chart says", maxVolumes},
 		{"growth past what is free changes nothing", growthRefused},
 		{"a volume that no pod uses grows at its next use", grownOffline},
-		{"a raw device grows under its pod", rawDeviceGrown},
+		{"a raw device grows under a writer and a reader that cannot write", rawDeviceGrown},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.run(t, l, f) })
 	}

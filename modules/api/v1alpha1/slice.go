@@ -285,5 +285,5 @@ func NewSlice(kind VolumeKind) Slice {
 // journal alone.
 func AttachesSideBySide(s Slice) bool {
 	mode := s.GetAccessMode()
-	return mode == ReadWriteMany || mode == ReadOnlyMany && s.GetTransport() == TransportNFS
+	return mode == ReadWriteMany || mode == ReadOnlyMany && (s.GetTransport() == TransportNFS || s.GetAccessType() == AccessBlock)
 }

@@ -43,10 +43,10 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 	alone, shared := identity.AttachmentName(string(s.GetUID())), identity.SharedAttachmentName(string(s.GetUID()), a.Spec.NodeID)
 	mode, name, also := s.GetAccessMode(), alone, alone
 	switch {
+	case mode == v1alpha1.ReadOnlyMany && (s.GetFilesystemStatus().Recovered() || s.GetAccessType() == v1alpha1.AccessBlock):
+		name = shared
 	case v1alpha1.AttachesSideBySide(s):
 		name, also = shared, shared
-	case mode == v1alpha1.ReadOnlyMany && s.GetFilesystemStatus().Recovered():
-		name = shared
 	}
 	switch {
 	case a.Name != name && a.Name != also:

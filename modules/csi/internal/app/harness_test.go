@@ -27,6 +27,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/loop/looptest"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
 )
 
@@ -90,6 +91,7 @@ func newHost(t *testing.T) *host {
 	h.Host = app.Host{
 		Initiator:   initiator.New(initiator.Options{Kernel: kernel, Sysfs: kernel.Sysfs(), Dev: kernel.Dev()}),
 		Filesystems: filesystem.New(h.filesystems.Options()),
+		Loops:       &looptest.Host{},
 		Records:     staging.New(t.TempDir()),
 		Commands:    h.commands,
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/command"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
 )
@@ -16,6 +17,7 @@ import (
 type Host struct {
 	Initiator   node.Initiator
 	Filesystems node.Filesystems
+	Loops       node.Loops
 	Records     node.Records
 	// Commands loads kernel modules.
 	Commands command.Runner
@@ -29,6 +31,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 			Warn:        func(err error) { log.Error(err, "a connection is not as it should be") },
 		}),
 		Filesystems: filesystem.New(filesystem.Options{}),
+		Loops:       loop.Linux{Sys: "/sys", Dev: "/dev"},
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
 		Commands:    command.Exec{},
 	}

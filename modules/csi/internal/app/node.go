@@ -51,7 +51,7 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 	})
 	return node.New(node.Options{
 		NodeID: o.NodeID, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes,
-		Initiator: host.Initiator, Filesystems: host.Filesystems, Records: host.Records,
+		Initiator: host.Initiator, Filesystems: host.Filesystems, Loops: host.Loops, Records: host.Records,
 		Recorder: formatrecord.New(o.NodeID, c), Registering: announcer.Announce,
 		Log: log,
 	})

@@ -91,3 +91,18 @@ func TestManyNodesReadACopyOnceItsJournalIsReplayed(t *testing.T) {
 	_, err = h.expand(h.within(enough), id, large, 0, nil)
 	wantError(t, err, codes.InvalidArgument, "none could grow the filesystem")
 }
+
+// A raw copy has no journal that a first node would have to replay.
+func TestManyNodesReadARawCopyAtOnce(t *testing.T) {
+	h := newPoolHarness(t, controlplanetest.Behaviour{})
+	raw := sharedBlockCapability()
+	raw.AccessMode.Mode = csi.VolumeCapability_AccessMode_MULTI_NODE_READER_ONLY
+	id := h.created("pvc-2", pool, fromVolume(h.created("pvc-1", pool, sharedBlock)), func(r *csi.CreateVolumeRequest) {
+		r.VolumeCapabilities = []*csi.VolumeCapability{raw}
+	})
+	h.published(id, nodeA, raw)
+	h.published(id, nodeB, raw)
+	if got := h.attached(); len(got) != 2 {
+		t.Errorf("attached to %v, want both nodes", got)
+	}
+}

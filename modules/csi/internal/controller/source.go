@@ -33,7 +33,7 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
 	case c.pooled != nil && unlike(c.pooled, *want) != nil:
 		err = unlike(c.pooled, *want)
-	case c.filesystem == nil && want.OnPool.NFSExport == nil && want.Access.Mode == v1alpha1.ReadOnlyMany:
+	case c.filesystem == nil && want.Access.Filesystem != "" && want.Access.Mode == v1alpha1.ReadOnlyMany:
 		err = refusef(errState, "the source has no filesystem yet, and no node could make one in a volume of access mode %s", want.Access.Mode)
 	case c.filesystem == nil:
 		err = want.Inherit("")

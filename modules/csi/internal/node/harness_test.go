@@ -24,6 +24,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/formatonce/formatoncetest"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/loop/looptest"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
@@ -47,6 +48,7 @@ type host struct {
 	t        *testing.T
 	kernel   *initiatortest.Kernel
 	fs       *filesystemtest.Host
+	loops    looptest.Host
 	recorder *formatoncetest.Recorder
 	records  *records
 	dir      string
@@ -88,11 +90,14 @@ func newHost(t *testing.T) *host {
 	t.Helper()
 	h := &host{t: t, dir: t.TempDir(), kernel: initiatortest.New(t), recorder: &formatoncetest.Recorder{}}
 	h.fs = filesystemtest.New(func(path string) (filesystemtest.Device, bool) {
+		if l, found := h.loops.Resolve(path); found {
+			return filesystemtest.Device{Number: l.Number}, true
+		}
 		nqn, number, found := h.kernel.Resolve(path)
 		return filesystemtest.Device{Medium: nqn, Number: number, Size: h.kernel.Size(path)}, found
 	})
 	h.records = &records{Store: staging.New(filepath.Join(h.dir, "staged")), fault: h.effect}
-	h.kernel.Fault, h.fs.Fault, h.recorder.Fault = h.effect, h.effect, h.effect
+	h.kernel.Fault, h.fs.Fault, h.loops.Fault, h.recorder.Fault = h.effect, h.effect, h.effect, h.effect
 	for _, u := range []string{uid, otherUID} {
 		h.must(h.kernel.Export(exported(u)))
 	}
@@ -166,7 +171,7 @@ func (h *host) server() *node.Server {
 	s, err := node.New(node.Options{
 		NodeID: nodeID, Topology: map[string]string{"topology.storage.distort.io/network-domain": "a"}, MaxVolumes: 32,
 		Initiator:   h.initiator(),
-		Filesystems: filesystem.New(h.fs.Options()), Records: h.records, Recorder: h.recorder,
+		Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops, Records: h.records, Recorder: h.recorder,
 		Timeout: time.Minute, Now: func() time.Time { return noon },
 	})
 	h.must(err)
@@ -293,6 +298,9 @@ func (h *host) wantNothing() {
 	}
 	if m := h.fs.Mounts(); len(m) != 0 {
 		h.t.Errorf("mounts left: %v", m)
+	}
+	if l, err := h.loops.List(uid); len(l) != 0 || err != nil {
+		h.t.Errorf("loop devices left: %v, %v", l, err)
 	}
 	if _, found, err := h.records.Load(volumeID(uid)); found || err != nil {
 		h.t.Errorf("staging record left: %t, %v", found, err)

@@ -79,6 +79,7 @@ type Options struct {
 
 	Initiator   Initiator
 	Filesystems Filesystems
+	Loops       Loops
 	Records     Records
 	// Recorder keeps the format records in the control plane.
 	Recorder formatonce.Recorder
@@ -105,6 +106,7 @@ type Server struct {
 	maxVolumes  int64
 	initiator   Initiator
 	filesystems Filesystems
+	loops       Loops
 	records     Records
 	recorder    formatonce.Recorder
 	formatter   *formatonce.Formatter
@@ -123,8 +125,8 @@ func New(o Options) (*Server, error) {
 	switch {
 	case o.NodeID == "":
 		return nil, fmt.Errorf("node service: no node ID")
-	case o.Initiator == nil, o.Filesystems == nil, o.Records == nil, o.Recorder == nil:
-		return nil, fmt.Errorf("node service: initiator, filesystems, records and recorder are required")
+	case o.Initiator == nil, o.Filesystems == nil, o.Loops == nil, o.Records == nil, o.Recorder == nil:
+		return nil, fmt.Errorf("node service: initiator, filesystems, loops, records and recorder are required")
 	}
 	if o.Now == nil {
 		o.Now = time.Now
@@ -132,7 +134,7 @@ func New(o Options) (*Server, error) {
 	s := &Server{
 		nodeID: o.NodeID, registering: o.Registering,
 		topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes,
-		initiator: o.Initiator, filesystems: o.Filesystems, records: o.Records,
+		initiator: o.Initiator, filesystems: o.Filesystems, loops: o.Loops, records: o.Records,
 		recorder: o.Recorder, formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now), now: o.Now,
 		timeout: o.Timeout, log: o.Log,
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/loop"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
 )
 
@@ -74,6 +75,10 @@ func (s *Server) checkShows(r pathRequest, p place, d initiator.Device) error {
 func (s *Server) shows(v volume, m filesystem.Mount, d initiator.Device) (bool, error) {
 	if m.DeviceNode() == "" {
 		return v.servedAt(m) || d.Is(m.Number), nil
+	}
+	loops, err := s.loopsOver(v, d)
+	if err != nil || slices.ContainsFunc(loops, func(l loop.Device) bool { return l.Name() == m.DeviceNode() }) {
+		return err == nil, err
 	}
 	blocks, err := s.initiator.Blocks(volumeNQN(v))
 	return slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Name == m.DeviceNode() && d.Is(b.Number) }), err

@@ -8,6 +8,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
 
+	"github.com/distort-io/distort/modules/csi/internal/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
@@ -145,6 +146,13 @@ func (s *Server) publishBlock(ctx context.Context, r publishRequest, record stag
 		if err := s.filesystems.MakeFile(r.targetPath); err != nil {
 			return err
 		}
-		return s.filesystems.BindDevice(ctx, device.Path, device.Is, r.targetPath)
+		if !r.readOnly {
+			return s.filesystems.BindDevice(ctx, device.Path, device.Is, r.targetPath)
+		}
+		l, err := s.readOnlyDevice(r.volume, device)
+		if err != nil {
+			return err
+		}
+		return s.filesystems.BindDevice(ctx, l.Path, func(n blockdev.Number) bool { return n == l.Number }, r.targetPath)
 	})
 }

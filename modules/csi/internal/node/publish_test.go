@@ -49,7 +49,7 @@ func TestPublishReadOnly(t *testing.T) {
 		t.Errorf("mounts %v, want only the target read-only", h.fs.Mounts())
 	}
 	wantCode(t, h.publish(), codes.AlreadyExists) // published, incompatible
-	wantCode(t, h.publish(readOnly, func(r *csi.NodePublishVolumeRequest) { r.VolumeCapability = blockCapability() }), codes.InvalidArgument)
+	wantCode(t, h.publish(readOnly, func(r *csi.NodePublishVolumeRequest) { r.VolumeCapability = blockCapability() }), codes.FailedPrecondition)
 }
 
 func TestPublishNeedsTheStageItIsPublishedFor(t *testing.T) {

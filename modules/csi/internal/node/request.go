@@ -93,10 +93,6 @@ func parsePublish(r *csi.NodePublishVolumeRequest) (publishRequest, error) {
 	if err != nil {
 		return publishRequest{}, err
 	}
-	if r.GetReadonly() && u.block {
-		// A read-only mount of a device node does not stop writes to the device.
-		return publishRequest{}, invalidf("readonly with access type block: not supported")
-	}
 	u.readOnly = u.readOnly || r.GetReadonly()
 	return publishRequest{volume: v, use: u, stagingPath: staging, targetPath: target}, nil
 }
@@ -183,9 +179,6 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (use, error) {
 		mountFlags:   c.GetMount().GetMountFlags(),
 		readOnly:     access.Mode == v1alpha1.ReadOnlyMany,
 		singleWriter: c.GetAccessMode().GetMode() == csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER,
-	}
-	if u.block && u.readOnly {
-		return use{}, invalidf("access mode %s with access type block: not supported", access.Mode)
 	}
 	if g := c.GetMount().GetVolumeMountGroup(); g != "" {
 		return use{}, invalidf("volume_mount_group %q: not supported (VOLUME_MOUNT_GROUP); kubelet applies fsGroup itself", g)

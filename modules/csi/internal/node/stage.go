@@ -305,6 +305,13 @@ func (s *Server) users(v volume, numbers []blockdev.Number, exceptPath string) (
 	for _, b := range blocks {
 		names[b.Name], byNumber[b.Number] = true, true
 	}
+	loops, err := s.loops.List(v.handle.UID)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range loops {
+		names[l.Name()] = true
+	}
 	for _, n := range numbers {
 		byNumber[n] = true
 	}

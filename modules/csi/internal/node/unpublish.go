@@ -37,5 +37,8 @@ func (s *Server) unpublish(ctx context.Context, r pathRequest) error {
 	if err := s.filesystems.Unmount(ctx, r.path); err != nil {
 		return err
 	}
+	if err := s.detachUnusedLoops(r.volume); err != nil {
+		return err
+	}
 	return s.filesystems.Remove(r.path)
 }

@@ -93,6 +93,9 @@ func (s *Server) disconnect(ctx context.Context, v volume) error {
 	if err := s.mounting.Stop(ctx, mountJob(v)); err != nil {
 		return err
 	}
+	if err := s.detachUnusedLoops(v); err != nil {
+		return err
+	}
 	return s.initiator.Disconnect(ctx, volumeNQN(v))
 }
 

@@ -50,8 +50,6 @@ func ParseCapability(c *csi.VolumeCapability) (Access, error) {
 		return Access{}, invalidf("access mode %s: not served", mode)
 	}
 	switch {
-	case c.GetBlock() != nil && a.Mode == v1alpha1.ReadOnlyMany:
-		return Access{}, invalidf("access mode %s with access type block: nothing keeps a pod from writing to a raw device", mode)
 	case c.GetBlock() != nil:
 		a.Type = v1alpha1.AccessBlock
 		return a, nil

@@ -193,7 +193,7 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 			r.VolumeCapabilities = []*capability{mount(readers, "")}
 			r.VolumeContentSource = &csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{Volume: &csi.VolumeContentSource_VolumeSource{VolumeId: "x"}}}
 		}, []string{"neither restored nor cloned"}},
-		"a raw volume to read":   {capabilities(block(readers)), []string{"raw device"}},
+		"a raw volume to read":   {capabilities(block(readers)), []string{"no node could ever write"}},
 		"both access types":      {capabilities(mount(writer, ""), block(writer)), []string{"mount and block"}},
 		"two filesystems":        {capabilities(mount(writer, "ext4"), mount(writer, "xfs")), []string{"ext4 and xfs"}},
 		"one writer and many":    {capabilities(block(writer), block(writers)), []string{"allow-multi-writer"}},
