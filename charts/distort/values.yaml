@@ -172,6 +172,10 @@ csiNode:
   # How many volumes a node takes; 0 for no limit. Each has an NVMe controller of its
   # own, with up to 9 queues. The scheduler counts by it, and the driver keeps to it.
   maxVolumes: 128
+  # Who gives the files of a volume to a pod's fsGroup: Kubelet, by each pod's
+  # fsGroupChangePolicy; or the driver, Always or OnRootMismatch for all pods. kubelet fails on
+  # NFS that squashes root, so empty means Always with agent.nfs, and Kubelet without.
+  fsGroup: ""
   # A file of the host that exists while it goes down; its folder is mounted
   # read-only. The driver then has connections to lost targets give up within
   # seconds, so that the node can unmount and go. When empty, only kubelet's

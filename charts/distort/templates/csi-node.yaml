@@ -50,6 +50,8 @@ spec:
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            # Not a flag, which an older image would refuse.
+            - {name: FS_GROUP, value: {{ .Values.csiNode.fsGroup | default (ternary "Always" "Kubelet" .Values.agent.nfs) }}}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}

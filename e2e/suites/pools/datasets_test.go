@@ -35,6 +35,7 @@ const (
 func TestDatasetsKeysAndImports(t *testing.T) {
 	onAPool(t, []part{
 		{"pods on two nodes write one dataset", written},
+		{"a pod with an fsGroup starts on a dataset with a private directory, and owns a zvol", withFSGroup},
 		{"a dataset grows, is restored and is cloned", datasetCopied},
 		{"a fenced node writes no more and holds no lock", fenced},
 		{"a zvol and a dataset are adopted and given back", adopted},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/features"
 	"github.com/distort-io/distort/modules/csi/internal/formatrecord"
+	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -44,13 +45,17 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 	if err != nil {
 		return nil, err
 	}
+	fsGroup, err := fsgroup.ParsePolicy(o.FSGroup)
+	if err != nil {
+		return nil, err
+	}
 	announcer := features.NewAnnouncer(c, o.NodeID)
 	p.group.Go(func() error {
 		announcer.Run(logr.NewContext(ctx, log))
 		return nil
 	})
 	return node.New(node.Options{
-		NodeID: o.NodeID, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes,
+		NodeID: o.NodeID, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup,
 		Initiator: host.Initiator, Filesystems: host.Filesystems, Loops: host.Loops, Records: host.Records,
 		Recorder: formatrecord.New(o.NodeID, c), Registering: announcer.Announce,
 		Log: log,

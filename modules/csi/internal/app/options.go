@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
@@ -61,6 +62,7 @@ type Options struct {
 	LogLevel             slog.Level
 	LoadModules          bool
 	MaxVolumes           int64
+	FSGroup              string
 	MaxConnects          int
 	ShutdownMarker       string
 	ShutdownPatience     time.Duration
@@ -88,6 +90,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.StringVar(&o.DefaultNetworkDomain, "default-network-domain", v1alpha1.DefaultNetworkDomain, "network domain of storage nodes that no StorageNode describes (modes controller and all)")
 	f.BoolVar(&o.LoadModules, "load-modules", false, "load the kernel's NVMe-oF initiator with modprobe at the start (modes node and all)")
 	f.Int64Var(&o.MaxVolumes, "max-volumes", defaultMaxVolumes, "how many volumes this node takes; 0 for no limit (modes node and all)")
+	f.StringVar(&o.FSGroup, "fs-group", getenv("FS_GROUP"), "who gives files to a pod's fsGroup: Kubelet, or the driver Always or OnRootMismatch; default $FS_GROUP, else Kubelet (modes node and all)")
 	f.IntVar(&o.MaxConnects, "max-connects", 8, "how many connections this node makes at a time (modes node and all)")
 	f.StringVar(&o.ShutdownMarker, "shutdown-marker", "/run/nologin", "file that exists while the host goes down; \"none\" for no such file (modes node and all)")
 	f.DurationVar(&o.ShutdownPatience, "shutdown-patience", 3*time.Second, "how long after SIGTERM the shutdown marker may appear (modes node and all)")
@@ -169,6 +172,9 @@ func (o Options) validateNode() []error {
 		if err := request.ValidateDomain(o.NetworkDomain); err != nil {
 			errs = append(errs, fmt.Errorf("--network-domain: %w", err))
 		}
+	}
+	if _, err := fsgroup.ParsePolicy(o.FSGroup); err != nil {
+		errs = append(errs, fmt.Errorf("--fs-group %q: %w", o.FSGroup, err))
 	}
 	if o.MaxVolumes < 0 {
 		errs = append(errs, fmt.Errorf("--max-volumes %d: want 0 or more", o.MaxVolumes))

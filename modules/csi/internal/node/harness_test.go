@@ -22,6 +22,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/formatonce/formatoncetest"
+	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
 	"github.com/distort-io/distort/modules/csi/internal/loop/looptest"
@@ -52,6 +53,7 @@ type host struct {
 	recorder *formatoncetest.Recorder
 	records  *records
 	dir      string
+	fsGroup  fsgroup.Policy
 
 	mu sync.Mutex
 	// ops are the effects so far. When killOp has come killAt times, it and all
@@ -169,7 +171,7 @@ func (h *host) device() initiator.Device {
 func (h *host) server() *node.Server {
 	h.t.Helper()
 	s, err := node.New(node.Options{
-		NodeID: nodeID, Topology: map[string]string{"topology.storage.distort.io/network-domain": "a"}, MaxVolumes: 32,
+		NodeID: nodeID, Topology: map[string]string{"topology.storage.distort.io/network-domain": "a"}, MaxVolumes: 32, FSGroup: h.fsGroup,
 		Initiator:   h.initiator(),
 		Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops, Records: h.records, Recorder: h.recorder,
 		Timeout: time.Minute, Now: func() time.Time { return noon },

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 )
@@ -31,7 +32,11 @@ var capabilities = []csi.NodeServiceCapability_RPC_Type{
 // NodeGetCapabilities lists what this service does beyond the minimum.
 func (s *Server) NodeGetCapabilities(context.Context, *csi.NodeGetCapabilitiesRequest) (*csi.NodeGetCapabilitiesResponse, error) {
 	r := &csi.NodeGetCapabilitiesResponse{}
-	for _, c := range capabilities {
+	all := slices.Clone(capabilities)
+	if s.fsGroup.Delegated() {
+		all = append(all, csi.NodeServiceCapability_RPC_VOLUME_MOUNT_GROUP)
+	}
+	for _, c := range all {
 		r.Capabilities = append(r.Capabilities, &csi.NodeServiceCapability{
 			Type: &csi.NodeServiceCapability_Rpc{Rpc: &csi.NodeServiceCapability_RPC{Type: c}},
 		})

@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"net/netip"
+	"sync"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -16,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/detach"
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/inflight"
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/staging"
@@ -76,6 +78,8 @@ type Options struct {
 	Topology map[string]string
 	// MaxVolumes is how many volumes the node takes; 0 means no limit.
 	MaxVolumes int64
+	// FSGroup says who applies the fsGroup of pods; empty means kubelet.
+	FSGroup fsgroup.Policy
 
 	Initiator   Initiator
 	Filesystems Filesystems
@@ -104,6 +108,7 @@ type Server struct {
 	registering func()
 	topology    map[string]string
 	maxVolumes  int64
+	fsGroup     fsgroup.Policy
 	initiator   Initiator
 	filesystems Filesystems
 	loops       Loops
@@ -114,8 +119,10 @@ type Server struct {
 	timeout     time.Duration
 	log         logr.Logger
 	busy        inflight.Set
-	// mounting are the jobs that format, check and mount, by mountJob.
+	// mounting are the jobs that format, check and mount, by mountJob, and those of groupJob.
 	mounting detach.Jobs
+	// grouped has the target paths whose fsGroup is applied.
+	grouped sync.Map
 }
 
 var _ csi.NodeServer = (*Server)(nil)
@@ -133,7 +140,7 @@ func New(o Options) (*Server, error) {
 	}
 	s := &Server{
 		nodeID: o.NodeID, registering: o.Registering,
-		topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes,
+		topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes, fsGroup: o.FSGroup,
 		initiator: o.Initiator, filesystems: o.Filesystems, loops: o.Loops, records: o.Records,
 		recorder: o.Recorder, formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now), now: o.Now,
 		timeout: o.Timeout, log: o.Log,

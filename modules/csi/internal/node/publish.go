@@ -110,7 +110,10 @@ func (s *Server) publishMount(ctx context.Context, r publishRequest) error {
 	if err := s.filesystems.MakeDir(r.targetPath); err != nil {
 		return err
 	}
-	return s.filesystems.Bind(ctx, r.stagingPath, r.targetPath, r.readOnly)
+	if err := s.filesystems.Bind(ctx, r.stagingPath, r.targetPath, r.readOnly); err != nil {
+		return err
+	}
+	return s.applyGroup(ctx, r)
 }
 
 // checkStageAlive proves that the staging path shows the volume's present

@@ -28,6 +28,8 @@ type use struct {
 	// fsType is empty when the request leaves it open.
 	fsType     filesystem.Type
 	mountFlags []string
+	// group is the pod's fsGroup, where kubelet leaves that to the driver.
+	group *int
 	// readOnly: no node writes.
 	readOnly bool
 	// singleWriter: one target path at most (SINGLE_NODE_SINGLE_WRITER).
@@ -180,8 +182,8 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (use, error) {
 		readOnly:     access.Mode == v1alpha1.ReadOnlyMany,
 		singleWriter: c.GetAccessMode().GetMode() == csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER,
 	}
-	if g := c.GetMount().GetVolumeMountGroup(); g != "" {
-		return use{}, invalidf("volume_mount_group %q: not supported (VOLUME_MOUNT_GROUP); kubelet applies fsGroup itself", g)
+	if u.group, err = parseGroup(c.GetMount().GetVolumeMountGroup()); err != nil {
+		return use{}, err
 	}
 	if len(publish) == 0 {
 		return use{}, invalidf("publish_context is missing")

@@ -49,7 +49,7 @@ func TestBadRequestsHaveNoEffect(t *testing.T) {
 		"stage: comma in NQN":                  stage(func(r *csi.NodeStageVolumeRequest) { r.PublishContext["nqn"] += ",x=y" }),
 		"stage: unknown parameter":             stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeContext = map[string]string{"traddr": "10.0.0.9"} }),
 		"stage: check of a truth that is none": stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeContext = map[string]string{"check-filesystem": "yes"} }),
-		"stage: a group that kubelet applies":  stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability.GetMount().VolumeMountGroup = "1000" }),
+		"stage: a group by name":               stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability.GetMount().VolumeMountGroup = "users" }),
 		"publish: no target":                   publish(func(r *csi.NodePublishVolumeRequest) { r.TargetPath = "" }),
 		"publish: no staging path":             publish(func(r *csi.NodePublishVolumeRequest) { r.StagingTargetPath = "" }),
 		"publish: target is staging":           publish(func(r *csi.NodePublishVolumeRequest) { r.TargetPath = r.StagingTargetPath }),

@@ -34,6 +34,9 @@ func (s *Server) unpublish(ctx context.Context, r pathRequest) error {
 			return err
 		}
 	}
+	if err := s.forgetGroup(ctx, r.path); err != nil {
+		return err
+	}
 	if err := s.filesystems.Unmount(ctx, r.path); err != nil {
 		return err
 	}

@@ -121,4 +121,4 @@
 - name: nfs-root-squash
   type: boolean
   backends: [zfs]
-  text: "`false` lets root of a pod be root of the dataset, as chown and fsGroup need; default `true`."
+  text: "`false` lets root of a pod be root of the dataset, so that chown works and fsGroup changes files; default `true`."
