@@ -24,8 +24,16 @@ const (
 	logPoll = 2 * time.Second
 )
 
+// startWriters starts one pod of each set at a time. Five at once keep an emulated node so busy
+// that mkfs misses kubelet's two minutes, and the released version then begins it again.
 func (w *world) startWriters(t *testing.T, sets ...set) {
-	together(t, slices.Concat(sets...), func(ctx context.Context, v *volume) error { return w.startWriter(ctx, v, v.from, 0) })
+	for i := range kinds {
+		var next set
+		for _, s := range sets {
+			next = append(next, s[i])
+		}
+		together(t, next, func(ctx context.Context, v *volume) error { return w.startWriter(ctx, v, v.from, 0) })
+	}
 }
 
 // startWriter starts the volume's pod, which must find all records up to acknowledged. It
