@@ -204,6 +204,29 @@ spec:
                 - Dynamic
                 - Imported
                 type: string
+              recordSize:
+                description: |-
+                  RecordSize of the dataset in bytes, a power of two from 512 to 16 MiB; absent leaves
+                  it to the pool.
+                enum:
+                - 512
+                - 1024
+                - 2048
+                - 4096
+                - 8192
+                - 16384
+                - 32768
+                - 65536
+                - 131072
+                - 262144
+                - 524288
+                - 1048576
+                - 2097152
+                - 4194304
+                - 8388608
+                - 16777216
+                format: int32
+                type: integer
               requestFingerprint:
                 description: RequestFingerprint tells a retry of the request from
                   another one.
@@ -337,6 +360,11 @@ spec:
             - message: volBlockSize is immutable
               rule: has(self.volBlockSize) == has(oldSelf.volBlockSize) && (!has(self.volBlockSize)
                 || self.volBlockSize == oldSelf.volBlockSize)
+            - message: recordSize is immutable
+              rule: has(self.recordSize) == has(oldSelf.recordSize) && (!has(self.recordSize)
+                || self.recordSize == oldSelf.recordSize)
+            - message: recordSize needs type filesystem
+              rule: self.type == 'filesystem' || !has(self.recordSize)
             - message: provenance is immutable
               rule: self.provenance == oldSelf.provenance
             - message: sourceSnapshot is immutable
