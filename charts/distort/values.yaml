@@ -3,9 +3,9 @@ images:
   manager: {repository: ghcr.io/distort-io/distort-manager, tag: v0.1.0, digest: ""}
   agent: {repository: ghcr.io/distort-io/distort-agent, tag: v0.1.0, digest: ""}
   csi: {repository: ghcr.io/distort-io/distort-csi, tag: v0.1.0, digest: ""}
-  provisioner: {repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v5.3.0, digest: ""}
+  provisioner: {repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.4.1, digest: ""}
   attacher: {repository: registry.k8s.io/sig-storage/csi-attacher, tag: v4.13.0, digest: ""}
-  resizer: {repository: registry.k8s.io/sig-storage/csi-resizer, tag: v1.14.0, digest: ""}
+  resizer: {repository: registry.k8s.io/sig-storage/csi-resizer, tag: v2.3.1, digest: ""}
   snapshotter: {repository: registry.k8s.io/sig-storage/csi-snapshotter, tag: v8.7.0, digest: ""}
   # An image with SPDK's nvmf_tgt, for spdk.mode external: SPDK publishes none.
   #   spdk: {repository: registry.example/spdk, tag: v26.05, digest: ""}
@@ -125,10 +125,10 @@ spdk:
 
 csiController:
   replicas: 1
-  # Let a VolumeAttributesClass change compression and rate limits. The sidecars must read
-  # them by the API of storage.k8s.io that the cluster has: csi-resizer from 2.0 and
-  # csi-provisioner from 6.0 on for Kubernetes 1.36 and later.
-  volumeAttributesClasses: false
+  # Let a VolumeAttributesClass change compression and rate limits: true, false or auto. It
+  # needs Kubernetes 1.34, csi-provisioner 6 and csi-resizer 2; auto goes by the sidecars' tags,
+  # and is false where a digest names them.
+  volumeAttributesClasses: auto
   priorityClassName: system-cluster-critical
   # external-provisioner, -attacher and -resizer ask the API server and the driver
   # at these rates; their own defaults cap a cluster at a few volumes a second.

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -8,33 +9,39 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 )
 
-// TestVolumeAttributesClassesAreOptional: the sidecars read them, and may, exactly when
-// it is asked for; older ones ask for an API that the cluster may lack.
-func TestVolumeAttributesClassesAreOptional(t *testing.T) {
-	for value, want := range map[string]bool{"false": false, "true": true} {
-		all := render(t, "--set", "csiController.volumeAttributesClasses="+value)
-		gates := map[string]string{}
+// TestVolumeAttributesClasses: the sidecars read them, and may, only where that works or was
+// asked for. A sidecar that watches an API which the cluster lacks never starts its work.
+func TestVolumeAttributesClasses(t *testing.T) {
+	const value, digest = "csiController.volumeAttributesClasses=", "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+	for _, c := range []struct {
+		kubernetes, set string
+		want            bool
+	}{
+		{"v1.34.0-gke.1", value + "auto", true},
+		{"v1.33.4", value + "auto", false},
+		{"v1.37.0", "images.resizer.tag=v1.14.0", false},
+		{"v1.37.0", "images.provisioner.digest=" + digest, false},
+		{"v1.37.0", value + "true,images.provisioner.digest=" + digest, true},
+		{"v1.37.0", value + "false", false},
+	} {
+		all := render(t, "--kube-version", c.kubernetes, "--set", c.set)
+		var gated []string
 		for _, w := range workloads(t, all) {
-			for _, c := range w.pod.Containers {
-				for _, arg := range c.Args {
-					if gate, found := strings.CutPrefix(arg, "--feature-gates="); found {
-						gates[c.Name] = gate
-					}
+			for _, container := range w.pod.Containers {
+				if strings.Contains(strings.Join(container.Args, " "), fmt.Sprintf("VolumeAttributesClass=%t", c.want)) {
+					gated = append(gated, container.Name)
 				}
 			}
-		}
-		on := "VolumeAttributesClass=true"
-		if strings.Contains(gates["csi-provisioner"], on) != want || strings.Contains(gates["csi-resizer"], on) != want {
-			t.Errorf("%s: feature gates are %v", value, gates)
-		}
-		if !want && gates["csi-resizer"] != "VolumeAttributesClass=false" {
-			t.Errorf("csi-resizer has it by default, and its gates are %q", gates["csi-resizer"])
 		}
 		may := slices.ContainsFunc(typed[rbacv1.ClusterRole](t, all, "ClusterRole"), func(r rbacv1.ClusterRole) bool {
 			return slices.ContainsFunc(r.Rules, func(rule rbacv1.PolicyRule) bool { return slices.Contains(rule.Resources, "volumeattributesclasses") })
 		})
-		if may != want {
-			t.Errorf("%s: some role may read VolumeAttributesClasses: %t", value, may)
+		if !slices.Equal(gated, []string{"csi-provisioner", "csi-resizer"}) || may != c.want {
+			t.Errorf("%+v: the gate is right in %v; a role may read them: %t", c, gated, may)
 		}
+	}
+	_, err := helm(t.Context(), "template", release, chartDir(), "--kube-version", "v1.33.4", "--set", value+"true")
+	if err == nil || !strings.Contains(err.Error(), "need Kubernetes 1.34") {
+		t.Errorf("asked for on Kubernetes 1.33: %v", err)
 	}
 }

@@ -163,3 +163,19 @@ volumeMounts:
 - --leader-election-renew-deadline={{ div (mul $lease 2) 3 }}s
 - --leader-election-retry-period={{ max 1 (div $lease 7) }}s
 {{- end -}}
+
+{{/* "true" or "false": whether the sidecars read VolumeAttributesClasses. One that watches an API
+     which the cluster lacks never starts its work. */}}
+{{- define "distort.attributesClasses" -}}
+{{- $asked := toString .Values.csiController.volumeAttributesClasses }}
+{{- $served := semverCompare ">=1.34-0" .Capabilities.KubeVersion.Version }}
+{{- $current := true }}
+{{- range $name, $tags := dict "provisioner" "^v([6-9]|[1-9][0-9])[.]" "resizer" "^v([2-9]|[1-9][0-9])[.]" }}
+{{- $image := get $.Values.images $name }}
+{{- $current = and $current (not $image.digest) (regexMatch $tags (toString $image.tag)) }}
+{{- end }}
+{{- if and (eq $asked "true") $current (not $served) }}
+{{- fail (printf "csiController.volumeAttributesClasses is true: these sidecars need Kubernetes 1.34 for it, and this is %s; set it to auto" .Capabilities.KubeVersion.Version) }}
+{{- end }}
+{{- or (eq $asked "true") (and (eq $asked "auto") $served $current) }}
+{{- end -}}

@@ -66,7 +66,7 @@ spec:
             - --csi-address=/csi/private/csi.sock
             - --http-endpoint=:8082
             {{- include "distort.sidecarElection" . | nindent 12 }}
-            - --feature-gates=Topology=true{{ if .Values.csiController.volumeAttributesClasses }},VolumeAttributesClass=true{{ end }}
+            - --feature-gates=Topology=true,VolumeAttributesClass={{ include "distort.attributesClasses" . }}
             - --extra-create-metadata
             - --timeout={{ .Values.csiController.timeout }}
             - --worker-threads={{ .Values.csiController.workerThreads }}
@@ -107,7 +107,7 @@ spec:
             - --workers={{ .Values.csiController.workerThreads }}
             - --kube-api-qps={{ .Values.csiController.kubeAPIQPS }}
             - --kube-api-burst={{ .Values.csiController.kubeAPIBurst }}
-            - --feature-gates=VolumeAttributesClass={{ .Values.csiController.volumeAttributesClasses }}
+            - --feature-gates=VolumeAttributesClass={{ include "distort.attributesClasses" . }}
             # The driver expands volumes in use; no pods need be watched.
             - --handle-volume-inuse-error=false
           {{- include "distort.sidecar" (dict "root" . "port" "resizer" "number" 8084) | nindent 10 }}

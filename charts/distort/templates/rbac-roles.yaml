@@ -186,17 +186,17 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims/status]
     verbs: [patch]
-  {{- if .Values.csiController.volumeAttributesClasses }}
+  {{- if eq (include "distort.attributesClasses" .) "true" }}
   # csi-provisioner and csi-resizer
   - apiGroups: [storage.k8s.io]
     resources: [volumeattributesclasses]
     verbs: [get, list, watch]
   {{- end }}
   {{- if .Values.snapshots.enabled }}
-  # csi-provisioner, for volumes that are made of snapshots
+  # csi-provisioner keeps a finalizer on a snapshot while it is being restored.
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots]
-    verbs: [get]
+    verbs: [get, list, watch, update]
   # csi-snapshotter, and csi-provisioner where it reads them
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotcontents]

@@ -46,7 +46,7 @@ func (l *Lab) serveSnapshots(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	artifact := rec.state.Artifacts[prepare.StepAttacher]
+	artifact := rec.state.Artifacts[prepare.StepSidecars]
 	files, err := filepath.Glob(filepath.Join(artifact, "*.yaml"))
 	if err != nil {
 		return err

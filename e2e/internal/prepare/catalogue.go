@@ -13,7 +13,7 @@ const (
 	StepKubernetes  = "kubernetes"
 	StepEnvtest     = "envtest"
 	StepContainerd  = "containerd"
-	StepAttacher    = "attacher"
+	StepSidecars    = "sidecars"
 	StepHelm        = "helm"
 	StepKernel      = "kernel"
 	StepInitrd      = "initrd"
@@ -38,7 +38,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		return nil, err
 	}
 	return append(steps,
-		envtestStep(), attacher.step(), provisioner.step(), helm3.asStep(),
+		envtestStep(), sidecars.step(), helm3.asStep(),
 		packagesStep(StepPackages, "host packages", hostPackages), unpackedStep(StepContainerd, "containerd", containerdPrograms...),
 		kernelStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
 		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),

@@ -49,11 +49,8 @@ var (
 	// server to serve consistent reads and watch lists from its cache.
 	etcd = component{module: StepEtcd, summary: "etcd", pattern: "."}
 
-	// The provisioner does not compile with the workspace's version of client-go.
-	provisioner = component{module: "provisioner", summary: "CSI provisioner and resizer", pattern: "tool"}
-
-	attacher = component{
-		module: StepAttacher, summary: "CSI attacher and snapshotter, snapshot-controller", pattern: "tool",
+	sidecars = component{
+		module: StepSidecars, summary: "CSI sidecars and snapshot-controller", pattern: "tool",
 		files: []moduleFile{
 			{snapshotClient, "config/crd/snapshot.storage.k8s.io_volumesnapshotclasses.yaml"},
 			{snapshotClient, "config/crd/snapshot.storage.k8s.io_volumesnapshotcontents.yaml"},

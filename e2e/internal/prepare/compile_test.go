@@ -25,7 +25,7 @@ func TestComponentsShareClientGoWithTheWorkspace(t *testing.T) {
 	if workspace["k8s.io/api"] == "" {
 		t.Fatalf("client-go does not import k8s.io/api: %v", workspace)
 	}
-	for _, c := range []component{attacher, etcd, compiledKubernetes()} {
+	for _, c := range []component{sidecars, etcd, compiledKubernetes()} {
 		path := filepath.Join("e2e", "components", c.module, "go.mod")
 		text, err := os.ReadFile(filepath.Join(root, path))
 		if err != nil {

@@ -18,9 +18,9 @@ const (
 	registry         = "distort.local"
 	PauseImage       = registry + "/pause:lab"
 	WorkloadImage    = registry + "/workload:lab"
-	ProvisionerImage = registry + "/csi-provisioner:v5.3.0"
+	ProvisionerImage = registry + "/csi-provisioner:v6.4.1"
 	AttacherImage    = registry + "/csi-attacher:v4.13.0"
-	ResizerImage     = registry + "/csi-resizer:v1.14.0"
+	ResizerImage     = registry + "/csi-resizer:v2.3.1"
 	SnapshotterImage = registry + "/csi-snapshotter:v8.7.0"
 )
 
@@ -30,13 +30,13 @@ const ImageSuffix = ".oci.tar"
 // baseStep makes the images that are not the product's.
 func baseStep() Step {
 	return Step{
-		Name: StepBaseImages, Summary: "images of sidecars, pause and workloads", Needs: []string{"guest-tree", StepAttacher, provisioner.module}, Lane: LaneCompile, Keep: 3,
+		Name: StepBaseImages, Summary: "images of sidecars, pause and workloads", Needs: []string{"guest-tree", StepSidecars}, Lane: LaneCompile, Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
 			key := cache.NewKey("base-images 3")
 			for _, dir := range []string{"cmd/pause", "cmd/fenceio", "internal/fenceio"} {
 				key.Tree(filepath.Join(w.Repo, "e2e", dir), "*.go")
 			}
-			if err := w.AddArtifacts(key, "guest-tree", StepAttacher, provisioner.module); err != nil {
+			if err := w.AddArtifacts(key, "guest-tree", StepSidecars); err != nil {
 				return "", err
 			}
 			return key.Sum()
@@ -58,13 +58,11 @@ func buildBaseImages(ctx context.Context, w *Workshop, dir string) error {
 		return err
 	}
 	images := []oci.Image{workload, programImage(PauseImage, own, "")}
-	for reference, step := range map[string]string{
-		ProvisionerImage: provisioner.module, ResizerImage: provisioner.module, AttacherImage: StepAttacher, SnapshotterImage: StepAttacher,
-	} {
-		programs, err := w.Artifact(step)
-		if err != nil {
-			return err
-		}
+	programs, err := w.Artifact(StepSidecars)
+	if err != nil {
+		return err
+	}
+	for _, reference := range []string{ProvisionerImage, ResizerImage, AttacherImage, SnapshotterImage} {
 		images = append(images, programImage(reference, programs, "65532:65532"))
 	}
 	for _, image := range images {

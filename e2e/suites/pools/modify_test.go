@@ -1,22 +1,30 @@
 package pools
 
 import (
+	"context"
+	"fmt"
 	"testing"
+	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/driver"
+	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/zpool"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// The lab's csi-resizer does not know the API by which this Kubernetes serves
-// VolumeAttributesClasses, so the driver is asked as a later one does.
+// The driver is asked for several values directly, and then through Kubernetes.
 func recompressed(t *testing.T, w *world) {
 	ctx := t.Context()
 	was := w.write(t, source)
@@ -53,5 +61,32 @@ func recompressed(t *testing.T, w *world) {
 	if err := modify(map[string]string{"blocksize": "4096"}); status.Code(err) != codes.InvalidArgument {
 		t.Errorf("a block size that is to change: %v", err)
 	}
+	byAttributesClass(t, w, volume.Status.DatasetPath)
 	w.mustHave(t, source, first, was)
+}
+
+func byAttributesClass(t *testing.T, w *world, dataset string) {
+	ctx := t.Context()
+	attributes := &storagev1.VolumeAttributesClass{
+		ObjectMeta: metav1.ObjectMeta{Name: "e2e-pools"}, DriverName: v1alpha1.DriverName, Parameters: map[string]string{"compression": "zstd-7"},
+	}
+	err := w.Client().Create(ctx, attributes)
+	if meta.IsNoMatchError(err) {
+		t.Log("this Kubernetes has no VolumeAttributesClasses")
+		return
+	}
+	suite.Must(t, err)
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: source}}
+	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"volumeAttributesClassName":"e2e-pools"}}`))))
+	suite.Must(t, flow.Eventually(ctx, "the claim has its attributes class", 3*time.Minute, func(ctx context.Context) (string, error) {
+		if err := w.Client().Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil || claim.Status.CurrentVolumeAttributesClassName != nil {
+			return "", err
+		}
+		return fmt.Sprintf("status %+v", claim.Status.ModifyVolumeStatus), nil
+	}))
+	if got, err := zpool.Property(ctx, w.storage, "compression", dataset); err != nil || got != "zstd-7" {
+		t.Errorf("ZFS says %q, %v; want zstd-7", got, err)
+	}
+	// It goes with the last volume that has it.
+	suite.Must(t, w.Client().Delete(ctx, attributes))
 }
