@@ -184,3 +184,15 @@ func TestStorageClasses(t *testing.T) {
 		t.Errorf("StorageClass is rendered as %+v", c)
 	}
 }
+
+// Without the flag every domain is requisite, and a full one sends the volume to another.
+func TestAVolumeIsCreatedOnlyWhereItsPodIs(t *testing.T) {
+	for _, w := range workloads(t, render(t)) {
+		for _, c := range w.pod.Containers {
+			if c.Name == "csi-provisioner" && slices.Contains(c.Args, "--strict-topology") {
+				return
+			}
+		}
+	}
+	t.Error("csi-provisioner lacks --strict-topology")
+}

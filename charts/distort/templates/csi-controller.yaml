@@ -67,6 +67,8 @@ spec:
             - --http-endpoint=:8082
             {{- include "distort.sidecarElection" . | nindent 12 }}
             - --feature-gates=Topology=true,VolumeAttributesClass={{ include "distort.attributesClasses" . }}
+            # A volume that binds late goes to its pod's network domain or nowhere.
+            - --strict-topology
             - --extra-create-metadata
             - --timeout={{ .Values.csiController.timeout }}
             - --worker-threads={{ .Values.csiController.workerThreads }}
