@@ -216,8 +216,14 @@ networkPolicy:
   apiServerPorts: []
 
 # Refuse `helm uninstall` while the release's namespace has volumes or claims on
-# drives, which nobody could delete any more afterwards.
+# drives, which nobody could delete any more afterwards. Output of `helm template` has no guard.
 uninstallGuard: true
+
+platform:
+  # Let the pods use OpenShift's SecurityContextConstraints privileged and nonroot-v2.
+  openShift: false
+  # Add the ResourceQuota without which GKE refuses pods of the system's priority classes.
+  criticalPodsQuota: false
 
 # StorageClasses to make. `parameters` are documented in modules/csi/README.md.
 storageClasses:

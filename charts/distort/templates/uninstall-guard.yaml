@@ -5,15 +5,23 @@ ConfigMap, which the policies refuse as long as there is a volume or a claim on 
 drive. Nothing has been deleted then, and the release is still deployed: Helm
 deletes what is in a hook's place before it records that it began. (A hook that
 cannot be created would leave a release that can be neither used nor upgraded.)
+
+Output that is rendered without a cluster, for kustomize or Argo CD, has no guard: nothing
+would run the hook in time. Data does not depend on it; finalizers keep that.
 */ -}}
+{{- $guard := and .Values.uninstallGuard (not (empty (lookup "v1" "Namespace" "" "kube-system"))) }}
 {{- $labels := include "distort.labels" (dict "root" . "component" "uninstall-guard") }}
-{{- range $hook := .Values.uninstallGuard | ternary (list false true) (list false) }}
+{{- range $hook := $guard | ternary (list false true) (list false) }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: distort-uninstall-guard
+  {{- /* Helm fills in the hook's namespace. A post-renderer that is built on kustomize, as
+         Flux's is, refuses two manifests that name the same object. */}}
+  {{- if not $hook }}
   namespace: {{ $.Release.Namespace }}
+  {{- end }}
   labels:
     {{- $labels | nindent 4 }}
   {{- if $hook }}
@@ -22,7 +30,7 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
   {{- end }}
 {{- end }}
-{{- if .Values.uninstallGuard }}
+{{- if $guard }}
 {{- range $resource, $kind := dict "partitions" "NVMePartition" "volumes" "Volume" "claims" "NVMeDeviceClaim" }}
 {{- $namespaced := ne $kind "Volume" }}
 ---

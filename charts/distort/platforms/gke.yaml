@@ -1,0 +1,4 @@
+# For Standard clusters with Ubuntu nodes. Autopilot admits no privileged pods.
+platform:
+  criticalPodsQuota: true
+# These values are rendered in a test, and have not been run on the platform.

@@ -1,0 +1,3 @@
+platform:
+  openShift: true
+# These values are rendered in a test, and have not been run on the platform.

@@ -1,0 +1,11 @@
+# No container may load modules. List them in machine.kernel.modules: nvme_tcp and nvme_rdma
+# where pods run; nvmet, nvmet_tcp, nvmet_rdma and loop on storage nodes.
+agent:
+  loadModules: false
+  # /etc is read-only.
+  udevRulesDir: ""
+csiNode:
+  loadModules: false
+  # There is no systemd to write it.
+  shutdownMarker: ""
+# These values are rendered in a test, and have not been run on the platform.
