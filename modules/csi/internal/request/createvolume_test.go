@@ -7,6 +7,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -65,7 +66,7 @@ func TestParseCreateVolumeFillsInDefaults(t *testing.T) {
 		Backend: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition, Transport: v1alpha1.TransportRDMA,
 		Access: request.Access{Type: v1alpha1.AccessMount, Mode: v1alpha1.ReadWriteOnce, Filesystem: v1alpha1.Ext4},
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(want)); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -101,7 +102,7 @@ func TestParseCreateVolumeReadsEverything(t *testing.T) {
 		Topology: &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{"a", "b"}, Preferred: []v1alpha1.DomainName{"b"}},
 		Context:  volumecontext.Context{Connection: initiator.Params{QueueSize: ptr(64)}, MkfsOptions: "-m reflink=0"},
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.IgnoreUnexported(want)); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/parameter"
@@ -49,7 +50,7 @@ func TestClassesOfOtherDriversMeanWhatTheySay(t *testing.T) {
 		},
 		{class{"transport": "nfs", "fsType": "nfs"}, class{"target-backend": "zfs", "transport": "nfs"}},
 	} {
-		if diff := cmp.Diff(parsed(t, c.canonical), parsed(t, c.typed)); diff != "" {
+		if diff := cmp.Diff(parsed(t, c.canonical), parsed(t, c.typed), cmpopts.IgnoreUnexported(request.CreateVolume{})); diff != "" {
 			t.Errorf("%q: %s", c.typed, diff)
 		}
 	}
@@ -110,7 +111,7 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 				key, value = respell(r, key, value)
 				typed[key] = value
 			}
-			if diff := cmp.Diff(want, parsed(t, typed)); diff != "" {
+			if diff := cmp.Diff(want, parsed(t, typed), cmpopts.IgnoreUnexported(want)); diff != "" {
 				t.Fatalf("%q: %s", typed, diff)
 			}
 		}
