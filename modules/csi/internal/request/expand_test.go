@@ -34,7 +34,7 @@ func TestParseExpand(t *testing.T) {
 		"contradicting":         {asked(9<<20, 8<<20), request.Expand{}, request.ErrInvalid, "above limit_bytes"},
 		"nothing between":       {asked(5<<20, 6<<20), request.Expand{}, request.ErrOutOfRange, "no multiple"},
 		"too much":              {asked(1<<63-1, 0), request.Expand{}, request.ErrOutOfRange, "64 bits"},
-		"a use for nobody":      {func(r *expand) { r.VolumeCapability = block(readers) }, request.Expand{}, request.ErrInvalid, "raw device"},
+		"a use for nobody":      {func(r *expand) { r.VolumeCapability = block(csi.VolumeCapability_AccessMode_UNKNOWN) }, request.Expand{}, request.ErrInvalid, "not served"},
 		"no volume":             {func(r *expand) { r.VolumeId = "" }, request.Expand{}, request.ErrInvalid, "volume_id is missing"},
 		"no volume of ours":     {func(r *expand) { r.VolumeId = "x" }, request.Expand{}, request.ErrNoVolume, ""},
 		"nonsense of no volume": {func(r *expand) { r.VolumeId, r.CapacityRange = "x", nil }, request.Expand{}, request.ErrInvalid, "capacity_range"},
