@@ -9,6 +9,8 @@ import (
 	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // components are the service accounts, without their common prefix.
@@ -152,6 +154,8 @@ func TestRights(t *testing.T) {
 		{"csi-controller", "get", "", "namespaces", "", "default", false},
 		{"csi-controller", "get", "apiextensions.k8s.io", "customresourcedefinitions", "", "nvmevolumeattachments." + ours, true},
 		{"csi-controller", "update", "coordination.k8s.io", "leases", namespace, "distort-agent-a", false},
+		{"csi-controller", "patch", "", "configmaps", namespace, v1alpha1.ClassChecksConfigMap, true},
+		{"csi-controller", "patch", "", "configmaps", namespace, "kube-root-ca.crt", false},
 		{"csi-controller", "list", "", "pods", "", "", false},
 		{"csi-node", "get", ours, "nvmevolumeattachments", namespace, "", true},
 		{"csi-node", "get", "", "nodes", "", "", true},

@@ -221,6 +221,11 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmepartitions, nvmevolumeattachments]
     verbs: [get, list, watch, create, delete, patch]
+  # What it makes of each StorageClass.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [distort-storage-classes]
+    verbs: [patch]
   {{- if .Values.csiController.storageCapacity.publish }}
   # csi-provisioner: capacities, and the way from its pod to the Deployment that
   # owns them

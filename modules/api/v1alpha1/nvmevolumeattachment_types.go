@@ -36,7 +36,17 @@ const (
 	NodeFeaturesAnnotation = "storage.distort.io/features"
 	// FeatureUniqueNQNs: the plugin connects by the NQNs in an attachment's status.
 	FeatureUniqueNQNs = "unique-nqns"
+	// FeatureModules: the list also names each InitiatorModule that the node's kernel has.
+	FeatureModules = "modules"
 )
+
+// InitiatorModule is the kernel module that a node needs to use volumes over the transport.
+func (t Transport) InitiatorModule() string {
+	if t == TransportNFS {
+		return "nfsv4"
+	}
+	return "nvme-" + string(t)
+}
 
 // NVMeVolumeAttachmentSpec is written by distort-csi and never changes.
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the spec of an attachment is immutable"

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -13,12 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/classcheck"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
 // newController makes the service and starts its informers.
-func (p *parts) newController(ctx context.Context, o Options, config *rest.Config) (*controller.Server, error) {
+func (p *parts) newController(ctx context.Context, o Options, config *rest.Config, log logr.Logger) (*controller.Server, error) {
 	scheme, err := newScheme()
 	if err != nil {
 		return nil, err
@@ -35,9 +37,10 @@ func (p *parts) newController(ctx context.Context, o Options, config *rest.Confi
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
+	defaults := request.Defaults{Backend: v1alpha1.TargetBackend(o.DefaultBackend), SPDKCoreMask: o.SPDKCoreMask, TopologyKey: o.TopologyKey}
 	server, err := controller.New(ctx, controller.Options{
 		Namespace:     o.Namespace,
-		Defaults:      request.Defaults{Backend: v1alpha1.TargetBackend(o.DefaultBackend), SPDKCoreMask: o.SPDKCoreMask, TopologyKey: o.TopologyKey},
+		Defaults:      defaults,
 		DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain),
 		Cache:         informers, Client: reader, Live: live,
 	})
@@ -52,8 +55,12 @@ func (p *parts) newController(ctx context.Context, o Options, config *rest.Confi
 		return nil
 	})
 	p.group.Go(func() error {
-		synced.Store(informers.WaitForCacheSync(ctx))
-		return nil
+		if !informers.WaitForCacheSync(ctx) {
+			return nil
+		}
+		// Serving does not wait for StorageClasses.
+		synced.Store(true)
+		return classcheck.Publisher{Client: reader, Namespace: o.Namespace, Defaults: defaults}.Run(logr.NewContext(ctx, log), informers)
 	})
 	return server, nil
 }

@@ -94,6 +94,7 @@ func newHost(t *testing.T) *host {
 		Loops:       &looptest.Host{},
 		Records:     staging.New(t.TempDir()),
 		Commands:    h.commands,
+		HasModule:   func(context.Context, string) bool { return true },
 	}
 	return h
 }

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"context"
 	"path/filepath"
 
 	"github.com/go-logr/logr"
@@ -21,6 +22,8 @@ type Host struct {
 	Records     node.Records
 	// Commands loads kernel modules.
 	Commands command.Runner
+	// HasModule tells whether the kernel has or can load a module.
+	HasModule func(ctx context.Context, module string) bool
 }
 
 // LinuxHost is this machine.
@@ -34,5 +37,6 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Loops:       loop.Linux{Sys: "/sys", Dev: "/dev"},
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
 		Commands:    command.Exec{},
+		HasModule:   hasModule,
 	}
 }

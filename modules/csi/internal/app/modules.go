@@ -2,10 +2,14 @@ package app
 
 import (
 	"context"
+	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/command"
 )
 
@@ -27,4 +31,26 @@ func loadModules(ctx context.Context, runner command.Runner, log logr.Logger) {
 			log.Error(err, "kernel module is not loaded", "module", module)
 		}
 	}
+}
+
+// moduleFeatures tell `kubectl distort preflight` which transports this node can use.
+func moduleFeatures(ctx context.Context, host Host) []string {
+	found := []string{v1alpha1.FeatureModules}
+	for _, t := range []v1alpha1.Transport{v1alpha1.TransportTCP, v1alpha1.TransportRDMA, v1alpha1.TransportNFS} {
+		if host.HasModule(ctx, t.InitiatorModule()) {
+			found = append(found, t.InitiatorModule())
+		}
+	}
+	return found
+}
+
+// hasModule tells whether a module is loaded, built in, or there for the kernel to load.
+func hasModule(ctx context.Context, module string) bool {
+	if _, err := os.Stat(filepath.Join("/sys/module", strings.ReplaceAll(module, "-", "_"))); err == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, moduleTimeout)
+	defer cancel()
+	_, err := command.Exec{}.Run(ctx, "modprobe", "--dry-run", "--", module)
+	return err == nil
 }

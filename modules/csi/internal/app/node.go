@@ -49,7 +49,7 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 	if err != nil {
 		return nil, err
 	}
-	announcer := features.NewAnnouncer(c, o.NodeID)
+	announcer := features.NewAnnouncer(c, o.NodeID, moduleFeatures(ctx, host)...)
 	p.group.Go(func() error {
 		announcer.Run(logr.NewContext(ctx, log))
 		return nil

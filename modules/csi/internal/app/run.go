@@ -87,7 +87,7 @@ type parts struct {
 func (p *parts) assemble(ctx context.Context, o Options, config *rest.Config, host Host, log logr.Logger) error {
 	var err error
 	if o.Mode.controller() {
-		if p.controller, err = p.newController(ctx, o, config); err != nil {
+		if p.controller, err = p.newController(ctx, o, config, log); err != nil {
 			return fmt.Errorf("controller service: %w", err)
 		}
 	}

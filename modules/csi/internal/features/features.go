@@ -27,12 +27,13 @@ func Has(node *storagev1.CSINode, feature string) bool {
 type Announcer struct {
 	client client.Client
 	nodeID string
+	more   []string
 	due    chan struct{}
 }
 
-// NewAnnouncer returns the Announcer of a node.
-func NewAnnouncer(c client.Client, nodeID string) *Announcer {
-	return &Announcer{client: c, nodeID: nodeID, due: make(chan struct{}, 1)}
+// NewAnnouncer returns the Announcer of a node; more are the features that depend on its host.
+func NewAnnouncer(c client.Client, nodeID string, more ...string) *Announcer {
+	return &Announcer{client: c, nodeID: nodeID, more: more, due: make(chan struct{}, 1)}
 }
 
 // Announce asks Run to write. It is due whenever kubelet registers the plugin, because the
@@ -52,8 +53,9 @@ const (
 
 // Run writes until it succeeds, each time that it is asked, until ctx ends.
 func (a *Announcer) Run(ctx context.Context) {
+	all := strings.Join(append([]string{v1alpha1.FeatureUniqueNQNs}, a.more...), ",")
 	patch := client.RawPatch(types.MergePatchType,
-		fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.NodeFeaturesAnnotation, v1alpha1.FeatureUniqueNQNs))
+		fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.NodeFeaturesAnnotation, all))
 	var again <-chan time.Time
 	for pause := firstPause; ; {
 		select {

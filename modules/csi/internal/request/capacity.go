@@ -2,18 +2,12 @@ package request
 
 import (
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// sidecarPrefix starts the StorageClass parameters that are meant for sidecars.
-// external-provisioner keeps them from CreateVolume, but not from GetCapacity.
-const sidecarPrefix = "csi.storage.k8s.io/"
 
 // Capacity is a valid GetCapacityRequest: the volumes whose room is asked for.
 type Capacity struct {
@@ -31,11 +25,7 @@ type Capacity struct {
 // ParseCapacity validates the request by the rules of CreateVolume; its errors
 // are ErrInvalid, and also ErrBadClass if the parameters are at fault.
 func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
-	own := maps.Clone(r.GetParameters())
-	maps.DeleteFunc(own, func(key, _ string) bool {
-		return strings.HasPrefix(key, sidecarPrefix) && key != ParameterFilesystem
-	})
-	p, err := parseParameters(own, d)
+	p, err := parseClass(r.GetParameters(), d)
 	if err != nil {
 		return Capacity{}, fmt.Errorf("%w: %w", ErrBadClass, err)
 	}
