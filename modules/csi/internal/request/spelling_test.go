@@ -101,7 +101,7 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 			"rw-ios-per-sec": "2000", "rw-mbytes-per-sec": "10", "r-mbytes-per-sec": "5", "w-mbytes-per-sec": "6",
 		},
 		{"pool": "Tank", "type": "block", "transport": "rdma", "blocksize": "8192", "compression": "off", "encryption-secret": "key"},
-		{"type": "filesystem", "transport": "nfs", "nfs-export-cidrs": "fd00::/64", "nfs-access-mode": "ro", "nfs-root-squash": "false"},
+		{"type": "filesystem", "transport": "nfs", "nfs-export-cidrs": "fd00::/64", "recordsize": "16384", "nfs-access-mode": "ro", "nfs-root-squash": "false"},
 	} {
 		want := parsed(t, c)
 		for range 50 {

@@ -77,7 +77,7 @@ func (s *Snapshot) podOf(o Owner) *corev1.Pod {
 		if p.Labels[ComponentLabel] != string(o.Component) || o.Node != "" && p.Spec.NodeName != o.Node || o.Node == "" && o.perNode() {
 			continue
 		}
-		if found == nil || podReady(p) && !podReady(found) {
+		if found == nil || PodReady(p) && !PodReady(found) {
 			found = p
 		}
 	}
@@ -96,10 +96,10 @@ func (s *Snapshot) notRunning(o Owner) *Evidence {
 		return &Evidence{Object: "Node " + o.Node, Reason: "NotRunning", Message: fmt.Sprintf("no pod of the %s runs there", o.Component)}
 	case pod == nil:
 		return &Evidence{Object: "Namespace " + s.Namespace, Reason: "NotRunning", Message: fmt.Sprintf("no pod of the %s runs there", o.Component)}
-	case podReady(pod):
+	case PodReady(pod):
 		return nil
 	}
-	reason, message := podProblem(pod)
+	reason, message := PodProblem(pod)
 	e := &Evidence{Object: name(KindPod, pod.Namespace, pod.Name), Condition: "Ready=False", Reason: reason, Message: message}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodReady {
@@ -109,7 +109,8 @@ func (s *Snapshot) notRunning(o Owner) *Evidence {
 	return e
 }
 
-func podReady(pod *corev1.Pod) bool {
+// PodReady tells whether the pod has that condition.
+func PodReady(pod *corev1.Pod) bool {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodReady {
 			return c.Status == corev1.ConditionTrue
@@ -118,8 +119,8 @@ func podReady(pod *corev1.Pod) bool {
 	return false
 }
 
-// podProblem says why a pod is not ready.
-func podProblem(pod *corev1.Pod) (reason, message string) {
+// PodProblem says why a pod is not ready.
+func PodProblem(pod *corev1.Pod) (reason, message string) {
 	for _, c := range pod.Status.ContainerStatuses {
 		if w := c.State.Waiting; w != nil {
 			return w.Reason, fmt.Sprintf("container %s waits: %s", c.Name, cmp.Or(w.Message, w.Reason))

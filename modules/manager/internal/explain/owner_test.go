@@ -13,7 +13,7 @@ func TestAWaitingContainerSaysWhy(t *testing.T) {
 	} {
 		pod := &corev1.Pod{}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "agent", State: corev1.ContainerState{Waiting: waiting}}}
-		if _, got := podProblem(pod); got != want {
+		if _, got := PodProblem(pod); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -74,6 +74,11 @@ func judgePending(s *Snapshot) Finding {
 		return broken(Owner{Component: User}, "the claim names no StorageClass and the cluster has no default one", claimEvidence(c, "NoStorageClass"))
 	case s.Class == nil && !s.unreadable(KindClass):
 		return broken(Owner{Component: User}, fmt.Sprintf("StorageClass %s does not exist", class), claimEvidence(c, "StorageClassNotFound"))
+	case s.ClassError != "":
+		f := broken(Owner{Component: User}, fmt.Sprintf("StorageClass %s: %s", class, s.ClassError),
+			Evidence{Object: name(KindClass, "", class), Reason: "InvalidArgument", Message: s.ClassError, Since: at(c.CreationTimestamp.Time)})
+		f.Next = "kubectl distort preflight"
+		return f
 	case s.Class != nil && lateBinding(s.Class) && c.Annotations[selectedNode] == "":
 		return judgeUnscheduled(s)
 	}

@@ -23,6 +23,8 @@ type Snapshot struct {
 	Claim  *corev1.PersistentVolumeClaim
 	Class  *storagev1.StorageClass
 	Volume *corev1.PersistentVolume
+	// ClassError is why the CSI controller refuses the class of a pending claim.
+	ClassError string
 
 	Partition *v1alpha1.NVMePartition
 	Device    *v1alpha1.NVMeDevice

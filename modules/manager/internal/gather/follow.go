@@ -24,6 +24,7 @@ import (
 func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 	if claim := v.s.Claim; claim != nil {
 		v.s.Class = v.class(ctx)
+		v.s.ClassError = v.classError(ctx)
 		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: claim.Spec.VolumeName}, &corev1.PersistentVolume{})
 		if v.err == nil && !v.ours() {
 			return explain.Snapshot{}, fmt.Errorf("PersistentVolumeClaim %s/%s: %w", claim.Namespace, claim.Name, ErrNotOurs)

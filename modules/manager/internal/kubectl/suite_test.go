@@ -54,7 +54,7 @@ func prepare(env *envtest.Environment, config *rest.Config) (err error) {
 	if server.viewer, err = user(env, "viewer", []rbacv1.PolicyRule{
 		{APIGroups: []string{v1alpha1.GroupVersion.Group, "storage.k8s.io", "coordination.k8s.io", "policy"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}},
 		{APIGroups: []string{""}, Verbs: []string{"get", "list"}, Resources: []string{
-			"persistentvolumeclaims", "persistentvolumes", "pods", "pods/log", "nodes", "events",
+			"persistentvolumeclaims", "persistentvolumes", "pods", "pods/log", "nodes", "events", "configmaps",
 		}},
 	}); err != nil {
 		return err

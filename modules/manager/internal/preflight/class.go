@@ -1,0 +1,77 @@
+package preflight
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	storagev1 "k8s.io/api/storage/v1"
+
+	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
+	check, found := c.ClassChecks[class.Name]
+	switch {
+	case !found:
+		s.add(Warning, "parameters", "the CSI controller has not checked it", "run this again when the controller is ready and as new as this plugin")
+		return
+	case check.ParameterError != "":
+		s.add(Failed, "parameters", check.ParameterError, "parameters cannot be edited: delete the class and create it again, which leaves its volumes alone")
+		return
+	}
+	backend := string(check.Backend)
+	if check.Kind == v1alpha1.KindVolume {
+		backend = "zfs"
+	}
+	what := fmt.Sprintf("%s over %s", backend, check.Transport)
+	s.pass("parameters", what)
+	if check.MountOptionError != "" {
+		s.add(Failed, "mount options", check.MountOptionError, "kubectl edit storageclass "+class.Name)
+	}
+	if !slices.ContainsFunc(c.Targets, func(t v1alpha1.RDMAStorageNode) bool { return c.serves(&t, check) }) {
+		s.add(Warning, "storage", "no storage node serves "+what, "delete the class if it is not needed; else "+needs(check))
+		return
+	}
+	var lacking []string
+	for i := range c.CSINodes {
+		if n := c.registered(c.CSINodes[i].Name); n != nil && lacksModule(n, check.Transport) {
+			lacking = append(lacking, n.Name)
+		}
+	}
+	if len(lacking) > 0 {
+		s.add(Warning, "modules", fmt.Sprintf("its volumes need %s, which is missing on %s", check.Transport.InitiatorModule(), strings.Join(lacking, ", ")), installModules)
+	}
+}
+
+func (c *Cluster) serves(target *v1alpha1.RDMAStorageNode, check v1alpha1.ClassCheck) bool {
+	owner := named(c.Owners, target.Name)
+	if !slices.Contains(eligibility.Transports(target, owner), check.Transport) {
+		return false
+	}
+	if check.Kind == v1alpha1.KindVolume {
+		return owner != nil && len(owner.Spec.AuthoritativePoolGUIDs) > 0
+	}
+	return slices.Contains(eligibility.Backends(target), check.Backend)
+}
+
+// needs says what a storage node must have for the class.
+func needs(check v1alpha1.ClassCheck) string {
+	var all []string
+	if check.Kind == v1alpha1.KindVolume {
+		all = append(all, "declare a pool in a StorageNode")
+	}
+	if check.Backend == v1alpha1.BackendSPDK {
+		all = append(all, "set the chart's spdk.mode")
+	}
+	switch check.Transport {
+	case v1alpha1.TransportNFS:
+		all = append(all, "run nfsd and set the chart's agent.nfs")
+	case v1alpha1.TransportRDMA:
+		all = append(all, "give a storage node an active RDMA port with an address")
+	default:
+	}
+	return cmp.Or(strings.Join(all, ", and "), "check the addresses of the storage nodes")
+}
