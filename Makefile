@@ -53,6 +53,10 @@ images: ## Build the images and print their Helm values (REGISTRY=host/path push
 e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some of them; KUBERNETES=1.31: on that version)
 	$(BIN)/lab e2e $(if $(SUITES),--suites=$(SUITES))
 
+.PHONY: e2e-upstream
+e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|spdk|zfs|nfs, FOCUS=regexp, FRESH=1)
+	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$$FOCUS" $(if $(FRESH),--fresh)
+
 .PHONY: lab-up lab-down lab-status
 lab-up: preflight $(BIN)/lab ## Start the lab with DISTORT installed and leave it running; bin/ gets lab, kubectl and helm (STORAGE_NODES=2)
 	$(BIN)/lab up $(if $(STORAGE_NODES),--storage-nodes=$(STORAGE_NODES))

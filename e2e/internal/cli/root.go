@@ -46,6 +46,6 @@ func newRoot() *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(newPrepare(), newUp(), newDown(), newStatus(), newExplain(), newShell(), newLogs(), newKubeconfig(), newRelay(), newCollector(),
-		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newSuiteOf())
+		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newUpstream(), newSuiteOf())
 	return root
 }

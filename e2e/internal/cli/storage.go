@@ -29,24 +29,24 @@ func newClaim() *cobra.Command {
 		Use:   "claim",
 		Short: "Claim the NVMe drives of all storage nodes",
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return changeRunningLab(cmd, func(ctx context.Context, out io.Writer, l *lab.Lab) error {
-				f, err := newFlow(l)
-				if err != nil {
-					return err
-				}
-				var serials []string
-				for _, node := range l.Nodes() {
-					serials = append(serials, node.Drives...)
-				}
-				if err := f.ClaimDrives(ctx, serials); err != nil {
-					return err
-				}
-				fmt.Fprintln(out, "claimed", serials)
-				return nil
-			})
-		},
+		RunE:  func(cmd *cobra.Command, _ []string) error { return changeRunningLab(cmd, claimDrives) },
 	}
+}
+
+func claimDrives(ctx context.Context, out io.Writer, l *lab.Lab) error {
+	f, err := newFlow(l)
+	if err != nil {
+		return err
+	}
+	var serials []string
+	for _, node := range l.Nodes() {
+		serials = append(serials, node.Drives...)
+	}
+	if err := f.ClaimDrives(ctx, serials); err != nil {
+		return err
+	}
+	fmt.Fprintln(out, "claimed", serials)
+	return nil
 }
 
 func newSnapshots() *cobra.Command {
@@ -54,15 +54,15 @@ func newSnapshots() *cobra.Command {
 		Use:   "snapshots",
 		Short: "Serve VolumeSnapshots: their CRDs, snapshot-controller, and the chart's class \"distort\"",
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return changeRunningLab(cmd, func(ctx context.Context, out io.Writer, l *lab.Lab) error {
-				if err := l.ServeSnapshots(ctx); err != nil {
-					return err
-				}
-				return upgradeProduct(ctx, out, l, install.Chart{Values: []string{"snapshots.enabled=true"}})
-			})
-		},
+		RunE:  func(cmd *cobra.Command, _ []string) error { return changeRunningLab(cmd, serveSnapshots) },
 	}
+}
+
+func serveSnapshots(ctx context.Context, out io.Writer, l *lab.Lab) error {
+	if err := l.ServeSnapshots(ctx); err != nil {
+		return err
+	}
+	return upgradeProduct(ctx, out, l, install.Chart{Values: []string{"snapshots.enabled=true"}})
 }
 
 func newPool() *cobra.Command {

@@ -9,26 +9,28 @@ import (
 
 // Steps that the rest of the lab asks for by name.
 const (
-	StepEtcd        = "etcd"
-	StepKubernetes  = "kubernetes"
-	StepEnvtest     = "envtest"
-	StepContainerd  = "containerd"
-	StepSidecars    = "sidecars"
-	StepHelm        = "helm"
-	StepKernel      = "kernel"
-	StepInitrd      = "initrd"
-	StepAccelerator = "accelerator"
-	StepRootDisk    = "root-disk"
-	StepLabDisk     = "lab-disk"
-	StepBaseImages  = "base-images"
-	StepImageDisk   = "image-disk"
-	StepBareDisk    = "bare-disk"
-	StepUpgradeDisk = "upgrade-disk"
-	StepPackages    = "packages"
-	StepProduct     = "product"
-	StepReleased    = "released"
-	StepZFS         = "zfs"
-	StepFio         = "fio"
+	StepEtcd           = "etcd"
+	StepKubernetes     = "kubernetes"
+	StepEnvtest        = "envtest"
+	StepContainerd     = "containerd"
+	StepSidecars       = "sidecars"
+	StepHelm           = "helm"
+	StepKernel         = "kernel"
+	StepInitrd         = "initrd"
+	StepAccelerator    = "accelerator"
+	StepRootDisk       = "root-disk"
+	StepLabDisk        = "lab-disk"
+	StepBaseImages     = "base-images"
+	StepImageDisk      = "image-disk"
+	StepBareDisk       = "bare-disk"
+	StepUpgradeDisk    = "upgrade-disk"
+	StepPackages       = "packages"
+	StepProduct        = "product"
+	StepReleased       = "released"
+	StepZFS            = "zfs"
+	StepUpstreamSuite  = "upstream-suite"
+	StepUpstreamImages = "upstream-images"
+	StepFio            = "fio"
 )
 
 // Catalogue returns every step, for that version of Kubernetes or for the default.
@@ -51,6 +53,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
+		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
 		onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }

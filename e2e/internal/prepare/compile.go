@@ -1,6 +1,7 @@
 package prepare
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -26,9 +27,9 @@ func (w *Workshop) buildProgram(ctx context.Context, output, pkg string) error {
 // component is a set of programs built from a module in e2e/components, which pins
 // upstream's modules.
 type component struct {
-	// module is the folder, and the name of the step.
-	module  string
-	summary string
+	// module is the folder, and the name of the step unless that is given.
+	module, name string
+	summary      string
 	// pattern names the main packages.
 	pattern string
 	ldflags string
@@ -62,7 +63,7 @@ var (
 
 func (c component) step() Step {
 	return Step{
-		Name: c.module, Summary: c.summary, Lane: LaneCompile,
+		Name: cmp.Or(c.name, c.module), Summary: c.summary, Lane: LaneCompile,
 		Key: func(ctx context.Context, w *Workshop) (string, error) {
 			goVersion, err := w.Run.Output(ctx, "go", "env", "GOVERSION")
 			if err != nil {
@@ -71,6 +72,9 @@ func (c component) step() Step {
 			key := cache.NewKey("component 2").String("go", goVersion).String("ldflags", c.ldflags).
 				String("pattern", c.pattern).Strings("links", c.links).
 				Files(w.Components(c.module), "go.mod", "go.sum", "*.go")
+			if below, found := strings.CutSuffix(c.pattern, "/..."); found {
+				key.Tree(filepath.Join(w.Components(c.module), below), "*.go")
+			}
 			for _, file := range c.files {
 				key.String(file.module, file.path)
 			}

@@ -53,7 +53,7 @@ func buildBaseImages(ctx context.Context, w *Workshop, dir string) error {
 			return err
 		}
 	}
-	workload, err := workloadImage(ctx, w, filepath.Join(own, "fenceio"))
+	workload, err := busyboxImage(ctx, w, WorkloadImage, oci.Entry{Path: "/bin/fenceio", Source: filepath.Join(own, "fenceio")}, oci.Entry{Path: "/data"})
 	if err != nil {
 		return err
 	}
@@ -83,8 +83,8 @@ func programImage(reference, dir, user string) oci.Image {
 	}
 }
 
-// workloadImage is the image of the lab's pods: busybox, its applets, and fenceio.
-func workloadImage(ctx context.Context, w *Workshop, fenceio string) (oci.Image, error) {
+// busyboxImage has Debian's busybox, its applets, and more.
+func busyboxImage(ctx context.Context, w *Workshop, reference string, more ...oci.Entry) (oci.Image, error) {
 	tree, err := w.Artifact("guest-tree")
 	if err != nil {
 		return oci.Image{}, err
@@ -94,13 +94,13 @@ func workloadImage(ctx context.Context, w *Workshop, fenceio string) (oci.Image,
 	if err != nil {
 		return oci.Image{}, err
 	}
-	entries := []oci.Entry{{Path: "/bin/busybox", Source: busybox}, {Path: "/bin/fenceio", Source: fenceio}, {Path: "/tmp", Mode: 0o1777}, {Path: "/data"}}
+	entries := append([]oci.Entry{{Path: "/bin/busybox", Source: busybox}, {Path: "/tmp", Mode: 0o1777}}, more...)
 	for _, applet := range strings.Fields(applets) {
 		if applet != "busybox" {
 			entries = append(entries, oci.Entry{Path: "/bin/" + applet, Link: "busybox"})
 		}
 	}
-	return oci.Image{Reference: WorkloadImage, Entries: entries, Config: v1.Config{Entrypoint: []string{"/bin/sh"}, Env: []string{"PATH=/bin"}}}, nil
+	return oci.Image{Reference: reference, Entries: entries, Config: v1.Config{Entrypoint: []string{"/bin/sh"}, Env: []string{"PATH=/bin"}}}, nil
 }
 
 // imageName returns the name of an image without registry and tag.

@@ -1,0 +1,117 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/repo"
+	"github.com/distort-io/distort/e2e/internal/upstream"
+)
+
+// backends are the folders of e2e/upstream.
+var backends = []string{"kernel", "spdk", "zfs", "nfs"}
+
+func newUpstream() *cobra.Command {
+	var backend, focus string
+	var fresh bool
+	cmd := &cobra.Command{
+		Use:   "upstream",
+		Short: "Run or resume Kubernetes' external storage suite, in the lab or in the cluster of KUBECONFIG",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !slices.Contains(backends, backend) {
+				return fmt.Errorf("--backend %q: must be one of %v", backend, backends)
+			}
+			if _, err := regexp.Compile(focus); err != nil {
+				return fmt.Errorf("--focus %q: %w", focus, err)
+			}
+			root, err := repo.Root()
+			if err != nil {
+				return err
+			}
+			run := upstream.Run{Definition: filepath.Join(root, "e2e", "upstream", backend), Focus: focus, Kubeconfig: os.Getenv("KUBECONFIG")}
+			return changeLab(cmd, func(ctx context.Context, out io.Writer, l *lab.Lab) error {
+				cluster := "lab"
+				if run.Kubeconfig == "" || run.Kubeconfig == l.Kubeconfig() {
+					run.Kubeconfig, run.Registries = l.Kubeconfig(), filepath.Join(root, prepare.UpstreamRegistries)
+					err = furnishForUpstream(ctx, out, l, backend)
+				} else {
+					cluster, err = contextOf(run.Kubeconfig)
+				}
+				if err != nil {
+					return err
+				}
+				made, err := prepare.Make(ctx, out, []string{prepare.StepUpstreamSuite, prepare.StepKubernetes})
+				if err != nil {
+					return err
+				}
+				run.Program = filepath.Join(made[prepare.StepUpstreamSuite], prepare.StorageSuite)
+				run.Kubectl = filepath.Join(made[prepare.StepKubernetes], "kubectl")
+				run.Results = filepath.Join(root, "dist", "upstream", cluster+"-"+backend+".jsonl")
+				if fresh {
+					if err := os.Remove(run.Results); err != nil && !errors.Is(err, fs.ErrNotExist) {
+						return err
+					}
+				}
+				return run.Do(ctx, cmd.OutOrStdout())
+			})
+		},
+	}
+	cmd.Flags().StringVar(&backend, "backend", "kernel", fmt.Sprintf("one of %v", backends))
+	cmd.Flags().StringVar(&focus, "focus", "", "run only the specs whose names match this regular expression")
+	cmd.Flags().BoolVar(&fresh, "fresh", false, "forget the outcomes of earlier runs")
+	return cmd
+}
+
+// contextOf names the cluster of a kubeconfig, as part of a file name.
+func contextOf(kubeconfig string) (string, error) {
+	config, err := clientcmd.LoadFromFile(kubeconfig)
+	if err != nil {
+		return "", fmt.Errorf("KUBECONFIG must name one file: %w", err)
+	}
+	return "context-" + regexp.MustCompile(`[^\w.-]`).ReplaceAllString(cmp.Or(config.CurrentContext, "none"), "_"), nil
+}
+
+// furnishForUpstream starts the lab unless it runs, and gives it the suite's images and storage.
+func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, backend string) error {
+	if backend == "spdk" {
+		return errors.New("--backend spdk: the lab has no SPDK target; set KUBECONFIG to a cluster that has one")
+	}
+	_, down := l.State()
+	p := plan{storageNodes: 1}
+	if down != nil {
+		if err := p.check(); err != nil {
+			return err
+		}
+	}
+	made, err := prepare.Make(ctx, out, []string{prepare.StepUpstreamImages})
+	if err == nil && down != nil {
+		err = up(ctx, out, l, p)
+	}
+	if err != nil {
+		return err
+	}
+	if _, err := l.Push(ctx, prepare.StepUpstreamImages, made); err != nil {
+		return err
+	}
+	if backend == "kernel" {
+		return claimDrives(ctx, out, l)
+	}
+	if err := declarePool(ctx, out, l, "storage"); err != nil {
+		return err
+	}
+	return serveSnapshots(ctx, out, l)
+}

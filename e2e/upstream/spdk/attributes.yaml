@@ -1,0 +1,5 @@
+apiVersion: storage.k8s.io/v1
+kind: VolumeAttributesClass
+metadata: {name: upstream-spdk}
+driverName: storage.distort.io
+parameters: {rw-ios-per-sec: "100000"}

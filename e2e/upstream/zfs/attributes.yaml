@@ -1,0 +1,5 @@
+apiVersion: storage.k8s.io/v1
+kind: VolumeAttributesClass
+metadata: {name: upstream-zfs}
+driverName: storage.distort.io
+parameters: {compression: zstd}
