@@ -12,7 +12,7 @@ import (
 // event tells of a change; no caller waits for it.
 const event = "POST events"
 
-// costs are the requests for the objects of one volume in each phase (design.md §9): no
+// costs are the requests for the objects of one volume in each phase: no
 // GET, no LIST and no conflict.
 var costs = map[string]requests{
 	create:    {"POST nvmepartitions": 1, "PATCH nvmepartitions": 1, "PATCH nvmepartitions/status": 1, event: 1},

@@ -1,4 +1,4 @@
-// Package bench measures what the control plane costs (design.md §9): CreateVolume,
+// Package bench measures what the control plane costs: CreateVolume,
 // ControllerPublishVolume, ControllerUnpublishVolume and DeleteVolume of the three
 // programs against a real kube-apiserver and etcd, with storage that answers at once
 // (modules/agent/internal/instant).

@@ -171,7 +171,7 @@ func TestMonitors(t *testing.T) {
 	}
 }
 
-// TestStorageClasses: lists stay lists (known fault HD4).
+// TestStorageClasses: lists stay lists.
 func TestStorageClasses(t *testing.T) {
 	classes := typed[storagev1.StorageClass](t, render(t, "--set-json",
 		`storageClasses=[{"name":"fast","default":true,"mountOptions":["noatime","nodev"],"parameters":{"transport":"tcp","ctrl-loss-tmo":"-1"}}]`), "StorageClass")

@@ -105,7 +105,7 @@ func TestEveryWriteOfANodeHasAPolicy(t *testing.T) {
 }
 
 // TestRights asks the API server what each service account may do: what it needs,
-// and what would be a way out of its pod (known faults SE10, SE11).
+// and what would be a way out of its pod.
 func TestRights(t *testing.T) {
 	installed(t)
 	const ours = "storage.distort.io"

@@ -16,7 +16,7 @@ import (
 )
 
 // TestUninstall: a release with volumes or claims stays whole; without them it goes
-// and leaves the CRDs, which the next installation takes over (known fault HD1).
+// and leaves the CRDs, which the next installation takes over.
 func TestUninstall(t *testing.T) {
 	installed(t)
 	claim := func() client.Object {

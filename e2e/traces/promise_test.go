@@ -23,7 +23,7 @@ func overTCP() map[string]string { return map[string]string{"transport": "tcp"} 
 // TestWhatGetCapacityPromisesCanBePlaced holds GetCapacity against placement, carving
 // and export: after each of a row of creations and deletions that fill and fragment
 // the drive, a volume of MaximumVolumeSize is made, and one that is one step larger is
-// refused (known fault PL2).
+// refused.
 func TestWhatGetCapacityPromisesCanBePlaced(t *testing.T) {
 	s := startSystem(t)
 	s.claimDrive()

@@ -1,5 +1,5 @@
 {{- /*
-RBAC cannot say "only your own node", so these policies do (design.md §11). The
+RBAC cannot say "only your own node", so these policies do. The
 node is that of the pod which the token is bound to; a token that names none is
 refused. `of` is the node that an object belongs to; the object before the change
 is looked at too, so that none can be taken over. What must hold besides is in

@@ -1,4 +1,4 @@
-// Package fence tests in the lab what fencing promises (design.md §6): a host that
+// Package fence tests in the lab what fencing promises: a host that
 // was detached by force, and never stopped writing, writes nothing after the next
 // host was let in, whether it was connected, cut off from the network, without
 // power, or came back; and what cannot be proven is not released.

@@ -76,7 +76,7 @@ func Resolve(required, limit int64) (int64, error) {
 
 // Allocatable is the part in bytes of a drive of this raw size that volumes may
 // use: its size minus one per cent, rounded down to Unit. What is left over
-// holds the partition tables (design.md §3, NVMeDevice).
+// holds the partition tables.
 func Allocatable(raw int64) int64 {
 	if raw <= 0 {
 		return 0

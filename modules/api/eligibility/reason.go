@@ -1,5 +1,5 @@
 // Package eligibility has the rules by which drives, pools and storage nodes hold new
-// volumes (design.md §5). distort-manager places by them and distort-csi answers
+// volumes. distort-manager places by them and distort-csi answers
 // GetCapacity by them, so that what is promised can be placed.
 package eligibility
 

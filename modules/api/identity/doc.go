@@ -2,8 +2,8 @@
 // known, from the one identity that Kubernetes gave it.
 //
 // Derived, not stored: a name that follows from a UID needs no second write to
-// be crash-safe, and two programs that never meet agree on it (design.md §9).
+// be crash-safe, and two programs that never meet agree on it.
 // Nothing here may change once released: namespace identities are pinned on
 // every rebuild of a target, and an initiator drops the disk of a running pod
-// when one of them differs (design.md §6, "Identity never changes").
+// when one of them differs.
 package identity

@@ -40,7 +40,7 @@ func ImportedVolumeName(poolGUID, dataset string) string {
 
 // AttachmentName is the name of the only attachment that a single-writer volume
 // can have. Because it depends on the volume alone, the API server itself
-// refuses a second one (design.md §3).
+// refuses a second one.
 func AttachmentName(volumeUID string) string {
 	return "att-" + hex32(purposeAttachment, volumeUID)
 }

@@ -31,7 +31,7 @@ func (c Carrier) Get(key string) string {
 }
 
 // Set stores a value unless the object has one: the context of the request that
-// made the object stays, later requests link to it (design.md §8).
+// made the object stays, later requests link to it.
 func (c Carrier) Set(key, value string) {
 	annotation, known := annotations[key]
 	if !known || value == "" {

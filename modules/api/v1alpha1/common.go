@@ -24,7 +24,7 @@ const (
 // Annotations that people set.
 const (
 	// ForceDetachAnnotation on an NVMeVolumeAttachment names the node that may
-	// be detached although it does not answer (design.md §6).
+	// be detached although it does not answer.
 	ForceDetachAnnotation = "storage.distort.io/force-detach-node"
 	// CordonedAnnotation on an NVMeDevice or StorageNode keeps new volumes away; see
 	// Cordoned.

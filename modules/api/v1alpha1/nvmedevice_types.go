@@ -16,7 +16,7 @@ const (
 )
 
 // ActiveBackend is the lock between backends on one drive: it changes only
-// while the drive holds no partition (design.md §6).
+// while the drive holds no partition.
 // +kubebuilder:validation:Enum=none;kernel;spdk
 type ActiveBackend string
 

@@ -16,7 +16,7 @@ const (
 )
 
 // Liveness of a storage node is its Lease in the driver's namespace, named
-// LeaseNamePrefix + node (design.md §3).
+// LeaseNamePrefix + node.
 const (
 	LeaseNamePrefix = "distort-agent-"
 	// LeaseRenewSeconds is how often the agent renews its Lease.

@@ -8,7 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
 
-// Fault DV10 needs to know who is connected, not only who may connect.
+// A deletion needs to know who is connected, not only who may connect.
 func TestConnectedHostsAreShownWhereTheKernelShowsThem(t *testing.T) {
 	k := newKernel()
 	ensure(t, k, export(hostOld, hostToo))

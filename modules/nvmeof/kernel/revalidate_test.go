@@ -9,7 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
 
-// Fault EX1: a device that has grown is not seen by its hosts until the target
+// A device that has grown is not seen by its hosts until the target
 // looks at it again; then it is, and they stay connected.
 func TestRevalidateShowsAGrownDeviceToConnectedHosts(t *testing.T) {
 	k := newKernel()

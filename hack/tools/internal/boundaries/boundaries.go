@@ -1,5 +1,5 @@
 // Package boundaries checks the rules by which the modules of this repository
-// stay separate products (design contract, §2).
+// stay separate products.
 package boundaries
 
 import (

@@ -54,7 +54,7 @@ func shared(p *v1alpha1.NVMePartition) {
 	p.Spec.AccessMode, p.Spec.AccessType, p.Spec.Filesystem = v1alpha1.ReadWriteMany, v1alpha1.AccessBlock, ""
 }
 
-// Fault DV11: the list is in force, for every host that is not on it.
+// The list is in force, for every host that is not on it.
 func attachAdmitsExactlyItsHostAndWritesOnce(t *testing.T, on site) {
 	w := on.open(t)
 	a, p := w.exported()
@@ -380,7 +380,7 @@ func anUnfinishedFormatIsRecordedBeforeItsAttachmentGoes(t *testing.T, on site) 
 }
 
 // A host that somebody let in by hand, past all attachments, holds the volume where
-// the kernel shows it (known fault DV10).
+// the kernel shows it.
 func TestAVolumeStaysWhileAHostIsConnected(t *testing.T) {
 	w := newWorld(t)
 	w.node.Kernel = nvmeoftest.NewKernel(nvmeoftest.WithDebugfs())

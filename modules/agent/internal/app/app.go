@@ -148,7 +148,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 }
 
 // cacheOptions keep other nodes' objects out: an agent's load on the API server
-// must not grow with the cluster (design.md §9).
+// must not grow with the cluster.
 func cacheOptions(o Options) cache.Options {
 	inNamespace := map[string]cache.Config{o.Namespace: {}}
 	ofNode := fields.OneTermEqualSelector("spec.nodeName", o.NodeName)

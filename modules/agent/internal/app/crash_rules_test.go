@@ -81,7 +81,7 @@ func (w *world) doubleUses() []string {
 		}
 	}
 	out = append(out, w.strangeClients(attachments)...)
-	// Hosts whose attachment is gone (design.md §6). The strangers that flows put on
+	// Hosts whose attachment is gone. The strangers that flows put on
 	// a list are not the agent's doing.
 	for _, p := range w.slices() {
 		s, ok := w.state(p)

@@ -97,7 +97,7 @@ func TestAnUnexportThatEtabDoesNotShowReleasesNothing(t *testing.T) {
 	}
 }
 
-func TestHandlesSurviveAReexportAndARebootBM8(t *testing.T) {
+func TestHandlesSurviveAReexportAndAReboot(t *testing.T) {
 	w, _, _ := datasetShared(t)
 	write := w.open(1)
 	w.onNode("exportfs", "-ra") // as ZFS does when somebody mounts a dataset

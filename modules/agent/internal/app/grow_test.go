@@ -13,7 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Fault EX1: a growth is done when the hosts can see it, and they stay connected.
+// A growth is done when the hosts can see it, and they stay connected.
 func growthReachesConnectedHostsAndWritesOnce(t *testing.T, on site) {
 	w := on.open(t)
 	a, p := w.exported()

@@ -72,7 +72,7 @@ func provisionCarvesExportsAndWritesOnce(t *testing.T, on site) {
 	}
 }
 
-// Faults DV1 and DV11: the export goes by its recorded name before what it holds (the
+// The export goes by its recorded name before what it holds (the
 // model refuses to delete a partition that is exported), and nothing of either stays.
 func deletionLeavesNothing(t *testing.T, on site) {
 	w := on.open(t)
@@ -276,7 +276,7 @@ func provisionRefusals(t *testing.T, on site) {
 	}
 }
 
-// Fault RR1: a slice that was there is never made anew.
+// A slice that was there is never made anew.
 func TestALostSliceIsDataLossAndStaysSo(t *testing.T) {
 	w := newWorld(t)
 	p := w.node.Partition("pvc-1", sliceSize)
@@ -373,7 +373,7 @@ func afterARebootOnlyWhatWasVouchedForIsRestored(t *testing.T, on site) {
 	}
 }
 
-// Faults AG1 and AG4: each broken part is found by the bulk check, repaired, or
+// Each broken part is found by the bulk check, repaired, or
 // the export is not vouched for any more.
 func TestBrokenExportsAreFoundAndRepaired(t *testing.T) {
 	for name, spoil := range map[string]func(*world, string) error{
@@ -534,7 +534,7 @@ func TestExportedIsWithdrawnWhileTheTargetRefusesAndComesBack(t *testing.T) {
 	}
 }
 
-// Fault RR5: what the agent did not make it does not touch. Somebody else's export is
+// What the agent did not make it does not touch. Somebody else's export is
 // none of its business unless it has a drive that DISTORT was given.
 func TestStrangersOnTheTargetAreLeftAlone(t *testing.T) {
 	const theirs, onOurs = "nqn.2014-08.org.example:theirs", "nqn.2014-08.org.example:ours"
@@ -706,7 +706,7 @@ func TestAHostThatIsConnectedWithoutAnAttachmentIsNamed(t *testing.T) {
 	}
 }
 
-// Fault DV7: only somebody who says so by the partition's UID gives up what is on a
+// Only somebody who says so by the partition's UID gives up what is on a
 // drive that is gone.
 func deletionWithoutTheDriveNeedsSomebodyToAbandonTheData(t *testing.T, on site) {
 	w := on.open(t)

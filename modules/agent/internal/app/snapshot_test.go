@@ -188,7 +188,7 @@ func TestRestoredVolume(t *testing.T) {
 
 // A snapshot outlives its volume, whose deletion waits until what is restored can take
 // the snapshot over.
-func TestRestoreNeedsNothingButTheSnapshotSN10(t *testing.T) {
+func TestRestoreNeedsNothingButTheSnapshot(t *testing.T) {
 	w := newWorld(t)
 	withSnapshot(w)
 	a := w.boot()
@@ -209,7 +209,7 @@ func TestRestoreNeedsNothingButTheSnapshotSN10(t *testing.T) {
 }
 
 // Volumes, their snapshots and what was made of them are deleted in any order: each
-// goes at once, or says what it waits for (known faults SN4, SN5, DV5).
+// goes at once, or says what it waits for.
 func TestFamiliesAreDeletedInAnyOrder(t *testing.T) {
 	names := []string{"source", "snapshot", "restored", "copied"}
 	for _, order := range permutations(names) {

@@ -90,7 +90,7 @@ func TestSPDKVolumeIsKeptWhileAHostIsConnected(t *testing.T) {
 	}
 }
 
-// A recorded volume that is lost (known fault RR1) is never made anew.
+// A recorded volume that is lost is never made anew.
 func TestSPDKVolumeThatIsLostIsDataLoss(t *testing.T) {
 	w := newSPDKWorld(t)
 	createVolume(w)
@@ -105,8 +105,7 @@ func TestSPDKVolumeThatIsLostIsDataLoss(t *testing.T) {
 	}
 }
 
-// TestDrivesThatSPDKDoesNotGet stay the kernel's, and as they are (known faults DI7,
-// AG13, AG14).
+// TestDrivesThatSPDKDoesNotGet stay the kernel's, and as they are.
 func TestDrivesThatSPDKDoesNotGet(t *testing.T) {
 	for name, tc := range map[string]struct {
 		arrange func(w *world)

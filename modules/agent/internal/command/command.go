@@ -1,6 +1,6 @@
 // Package command is the agent's only way to start another program: an absolute
 // argument vector, no shell, a context that ends the whole process group, and a
-// typed error with the exit code (design.md §11).
+// typed error with the exit code.
 package command
 
 import (

@@ -1,8 +1,7 @@
 // Package export offers volumes to hosts. A Backend is one target (the kernel's nvmet,
 // SPDK's nvmf_tgt, nfsd); it knows nothing of how a slice was carved, and takes all
 // identities of the export from the UID of the volume's object, so that an export
-// made again is the same one to its initiators (design.md §6, "Identity never
-// changes").
+// made again is the same one to its initiators.
 package export
 
 import (

@@ -18,7 +18,7 @@
 //
 //   - a write lands only while its host's attachment exists, and only one that was
 //     sent in that attachment's life: once unpublish has answered OK, no write of
-//     that host lands (design.md §6);
+//     that host lands;
 //   - at most one host can write, and no other is on the allow-list;
 //   - an attachment goes only after its evidence was written.
 //

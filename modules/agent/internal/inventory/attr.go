@@ -10,7 +10,7 @@ import (
 )
 
 // Grammars of kernel names. A namespace head is nvme0n1; nvme0c1n1 is the hidden
-// node of one path to it and must never be taken for a drive (fault DI2). Block
+// node of one path to it and must never be taken for a drive. Block
 // device names are checked because they become parts of paths and arguments.
 var (
 	controllerName = regexp.MustCompile(`^nvme[0-9]{1,6}$`)

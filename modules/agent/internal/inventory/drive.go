@@ -240,7 +240,7 @@ func (r *Reader) scanController(s *scan, name string) {
 }
 
 // settle sorts the drives, folds the controllers of one dual-ported drive into
-// one, and reports serial numbers that are not unique (fault DI1).
+// one, and reports serial numbers that are not unique.
 func (s *scan) settle() {
 	slices.SortFunc(s.Drives, func(a, b Drive) int {
 		if c := strings.Compare(a.Serial, b.Serial); c != 0 {

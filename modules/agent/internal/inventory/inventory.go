@@ -29,7 +29,7 @@ func HostRoots() Roots { return Roots{Sys: "/sys", Proc: "/proc", Dev: "/dev"} }
 // Config is what a Reader is made with.
 type Config struct {
 	Roots Roots
-	// Deny lists drives that are never inventory (design.md §3), each by exact
+	// Deny lists drives that are never inventory, each by exact
 	// serial number or by PCI address.
 	Deny []string
 	// BlockDevices are the paths, below /dev, of further devices for the inventory.

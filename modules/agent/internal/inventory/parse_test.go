@@ -26,8 +26,7 @@ func FuzzParseGID(f *testing.F) {
 	})
 }
 
-// No name is a head and a path at once, and neither can leave its directory
-// (fault DI2).
+// No name is a head and a path at once, and neither can leave its directory.
 func FuzzBlockNames(f *testing.F) {
 	for _, s := range []string{"nvme0n1", "nvme3c3n1", "nvme10c2n12", "nvme0n1p1", "nvmen1", "nvme0c0", "../nvme0n1"} {
 		f.Add(s)

@@ -1,8 +1,8 @@
 // Package media tells what is on a drive before anything is written to it: it is
 // blank, it carries the partition table that DISTORT wrote to exactly this drive,
-// or it is somebody else's and refused. Nothing in here writes or wipes
-// (design.md §4: a drive is blank only when blkid and wipefs both say so, because
-// a table of which only the backup is left looks empty to blkid).
+// or it is somebody else's and refused. Nothing in here writes or wipes.
+// A drive is blank only when blkid and wipefs both say so, because
+// a table of which only the backup is left looks empty to blkid.
 package media
 
 import (

@@ -24,7 +24,7 @@ const (
 // one is a table with a partition.
 var one = map[int]carvetest.Partition{1: {Start: 8192, Size: 8192, Type: "0FC63DAF-8483-4772-8E79-3D69D8477DE4", UUID: "AAAAAAAA-0000-4000-8000-000000000001"}}
 
-// Fault DI7: content of somebody else, such as xfs, is named and never taken for blank.
+// Content of somebody else, such as xfs, is named and never taken for blank.
 func TestProbeTellsWhatADriveMayBeUsedFor(t *testing.T) {
 	own := func(d *carvetest.Drive) { d.SetGPT(identity.DiskGUID(serial), 2048, one) }
 	spoilt := func(part string) func(*carvetest.Drive) {

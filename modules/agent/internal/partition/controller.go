@@ -146,7 +146,7 @@ func (r *Reconciler) delete(ctx context.Context, s *scope) (ctrl.Result, error) 
 }
 
 // write patches the status if it is another one than was read. The agent is the
-// only writer of what it changes here (design.md §3), so no lock is needed.
+// only writer of what it changes here, so no lock is needed.
 func (r *Reconciler) write(ctx context.Context, p *v1alpha1.NVMePartition, st v1alpha1.NVMePartitionStatus) error {
 	if equality.Semantic.DeepEqual(p.Status, st) {
 		return nil

@@ -13,7 +13,7 @@ import (
 )
 
 // lockDrive makes sure that the drive belongs to the partition's backend: kernel
-// and SPDK never share one (design.md §6). The change of a drive's object wakes
+// and SPDK never share one. The change of a drive's object wakes
 // every partition on it, so a lock that was cleared just before is set again.
 func (r *Reconciler) lockDrive(ctx context.Context, s *scope) error {
 	return r.locking.Do(ctx, s.drive.Serial, func(ctx context.Context) error { return r.takeDrive(ctx, s) })

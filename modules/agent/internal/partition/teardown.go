@@ -74,7 +74,7 @@ func (r *Reconciler) unexport(ctx context.Context, s *scope) error {
 	defer cancel()
 	err := r.Exporter.Remove(ctx, s.partition)
 	if errors.Is(err, export.ErrConnected) {
-		// No attachment is left, so that nobody admitted them (known fault DV10).
+		// No attachment is left, so that nobody admitted them.
 		return &failure{v1alpha1.ConditionExported, v1alpha1.ReasonHostsConnected, waitForHost, fmt.Errorf("waits for the export to be unused: %w", err)}
 	}
 	if err != nil {

@@ -22,7 +22,7 @@ import (
 const (
 	// lookTimeout bounds one look at all pools.
 	lookTimeout = time.Minute
-	// statusPeriod is how often the status is written at least (design.md §9).
+	// statusPeriod is how often the status is written at least.
 	statusPeriod = 5 * time.Minute
 )
 
@@ -46,7 +46,7 @@ type Config struct {
 // Each look at a pool has a generation, which is given before the look begins.
 // What was made before a look began is part of it; so a volume that exists is
 // contained in the look with the generation that Next answers, and in each later
-// one (design.md §5). Generations only grow, over the lives of agents too: the
+// one. Generations only grow, over the lives of agents too: the
 // status is written under its resourceVersion, and Next answers only when this
 // life has written it once, so nothing of an earlier life can follow.
 type Reporter struct {

@@ -148,8 +148,7 @@ func (r *Reconciler) delete(ctx context.Context, s *scope) (ctrl.Result, error) 
 }
 
 // write patches the status if it is another one than was read, and returns the
-// object as it is then. The agent is the only writer of what it changes here
-// (design.md §3), so no lock is needed.
+// object as it is then. The agent is the only writer of what it changes here, so no lock is needed.
 func (r *Reconciler) write(ctx context.Context, v *v1alpha1.Volume, st v1alpha1.VolumeStatus) (*v1alpha1.Volume, error) {
 	if equality.Semantic.DeepEqual(v.Status, st) {
 		return v, nil

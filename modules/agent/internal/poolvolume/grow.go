@@ -63,7 +63,7 @@ func unserved(s *scope) bool {
 // serve makes the target serve the dataset's size. The size of the device that the
 // target took it from is read back, and the sample that contains the growth is
 // published before the volume's own status says that it has grown: so nobody takes
-// the space for free in between (design.md §5).
+// the space for free in between.
 func (r *Reconciler) serve(ctx context.Context, s *scope) error {
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()

@@ -76,7 +76,7 @@ func (r *Reconciler) unexport(ctx context.Context, s *scope) error {
 		return nil
 	}
 	if errors.Is(err, export.ErrConnected) {
-		// No attachment is left, so that nobody admitted them (known fault DV10).
+		// No attachment is left, so that nobody admitted them.
 		return &failure{v1alpha1.ConditionExported, v1alpha1.ReasonHostsConnected, waitForHost, fmt.Errorf("waits for the export to be unused: %w", err)}
 	}
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Heartbeat renews the node's Lease (design.md §3). It runs beside the reporter,
+// Heartbeat renews the node's Lease. It runs beside the reporter,
 // so that a slow drive does not make the node look dead.
 type Heartbeat struct {
 	Client    client.Client

@@ -2,7 +2,7 @@
 // drive, the node's RDMAStorageNode, and the Lease that says the agent is alive.
 //
 // It looks at the hardware from time to time and when the kernel reports a
-// change, and writes only what is different (design.md §9). What an incomplete
+// change, and writes only what is different. What an incomplete
 // scan does not see is not taken for absent: such a drive becomes Unknown.
 package report
 
@@ -27,7 +27,7 @@ import (
 )
 
 // Times of the reporter. A scan is due between half of ScanPeriod and all of it;
-// status is written at least once in StatusPeriod (design.md §9).
+// status is written at least once in StatusPeriod.
 const (
 	ScanPeriod   = time.Minute
 	StatusPeriod = 5 * time.Minute

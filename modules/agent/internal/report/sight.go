@@ -127,7 +127,7 @@ func (s *sight) media() (metav1.Condition, bool) {
 }
 
 // inventory tells whether the drive is inventory at all: one that the host uses is
-// not, unless it was before (design.md §3).
+// not, unless it was before.
 func (s *sight) inventory() bool {
 	return len(s.drives) > 0 && (len(s.uses) == 0 && s.usesErr == nil || len(s.drives) > 1)
 }

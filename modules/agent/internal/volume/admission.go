@@ -36,7 +36,7 @@ func Refers(a *v1alpha1.NVMeVolumeAttachment, s v1alpha1.Slice) bool {
 // Inadmissible says why the attachment can never admit its host to the volume,
 // or "". The names are a rule of access and no mere convention: because a
 // single-writer volume has one name for its attachment, a second host cannot be
-// asked for while the first one is there (design.md §3), and an attachment with
+// asked for while the first one is there, and an attachment with
 // another name would go around that. A volume that many nodes read has one writer
 // until its journal is replayed, and none after that.
 func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {

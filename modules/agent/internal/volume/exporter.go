@@ -122,7 +122,7 @@ func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (backend export.B
 }
 
 // unused makes sure that the node itself does not use the slice: nvmet would
-// export it all the same (design.md §6).
+// export it all the same.
 func (e *Exporter) unused(s v1alpha1.Slice, devicePath string) error {
 	if s.GetTargetBackend() != v1alpha1.BackendKernel {
 		return nil // nobody on the node can open a bdev, and a dataset bears many users

@@ -12,7 +12,7 @@ import (
 
 // Gate opens when every volume that existed at the start was looked at once:
 // until then this node's targets may not be rebuilt, and its RDMAStorageNode does
-// not become Ready (design.md §4, Restart). A volume that cannot be exported does not
+// not become Ready. A volume that cannot be exported does not
 // keep the gate shut; its own conditions say so.
 type Gate struct {
 	mu      sync.Mutex

@@ -28,7 +28,7 @@ type Verification struct {
 }
 
 // Verifier compares the exports of this node in bulk: one read of each backend,
-// and what Finder.Survey reads, whatever the number of volumes (design.md §9).
+// and what Finder.Survey reads, whatever the number of volumes.
 type Verifier struct {
 	exporter *Exporter
 	finder   Finder

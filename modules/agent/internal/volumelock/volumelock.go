@@ -1,7 +1,7 @@
 // Package volumelock serialises what is done to one volume. Two reconcilers
 // change the export of a volume, one for its slice and one for the hosts that may
 // reach it; whoever holds the volume's lock reads the cache inside it, so that an
-// older reading can never undo a newer one (design.md §6).
+// older reading can never undo a newer one.
 package volumelock
 
 import (

@@ -142,7 +142,7 @@ func TestCloneHasItsOwnSizeAndSpace(t *testing.T) {
 	}
 }
 
-// A zvol, its snapshot and a clone of that go in any order (known faults SN4, SN5). Only a zvol whose
+// A zvol, its snapshot and a clone of that go in any order. Only a zvol whose
 // snapshot no clone can take over has to wait for it.
 func TestFamiliesGoInAnyOrder(t *testing.T) {
 	for _, order := range []string{"zvol snapshot clone", "zvol clone snapshot", "snapshot zvol clone", "snapshot clone zvol", "clone zvol snapshot", "clone snapshot zvol"} {

@@ -48,7 +48,7 @@ func TestANodeIsWhereItsFlagOrElseItsLabelSays(t *testing.T) {
 				t.Fatal(err)
 			}
 			if r.GetMaxVolumesPerNode() != 17 {
-				t.Errorf("takes %d volumes, want 17 (PL5)", r.GetMaxVolumesPerNode())
+				t.Errorf("takes %d volumes, want 17", r.GetMaxVolumesPerNode())
 			}
 			if r.GetNodeId() != c.node || r.GetAccessibleTopology().GetSegments()[v1alpha1.TopologyKey] != c.want {
 				t.Errorf("got %v", r)
@@ -126,7 +126,7 @@ func TestKubeletFindsTheDriver(t *testing.T) {
 			t.Fatal(err)
 		}
 		if stat.Mode().Perm() != want {
-			t.Errorf("%s has mode %o, want %o (design.md §11)", path, stat.Mode().Perm(), want)
+			t.Errorf("%s has mode %o, want %o", path, stat.Mode().Perm(), want)
 		}
 	}
 }
@@ -166,7 +166,7 @@ func TestFlagsAreRefusedByName(t *testing.T) {
 func TestFlagDefaultsComeFromTheDownwardAPI(t *testing.T) {
 	o := flags(t)
 	if o.MaxVolumes != 128 {
-		t.Errorf("a node takes %d volumes by default, want 128 (PL5)", o.MaxVolumes)
+		t.Errorf("a node takes %d volumes by default, want 128", o.MaxVolumes)
 	}
 	if o.NodeID != "worker-from-env" || o.Namespace != "namespace-from-env" || o.Mode != app.ModeAll || o.DefaultBackend != "kernel" {
 		t.Errorf("got %+v", o)

@@ -63,7 +63,7 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 }
 
 // networkDomain fails closed: a node of unknown place would be offered volumes
-// that it cannot reach (design.md §7).
+// that it cannot reach.
 func networkDomain(ctx context.Context, o Options, c client.Reader) (string, error) {
 	if o.NetworkDomain != "" {
 		return o.NetworkDomain, nil

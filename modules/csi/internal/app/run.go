@@ -38,7 +38,7 @@ func Run(ctx context.Context, o Options, config *rest.Config, host Host, log log
 	}
 	config = rest.CopyConfig(config)
 	// The API server's priority and fairness bound us; a second limit here
-	// would only queue attachments behind each other (design.md §9).
+	// would only queue attachments behind each other.
 	config.QPS = -1
 	config.UserAgent = protection.FieldManager + "/" + Version()
 

@@ -101,7 +101,7 @@ func TestSanity(t *testing.T) {
 	}
 	h.wantNothing(t, o.Namespace)
 	if text := logged.String(); strings.Contains(text, canary) {
-		t.Error("a secret was logged (SE7)")
+		t.Error("a secret was logged")
 	} else if !strings.Contains(text, `"method":"NodeStageVolume"`) {
 		t.Error("the log lacks calls, so it proves nothing about secrets")
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
 )
 
-// ST19: connections are made impatient when the node goes down, and left as
+// Connections are made impatient when the node goes down, and left as
 // they are when only the driver's pod ends.
 func TestOnlyTheEndOfTheNodeTouchesConnections(t *testing.T) {
 	const stays, leaves = "node-that-stays", "node-that-leaves"
@@ -65,7 +65,7 @@ func TestOnlyTheEndOfTheNodeTouchesConnections(t *testing.T) {
 // envLostLog makes the test's program the driver's.
 const envLostLog = "DISTORT_TEST_LOST_LOG"
 
-// ST19: at the end of a node the runtime that reads the log may be gone first.
+// At the end of a node the runtime that reads the log may be gone first.
 func TestALogThatNobodyReadsIsNotTheEnd(t *testing.T) {
 	reader, writer, err := os.Pipe()
 	if err != nil {

@@ -1,5 +1,5 @@
 // Package await has the one way in which this program waits for an object to
-// change (design.md §9): through the informer that watches its kind anyway.
+// change: through the informer that watches its kind anyway.
 //
 // A waiter subscribes before it writes, so that no answer can come in between
 // unheard; looks at the cache after it wrote, in case the answer was already

@@ -58,7 +58,7 @@ const (
 func (Exec) Run(ctx context.Context, name string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"}
-	// Own group, so that helpers of the program die with it (known fault BM5).
+	// Own group, so that helpers of the program die with it.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	stdout, stderr := limited{limit: maxStdout}, limited{limit: maxStderr}
@@ -89,7 +89,7 @@ func (l *limited) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Require names the programs that this host lacks (known fault EX4).
+// Require names the programs that this host lacks.
 func Require(names ...string) error {
 	var failures []error
 	for _, name := range names {

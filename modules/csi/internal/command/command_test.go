@@ -34,7 +34,6 @@ func TestRunIsKilledAtTheDeadline(t *testing.T) {
 	}
 }
 
-// EX4
 func TestRequireNamesWhatIsMissing(t *testing.T) {
 	if err := command.Require("ls", "sh"); err != nil {
 		t.Error(err)

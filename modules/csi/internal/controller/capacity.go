@@ -13,8 +13,7 @@ import (
 )
 
 // GetCapacity tells how much room there is for volumes of these parameters in a
-// network domain, so that pods are not sent where there is none (known fault
-// PL2).
+// network domain, so that pods are not sent where there is none.
 func (s *Server) GetCapacity(ctx context.Context, r *csi.GetCapacityRequest) (*csi.GetCapacityResponse, error) {
 	want, err := request.ParseCapacity(r, s.defaults)
 	if errors.Is(err, request.ErrBadClass) {

@@ -29,9 +29,9 @@ func untrue(conditions *[]metav1.Condition, kind, reason string) {
 	meta.SetStatusCondition(conditions, metav1.Condition{Type: kind, Status: metav1.ConditionFalse, Reason: reason})
 }
 
-// TestGetCapacityCountsWhatPlacementWouldTakePL2 has one drive and one thing
+// TestGetCapacityCountsWhatPlacementWouldTake has one drive and one thing
 // that is wrong with it, for each reason that placement has.
-func TestGetCapacityCountsWhatPlacementWouldTakePL2(t *testing.T) {
+func TestGetCapacityCountsWhatPlacementWouldTake(t *testing.T) {
 	const free = int64(1) << 30
 	no, none := false, int64(0)
 	type storage = controlplanetest.Storage

@@ -109,8 +109,7 @@ func (s *Server) nameIsFree(ctx context.Context, wanted *family, name string) er
 }
 
 // intend returns the object of the wanted one's name, made now or before. It is
-// durable before anything else happens, so that whoever asks again finds it (known
-// faults CV1, CV7).
+// durable before anything else happens, so that whoever asks again finds it.
 func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], f *family, wanted v1alpha1.Slice) (v1alpha1.Slice, error) {
 	key := f.key(wanted.GetName())
 	for {
@@ -145,7 +144,7 @@ func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Sl
 
 // withdraw takes a request back that cannot be met, before the caller is told
 // so: it will not ask again, or ask for another place, and nobody would ever
-// delete what is placed later (known faults CV1, CV10). A volume that
+// delete what is placed later. A volume that
 // was ever carved is not touched.
 func (s *Server) withdraw(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], p v1alpha1.Slice, reason error) error {
 	if err := s.remove(ctx, p); err != nil {

@@ -56,7 +56,7 @@ func TestCreateAgainFindsTheVolumeAndWritesNothing(t *testing.T) {
 	h.wantRequests()
 }
 
-func TestSimultaneousCreatesMakeOneVolumeCV7(t *testing.T) {
+func TestSimultaneousCreatesMakeOneVolume(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	var calls sync.WaitGroup
 	var mu sync.Mutex
@@ -82,8 +82,7 @@ func TestSimultaneousCreatesMakeOneVolumeCV7(t *testing.T) {
 	h.wantRequests("POST nvmepartitions")
 }
 
-// TestManyVolumesAtOnceCostOneWriteEach is the budget of design.md §9 at 32
-// callers.
+// TestManyVolumesAtOnceCostOneWriteEach counts the API writes of 32 callers.
 func TestManyVolumesAtOnceCostOneWriteEach(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	const n = 32
@@ -103,9 +102,9 @@ func TestManyVolumesAtOnceCostOneWriteEach(t *testing.T) {
 	h.wantRequests(want...)
 }
 
-// TestChurnLeavesNothingCV5: as often as volumes are made and deleted, nothing
+// TestChurnLeavesNothing: as often as volumes are made and deleted, nothing
 // stays exported and no object stays.
-func TestChurnLeavesNothingCV5(t *testing.T) {
+func TestChurnLeavesNothing(t *testing.T) {
 	var mu sync.Mutex
 	live := map[string]bool{} // by NQN, false when it is over
 	export := func(is bool) func(v1alpha1.Slice) error {
@@ -149,16 +148,16 @@ func TestChurnLeavesNothingCV5(t *testing.T) {
 	}
 }
 
-func TestCreateWithAnotherRequestOfTheNameIsAlreadyExistsCV8(t *testing.T) {
+func TestCreateWithAnotherRequestOfTheNameIsAlreadyExists(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	h.created("pvc-1")
 	for name, change := range map[string]func(*csi.CreateVolumeRequest){
-		"size":             func(r *csi.CreateVolumeRequest) { r.CapacityRange.RequiredBytes = 128 << 20 },
-		"transport":        func(r *csi.CreateVolumeRequest) { r.Parameters["transport"] = "rdma" },
-		"connection":       func(r *csi.CreateVolumeRequest) { r.Parameters["ctrl-loss-tmo"] = "601" },
-		"mkfs":             func(r *csi.CreateVolumeRequest) { r.Parameters["mkfs-options"] = "-m 0" },
-		"filesystem":       func(r *csi.CreateVolumeRequest) { r.Parameters["csi.storage.k8s.io/fstype"] = "xfs" },
-		"access type CV11": sharedBlock,
+		"size":        func(r *csi.CreateVolumeRequest) { r.CapacityRange.RequiredBytes = 128 << 20 },
+		"transport":   func(r *csi.CreateVolumeRequest) { r.Parameters["transport"] = "rdma" },
+		"connection":  func(r *csi.CreateVolumeRequest) { r.Parameters["ctrl-loss-tmo"] = "601" },
+		"mkfs":        func(r *csi.CreateVolumeRequest) { r.Parameters["mkfs-options"] = "-m 0" },
+		"filesystem":  func(r *csi.CreateVolumeRequest) { r.Parameters["csi.storage.k8s.io/fstype"] = "xfs" },
+		"access type": sharedBlock,
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := h.CreateVolume(h.within(enough), createRequest("pvc-1", change))
@@ -168,7 +167,7 @@ func TestCreateWithAnotherRequestOfTheNameIsAlreadyExistsCV8(t *testing.T) {
 	h.wantRequests()
 }
 
-func TestCreateOutOfTimeLeavesAnObjectThatTheRetryFindsCV1(t *testing.T) {
+func TestCreateOutOfTimeLeavesAnObjectThatTheRetryFinds(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldExport: true})
 	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
 	wantError(t, err, codes.DeadlineExceeded, "not exported yet", controlplanetest.StorageNode)
@@ -188,7 +187,7 @@ func TestCreateOutOfTimeLeavesAnObjectThatTheRetryFindsCV1(t *testing.T) {
 	h.wantRequests()
 }
 
-func TestNoCandidateIsResourceExhaustedAndLeavesNothingCV10(t *testing.T) {
+func TestNoCandidateIsResourceExhaustedAndLeavesNothing(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "0/3 drives: 3 have no room"})
 	_, err := h.CreateVolume(h.within(enough), createRequest("pvc-1"))
 	wantError(t, err, codes.ResourceExhausted, "0/3 drives: 3 have no room")
@@ -203,7 +202,7 @@ func TestNoCandidateIsResourceExhaustedAndLeavesNothingCV10(t *testing.T) {
 
 // TestWithdrawalThatTakesTooLongIsNotFinal: after a final code the caller would
 // forget a volume that still exists.
-func TestWithdrawalThatTakesTooLongIsNotFinalCV1(t *testing.T) {
+func TestWithdrawalThatTakesTooLongIsNotFinal(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "no room", HoldDelete: true})
 	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
 	wantError(t, err, codes.Aborted, "no room", "still being withdrawn")
@@ -254,7 +253,7 @@ func TestARetryableRefusalIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestInvalidRequestsAskNothingOfTheAPIServerCV10(t *testing.T) {
+func TestInvalidRequestsAskNothingOfTheAPIServer(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	for name, c := range map[string]struct {
 		change func(*csi.CreateVolumeRequest)

@@ -18,8 +18,7 @@ import (
 )
 
 // DeleteVolume deletes the volume's object and waits until it, in this life, is
-// gone: that is distort-agent's word that capacity and export are (known faults
-// DV4, DV8).
+// gone: that is distort-agent's word that capacity and export are.
 func (s *Server) DeleteVolume(ctx context.Context, r *csi.DeleteVolumeRequest) (*csi.DeleteVolumeResponse, error) {
 	h, err := request.ParseVolumeID(r.GetVolumeId(), s.namespace)
 	if errors.Is(err, request.ErrNoVolume) {
@@ -41,7 +40,7 @@ func (s *Server) DeleteVolume(ctx context.Context, r *csi.DeleteVolumeRequest) (
 
 func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	// Attachments that the cache has not heard of yet still hold the object:
-	// distort-agent revokes every host before it lets go (known fault DV10).
+	// distort-agent revokes every host before it lets go.
 	attached, err := s.cachedAttachments(ctx, h.UID)
 	if err != nil {
 		return err

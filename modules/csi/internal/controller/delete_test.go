@@ -37,8 +37,8 @@ func TestDeleteOfWhatIsGoneIsOK(t *testing.T) {
 		"deleted":      id,
 		"never made":   h.handleWith(id, func(x *handle.Handle) { x.Name = "pvc-2" }),
 		"not a handle": "some-volume",
-		"a path (SE1)": "../../etc",
-		"comma (SE4)":  "partition:x:y,z:" + otherUID,
+		"a path":       "../../etc",
+		"comma":        "partition:x:y,z:" + otherUID,
 		"endless":      strings.Repeat("x", 5000),
 	} {
 		t.Run(name, func(t *testing.T) { h.must(h.delete(h.within(enough), gone)) })
@@ -49,17 +49,17 @@ func TestDeleteAnswersNothingAboutVolumesThatItDoesNotKnow(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	for name, foreign := range map[string]string{
-		"a snapshot":              "snapshot::pvc-1:" + otherUID,
-		"a kind of tomorrow":      "dataset::pvc-1:" + otherUID,
-		"another namespace (SE8)": h.handleWith(id, func(x *handle.Handle) { x.Namespace = "kube-system" }),
-		"none":                    "",
+		"a snapshot":         "snapshot::pvc-1:" + otherUID,
+		"a kind of tomorrow": "dataset::pvc-1:" + otherUID,
+		"another namespace":  h.handleWith(id, func(x *handle.Handle) { x.Namespace = "kube-system" }),
+		"none":               "",
 	} {
 		t.Run(name, func(t *testing.T) { wantError(t, h.delete(h.within(enough), foreign), codes.InvalidArgument) })
 	}
 	h.wantRequests()
 }
 
-func TestDeleteOfAnEarlierLifeLeavesTheLaterOneSE8(t *testing.T) {
+func TestDeleteOfAnEarlierLifeLeavesTheLaterOne(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	h.must(h.delete(h.within(enough), h.handleWith(id, otherLife)))
@@ -68,7 +68,7 @@ func TestDeleteOfAnEarlierLifeLeavesTheLaterOneSE8(t *testing.T) {
 	}
 }
 
-func TestDeleteOfAnAttachedVolumeIsRefusedDV10(t *testing.T) {
+func TestDeleteOfAnAttachedVolumeIsRefused(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	h.published(id, nodeA, mountCapability())
@@ -78,7 +78,6 @@ func TestDeleteOfAnAttachedVolumeIsRefusedDV10(t *testing.T) {
 	h.must(h.delete(h.within(enough), id))
 }
 
-// Known faults DV4 and DV8.
 func TestDeleteIsAnsweredWhenTheBackendIsGoneAndNotBefore(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true})
 	id := h.created("pvc-1")
@@ -99,7 +98,7 @@ func TestDeleteOutOfTimeNamesTheAgentThatIsAtIt(t *testing.T) {
 	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded, "not erased yet", controlplanetest.StorageNode)
 }
 
-func TestDeleteOfAVolumeThatHostsAreConnectedToIsRefusedDV10(t *testing.T) {
+func TestDeleteOfAVolumeThatHostsAreConnectedToIsRefused(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true, DeleteReason: v1alpha1.ReasonHostsConnected})
 	id := h.created("pvc-1")
 	wantError(t, h.delete(h.within(enough), id), codes.FailedPrecondition, v1alpha1.ReasonHostsConnected, "held by the test")

@@ -1,7 +1,7 @@
 // Package controller is the CSI Controller service. It turns requests into
 // NVMePartition or Volume and NVMeVolumeAttachment objects and waits, by watch and inside
 // the caller's deadline, until distort-manager and distort-agent have made them
-// true (design.md §4, §6).
+// true.
 //
 // Each RPC is written in one file and goes the same way: package request
 // validates, the volume is guarded against a second operation, the object is

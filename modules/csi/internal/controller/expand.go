@@ -18,7 +18,7 @@ import (
 // ControllerExpandVolume asks for more space behind the volume's slice and waits
 // until distort-agent has read the new size back. A growth that the drive or pool has
 // no room for is withdrawn, so that it neither holds space nor happens later,
-// unasked (design.md §4, expansion).
+// unasked.
 func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerExpandVolumeRequest) (*csi.ControllerExpandVolumeResponse, error) {
 	want, err := request.ParseExpand(r, s.namespace)
 	if err != nil {
@@ -42,7 +42,7 @@ func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerEx
 
 // nodeExpands tells whether a node has something to do: to grow a filesystem,
 // or to read back that it sees all of a raw device it holds, since an event may
-// be lost (known fault EX1). A node that connects later sees the new size.
+// be lost. A node that connects later sees the new size.
 func (s *Server) nodeExpands(ctx context.Context, p v1alpha1.Slice) (bool, error) {
 	if p.GetAccessType() == v1alpha1.AccessMount {
 		return p.GetTransport() != v1alpha1.TransportNFS, nil

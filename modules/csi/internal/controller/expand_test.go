@@ -66,8 +66,8 @@ func TestExpandIsOnePATCHAndReturnsWhatWasReadBack(t *testing.T) {
 }
 
 // TestARawVolumeNeedsItsNodeOnlyWhileItIsThere: what connects later sees the
-// new size; what is connected may have missed it (EX1).
-func TestARawVolumeNeedsItsNodeOnlyWhileItIsThereEX1(t *testing.T) {
+// new size; what is connected may have missed it.
+func TestARawVolumeNeedsItsNodeOnlyWhileItIsThere(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1", sharedBlock)
 	for i, node := range []string{"", nodeA} {
@@ -83,9 +83,9 @@ func TestARawVolumeNeedsItsNodeOnlyWhileItIsThereEX1(t *testing.T) {
 	}
 }
 
-// TestExpandRoundsUpAndComparesWhatThereIsEX8: equal numbers are enough, and a
+// TestExpandRoundsUpAndComparesWhatThereIs: equal numbers are enough, and a
 // rounded size is within its limit or refused at once.
-func TestExpandRoundsUpAndComparesWhatThereIsEX8(t *testing.T) {
+func TestExpandRoundsUpAndComparesWhatThereIs(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	for name, c := range map[string]struct {

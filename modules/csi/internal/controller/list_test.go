@@ -105,7 +105,7 @@ func TestListVolumesRefusesTokensThatAreNotItsOwn(t *testing.T) {
 	wantError(t, err, codes.InvalidArgument, "max_entries")
 }
 
-func TestGetVolumeOfAnotherLifeIsNotFoundSE8(t *testing.T) {
+func TestGetVolumeOfAnotherLifeIsNotFound(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.handleWith(h.created("pvc-1"), otherLife)
 	_, err := h.ControllerGetVolume(h.within(enough), &csi.ControllerGetVolumeRequest{VolumeId: id})

@@ -41,8 +41,7 @@ func registerReads(ctx context.Context, c cache.Cache) error {
 }
 
 // volumeNow finds the object of a handle, and tells whether the cache has it;
-// nil when the API server says that this object, in this life, is no more
-// (known fault SE8).
+// nil when the API server says that this object, in this life, is no more.
 func (s *Server) volumeNow(ctx context.Context, h handle.Handle) (p v1alpha1.Slice, cached bool, err error) {
 	f := s.familyOf(h)
 	key := f.key(h.Name)
@@ -107,7 +106,7 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 
 // hasSlot refuses one more volume on a node that has as many as it takes
 // (NodeGetInfo, max_volumes_per_node). The scheduler keeps count too; it does
-// not for a pod that names its node (known fault PL5).
+// not for a pod that names its node.
 func (s *Server) hasSlot(ctx context.Context, node *registeredNode) error {
 	if node.Allocatable == nil || node.Allocatable.Count == nil {
 		return nil

@@ -114,9 +114,9 @@ func TestALifeOnAPoolCostsWhatOneOnADriveDoes(t *testing.T) {
 	}
 }
 
-// TestANameBelongsToOneVolumeOfAnyKindCV8: a StorageClass that is replaced by one of
+// TestANameBelongsToOneVolumeOfAnyKind: a StorageClass that is replaced by one of
 // another backend does not make a second volume of the name.
-func TestANameBelongsToOneVolumeOfAnyKindCV8(t *testing.T) {
+func TestANameBelongsToOneVolumeOfAnyKind(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	h.created("pvc-1", pool)
 	_, err := h.CreateVolume(h.within(enough), createRequest("pvc-1"))
@@ -223,9 +223,9 @@ func TestAVolumeOfAPoolIsValidatedAndRefusedWhatItCannotDo(t *testing.T) {
 	}
 }
 
-// TestGetCapacityCountsThePoolsThatPlacementWouldTakePL2 has one pool and one thing
+// TestGetCapacityCountsThePoolsThatPlacementWouldTake has one pool and one thing
 // that is wrong with it, for each reason that placement has.
-func TestGetCapacityCountsThePoolsThatPlacementWouldTakePL2(t *testing.T) {
+func TestGetCapacityCountsThePoolsThatPlacementWouldTake(t *testing.T) {
 	const free = int64(1) << 30
 	// largest is the largest volume that such a space holds.
 	largest := func(space int64) int64 {

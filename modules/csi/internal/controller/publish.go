@@ -81,7 +81,7 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 }
 
 // attachmentName is one for the volume where it has one user, so that two
-// attachments of a single-writer volume cannot exist (design.md §3). A volume that
+// attachments of a single-writer volume cannot exist. A volume that
 // many nodes read has one writer too, until its journal is replayed: the node that
 // comes first does that alone, and keeps the attachment by which it did.
 func (s *Server) attachmentName(ctx context.Context, p v1alpha1.Slice, nodeID string) (string, error) {

@@ -102,9 +102,9 @@ func TestPublishOfWhatDoesNotExistIsNotFound(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	for name, c := range map[string]struct{ volume, node string }{
-		"another life of the name (SE8)": {h.handleWith(id, otherLife), nodeA},
-		"not a handle":                   {"some-volume", nodeA},
-		"a node without the driver":      {id, "worker-z"},
+		"another life of the name":  {h.handleWith(id, otherLife), nodeA},
+		"not a handle":              {"some-volume", nodeA},
+		"a node without the driver": {id, "worker-z"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := h.publish(h.within(enough), c.volume, c.node, mountCapability())
@@ -148,9 +148,9 @@ func TestPublishRefusesAUseThatTheVolumeWasNotMadeFor(t *testing.T) {
 	h.wantRequests()
 }
 
-// TestANodeTakesNoMoreVolumesThanItSaidPL5: what goes makes room, and what is
+// TestANodeTakesNoMoreVolumesThanItSaid: what goes makes room, and what is
 // there may be asked for again.
-func TestANodeTakesNoMoreVolumesThanItSaidPL5(t *testing.T) {
+func TestANodeTakesNoMoreVolumesThanItSaid(t *testing.T) {
 	const node, most = "worker-small", 2
 	server.Consumer(t, node, most)
 	h := newHarness(t, controlplanetest.Behaviour{})

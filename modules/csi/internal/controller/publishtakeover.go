@@ -15,7 +15,7 @@ import (
 // permitted it by the annotation force-detach-node on exactly this attachment.
 // Else it refuses and names the holder. The permission spares the waiting for
 // Kubernetes to detach the holder, and nothing else: distort-agent lets the
-// attachment go with the same evidence as ever (design.md §6).
+// attachment go with the same evidence as ever.
 //
 // The node's out-of-service taint needs no such way: Kubernetes detaches the
 // volumes of such a node itself, and unpublish is a fence.

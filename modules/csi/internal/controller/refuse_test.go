@@ -51,10 +51,10 @@ func TestWhatPartitionsCannotDoIsRefusedWithTheReason(t *testing.T) {
 		"delete what never was":   {deleteSnapshot("some-snapshot"), codes.OK, nil},
 		"delete what is gone":     {deleteSnapshot("snapshot::s:" + otherUID), codes.OK, nil},
 		"delete that of tomorrow": {deleteSnapshot("lvolsnap::s:" + otherUID), codes.InvalidArgument, []string{"unknown kind"}},
-		"clone (CV4, CV13)": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{
+		"clone": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{
 			Volume: &csi.VolumeContentSource_VolumeSource{VolumeId: id},
 		}}), codes.InvalidArgument, []string{"neither restored nor cloned"}},
-		"restore (SN10)": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Snapshot{
+		"restore": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Snapshot{
 			Snapshot: &csi.VolumeContentSource_SnapshotSource{SnapshotId: "s"},
 		}}), codes.InvalidArgument, []string{"neither restored nor cloned"}},
 	} {

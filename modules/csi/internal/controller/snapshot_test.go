@@ -195,7 +195,7 @@ func TestASnapshotThatCannotBeTakenIsWithdrawn(t *testing.T) {
 	}
 }
 
-// A snapshot whose taking takes longer than the call is found by the next one (SN8).
+// A snapshot whose taking takes longer than the call is found by the next one.
 func TestASnapshotThatIsLateIsFoundByTheNextCall(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{RefuseSnapshot: v1alpha1.ReasonSnapshotFailed})
 	volume := h.created("pvc-1", pool)

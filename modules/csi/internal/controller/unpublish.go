@@ -20,9 +20,9 @@ import (
 
 // ControllerUnpublishVolume withdraws a node's access and waits until its
 // attachment is gone. distort-agent lets it go only with proof that the host is
-// fenced, so OK means that no write of it can arrive any more (design.md §6,
-// known faults PU1, PU2, PU11). A node that is not attached is OK and changes
-// nothing (PU7).
+// fenced, so OK means that no write of it can arrive any more.
+// A node that is not attached is OK and changes
+// nothing.
 func (s *Server) ControllerUnpublishVolume(ctx context.Context, r *csi.ControllerUnpublishVolumeRequest) (*csi.ControllerUnpublishVolumeResponse, error) {
 	want, err := request.ParseUnpublish(r, s.namespace)
 	if errors.Is(err, request.ErrNoVolume) {

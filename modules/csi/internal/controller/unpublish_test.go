@@ -38,19 +38,19 @@ func TestUnpublishAgainIsOK(t *testing.T) {
 	}
 }
 
-func TestStaleUnpublishNeverRevokesTheCurrentOwnerPU7(t *testing.T) {
+func TestStaleUnpublishNeverRevokesTheCurrentOwner(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	h.published(id, nodeA, mountCapability())
 	h.must(h.unpublish(h.within(enough), id, nodeB))
-	// Neither does that of an earlier life of the volume (SE8).
+	// Neither does that of an earlier life of the volume.
 	h.must(h.unpublish(h.within(enough), h.handleWith(id, otherLife), nodeA))
 	if diff := cmp.Diff([]string{nodeA}, h.attached()); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestUnpublishIsAnsweredWhenTheHostIsFencedAndNotBeforePU11(t *testing.T) {
+func TestUnpublishIsAnsweredWhenTheHostIsFencedAndNotBefore(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldRevoke: "controller 3 of the host is live"})
 	id := h.created("pvc-1")
 	h.published(id, nodeA, mountCapability())
@@ -79,8 +79,8 @@ func TestUnpublishAnswersNothingAboutVolumesThatItDoesNotKnow(t *testing.T) {
 	id := h.created("pvc-1")
 	h.must(h.unpublish(h.within(enough), "some-volume", nodeA))
 	for name, foreign := range map[string]string{
-		"a kind of tomorrow (PU2)": "dataset::pvc-1:" + otherUID,
-		"another namespace (SE8)":  h.handleWith(id, func(x *handle.Handle) { x.Namespace = "kube-system" }),
+		"a kind of tomorrow": "dataset::pvc-1:" + otherUID,
+		"another namespace":  h.handleWith(id, func(x *handle.Handle) { x.Namespace = "kube-system" }),
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantError(t, h.unpublish(h.within(enough), foreign, nodeA), codes.InvalidArgument)

@@ -4,7 +4,7 @@
 // A write to /dev/nvme-fabrics, an umount of a device without paths or a read
 // from it may sit in the kernel for minutes and ignores signals. The caller
 // must answer its RPC in time, no other volume may wait behind it, and the call
-// must not be made a second time while the first still runs (known fault BM5).
+// must not be made a second time while the first still runs.
 package detach
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/filesystem"
 )
 
-// design.md §9. What was written is what a sparse file takes up afterwards.
+// What was written is what a sparse file takes up afterwards.
 func TestMkfsWritesLittleToAZeroedTebibyte(t *testing.T) {
 	if _, err := exec.LookPath("mkfs.ext4"); err != nil {
 		t.Skip(err)

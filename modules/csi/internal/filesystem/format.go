@@ -13,7 +13,7 @@ type Format struct {
 	// UUID of the new filesystem, canonical lower case.
 	UUID string
 	// Zeroed says that unwritten blocks of the device read as zeros, so that
-	// tables need not be written now (design.md §9: a fact of the backend).
+	// tables need not be written now. Only the backend knows that.
 	Zeroed bool
 	// Force overwrites what mkfs finds. Only for the remains of an earlier run
 	// of ours that did not finish.

@@ -167,7 +167,7 @@ func (m *mounting) Mount(source, target, fsType string, flags uintptr, data stri
 	return m.Host.Mount(source, target, fsType, flags, data)
 }
 
-// SN1: a clone of an XFS volume has its source's UUID.
+// A clone of an XFS volume has its source's UUID.
 func TestXFSIsMountedBesideItsClone(t *testing.T) {
 	for fsType, want := range map[filesystem.Type]string{filesystem.Ext4: "discard", filesystem.XFS: "nouuid,discard"} {
 		fake, _ := newHost(t)
@@ -183,7 +183,6 @@ func TestXFSIsMountedBesideItsClone(t *testing.T) {
 	}
 }
 
-// RR7
 func TestAReadOnlyRemountIsToldFromAReadOnlyMount(t *testing.T) {
 	for name, test := range map[string]struct {
 		options, super []string

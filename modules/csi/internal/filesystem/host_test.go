@@ -50,7 +50,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// ST16: blank is what was read to be blank, nothing else.
+// Blank is what was read to be blank, nothing else.
 func TestProbe(t *testing.T) {
 	for name, test := range map[string]struct {
 		medium  filesystemtest.Medium
@@ -213,7 +213,7 @@ func TestMountDeviceProvesWhatItMounted(t *testing.T) {
 	}
 }
 
-// BM1, BM4: kubelet restarts repeat the call.
+// kubelet restarts repeat the call.
 func TestBindIsOneMount(t *testing.T) {
 	fake, h, staging := mounted(t)
 	target := filepath.Join(t.TempDir(), "target")
@@ -265,7 +265,6 @@ func TestReadOnlyBindKeepsOtherFlagsAndFinishesAKilledCall(t *testing.T) {
 	}
 }
 
-// BM2
 func TestBindDeviceIsOneMountOfThatDevice(t *testing.T) {
 	fake, h := newHost(t)
 	target := filepath.Join(t.TempDir(), "target")
@@ -286,7 +285,7 @@ func TestBindDeviceIsOneMountOfThatDevice(t *testing.T) {
 	}
 }
 
-// ST22: the path is not looked at; an error of umount counts only while
+// The path is not looked at; an error of umount counts only while
 // mountinfo still shows the mount.
 func TestUnmount(t *testing.T) {
 	fake, h, staging := mounted(t)

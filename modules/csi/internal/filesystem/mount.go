@@ -41,7 +41,7 @@ func (h *Host) mountsAt(resolved string) ([]Mount, error) {
 
 // resolve follows the links of the path's parent, as mountinfo shows real
 // paths, and never looks at the path itself: on a dead filesystem that fails
-// or hangs (known fault ST22).
+// or hangs.
 func resolve(path string) (string, error) {
 	parent, err := filepath.EvalSymlinks(filepath.Dir(path))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -127,7 +127,7 @@ func describe(mounts []Mount) string {
 }
 
 // Bind mounts what is mounted at source also at target, an existing directory.
-// However often it is called there is one mount (known faults BM1, BM4).
+// However often it is called there is one mount.
 func (h *Host) Bind(ctx context.Context, source, target string, readOnly bool) error {
 	from, err := h.MountsAt(source)
 	if err != nil {
@@ -179,8 +179,7 @@ func (h *Host) bind(ctx context.Context, source, resolved string, same func(Moun
 }
 
 // BindDevice mounts a device node on target, an existing file, and proves that
-// target then is the device. However often it is called there is one mount
-// (known fault BM2).
+// target then is the device. However often it is called there is one mount.
 func (h *Host) BindDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string) error {
 	resolved, err := resolve(target)
 	if err != nil {
@@ -202,7 +201,7 @@ func (h *Host) BindDevice(ctx context.Context, device string, is func(blockdev.N
 
 // Unmount removes every mount at exactly this path. Nothing mounted is success.
 // What the call answers on a dead filesystem (EIO, ESTALE, ENOTCONN) does not
-// matter; what mountinfo shows afterwards does (known fault ST22).
+// matter; what mountinfo shows afterwards does.
 func (h *Host) Unmount(ctx context.Context, target string) error {
 	resolved, err := resolve(target)
 	if err != nil {

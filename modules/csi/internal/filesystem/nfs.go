@@ -52,8 +52,8 @@ func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target s
 	return h.verify(resolved, same)
 }
 
-// unmount removes one mount. One whose server does not answer is abandoned (known fault
-// BM7): unlike a device, it can write nothing behind the back of the server, which fences.
+// unmount removes one mount. One whose server does not answer is abandoned:
+// unlike a device, it can write nothing behind the back of the server, which fences.
 func (h *Host) unmount(ctx context.Context, m Mount) error {
 	plain := func(ctx context.Context) error {
 		return h.calls.Do(ctx, "unmount "+m.Path, func() error { return h.mounter.Unmount(m.Path) })

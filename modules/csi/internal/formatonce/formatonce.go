@@ -1,5 +1,4 @@
-// Package formatonce holds the one rule by which a device is ever formatted
-// (design.md §4, known fault ST16).
+// Package formatonce holds the one rule by which a device is ever formatted.
 //
 // The volume's filesystem UUID is derived from the volume's UID, so it is known
 // before mkfs runs. The control plane's record decides:

@@ -51,7 +51,7 @@ func request() formatonce.Request {
 	return formatonce.Request{Device: disk, Type: filesystem.Ext4, UUID: uuid, Attachment: ref}
 }
 
-// ST16: the whole table of record × device.
+// The whole table of record × device.
 func TestEnsure(t *testing.T) {
 	ours := filesystemtest.Medium{Type: "ext4", UUID: uuid}
 	foreign := filesystemtest.Medium{Type: "xfs", UUID: other}

@@ -1,6 +1,6 @@
 // Package formatrecord keeps format records on NVMeVolumeAttachments: the node
 // that formats a volume writes to its own attachment, and distort-agent copies
-// the record to the volume (design.md §4).
+// the record to the volume.
 package formatrecord
 
 import (

@@ -91,7 +91,7 @@ func TestAnAttachmentThatIsNotThisNodesIsRefused(t *testing.T) {
 		// written: the record arrives, and the answer is refused all the same.
 		written bool
 	}{
-		"another life of the name (SE8)": {node, func(_ *testing.T, _ *v1alpha1.NVMeVolumeAttachment, ref *formatonce.AttachmentRef) {
+		"another life of the name": {node, func(_ *testing.T, _ *v1alpha1.NVMeVolumeAttachment, ref *formatonce.AttachmentRef) {
 			ref.UID = "33333333-3333-4333-8333-333333333333"
 		}, false},
 		"another node's": {"worker-2", func(*testing.T, *v1alpha1.NVMeVolumeAttachment, *formatonce.AttachmentRef) {}, false},

@@ -1,5 +1,5 @@
-// Package inflight refuses a second operation on a volume while one runs
-// (design.md §7: busy = Aborted). It refuses instead of queueing: the caller
+// Package inflight refuses a second operation on a volume while one runs,
+// with Aborted. It refuses instead of queueing: the caller
 // retries, and a queue behind a hung device would only grow.
 package inflight
 

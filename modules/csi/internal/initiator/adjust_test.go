@@ -162,7 +162,7 @@ func TestMaintainLeavesASubsystemAloneThatIsGone(t *testing.T) {
 	}
 }
 
-// BM5: connects that the kernel does not answer keep a bounded number of
+// Connects that the kernel does not answer keep a bounded number of
 // threads, and a caller who waits for his turn keeps his deadline.
 func TestConnectsAreBounded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

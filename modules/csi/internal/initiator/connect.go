@@ -14,7 +14,7 @@ import (
 // Connect makes the subsystem reachable through at least one of its portals,
 // and through the others if they answer within the grace. A live controller
 // keeps its connection, gets the parameters (adjust), and one that is reconnecting is waited for, so that a repeated
-// call makes nothing twice (known faults ST2, ST5).
+// call makes nothing twice.
 func (i *Initiator) Connect(ctx context.Context, t Target) error {
 	if err := t.Validate(); err != nil {
 		return err
@@ -105,7 +105,7 @@ func (i *Initiator) controllerAt(t Target, p Portal) (controller, bool, error) {
 			continue
 		}
 		if c.hostNQN != t.HostNQN {
-			// Access and fencing count on our host name (design.md §6).
+			// Access and fencing count on our host name.
 			return controller{}, false, fmt.Errorf("%w: controller %s of %s has host NQN %q, ours is %q",
 				ErrForeign, c.name, t.NQN, c.hostNQN, t.HostNQN)
 		}

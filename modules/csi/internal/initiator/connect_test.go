@@ -67,8 +67,7 @@ func soon(t *testing.T) context.Context {
 	return ctx
 }
 
-// ST1, ST4: host NQN and host ID are both in the options; the defaults are
-// those of design.md §7 and §9.
+// Host NQN and host ID are both in the options, with the documented defaults.
 func TestConnectWritesTheWholeOptionText(t *testing.T) {
 	k, i := onKernel(t, exported())
 	must(t, i.Connect(t.Context(), target(portalA)))
@@ -91,7 +90,7 @@ func TestConnectWritesTheWholeOptionText(t *testing.T) {
 	}
 }
 
-// ST2: the second connect finds the first one's controller.
+// The second connect finds the first one's controller.
 func TestConnectTwiceMakesOneController(t *testing.T) {
 	k, i := onKernel(t, exported())
 	var together sync.WaitGroup
@@ -109,7 +108,7 @@ func TestConnectTwiceMakesOneController(t *testing.T) {
 	}
 }
 
-// ST2: somebody else's write (of a killed process of ours) wins the race.
+// Somebody else's write (of a killed process of ours) wins the race.
 func TestConnectLooksUpWhatIsAlreadyThere(t *testing.T) {
 	k, i := onKernel(t, exported())
 	raced := false
@@ -142,7 +141,7 @@ func TestConnectDoesNotSpinOnAnInvisibleController(t *testing.T) {
 	})
 }
 
-// ST5: reconnecting is not connected, and is no reason for a second write.
+// Reconnecting is not connected, and is no reason for a second write.
 func TestConnectWaitsForAReconnectingController(t *testing.T) {
 	for _, state := range []string{"connecting", "resetting", "new"} {
 		t.Run(state, func(t *testing.T) {
@@ -216,7 +215,7 @@ func TestConnectNeedsOnePortal(t *testing.T) {
 	})
 }
 
-// BM5 in NVMe's clothes: a write that the kernel does not answer costs its
+// A write that the kernel does not answer costs its
 // caller the deadline and nobody else anything, and is not repeated.
 func TestHungConnectIsAbandonedNotRepeated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -282,7 +281,7 @@ func TestConnectToWhatIsNotAllowedOrNotThere(t *testing.T) {
 	}
 }
 
-// ST10: no other volume loses its connection, and this one keeps none.
+// No other volume loses its connection, and this one keeps none.
 func TestDisconnectEndsEveryControllerOfTheSubsystemOnly(t *testing.T) {
 	v2 := exported()
 	v2.NQN, v2.UUID = nqn2, uuid2

@@ -11,7 +11,6 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 )
 
-// design.md §9.
 func TestAConnectionCostsTheSameBeside500(t *testing.T) {
 	k, i := onKernel(t)
 	opens := initiator.CountOpens(k.Sysfs())

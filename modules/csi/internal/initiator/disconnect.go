@@ -10,7 +10,7 @@ import (
 // Disconnect ends every controller of the subsystem and returns nil only when
 // sysfs shows none and no connect is in flight that could make one. Nothing
 // connected is success. The caller unmounts first: a head that somebody holds
-// stays (known fault ST17), and its controllers go nevertheless.
+// stays, and its controllers go nevertheless.
 //
 // A delete that the kernel answers late is not written again, and neither it
 // nor its controller keeps other subsystems waiting.

@@ -6,7 +6,7 @@
 //
 //   - Instance numbers are not identities. Controller nvme2 may have namespace
 //     /dev/nvme0n2 with NSID 1. A namespace is found by subsystem NQN and NSID
-//     and UUID (and NGUID), never by a name (known faults ST8, ST13).
+//     and UUID (and NGUID), never by a name.
 //   - A live controller does not mean a device: a disabled namespace, a changed
 //     UUID or a UUID that another subsystem has already leaves it without one.
 //   - A head whose controllers are gone leaves sysfs at once, but its name stays

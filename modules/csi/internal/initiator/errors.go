@@ -33,8 +33,7 @@ var (
 	ErrParameters = errors.New("connection parameters differ")
 )
 
-// connectError explains the errno of a write to /dev/nvme-fabrics (facts.md,
-// "/dev/nvme-fabrics write").
+// connectError explains the errno of a write to /dev/nvme-fabrics.
 func connectError(nqn string, p Portal, err error) error {
 	var kind error
 	var reason string
@@ -60,8 +59,8 @@ func connectError(nqn string, p Portal, err error) error {
 	return fmt.Errorf("connect %s at %s: %w: %s: %w", nqn, p, kind, reason, err)
 }
 
-// NotFoundError says what was looked for and what was there instead (known
-// fault ST11). It is ErrNotFound, or ErrAmbiguous when Duplicate is set.
+// NotFoundError says what was looked for and what was there instead.
+// It is ErrNotFound, or ErrAmbiguous when Duplicate is set.
 type NotFoundError struct {
 	Want Identity
 	// Controllers are the subsystem's controllers with their states.

@@ -8,7 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 )
 
-// ST19: a host that goes down does not wait for ever, while one that stays may.
+// A host that goes down does not wait for ever, while one that stays may.
 func TestFailFastShortensOurTimeoutsOnly(t *testing.T) {
 	const other = "nqn.2014-08.org.nvmexpress:uuid:07b7028d-b822-404b-9cde-ee475895701b"
 	const nqn4 = "nqn.2026-02.io.distort:volume-t4"

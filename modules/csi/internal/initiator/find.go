@@ -15,8 +15,7 @@ import (
 )
 
 // rescanEvery is how often controllers are asked to list their namespaces
-// again while one is missing: an event of the target may have been lost (known
-// fault ST11).
+// again while one is missing: an event of the target may have been lost.
 const rescanEvery = time.Second
 
 // nodeTimeout bounds the wait for a device node.
@@ -193,7 +192,7 @@ func (i *Initiator) explain(missing *NotFoundError) error {
 }
 
 // Hold opens the device and proves that the node opened is still the namespace
-// that was found (known fault ST13). Until the returned Closer is closed, the
+// that was found. Until the returned Closer is closed, the
 // kernel gives the name to no other namespace.
 func (i *Initiator) Hold(ctx context.Context, d Device) (io.Closer, error) {
 	o, err := i.open(ctx, d.Path)

@@ -13,7 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
 )
 
-// ST11: the namespace comes late; controllers are asked to look again.
+// The namespace comes late; controllers are asked to look again.
 func TestFindWaitsForALateNamespaceAndRescans(t *testing.T) {
 	v := exported()
 	v.Disabled = true
@@ -78,11 +78,11 @@ func TestFindWithoutNativeMultipath(t *testing.T) {
 	d, err := i.Find(t.Context(), volume1)
 	must(t, err)
 	if len(d.Alternates) != 1 || !d.Is(d.Alternates[0]) || !d.Is(d.Number) || d.Is(initiator.Number{Major: 8}) {
-		t.Fatalf("device %+v, want the other path as alternate (ST7)", d)
+		t.Fatalf("device %+v, want the other path as alternate", d)
 	}
 }
 
-// ST8 and the recorded trap: a held head keeps its name.
+// As recorded from the kernel, a held head keeps its name.
 func TestHeldDeviceKeepsItsNameFromTheNextConnection(t *testing.T) {
 	_, i := onKernel(t, exported())
 	must(t, i.Connect(t.Context(), target(portalA)))
@@ -109,7 +109,7 @@ func (o otherNode) OpenDevice(path string) (io.Closer, initiator.Number, error) 
 	return c, n, err
 }
 
-// ST13: neither a stale node nor a device that changed meanwhile is used.
+// Neither a stale node nor a device that changed meanwhile is used.
 func TestHoldVerifiesAfterOpening(t *testing.T) {
 	k, i := onKernel(t, exported())
 	must(t, i.Connect(t.Context(), target(portalA)))

@@ -95,7 +95,7 @@ func onFixture(t *testing.T, name string) *initiator.Initiator {
 	})
 }
 
-// TestFindInRecordedTrees: known faults ST7, ST8, ST11 and ST13 on what the
+// TestFindInRecordedTrees finds devices by their identity in what the
 // kernel really shows. The size tells one generation of volume-t2 from another.
 func TestFindInRecordedTrees(t *testing.T) {
 	const (
@@ -188,7 +188,7 @@ func TestEveryRecordedInitiatorTreeIsTested(t *testing.T) {
 	}
 }
 
-// ST8: one part of the identity that differs is enough to refuse the device.
+// One part of the identity that differs is enough to refuse the device.
 func TestFindRefusesEveryMismatch(t *testing.T) {
 	i := onFixture(t, "ini-one-tcp")
 	for name, change := range map[string]func(*initiator.Identity){
@@ -203,7 +203,7 @@ func TestFindRefusesEveryMismatch(t *testing.T) {
 			if !errors.Is(err, initiator.ErrNotFound) {
 				t.Fatalf("err = %v, want ErrNotFound", err)
 			}
-			// ST11: the message lists the identity that is there.
+			// The message lists the identity that is there.
 			for _, part := range []string{"no namespace has this identity", "nvme1n1 nsid 1 uuid " + uuid1, "nvme1 tcp://10.77.0.10:4420 live"} {
 				if !strings.Contains(err.Error(), part) {
 					t.Errorf("message %q does not say %q", err, part)
@@ -233,7 +233,7 @@ func TestOwnerAndBlocksInRecordedTrees(t *testing.T) {
 }
 
 func TestDisconnectOfWhatIsNotConnected(t *testing.T) {
-	// An old head is still held open; there is no controller (ST17).
+	// An old head is still held open; there is no controller.
 	for _, tree := range []string{"ini-head-held-disconnected", "ini-only-local-pcie"} {
 		if err := onFixture(t, tree).Disconnect(t.Context(), nqn1); err != nil {
 			t.Errorf("%s: %v", tree, err)

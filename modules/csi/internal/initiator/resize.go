@@ -8,7 +8,7 @@ import (
 
 // Resize returns the device of the namespace once it has at least so many
 // bytes. The kernel hears of a new size by an event of the target; because that
-// may get lost (known fault EX1), the controllers are asked to look again. A
+// may get lost, the controllers are asked to look again. A
 // device that stays smaller for Options.NamespaceTimeout is ErrTooSmall.
 func (i *Initiator) Resize(ctx context.Context, id Identity, atLeast int64) (Device, error) {
 	device, err := i.Find(ctx, id)

@@ -11,7 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/initiator"
 )
 
-// EX1: the event got lost; the controller is asked to look again.
+// The event got lost; the controller is asked to look again.
 func TestResizeAsksTheControllersToLookAgain(t *testing.T) {
 	k, i := onKernel(t, exported())
 	must(t, i.Connect(t.Context(), target(portalA, portalB)))

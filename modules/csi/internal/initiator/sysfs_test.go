@@ -9,7 +9,7 @@ import (
 )
 
 // Finding a subsystem opens nothing of the others once they are known: a node
-// with a thousand connections pays for its own (design.md §9).
+// with a thousand connections pays for its own.
 func TestLookupOpensNothingOfOtherSubsystems(t *testing.T) {
 	root := t.TempDir()
 	attributeOf := func(i int) string {

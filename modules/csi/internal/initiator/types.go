@@ -85,12 +85,11 @@ type Params struct {
 }
 
 // Target is a subsystem, where it listens, and who we are to it. Portals come
-// from the publish context and nowhere else (known fault ST23).
+// from the publish context and nowhere else.
 type Target struct {
 	NQN string
 	// HostNQN and HostID are a pair: the kernel refuses either with
-	// another partner (known fault ST1), and neither is read from /etc/nvme
-	// (ST4).
+	// another partner, and neither is read from /etc/nvme.
 	HostNQN string
 	HostID  string
 	Portals []Portal

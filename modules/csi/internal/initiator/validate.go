@@ -16,7 +16,7 @@ var (
 	uuidPattern = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$`)
 	// nqnPattern is narrower than the specification: what it leaves out
 	// (commas, quotes, spaces, control bytes) could become another option of
-	// the connect string (known fault SE4).
+	// the connect string.
 	nqnPattern  = regexp.MustCompile(`^nqn\.[0-9]{4}-(0[1-9]|1[0-2])\.[a-z0-9.-]+:[A-Za-z0-9:._-]+$`)
 	zonePattern = regexp.MustCompile(`^[A-Za-z0-9._-]{1,15}$`)
 )

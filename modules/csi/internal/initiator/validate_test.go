@@ -16,7 +16,7 @@ func validTarget() Target {
 	}
 }
 
-// SE4: nothing that reaches the option text can add an option to it.
+// Nothing that reaches the option text can add an option to it.
 func TestTargetGrammar(t *testing.T) {
 	number := func(n int) *int { return &n }
 	for name, change := range map[string]func(*Target){
@@ -58,14 +58,13 @@ func TestTargetGrammar(t *testing.T) {
 }
 
 func TestPortalsThatAreFine(t *testing.T) {
-	for _, address := range []string{"10.0.0.1", "127.0.0.1", "::1", "fd77::10", "fe80::1%eth0"} { // BM10
+	for _, address := range []string{"10.0.0.1", "127.0.0.1", "::1", "fd77::10", "fe80::1%eth0"} {
 		if err := (Portal{RDMA, netip.MustParseAddr(address), 4420}).Validate(); err != nil {
 			t.Errorf("%s: %v", address, err)
 		}
 	}
 }
 
-// SE4
 func FuzzNoValidTargetInjectsOptions(f *testing.F) {
 	f.Add("nqn.2026-02.io.distort:volume-x", "nqn.2026-01.io.distort:host-x", "eth0")
 	f.Add("nqn.2026-02.io.distort:a,b=c", "nqn.2026-01.io.distort:\n", "e,x=y")

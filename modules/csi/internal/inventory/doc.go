@@ -3,7 +3,7 @@
 // and from where it is reached.
 //
 // Which drives count, and how much, is decided by package eligibility of module api,
-// as distort-manager's placement does (design.md §5), so that room is promised only
+// as distort-manager's placement does, so that room is promised only
 // where a volume would be placed. Two things
 // it sees earlier than this package: heartbeats, which show here when the
 // manager has written Ready=False, and what it has decided and not written yet.

@@ -4,7 +4,7 @@
 //
 // It is an allow-list of geometry and features. Nothing in it can name a path,
 // a label, a UUID or a device, discard or overwrite anything, or turn a check
-// off: those are decided by DISTORT (design.md §4, §7).
+// off: those are decided by DISTORT.
 package mkfsoptions
 
 import (

@@ -42,7 +42,7 @@ func TestParseRefusesAndNamesTheRule(t *testing.T) {
 	for name, c := range map[string]struct {
 		filesystem, text, says string
 	}{
-		"a device (SE4)":              {"ext4", "-m 0 /dev/sda", "not a list of flags"},
+		"a device":                    {"ext4", "-m 0 /dev/sda", "not a list of flags"},
 		"an operand in a flag's seat": {"ext4", "/dev/sda 1", `"/dev/sda" is not allowed`},
 		"a UUID":                      {"ext4", "-U random", `"-U" is not allowed`},
 		"force":                       {"xfs", "-f -f", `"-f" is not allowed`},

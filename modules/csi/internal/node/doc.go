@@ -1,5 +1,5 @@
 // Package node is the CSI Node service: it brings an exported volume from the
-// fabric to a path, and back (design.md §4, §6, §7).
+// fabric to a path, and back.
 //
 // Every RPC reads the same way: the request is parsed and checked into a plain
 // struct (request.go), the volume is guarded, the work is done through small

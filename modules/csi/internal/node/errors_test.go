@@ -58,7 +58,6 @@ func TestCodesAfterWhichKubeletUnstages(t *testing.T) {
 	}
 }
 
-// SE1
 func FuzzParsePath(f *testing.F) {
 	for _, seed := range []string{"/a/b", "/", "", "a", "/a/../b", "/a\x00", "//a"} {
 		f.Add(seed)

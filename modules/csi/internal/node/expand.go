@@ -60,7 +60,7 @@ func (s *Server) expand(ctx context.Context, r expandRequest) (int64, error) {
 		return 0, err
 	}
 	if r.servedAt(p.mount) {
-		return r.required, nil // the server has done it; kubelet may ask all the same (known fault EX5)
+		return r.required, nil // the server has done it; kubelet may ask all the same
 	}
 	device, err := s.initiator.Resize(ctx, identityOf(r.volume), r.required)
 	if err != nil {

@@ -40,7 +40,7 @@ func (h *host) filesystemSize() int64 { return h.fs.Medium(nqnOf(uid)).Size }
 
 func asXFS(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = mountCapability("xfs") }
 
-// EX1, EX2, EX7: the device first, then the filesystem, found by what is
+// The device first, then the filesystem, found by what is
 // mounted; and what is answered was read back.
 func TestExpand(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -49,8 +49,8 @@ func TestExpand(t *testing.T) {
 		change  func(*host, *csi.NodeExpandVolumeRequest)
 		lost    bool // the event of the target
 	}{
-		"ext4":                     {},
-		"the event was lost (EX1)": {lost: true},
+		"ext4":               {},
+		"the event was lost": {lost: true},
 		"xfs": {
 			stage:   []func(*csi.NodeStageVolumeRequest){asXFS},
 			publish: []func(*csi.NodePublishVolumeRequest){func(r *csi.NodePublishVolumeRequest) { r.VolumeCapability = mountCapability("xfs") }},
@@ -59,8 +59,8 @@ func TestExpand(t *testing.T) {
 		"through a read-only publish": {
 			publish: []func(*csi.NodePublishVolumeRequest){func(r *csi.NodePublishVolumeRequest) { r.Readonly = true }},
 		},
-		"limit equal to the size (EX8)": {change: func(_ *host, r *csi.NodeExpandVolumeRequest) { r.CapacityRange.LimitBytes = newSize }},
-		"rounded up by the backend (EX8)": {change: func(_ *host, r *csi.NodeExpandVolumeRequest) {
+		"limit equal to the size": {change: func(_ *host, r *csi.NodeExpandVolumeRequest) { r.CapacityRange.LimitBytes = newSize }},
+		"rounded up by the backend": {change: func(_ *host, r *csi.NodeExpandVolumeRequest) {
 			r.CapacityRange.RequiredBytes = newSize - 5
 		}},
 		"no size asked for": {change: func(_ *host, r *csi.NodeExpandVolumeRequest) { r.CapacityRange = nil }},

@@ -49,7 +49,7 @@ func (h *host) health() []string {
 	return found
 }
 
-// What goes wrong with a volume is told by the next call (RR7, ST20, ini-*).
+// What goes wrong with a volume is reported by the next call.
 func TestVolumeHealth(t *testing.T) {
 	nqn := nqnOf(uid)
 	change := func(do func(*host, *initiatortest.Volume)) func(*host) {
@@ -213,7 +213,7 @@ func TestStats(t *testing.T) {
 		wantCode(t, err, want)
 	}
 	_, err := h.server().NodeGetVolumeStats(t.Context(), &csi.NodeGetVolumeStatsRequest{VolumeId: volumeID(otherUID), VolumePath: h.target()})
-	wantCode(t, err, codes.NotFound) // SE8
+	wantCode(t, err, codes.NotFound)
 }
 
 func TestStatsOfRawBlock(t *testing.T) {

@@ -2,7 +2,7 @@ package node_test
 
 import "testing"
 
-// PU8: wherever a stage dies, the next stage finishes it and an unstage undoes
+// Wherever a stage dies, the next stage finishes it and an unstage undoes
 // it.
 func TestStageKilledAnywhereIsFinishedByTheNext(t *testing.T) {
 	eachKill(t, nothing, func(h *host) error { return h.stage() }, func(t *testing.T, h *host) {

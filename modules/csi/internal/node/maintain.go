@@ -53,7 +53,7 @@ func (s *Server) Resume(ctx context.Context) {
 }
 
 // FailFast prepares for the end of this node: from now on no connection of it
-// waits longer than seconds for a target that is lost (ST19). What is live stays
+// waits longer than seconds for a target that is lost. What is live stays
 // live, and nothing is unmounted.
 func (s *Server) FailFast(ctx context.Context) {
 	connections, err := s.initiator.FailFast(ctx, identity.IsHostNQN)

@@ -53,7 +53,7 @@ func TestAPathThatWasDownIsMadeLater(t *testing.T) {
 	}
 }
 
-// ST19: a shutdown makes connections impatient; one that was called off leaves
+// A shutdown makes connections impatient; one that was called off leaves
 // nothing behind once the driver is there again.
 func TestAShutdownThatWasCalledOffIsForgotten(t *testing.T) {
 	h := newHost(t)

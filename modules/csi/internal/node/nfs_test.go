@@ -57,7 +57,7 @@ func TestDatasetIsHealthyUntilItsServerRefuses(t *testing.T) {
 	}
 }
 
-func TestDatasetOfADeadServerIsAbandonedBM7(t *testing.T) {
+func TestDatasetOfADeadServerIsAbandoned(t *testing.T) {
 	h := newHost(t)
 	h.must(h.useDataset("first"))
 	h.fs.Fault = func(op string) error {

@@ -58,7 +58,7 @@ func (s *Server) publish(ctx context.Context, r publishRequest) error {
 }
 
 // staged returns the record of a stage that this publish may build on: of the
-// attachment that is published, not of an older one (design.md §6).
+// attachment that is published, not of an older one.
 func (s *Server) staged(r publishRequest) (staging.Record, error) {
 	record, found, err := s.records.Load(r.id)
 	switch {

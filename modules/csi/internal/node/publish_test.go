@@ -19,7 +19,7 @@ func contextWithTimeout(t *testing.T, d time.Duration) (context.Context, context
 	return context.WithTimeout(t.Context(), d)
 }
 
-// BM1, BM4: kubelet repeats itself.
+// kubelet repeats itself.
 func TestPublishIsOneMount(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage())
@@ -63,7 +63,7 @@ func TestPublishNeedsTheStageItIsPublishedFor(t *testing.T) {
 			c.HostNQN = identity.HostNQN("worker-2")
 			r.PublishContext = h.encode(c)
 		},
-		"handle and context of different volumes (SE8)": func(h *host, r *csi.NodePublishVolumeRequest) {
+		"handle and context of different volumes": func(h *host, r *csi.NodePublishVolumeRequest) {
 			r.PublishContext = h.encode(contextOf(otherUID))
 		},
 	} {
@@ -79,7 +79,7 @@ func TestPublishNeedsTheStageItIsPublishedFor(t *testing.T) {
 }
 
 // The recorded trap: the connection was lost and made again; the staging path
-// still shows the dead device (known fault BM11). It is refused, taken away, and made
+// still shows the dead device. It is refused, taken away, and made
 // anew.
 func TestPublishRefusesADeadStage(t *testing.T) {
 	h := newHost(t)
@@ -121,14 +121,14 @@ func TestUnstageRefusesWhilePublished(t *testing.T) {
 	err := h.unstage()
 	wantCode(t, err, codes.FailedPrecondition)
 	if !strings.Contains(err.Error(), h.target()) {
-		t.Errorf("message %v does not name the holder %s (ST17)", err, h.target())
+		t.Errorf("message %v does not name the holder %s", err, h.target())
 	}
 	if n := len(h.fs.Mounts()); n != 2 {
 		t.Errorf("%d mounts, want both untouched", n)
 	}
 }
 
-// ST22, design.md §4: without a record, mount table and sysfs are enough.
+// Without a record, mount table and sysfs are enough.
 func TestUnstageWithoutARecord(t *testing.T) {
 	for name, lose := range map[string]func(*host){
 		"missing": func(h *host) { h.must(h.records.Delete(volumeID(uid))) },
@@ -149,7 +149,7 @@ func TestUnstageWithoutARecord(t *testing.T) {
 	}
 }
 
-// SE8: a path is released only for the volume that is there.
+// A path is released only for the volume that is there.
 func TestPathsOfOtherVolumesAreLeftAlone(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage())
@@ -164,7 +164,7 @@ func TestPathsOfOtherVolumesAreLeftAlone(t *testing.T) {
 	}
 }
 
-// ST22: what umount says about a dead filesystem does not matter once it is
+// What umount says about a dead filesystem does not matter once it is
 // gone; a mount that stays is an error and keeps the connection.
 func TestUnmountErrors(t *testing.T) {
 	for errno, op := range map[unix.Errno]string{unix.EIO: " done", unix.ESTALE: " done", unix.ENOTCONN: " done"} {

@@ -117,7 +117,7 @@ func parsePathRequest(id, field, path string) (pathRequest, error) {
 }
 
 // parseVolume accepts the handles of volumes; their grammar has no room for a
-// path (known fault SE1).
+// path.
 func parseVolume(id string) (volume, error) {
 	if id == "" {
 		return volume{}, invalidf("volume_id is missing")

@@ -12,7 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node"
 )
 
-// SE1, SE2, SE4: every field of a request has one grammar, and a bad one has no
+// Every field of a request has one grammar, and a bad one has no
 // effect.
 func TestBadRequestsHaveNoEffect(t *testing.T) {
 	h := newHost(t)
@@ -86,7 +86,7 @@ func TestBadRequestsHaveNoEffect(t *testing.T) {
 	}
 }
 
-// SE7: secrets are in no answer, whatever goes wrong.
+// Secrets are in no answer, whatever goes wrong.
 func TestSecretsAreInNoAnswer(t *testing.T) {
 	h := newHost(t)
 	const canary = "canary-3f1c"

@@ -61,7 +61,7 @@ func (s *Server) stage(ctx context.Context, r stageRequest) error {
 }
 
 // checkContext refuses a publish context that is not of this volume or not for
-// this node (design.md §6, known fault SE8). All of it is derived, so a context
+// this node. All of it is derived, so a context
 // of another volume cannot pass.
 func (s *Server) checkContext(v volume, u use) error {
 	uid := v.handle.UID

@@ -47,7 +47,7 @@ func TestStageFormatsAndMountsOnce(t *testing.T) {
 	h.wantNothing()
 }
 
-// PU8: the record precedes the first side effect.
+// The record precedes the first side effect.
 func TestStageRecordsBeforeItActs(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage())
@@ -78,7 +78,7 @@ func TestStageUsesParametersAndRecordedFilesystem(t *testing.T) {
 	}
 }
 
-// SE8, ST1, design.md §6: a context of another volume, host or attachment.
+// A context of another volume, host or attachment.
 func TestStageRefusesAContextThatIsNotItsOwn(t *testing.T) {
 	for name, change := range map[string]func(*publishcontext.Context){
 		"other host":            func(c *publishcontext.Context) { c.HostNQN = identity.HostNQN("worker-2") },
@@ -97,7 +97,7 @@ func TestStageRefusesAContextThatIsNotItsOwn(t *testing.T) {
 	}
 }
 
-// ST23: a volume that was at another address is sought where the publish context says,
+// A volume that was at another address is sought where the publish context says,
 // and nowhere else.
 func TestStageConnectsToThePortalsOfItsContext(t *testing.T) {
 	h := newHost(t)
@@ -129,10 +129,10 @@ func TestStageRefusals(t *testing.T) {
 		code    codes.Code
 		says    string
 	}{
-		"foreign data on a new volume (ST16)": {
+		"foreign data on a new volume": {
 			prepare: holds(filesystemtest.Medium{Type: "xfs", UUID: otherUID}), code: codes.FailedPrecondition, says: "TYPE=xfs",
 		},
-		"unreadable device (ST16)": {prepare: holds(filesystemtest.Medium{ReadError: unix.EIO}), code: codes.Internal, says: "input/output error"},
+		"unreadable device": {prepare: holds(filesystemtest.Medium{ReadError: unix.EIO}), code: codes.Internal, says: "input/output error"},
 		"recorded filesystem is gone": {
 			prepare: func(h *host) { h.recorder.Put(attachment, finished) }, code: codes.FailedPrecondition, says: "holds nothing",
 		},
@@ -147,7 +147,7 @@ func TestStageRefusals(t *testing.T) {
 			},
 			code: codes.FailedPrecondition, says: "read by many nodes",
 		},
-		"identity mismatch (ST8, ST11)": {
+		"identity mismatch": {
 			prepare: func(h *host) {
 				v := exported(uid)
 				v.UUID = otherUID
@@ -245,7 +245,7 @@ func TestStageRefusesAnOccupiedStagingPath(t *testing.T) {
 	h.wantStaged()
 }
 
-// BM5: one volume that hangs costs another nothing, and a second call on it is
+// One volume that hangs costs another nothing, and a second call on it is
 // Aborted, not queued.
 func TestAHungVolumeIsBusyAndBlocksNoOther(t *testing.T) {
 	h := newHost(t)
@@ -284,7 +284,7 @@ func TestRawBlock(t *testing.T) {
 	for range 2 {
 		h.must(h.stage(raw))
 	}
-	for range 3 { // BM2
+	for range 3 {
 		h.must(h.publish(rawTarget))
 	}
 	if m := h.fs.Mounts(); len(m) != 1 || m[0].Path != h.target() || m[0].DeviceNode() == "" {
@@ -293,7 +293,7 @@ func TestRawBlock(t *testing.T) {
 	if h.fs.Medium(nqnOf(uid)).Formats != 0 {
 		t.Error("formatted a raw volume")
 	}
-	wantCode(t, h.unstage(), codes.FailedPrecondition) // ST17: still bound
+	wantCode(t, h.unstage(), codes.FailedPrecondition) // Still bound
 	wantCode(t, h.publish(), codes.FailedPrecondition) // not as a filesystem
 	h.must(h.unpublish())
 	h.must(h.unstage())

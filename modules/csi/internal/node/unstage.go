@@ -99,8 +99,8 @@ func (s *Server) disconnect(ctx context.Context, v volume) error {
 	return s.initiator.Disconnect(ctx, volumeNQN(v))
 }
 
-// checkReleasable refuses while somebody still uses the volume (known faults
-// ST10, ST17), or when what is mounted at the path is another volume.
+// checkReleasable refuses while somebody still uses the volume,
+// or when what is mounted at the path is another volume.
 func (s *Server) checkReleasable(r pathRequest) error {
 	mounted, err := s.filesystems.MountsAt(r.path)
 	if err != nil {

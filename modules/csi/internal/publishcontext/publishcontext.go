@@ -3,7 +3,7 @@
 //
 // Both ends are ours but may be of neighbouring versions, and what comes in
 // passed through other hands: an unknown version or key is refused, and no
-// value may hold a comma or a control byte (known fault SE4).
+// value may hold a comma or a control byte.
 package publishcontext
 
 import (
@@ -59,8 +59,7 @@ type Context struct {
 	NFSServer netip.Addr
 	// Namespace is what the device must be.
 	Namespace initiator.Identity
-	// Portals are where the subsystem listens, and the only places to look
-	// (known fault ST23).
+	// Portals are where the subsystem listens, and the only places to look.
 	Portals []initiator.Portal
 	// HostNQN is the host that the target admits; a node with another one must
 	// not connect.

@@ -68,7 +68,7 @@ func TestAnUnfinishedRecordDoesNotTravel(t *testing.T) {
 	}
 }
 
-// SE4 and version skew.
+// Injected options, and contexts of other versions.
 func TestDecodeRefuses(t *testing.T) {
 	for name, change := range map[string]func(map[string]string){
 		"empty":                    func(m map[string]string) { clear(m) },
@@ -125,7 +125,7 @@ func TestEncodeRefusesWhatDecodeWould(t *testing.T) {
 	}
 }
 
-// SE4: whatever is accepted is exactly what Encode writes.
+// Whatever is accepted is exactly what Encode writes.
 func FuzzDecode(f *testing.F) {
 	f.Add("nqn", "nqn.2026-02.io.distort:volume-y")
 	f.Add("portals", "rdma://[fe80::1%eth0]:4420")

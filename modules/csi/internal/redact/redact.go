@@ -3,7 +3,7 @@
 // It is an allow-list where people may put secrets: a field that the CSI
 // specification marks as secret is never shown, and of a map of strings only
 // the values under keys that are known to be harmless. kubelet puts tokens of
-// service accounts into volume contexts, which nobody marks (known fault SE7).
+// service accounts into volume contexts, which nobody marks.
 package redact
 
 import (

@@ -38,7 +38,7 @@ func TestMessageShowsWhatIsHarmless(t *testing.T) {
 }
 
 // TestNoRequestShowsItsSecrets puts a canary into every string map of every
-// CSI request (SE7).
+// CSI request.
 func TestNoRequestShowsItsSecrets(t *testing.T) {
 	const canary = "canary-6f1e"
 	r := redact.New([]string{"transport"})

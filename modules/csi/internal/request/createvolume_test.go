@@ -257,8 +257,7 @@ func TestASizeThatNoVolumeCanHaveIsOutOfRange(t *testing.T) {
 	}
 }
 
-// TestAnUnknownKeyIsNamedAndItsValueIsNot: a misspelt key may hold a secret
-// (SE7).
+// TestAnUnknownKeyIsNamedAndItsValueIsNot: a misspelt key may hold a secret.
 func TestAnUnknownKeyIsNamedAndItsValueIsNot(t *testing.T) {
 	_, err := request.ParseCreateVolume(valid(func(r *create) { r.Parameters["passwd"] = "canary" }), defaults)
 	if err == nil || strings.Contains(err.Error(), "canary") || !strings.Contains(err.Error(), "passwd") {
@@ -294,13 +293,13 @@ func TestFingerprintTellsRequestsApartButForTheirTopology(t *testing.T) {
 		}
 	}
 	for name, change := range map[string]func(*create){
-		"size":               func(r *create) { r.CapacityRange = &csi.CapacityRange{RequiredBytes: 2 << 30} },
-		"transport":          func(r *create) { r.Parameters["transport"] = "tcp" },
-		"filesystem":         func(r *create) { r.Parameters["csi.storage.k8s.io/fstype"] = "xfs" },
-		"access mode":        func(r *create) { r.VolumeCapabilities = []*capability{mount(singleWriter, "")} },
-		"access type (CV11)": func(r *create) { r.VolumeCapabilities = []*capability{block(writer)} },
-		"connection":         func(r *create) { r.Parameters["queue-size"] = "64" },
-		"mkfs":               func(r *create) { r.Parameters["mkfs-options"] = "-m 0" },
+		"size":        func(r *create) { r.CapacityRange = &csi.CapacityRange{RequiredBytes: 2 << 30} },
+		"transport":   func(r *create) { r.Parameters["transport"] = "tcp" },
+		"filesystem":  func(r *create) { r.Parameters["csi.storage.k8s.io/fstype"] = "xfs" },
+		"access mode": func(r *create) { r.VolumeCapabilities = []*capability{mount(singleWriter, "")} },
+		"access type": func(r *create) { r.VolumeCapabilities = []*capability{block(writer)} },
+		"connection":  func(r *create) { r.Parameters["queue-size"] = "64" },
+		"mkfs":        func(r *create) { r.Parameters["mkfs-options"] = "-m 0" },
 	} {
 		if fingerprint(change) == base {
 			t.Errorf("%s: is the same", name)

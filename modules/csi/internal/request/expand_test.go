@@ -59,7 +59,7 @@ func TestParseExpand(t *testing.T) {
 	}
 }
 
-// FuzzParseExpand is EX8's property: what is accepted is a multiple of 4 MiB,
+// FuzzParseExpand checks that what is accepted is a multiple of 4 MiB,
 // holds what is required and stays within the limit.
 func FuzzParseExpand(f *testing.F) {
 	for _, n := range []int64{0, 1, 4<<20 - 1, 4 << 20, 4<<20 + 1, 1<<63 - 1} {

@@ -30,13 +30,13 @@ func TestVolumeIDsAreHandlesOrNothing(t *testing.T) {
 	}{
 		"none":                        {"", request.ErrInvalid},
 		"some text":                   {"pvc-1", request.ErrNoVolume},
-		"a path (SE1)":                {"partition:../..:etc:" + ours.UID, request.ErrNoVolume},
-		"a mount option (SE4)":        {"partition:distort-system:pvc-1,ro:" + ours.UID, request.ErrNoVolume},
+		"a path":                      {"partition:../..:etc:" + ours.UID, request.ErrNoVolume},
+		"a mount option":              {"partition:distort-system:pvc-1,ro:" + ours.UID, request.ErrNoVolume},
 		"a control byte":              {ours.String() + "\n", request.ErrNoVolume},
 		"endless":                     {strings.Repeat("x", 1<<16), request.ErrNoVolume},
 		"a snapshot":                  {"snapshot::s-1:" + ours.UID, request.ErrInvalid},
 		"a kind of tomorrow":          {"dataset::pvc-1:" + ours.UID, request.ErrInvalid},
-		"another namespace (SE8)":     {strings.Replace(ours.String(), namespace, "kube-system", 1), request.ErrInvalid},
+		"another namespace":           {strings.Replace(ours.String(), namespace, "kube-system", 1), request.ErrInvalid},
 		"upper case":                  {strings.ToUpper(ours.String()), request.ErrNoVolume},
 		"a UID that is not canonical": {strings.Replace(ours.String(), "4111", "", 1), request.ErrNoVolume},
 	} {

@@ -18,7 +18,7 @@ var handleLike = regexp.MustCompile(`^[a-z][a-z0-9-]*:[-a-z0-9]*:[-a-z0-9.]+:[0-
 // ParseVolumeID reads the handle of an NVMePartition in the driver's namespace, or
 // of a Volume. The error is ErrNoVolume for text that no version of the driver
 // returned; ErrInvalid for a handle that exists but is not served here, since
-// nothing is known about such a volume (known faults SE1, SE8).
+// nothing is known about such a volume.
 func ParseVolumeID(id, namespace string) (handle.Handle, error) {
 	if id == "" {
 		return handle.Handle{}, invalidf("volume_id is missing")

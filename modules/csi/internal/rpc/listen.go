@@ -33,7 +33,7 @@ func SocketPath(endpoint string) (string, error) {
 }
 
 // Listen opens the socket for its owner alone. With private it also makes the
-// directory, or closes it to others (design.md §11); else the directory is
+// directory, or closes it to others; else the directory is
 // somebody else's. A socket that a killed process left is replaced, anything
 // else at the path is not.
 func Listen(ctx context.Context, path string, private bool) (net.Listener, error) {

@@ -191,7 +191,7 @@ func TestEveryCallHasADeadline(t *testing.T) {
 	}
 }
 
-// TestSecretsAreNeverLogged is SE7 at the most talkative level.
+// TestSecretsAreNeverLogged runs at the most verbose level.
 func TestSecretsAreNeverLogged(t *testing.T) {
 	const canary = "canary-91ab"
 	conn, logged, _ := start(t, time.Second, func(context.Context) error { return nil })

@@ -1,6 +1,6 @@
 // Package staging keeps one record per volume of what NodeStageVolume did, in
-// a directory of the host. It is written before the first side effect (known
-// fault PU8) and removed after the last one is undone, so that a killed stage is
+// a directory of the host. It is written before the first side effect
+// and removed after the last one is undone, so that a killed stage is
 // never forgotten. It is a help, not the truth: mount table and sysfs are.
 package staging
 
@@ -33,7 +33,7 @@ type Record struct {
 	// VolumeHandle is the CSI volume ID.
 	VolumeHandle string
 	// AttachmentID is the lifetime of the attachment that the stage relied on;
-	// a publish with another one is refused (design.md §6).
+	// a publish with another one is refused.
 	AttachmentID string
 	// HostNQN is the name by which the node connects. A record of an older version has
 	// none, and means the node's own.
@@ -95,7 +95,7 @@ type Store struct{ dir string }
 func New(dir string) *Store { return &Store{dir: dir} }
 
 // path has nothing of the handle's text in it: no handle can leave the
-// directory (known fault SE1).
+// directory.
 func (s *Store) path(handle string) string {
 	sum := sha256.Sum256([]byte(handle))
 	return filepath.Join(s.dir, hex.EncodeToString(sum[:])+".json")

@@ -71,7 +71,7 @@ func TestRecordSurvivesTheProcess(t *testing.T) {
 	}
 }
 
-// SE1: no handle names a file outside the directory.
+// No handle names a file outside the directory.
 func TestHandlesAreNotPaths(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "records")
 	for _, handle := range []string{"../../../etc/passwd", "/etc/passwd", "", strings.Repeat("x", 4096)} {
@@ -89,7 +89,7 @@ func TestWhatIsNotARecordIsCorrupt(t *testing.T) {
 	for name, change := range map[string]func(string) string{
 		"cut off":               func(s string) string { return s[:len(s)/2] },
 		"empty":                 func(string) string { return "" },
-		"of another volume":     func(s string) string { return strings.ReplaceAll(s, "partition:ns", "partition:other") }, // SE8
+		"of another volume":     func(s string) string { return strings.ReplaceAll(s, "partition:ns", "partition:other") },
 		"of the future":         func(s string) string { return strings.ReplaceAll(s, `"version":1`, `"version":2`) },
 		"a portal that is none": func(s string) string { return strings.ReplaceAll(s, "tcp://", "http://") },
 		"unknown state":         func(s string) string { return strings.ReplaceAll(s, `"staging"`, `"dancing"`) },

@@ -2,7 +2,7 @@
 // StorageClass says about how a node uses a volume. The controller writes it
 // into the PersistentVolume, the node reads it from there, and both read it
 // with the same grammar, because anybody who may make a PersistentVolume may
-// write what he likes into one (known fault SE4).
+// write what he likes into one.
 package volumecontext
 
 import (

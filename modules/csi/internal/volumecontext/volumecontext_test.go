@@ -71,14 +71,14 @@ func TestDecodeIgnoresWhatKubernetesAdds(t *testing.T) {
 
 func TestDecodeRefusesAndNamesTheRule(t *testing.T) {
 	for name, c := range map[string]struct{ key, value, says string }{
-		"another connect option (SE4)": {"ctrl-loss-tmo", "-1,hostnqn=x", "not a whole number"},
-		"a plus sign":                  {"queue-size", "+128", "not a whole number"},
-		"hexadecimal":                  {"queue-size", "0x80", "not a whole number"},
-		"empty":                        {"reconnect-delay", "", "not a whole number"},
-		"below the range":              {"ctrl-loss-tmo", "-2", "want -1 to 86400"},
-		"above the range":              {"nr-io-queues", "1025", "want 1 to 1024"},
-		"unknown":                      {"traddr", "10.0.0.1", `unknown key "traddr"`},
-		"very long":                    {"queue-size", strings.Repeat("1", 9000), "…"},
+		"another connect option": {"ctrl-loss-tmo", "-1,hostnqn=x", "not a whole number"},
+		"a plus sign":            {"queue-size", "+128", "not a whole number"},
+		"hexadecimal":            {"queue-size", "0x80", "not a whole number"},
+		"empty":                  {"reconnect-delay", "", "not a whole number"},
+		"below the range":        {"ctrl-loss-tmo", "-2", "want -1 to 86400"},
+		"above the range":        {"nr-io-queues", "1025", "want 1 to 1024"},
+		"unknown":                {"traddr", "10.0.0.1", `unknown key "traddr"`},
+		"very long":              {"queue-size", strings.Repeat("1", 9000), "…"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := volumecontext.Decode(map[string]string{c.key: c.value})

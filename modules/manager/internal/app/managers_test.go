@@ -106,7 +106,6 @@ func drives(t *testing.T, units ...int64) {
 	t.Cleanup(func() { stop(); <-ended })
 }
 
-// Fault PL1.
 func TestTwoManagersWithoutElectionNeverOvercommit(t *testing.T) {
 	const count = 500
 	empty(t)

@@ -1,4 +1,4 @@
-// Package claim binds NVMeDeviceClaims to drives (design.md §3): it decides
+// Package claim binds NVMeDeviceClaims to drives: it decides
 // which claim owns which NVMeDevice and lets a drive go only when no partition
 // is on it.
 //

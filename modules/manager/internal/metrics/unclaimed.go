@@ -22,7 +22,7 @@ var unclaimed = prometheus.NewDesc("distort_manager_volumes_without_persistent_v
 	"Volumes that take space, that nobody deletes and that no PersistentVolume speaks of for a quarter of an hour.", nil, nil)
 
 // countUnclaimed counts the volumes whose claim went away while they were made, or
-// whose provisioner ended before it made the PersistentVolume (known faults CV1, CV2).
+// whose provisioner ended before it made the PersistentVolume.
 func countUnclaimed(ctx context.Context, cache client.Reader, now time.Time) (int, error) {
 	var persistent corev1.PersistentVolumeList
 	var partitions v1alpha1.NVMePartitionList

@@ -17,7 +17,7 @@ import (
 
 const uid = "11111111-1111-4111-8111-111111111111"
 
-// Known faults CV1 and CV2: the volume stays when its claim goes while it is made, or
+// The volume stays when its claim goes while it is made, or
 // when the provisioner ends before it makes the PersistentVolume.
 func TestVolumesThatNobodySpeaksOfAreCounted(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

@@ -27,8 +27,8 @@ import (
 )
 
 // RevocationReconciler says of attachments that are to be revoked on a silent
-// storage node which proof is missing: AccessReady=Unknown/StorageNodeSilent
-// (design.md §6). It releases nothing. The agent overtakes the condition when it
+// storage node which proof is missing: AccessReady=Unknown/StorageNodeSilent.
+// It releases nothing. The agent overtakes the condition when it
 // is back, so that nothing is taken back here.
 type RevocationReconciler struct {
 	// Client reads from the cache.

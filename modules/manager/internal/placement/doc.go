@@ -1,4 +1,4 @@
-// Package placement decides which drive holds a volume (design.md §5).
+// Package placement decides which drive holds a volume.
 //
 // The engine is pure: from a request and a snapshot of the inventory Decide makes
 // a decision, and Explain the reason of every rejection. The Ledger keeps that
@@ -33,7 +33,7 @@
 // manager may be about to act on it.
 //
 // Pools are the same with StorageNode.status.reservations, which lists the Volumes
-// that the published samples do not contain (design.md §5). A Volume leaves the list
+// that the published samples do not contain. A Volume leaves the list
 // when the sample in the same object has reached its accountedGeneration: the write
 // that drops it holds under that object's version, so no manager ever sees a Volume
 // in neither.

@@ -30,8 +30,8 @@ type share struct {
 	accounted int64
 }
 
-// pending is what of the share a sample of this generation does not contain
-// (design.md §5). A growth that was made is told by its volume only after its
+// pending is what of the share a sample of this generation does not contain.
+// A growth that was made is told by its volume only after its
 // sample was published, so what was seen is in each sample from then on.
 func (s *share) pending(generation int64) int64 {
 	if s.accounted == 0 || s.accounted > generation {

@@ -115,7 +115,7 @@ func BenchmarkSeen(b *testing.B) {
 }
 
 // BenchmarkPlace decides for a partition, counts it on its drive and forgets it again, in
-// a Ledger with 1,000 nodes, 24 drives in each and 100,000 partitions (design.md §9).
+// a Ledger with 1,000 nodes, 24 drives in each and 100,000 partitions.
 func BenchmarkPlace(b *testing.B) {
 	const nodes, drives, partitions = 1000, 24, 100_000
 	l := newLedger(fixed)

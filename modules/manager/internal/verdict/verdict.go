@@ -1,5 +1,5 @@
 // Package verdict puts what package explain says of a volume that stays broken on the
-// volume's own object. One that is well, or is mended soon, costs no write (design.md §9).
+// volume's own object. One that is well, or is mended soon, costs no write.
 package verdict
 
 import (
