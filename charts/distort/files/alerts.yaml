@@ -1,5 +1,6 @@
 # Alert rules of DISTORT. The chart makes a PrometheusRule of them when
 # metrics.prometheusRule is true; `promtool check rules` reads this file as it is.
+# docs/operations/troubleshooting.md has a section for each alert.
 groups:
   - name: distort
     rules:

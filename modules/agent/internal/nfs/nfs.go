@@ -1,7 +1,7 @@
 // Package nfs exports the filesystems of pools through the node's own nfsd, with the
 // node's own exportfs and mount.
 //
-// What keeps it safe (docs/decisions/2026-12-24-nfs-by-attachment.md):
+// What keeps it safe (docs/explanation/fencing.md):
 //   - a filesystem is exported to the addresses of its attachments, and to no network;
 //   - each attachment has an fsid of its own, which stays as long as it does: handles
 //     survive a restart of the node, and those of a fenced host stay dead whoever is

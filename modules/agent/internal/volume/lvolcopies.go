@@ -38,7 +38,7 @@ func (l *Lvols) DeleteSnapshot(ctx context.Context, s *v1alpha1.Snapshot, d inve
 
 // Copy is Make for a partition that begins with the content of a snapshot or of another
 // volume, and has its whole size. It shares nothing with its source, which can so go at
-// any time (docs/decisions/2026-12-24-copies-of-logical-volumes.md). What an agent
+// any time (docs/explanation/accounting.md). What an agent
 // began that died is finished. Errors: ErrSourceGone, carve.ErrNoSpace.
 func (l *Lvols) Copy(ctx context.Context, p *v1alpha1.NVMePartition, d inventory.Drive, from Source) (carve.Volume, error) {
 	passing := identity.CopyID(string(p.UID)) // the snapshot by which a volume is copied

@@ -2,7 +2,7 @@
 // whole node goes down or only the driver's pod does, as in an upgrade.
 //
 // A process in a container is not told. Two things know, one of which is there
-// however a node is shut down (docs/decisions, "fail-fast-on-node-shutdown"):
+// however a node is shut down (docs/explanation/node-shutdown.md):
 // the file that keeps users from logging in to a host that goes down, and the
 // condition that kubelet sets before it ends pods for a graceful shutdown.
 package nodeshutdown
