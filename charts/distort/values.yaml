@@ -1,15 +1,23 @@
 # Images are named by an exact tag or by a digest, which wins; `latest` is refused.
+# For spdk.mode external add `spdk`, an image with nvmf_tgt, in the same form: SPDK publishes none.
 images:
+  # distort-manager.
   manager: {repository: ghcr.io/distort-io/distort-manager, tag: v0.1.0, digest: ""}
+  # distort-agent.
   agent: {repository: ghcr.io/distort-io/distort-agent, tag: v0.1.0, digest: ""}
+  # distort-csi, as controller and as node plugin.
   csi: {repository: ghcr.io/distort-io/distort-csi, tag: v0.1.0, digest: ""}
+  # The sidecar that creates and deletes volumes.
   provisioner: {repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.4.1, digest: ""}
+  # The sidecar that attaches and detaches them.
   attacher: {repository: registry.k8s.io/sig-storage/csi-attacher, tag: v4.13.0, digest: ""}
+  # The sidecar that expands and modifies them.
   resizer: {repository: registry.k8s.io/sig-storage/csi-resizer, tag: v2.3.1, digest: ""}
+  # The sidecar for snapshots, with snapshots.enabled.
   snapshotter: {repository: registry.k8s.io/sig-storage/csi-snapshotter, tag: v8.7.0, digest: ""}
-  # An image with SPDK's nvmf_tgt, for spdk.mode external: SPDK publishes none.
-  #   spdk: {repository: registry.example/spdk, tag: v26.05, digest: ""}
+  # The imagePullPolicy of every container.
   pullPolicy: IfNotPresent
+  # Secrets for pulling, each as {name: NAME}.
   pullSecrets: []
 
 # The key of the node label, and of the CSI topology segment, that holds a
@@ -26,7 +34,7 @@ defaultBackend: kernel
 kubeletDir: /var/lib/kubelet
 
 # OpenTelemetry's standard variables, for every program of DISTORT. Without an
-# endpoint no spans are made, and that costs nothing. For example:
+# endpoint no spans are recorded, and that costs nothing. For example:
 #   OTEL_EXPORTER_OTLP_ENDPOINT: http://collector.observability:4317
 #   OTEL_EXPORTER_OTLP_PROTOCOL: grpc
 #   OTEL_TRACES_SAMPLER: parentbased_traceidratio
@@ -37,29 +45,41 @@ otel: {}
 # How long another replica waits for a silent leader before it takes over, for the
 # manager and the sidecars.
 leaderElection:
+  # The duration of the Lease.
   leaseSeconds: 15
 
 manager:
+  # How many pods run; one leads.
   replicas: 1
+  # The pods' priority class.
   priorityClassName: system-cluster-critical
   resources:
+    # What the container requests.
     requests: {cpu: 20m, memory: 64Mi}
+    # What the container may use at most.
     limits: {memory: 256Mi}
+  # The nodes on which the pods may run.
   nodeSelector: {}
+  # The taints that the pods tolerate.
   tolerations: []
+  # Further flags of the program.
   extraArgs: []
 
 agent:
   # Where agents run: the nodes whose drives may be used.
   nodeSelector:
     storage.distort.io/storage-node: "true"
+  # The taints that the pods tolerate.
   tolerations:
     - operator: Exists
+  # The pods' priority class.
   priorityClassName: system-node-critical
   # How a new version replaces the pods. Exports go on without the agent; with type
   # OnDelete an administrator says, node by node, when its agent is replaced.
   updateStrategy:
+    # RollingUpdate or OnDelete.
     type: RollingUpdate
+    # How many nodes are updated at a time.
     rollingUpdate: {maxUnavailable: 1}
   # The network interface whose addresses NVMe/TCP targets listen on; when empty,
   # the node's internal address.
@@ -72,10 +92,13 @@ agent:
   # Networks outside which NVMe/RDMA targets do not listen; when empty, any. It keeps virtual
   # addresses out. A host connects to at most 16 addresses of a volume.
   rdmaCIDRs: []
+  # The port of NVMe/TCP targets.
   tcpPort: 4420
+  # The port of NVMe/RDMA targets.
   rdmaPort: 4421
-  # Ports on the node: probes, on the loopback address only; metrics, when enabled.
+  # The node's port for probes, on the loopback address only.
   healthPort: 9811
+  # The node's port for metrics, when they are enabled.
   metricsPort: 9813
   # Further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and
   # SATA/SCSI disks, such as /dev/disk/by-id/NAME. Every storage node gets the same list and
@@ -95,8 +118,11 @@ agent:
   # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
   loadModules: true
   resources:
+    # What the container requests.
     requests: {cpu: 20m, memory: 48Mi}
+    # What the container may use at most.
     limits: {memory: 256Mi}
+  # Further flags of the program.
   extraArgs: []
 
 # Volumes of backend spdk, on drives that SPDK's nvmf_tgt drives from user space.
@@ -107,6 +133,7 @@ agent:
 # The nodes need free huge pages of 2 MiB, and vfio-pci with an IOMMU, or else
 # uio_pci_generic.
 spdk:
+  # none, external or managed.
   mode: none
   # The path of nvmf_tgt in its image.
   target: /usr/local/bin/nvmf_tgt
@@ -118,45 +145,61 @@ spdk:
   # use. A managed target is not started where its buffers would not do, and an external
   # one gets no volumes.
   queues: 576
+  # Wait for interrupts instead of polling.
   interruptMode: false
   # How a new version replaces external targets.
   updateStrategy:
+    # RollingUpdate or OnDelete.
     type: OnDelete
 
 csiController:
+  # How many pods run; one leads.
   replicas: 1
   # Let a VolumeAttributesClass change compression and rate limits: true, false or auto. It
   # needs Kubernetes 1.34, csi-provisioner 6 and csi-resizer 2; auto goes by the sidecars' tags,
   # and is false where a digest names them.
   volumeAttributesClasses: auto
+  # The pods' priority class.
   priorityClassName: system-cluster-critical
-  # external-provisioner, -attacher and -resizer ask the API server and the driver
-  # at these rates; their own defaults cap a cluster at a few volumes a second.
+  # Calls that each sidecar makes at a time. The sidecars' own defaults for this and the
+  # rates below cap a cluster at a few volumes a second.
   workerThreads: 100
+  # Requests a second that each sidecar may send to the API server.
   kubeAPIQPS: 100
+  # The burst above that rate.
   kubeAPIBurst: 200
+  # How long a sidecar waits for one call before it retries.
   timeout: 60s
   storageCapacity:
-    # Publish how much room each network domain has (CSIStorageCapacity), so that
+    # Publish the free capacity of each network domain (CSIStorageCapacity), so that
     # the scheduler sends no pod to where its new volume does not fit. A pod whose
     # volume binds late then waits until capacity is published.
     publish: true
-    # How old it may be. It is also renewed after each volume that is made or
+    # How old it may be. It is also renewed after each volume that is created or
     # refused; nothing is written while it is the same.
     pollInterval: 15s
   resources:
+    # What the container requests.
     requests: {cpu: 20m, memory: 64Mi}
+    # What the container may use at most.
     limits: {memory: 256Mi}
-  # Of each of the sidecars.
+  # Resources of each sidecar.
   sidecarResources:
+    # What the container requests.
     requests: {cpu: 10m, memory: 32Mi}
+    # What the container may use at most.
     limits: {memory: 256Mi}
+  # The nodes on which the pods may run.
   nodeSelector: {}
+  # The taints that the pods tolerate.
   tolerations: []
+  # Further flags of the program.
   extraArgs: []
 
 csiNode:
+  # The nodes on which the pods may run.
   nodeSelector: {}
+  # The taints that the pods tolerate.
   tolerations:
     - operator: Exists
   # A graceful shutdown of the node ends pods of this class last, after those whose
@@ -164,10 +207,13 @@ csiNode:
   priorityClassName: system-node-critical
   # How a new version replaces the pods. Mounted volumes do not notice.
   updateStrategy:
+    # RollingUpdate or OnDelete.
     type: RollingUpdate
+    # How many nodes are updated at a time.
     rollingUpdate: {maxUnavailable: 1}
-  # Ports on the node: probes, on the loopback address only; metrics, when enabled.
+  # The node's port for probes, on the loopback address only.
   healthPort: 9812
+  # The node's port for metrics, when they are enabled.
   metricsPort: 9814
   # How many volumes a node takes; 0 for no limit. Each has an NVMe controller of its
   # own, with up to 9 queues. The scheduler counts by it, and the driver keeps to it.
@@ -184,17 +230,23 @@ csiNode:
   # Load nvme-tcp and nvme-rdma at start.
   loadModules: true
   resources:
+    # What the container requests.
     requests: {cpu: 20m, memory: 48Mi}
+    # What the container may use at most.
     limits: {memory: 256Mi}
+  # Further flags of the program.
   extraArgs: []
 
 # Prometheus metrics of every component, over plain HTTP. Those of agents and nodes
 # are then served on the node's own addresses.
 metrics:
+  # Serve /metrics.
   enabled: false
   # A ServiceMonitor of the Prometheus operator for each component.
   serviceMonitor:
+    # Create them.
     enabled: false
+    # How often Prometheus scrapes.
     interval: 30s
     # Labels by which a Prometheus finds it.
     labels: {}
@@ -204,14 +256,15 @@ metrics:
   # which Grafana's sidecar finds it.
   dashboard: false
 
-# Who may speak with the pods that have a network of their own, manager and CSI
+# Who may connect to the pods that have a network of their own, manager and CSI
 # controller. Nobody needs to, but Prometheus and the kubelet's probes.
 networkPolicy:
+  # Create the NetworkPolicies.
   enabled: true
   # NetworkPolicyPeers that may read metrics; empty: every pod, when metrics are
   # enabled.
   metricsFrom: []
-  # When not empty, these pods may speak with nothing but DNS and these TCP ports,
+  # When not empty, these pods may connect to nothing but DNS and these TCP ports,
   # which must be those of the API server's endpoints.
   apiServerPorts: []
 
@@ -225,7 +278,7 @@ platform:
   # Add the ResourceQuota without which GKE refuses pods of the system's priority classes.
   criticalPodsQuota: false
 
-# StorageClasses to make. `parameters` are documented in modules/csi/README.md.
+# StorageClasses to create. Their parameters are in docs/reference/parameters.md.
 storageClasses:
   - name: distort-tcp
     default: false
@@ -256,7 +309,7 @@ storageClasses:
 snapshots:
   # Run csi-snapshotter beside the CSI controller.
   enabled: false
-  # VolumeSnapshotClasses to make, if the cluster has that kind when the chart is
+  # VolumeSnapshotClasses to create, if the cluster has that kind when the chart is
   # installed or upgraded.
   classes:
     - name: distort

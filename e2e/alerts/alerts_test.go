@@ -5,6 +5,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -41,7 +42,7 @@ func TestRulesFireWhenTheyShould(t *testing.T) {
 }
 
 // TestEachAlertFiresInACase: an alert without a case that makes it fire is not
-// tested.
+// tested. Each also has a section in the manual.
 func TestEachAlertFiresInACase(t *testing.T) {
 	var fired []string
 	var tested struct {
@@ -64,11 +65,18 @@ func TestEachAlertFiresInACase(t *testing.T) {
 		Groups []struct{ Rules []struct{ Alert string } }
 	}
 	read(t, rules, &file)
+	manual, err := os.ReadFile("../../docs/operations/troubleshooting.md")
+	if err != nil {
+		t.Fatal(err)
+	}
 	alerts := 0
 	for _, group := range file.Groups {
 		for _, rule := range group.Rules {
 			if alerts++; !slices.Contains(fired, rule.Alert) {
 				t.Errorf("%s: no case of %s makes it fire", rule.Alert, cases)
+			}
+			if !strings.Contains(string(manual), "\n### "+rule.Alert+"\n") {
+				t.Errorf("%s has no section in troubleshooting.md", rule.Alert)
 			}
 		}
 	}

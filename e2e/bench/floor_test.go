@@ -211,7 +211,7 @@ func exportedStatus() v1alpha1.NVMePartitionStatus {
 // note fails on an error that the end of the test does not explain.
 func (f *floor) note(err error) {
 	if err != nil && !errors.Is(err, context.Canceled) && !apierrors.IsConflict(err) && !strings.Contains(err.Error(), "context canceled") {
-		panic(fmt.Sprintf("bench: a party of the floor: %v", err))
+		panic(fmt.Sprintf("bench: a party of the baseline: %v", err))
 	}
 }
 

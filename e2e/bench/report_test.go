@@ -124,11 +124,11 @@ func (r *result) plot() string {
 	for _, row := range r.Rows {
 		if row.Volumes == most {
 			groups = append(groups, figures.Group{Name: fmt.Sprintf("%s, %d at a time", short(row.Phase), row.Callers), Bars: []figures.Bar{
-				{Name: "DISTORT", Value: value(row.Product)}, {Name: "the bare writes", Value: value(row.Floor)}, {Name: "looking each second", Value: value(row.Polling)},
+				{Name: "DISTORT", Value: value(row.Product)}, {Name: "the bare writes", Value: value(row.Floor)}, {Name: "polling each second", Value: value(row.Polling)},
 			}})
 		}
 	}
-	return figures.Plot(fmt.Sprintf("Median time of a call, with %d volumes there", most), "ms", groups)
+	return figures.Plot(fmt.Sprintf("Median time of a call, with %d existing volumes", most), "ms", groups)
 }
 
 func short(phase string) string {
@@ -139,12 +139,14 @@ func (r *result) page() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `# Performance
 
-Made by `+"`make bench`"+`: the three programs against a real kube-apiserver and etcd (with
-fsync), with storage that answers at once, so that what is measured is the control
-plane. In turns with them ran two floors: the same writes of a volume's own objects by
-parties that do nothing else and are woken by watches, and the same with a caller that
-looks each second, as many drivers do. Times are those of the machine; the ratios are
-what counts. See also [the data path](performance-data.md) and [why it costs what it does](explanation/cost.md).
+%s
+## Method
+
+`+"`make bench`"+` runs the three programs against a real kube-apiserver and etcd (with fsync), with storage that
+answers at once, so it measures the control plane. Two baselines run in turns with them: the same writes of a
+volume's objects by programs that do nothing else and use watches, and the same with a caller that polls each
+second, as many drivers do. Times depend on the machine; compare the ratios. See also
+[the data path](performance-data.md) and [why it costs what it does](explanation/cost.md).
 
 Measured on %s. One agent stands for all storage
 nodes, and has all volumes: what is linear in the volumes of one node is linear here.
@@ -153,8 +155,8 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 
 ## Calls
 
-`, r.Machine)
-	rows := [][]string{{"call", "volumes there", "callers", "p50", "p99", "calls/s", "p99 of floor", "p50 to floor", "rate to floor", "faster than looking each second"}}
+`, r.summary(), r.Machine)
+	rows := [][]string{{"call", "existing volumes", "callers", "p50", "p99", "calls/s", "p99 of baseline", "p50 to baseline", "rate to baseline", "faster than polling each second"}}
 	for _, row := range r.Rows {
 		rows = append(rows, []string{
 			row.Phase, fmt.Sprint(row.Volumes), fmt.Sprint(row.Callers), ms(row.Product.Quantile(.5)), ms(row.Product.Quantile(.99)),
@@ -167,13 +169,27 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	b.WriteString(r.requestsTable())
 	b.WriteString("\n## Where the time goes\n\nMedians of the spans of single calls. Between the spans are writes to the API server and their way through watches.\n\n")
 	b.WriteString(r.spansTable())
-	b.WriteString("\n## Growth\n\nThe exponent by which times grow with the volumes that are there: 0 is flat, 1 is linear.\nThe floor shows what the API server adds by itself as it fills.\n\n")
+	b.WriteString("\n## Growth\n\nThe exponent by which times grow with the volumes that are there: 0 is flat, 1 is linear.\nThe baseline shows what the API server adds by itself as it fills.\n\n")
 	b.WriteString(r.growthTable())
-	b.WriteString("\n## Memory, idleness, restart\n\nThe agent has its drives and its target in memory too. A restart lasts until it has looked at every volume.\n\n")
+	b.WriteString("\n## Memory, idleness, restart\n\nThe agent has its drives and its target in memory too. A restart lasts until it has checked every volume.\n\n")
 	b.WriteString(r.sizesTable())
 	b.WriteString("\n## Against the targets\n\n")
 	b.WriteString(r.targets())
 	return b.String()
+}
+
+// summary has each call with the fewest and with the most callers, beside the most volumes.
+func (r *result) summary() string {
+	last := r.Rows[len(r.Rows)-1]
+	rows := [][]string{{"call", "median, one caller", "times the baseline", fmt.Sprintf("calls/s, %d callers", last.Callers)}}
+	for _, one := range r.Rows {
+		for _, many := range r.Rows {
+			if one.Volumes == last.Volumes && one.Callers == 1 && many.Volumes == last.Volumes && many.Callers == last.Callers && many.Phase == one.Phase {
+				rows = append(rows, []string{one.Phase, ms(one.Product.Quantile(.5)), times(one.toFloor()), fmt.Sprintf("%.0f", many.Product.rate())})
+			}
+		}
+	}
+	return fmt.Sprintf("Beside %d existing volumes:\n\n%s", last.Volumes, figures.Table(rows))
 }
 
 // requestsTable has the requests of each phase for one volume.
@@ -215,7 +231,7 @@ func (s series) growth(q float64) (product, floor float64) {
 }
 
 func (r *result) growthTable() string {
-	rows := [][]string{{"call", "callers", "p50", "p50 of floor", "p99", "p99 of floor"}}
+	rows := [][]string{{"call", "callers", "p50", "p50 of baseline", "p99", "p99 of baseline"}}
 	for _, s := range r.series() {
 		line := []string{s[0].Phase, fmt.Sprint(s[0].Callers)}
 		for _, q := range []float64{.5, .99} {
@@ -272,7 +288,7 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 		}
 	}
 	for text, met := range map[string]string{
-		"p50 ≤ 2.5 × the floor: CreateVolume, 100 volumes": "yes", "p50 ≤ 2.5 × the floor: CreateVolume, 10000 volumes": "**no**",
+		"p50 ≤ 2.5 × the baseline: CreateVolume, 100 volumes": "yes", "p50 ≤ 2.5 × the baseline: CreateVolume, 10000 volumes": "**no**",
 		"manager's memory": "**no**", "idle ≤ 0.1 s": "yes", "restart ≤ 3 s": "**no**", "growth of p99": "**no**",
 	} {
 		found := false

@@ -2,6 +2,7 @@ package reference
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -26,6 +27,11 @@ func writeValues(tree *repo.Tree, b *bytes.Buffer) error {
 	rows, err := values("", document.Content[0])
 	if err != nil {
 		return err
+	}
+	for _, row := range rows {
+		if strings.TrimSpace(row[2]) == "" {
+			return fmt.Errorf("value %s of the chart has no comment above it", row[0])
+		}
 	}
 	return table(b, []string{"value", "default", "what"}, rows)
 }
