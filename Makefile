@@ -182,7 +182,7 @@ jaeger-test: $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a 
 	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$< $(GO_TEST) -count=1 -v -run Jaeger ./e2e/traces
 
 .PHONY: bench
-bench: ## Measure the control plane beside its floors, and write docs/performance.md (SCALE=100,10k,100k volumes that are there)
+bench: ## Measure the control plane beside its baselines, and write docs/performance.md (SCALE=100,10k,100k existing volumes)
 	go test -run NONE -bench 'Decide|Place|Call' -benchmem ./modules/manager/internal/placement ./modules/nvmeof/spdk/lvol
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
 	KUBEBUILDER_ASSETS=$$assets go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
@@ -192,7 +192,7 @@ bench-data: ## Measure in the lab a volume beside one made by hand, and staging 
 	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed
 
 .PHONY: page-test
-page-test: ## Look at the trace page of the demo in a headless Chromium (part of make test)
+page-test: ## Lay out the trace page of the demo in a headless Chromium (part of make test)
 	go run ./e2e/cmd/lab prepare --only browser
 	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/otlp
 

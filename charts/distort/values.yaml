@@ -68,6 +68,7 @@ manager:
 agent:
   # Where agents run: the nodes whose drives may be used.
   nodeSelector:
+    # The label of storage nodes; set it to null to select them by another.
     storage.distort.io/storage-node: "true"
   # The taints that the pods tolerate.
   tolerations:

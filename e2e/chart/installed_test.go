@@ -85,7 +85,7 @@ func await(ctx context.Context, what string, check func(context.Context) error) 
 	return nil
 }
 
-// deniedBy tells whether that policy refused a request.
+// deniedBy reports whether that policy refused a request.
 func deniedBy(err error, policy string) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(err.Error(), "ValidatingAdmissionPolicy '"+policy+"'")
 }

@@ -28,7 +28,7 @@ var (
 	// this identity already.
 	ErrDeviceInUse = errors.New("device or identity already exported")
 	// ErrIdentityLocked: serial or model cannot change any more, since a host
-	// has read them. Remove the subsystem and make it anew.
+	// has read them. Remove the subsystem and create it again.
 	ErrIdentityLocked = errors.New("serial and model are locked")
 	// ErrBusy: the target is held by an earlier call that has not come back
 	// from the kernel or from SPDK, or by a user outside this library.

@@ -40,7 +40,7 @@ type Drain struct {
 	FinishedAt time.Time `json:"finishedAt"`
 }
 
-// Complete tells whether the fence was carried through.
+// Complete reports whether the fence was carried through.
 func (e Evidence) Complete() bool { return !e.CompletedAt.IsZero() }
 
 // String returns the evidence as one line for a status or a log.

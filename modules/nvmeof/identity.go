@@ -78,10 +78,10 @@ func digest(purpose string, parts []string) []byte {
 // identity and want both descriptors to carry it.
 func (u UUID) NGUID() NGUID { return NGUID(u) }
 
-// IsZero tells whether the identity is absent.
+// IsZero reports whether the identity is absent.
 func (u UUID) IsZero() bool { return u == UUID{} }
 
-// IsZero tells whether the identity is absent.
+// IsZero reports whether the identity is absent.
 func (g NGUID) IsZero() bool { return g == NGUID{} }
 
 // String returns the canonical form, lower case with hyphens.

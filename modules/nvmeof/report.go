@@ -14,7 +14,7 @@ const (
 	ActionDisable    Action = "disable"    // a namespace was disabled and drained
 	ActionLink       Action = "link"       // a host was admitted or a listener attached
 	ActionUnlink     Action = "unlink"     // a host was taken off or a listener detached
-	ActionRevalidate Action = "revalidate" // the size of a namespace's device was taken anew
+	ActionRevalidate Action = "revalidate" // the size of a namespace's device was read again
 )
 
 // Change is one thing that a call did to the target.
@@ -47,7 +47,7 @@ type Report struct {
 	Fenced *Evidence `json:"fenced,omitempty"`
 }
 
-// Changed tells whether anything had to be done.
+// Changed reports whether anything had to be done.
 func (r Report) Changed() bool { return len(r.Changes) > 0 }
 
 // Repairs returns how many changes were made to a subsystem that existed.

@@ -52,7 +52,7 @@ type Target interface {
 	// disabled stay disabled; Ensure enables them.
 	Revoke(ctx context.Context, nqn, hostNQN string) (Evidence, error)
 
-	// Revalidate makes the target take the size of the namespace's device anew
+	// Revalidate makes the target read the size of the namespace's device again
 	// and tell the hosts, which stay connected: without it they never see that
 	// a device has grown. When it answers nil, the target serves the size that
 	// the device had during the call. Repeating it is harmless. It answers

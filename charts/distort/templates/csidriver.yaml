@@ -8,6 +8,6 @@ spec:
   attachRequired: true
   podInfoOnMount: false
   fsGroupPolicy: File
-  # The scheduler sends no pod to where there is no room for its new volume.
+  # The scheduler sends no pod to a domain without capacity for its new volume.
   storageCapacity: {{ .Values.csiController.storageCapacity.publish }}
   volumeLifecycleModes: [Persistent]

@@ -18,19 +18,19 @@ is looked at too, so that none can be taken over. What must hold besides is in
     "of" "OBJECT.spec.?nodeName.orValue('')"
     "also" (list
       (dict "expression" "request.operation != 'UPDATE' || object.spec == oldObject.spec" "message" "an agent changes no spec of an NVMePartition")
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent gives no permission that a person gives")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
   (dict "name" "volumes" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "volumes" "volumes/status")
     "of" "OBJECT.spec.?ownerNode.orValue('')"
     "also" (list
       (dict "expression" "request.operation != 'UPDATE' || object.spec == oldObject.spec" "message" "an agent changes no spec of a Volume")
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent gives no permission that a person gives")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
   (dict "name" "snapshots" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "snapshots" "snapshots/status")
     "of" "OBJECT.spec.nodeName"
     "also" (list
       (dict "expression" "request.operation != 'UPDATE' || object.spec == oldObject.spec" "message" "an agent changes no spec of a Snapshot")
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent gives no permission that a person gives")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
   (dict "name" "pools" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "storagenodes" "storagenodes/status")
     "of" "OBJECT.metadata.name"
@@ -40,7 +40,7 @@ is looked at too, so that none can be taken over. What must hold besides is in
     "resources" (list "nvmevolumeattachments" "nvmevolumeattachments/status")
     "of" "OBJECT.spec.targetNode"
     "also" (list
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent gives no permission that a person gives")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
   (dict "name" "heartbeat" "component" "agent" "group" "coordination.k8s.io" "version" "v1"
     "resources" (list "leases")
     "of" "OBJECT.metadata.name.startsWith('distort-agent-') ? OBJECT.metadata.name.substring(14) : ''"

@@ -62,7 +62,7 @@ func TestEveryRecordedTreeIsAFixture(t *testing.T) {
 	}
 }
 
-// isUsed tells whether a test in the folder names the fixture.
+// isUsed reports whether a test in the folder names the fixture.
 func isUsed(t *testing.T, folder, name string) bool {
 	t.Helper()
 	tests, err := filepath.Glob(filepath.Join(folder, "*_test.go"))

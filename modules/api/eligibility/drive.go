@@ -28,7 +28,7 @@ func Drive(device *v1alpha1.NVMeDevice, claim *v1alpha1.NVMeDeviceClaim, duplica
 	return ""
 }
 
-// claimHolds tells whether the claim is live, active and exactly the one that
+// claimHolds reports whether the claim is live, active and exactly the one that
 // owns the device: UID, serial number and node match from both sides.
 func claimHolds(device *v1alpha1.NVMeDevice, claim *v1alpha1.NVMeDeviceClaim) bool {
 	ref := device.Status.ClaimRef
@@ -38,7 +38,7 @@ func claimHolds(device *v1alpha1.NVMeDevice, claim *v1alpha1.NVMeDeviceClaim) bo
 		claim.Status.Active && claim.Status.MatchedDevice == device.Name && claim.Status.NodeName == device.Spec.NodeName
 }
 
-// Absent tells whether a complete scan of its node did not see the drive. An
+// Absent reports whether a complete scan of its node did not see the drive. An
 // absent drive is no duplicate of one with the same serial number elsewhere: it
 // was moved.
 func Absent(device *v1alpha1.NVMeDevice) bool {

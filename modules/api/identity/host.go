@@ -39,5 +39,5 @@ func HostIDOf(hostNQN string) string {
 	return strings.Join([]string{h[0:8], h[8:12], h[12:16], h[16:20], h[20:32]}, "-")
 }
 
-// IsHostNQN tells whether s has the form that HostNQN returns.
+// IsHostNQN reports whether s has the form that HostNQN returns.
 func IsHostNQN(s string) bool { return hostNQNPattern.MatchString(s) }

@@ -27,7 +27,7 @@ func SnapshotID(uid string) string { return "snap-" + hex32(purposeSnapshot, uid
 // another volume, by the UID of the copy's object.
 func CopyID(uid string) string { return "copy-" + hex32(purposeSnapshot, uid) }
 
-// IsExternalID tells whether s has the form that ExternalID returns.
+// IsExternalID reports whether s has the form that ExternalID returns.
 func IsExternalID(s string) bool { return externalIDPattern.MatchString(s) }
 
 // VolumeNQN is the NQN of the subsystem that exports the volume with this

@@ -234,5 +234,5 @@ type FilesystemStatus struct {
 	RecoveredAt *metav1.Time `json:"recoveredAt,omitempty"`
 }
 
-// Recovered tells whether nodes may read the filesystem side by side.
+// Recovered reports whether nodes may read the filesystem side by side.
 func (f *FilesystemStatus) Recovered() bool { return f != nil && f.RecoveredAt != nil }

@@ -28,13 +28,13 @@ const (
 	ReasonDeletionNotConfirmed = "DeletionNotConfirmed"
 )
 
-// DeletionProtected tells whether a deletion of the object would lack its confirmation.
+// DeletionProtected reports whether a deletion of the object would lack its confirmation.
 func DeletionProtected(o metav1.Object) bool {
 	annotations := o.GetAnnotations()
 	return annotations[DeletionProtectionAnnotation] == "true" && annotations[ConfirmDeleteAnnotation] != string(o.GetUID())
 }
 
-// Retained tells whether the object has a deletion timestamp that nobody may act on: it is
+// Retained reports whether the object has a deletion timestamp that nobody may act on: it is
 // protected, and it stands for data or for a host's access. It goes on working as if it had
 // not been deleted.
 func Retained(o metav1.Object) bool {
@@ -52,6 +52,6 @@ func Retained(o metav1.Object) bool {
 	return false
 }
 
-// Deleting tells whether the object's deletion is to be carried out. Programs ask this
+// Deleting reports whether the object's deletion is to be carried out. Programs ask this
 // instead of looking at the deletion timestamp.
 func Deleting(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil && !Retained(o) }

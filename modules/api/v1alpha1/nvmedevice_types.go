@@ -4,7 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// DeviceState tells whether a drive can be claimed.
+// DeviceState reports whether a drive can be claimed.
 // +kubebuilder:validation:Enum=Available;Claimed;Unavailable
 type DeviceState string
 
@@ -142,7 +142,7 @@ type Tally struct {
 // NVMeDeviceStatus is who owns the drive and what is left of it.
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.claimRef) || (has(self.claimRef) && self.claimRef == oldSelf.claimRef) || (!has(self.tally) && (!has(self.reservations) || size(self.reservations) == 0))",message="claimRef is immutable while the drive has reservations or a tally"
 type NVMeDeviceStatus struct {
-	// State tells whether the drive can be claimed. Written by distort-manager.
+	// State reports whether the drive can be claimed. Written by distort-manager.
 	// +optional
 	State DeviceState `json:"state,omitempty"`
 	// ClaimRef is the claim that owns the drive. Written by distort-manager.
@@ -195,7 +195,7 @@ type NVMeDeviceStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// Occupied tells whether some partition has space on the drive, or is about to get it.
+// Occupied reports whether some partition has space on the drive, or is about to get it.
 func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s.Tally.Count > 0 }
 
 // NVMeDevice is a local NVMe drive of a storage node, or a block device that an

@@ -13,7 +13,7 @@ const (
 	PartitionPending  PartitionState = "Pending"
 	PartitionCreating PartitionState = "Creating"
 	PartitionExported PartitionState = "Exported"
-	// PartitionFailed: a person must act; the conditions say why.
+	// PartitionFailed: an administrator must act; the conditions say why.
 	PartitionFailed PartitionState = "Failed"
 )
 
@@ -61,7 +61,7 @@ const (
 	// is in use; the message names it.
 	ReasonDriveRefused = "DriveRefused"
 	// ReasonDataLoss (terminal): a recorded slice is not on the drive any more; it
-	// is never made anew under the same identity.
+	// is never recreated under the same identity.
 	ReasonDataLoss = "DataLoss"
 	// ReasonCarveFailed (retryable): the tools failed; the message says how.
 	ReasonCarveFailed = "CarveFailed"

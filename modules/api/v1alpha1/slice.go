@@ -46,13 +46,13 @@ type Slice interface {
 	// GetActualSize is the size in bytes that was last read back, 0 before the volume
 	// was carved.
 	GetActualSize() int64
-	// IsCarved tells whether capacity was ever made for the volume.
+	// IsCarved reports whether capacity was ever made for the volume.
 	IsCarved() bool
-	// IsFailed tells whether a person must act on the volume.
+	// IsFailed reports whether an administrator must act on the volume.
 	IsFailed() bool
-	// IsImported tells whether the data was there before the object.
+	// IsImported reports whether the data was there before the object.
 	IsImported() bool
-	// IsZeroed tells whether what was never written reads as zeros.
+	// IsZeroed reports whether what was never written reads as zeros.
 	IsZeroed() bool
 	// GetNQN is the subsystem of the export, empty before there is one.
 	GetNQN() string
@@ -280,7 +280,7 @@ func NewSlice(kind VolumeKind) Slice {
 	return nil
 }
 
-// AttachesSideBySide tells whether every node has an attachment of its own from the
+// AttachesSideBySide reports whether every node has an attachment of its own from the
 // start. Readers of a filesystem on a block device have not: the first one replays the
 // journal alone.
 func AttachesSideBySide(s Slice) bool {

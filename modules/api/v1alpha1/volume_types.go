@@ -129,7 +129,7 @@ type NFSExport struct {
 	RootSquash *bool `json:"rootSquash,omitempty"`
 }
 
-// Covers tells whether the address is in one of the CIDRs.
+// Covers reports whether the address is in one of the CIDRs.
 func (e *NFSExport) Covers(address netip.Addr) bool {
 	return slices.ContainsFunc(e.CIDRs, func(cidr string) bool {
 		network, err := netip.ParsePrefix(cidr)

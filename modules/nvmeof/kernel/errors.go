@@ -40,7 +40,7 @@ func listenError(l nvmeof.Listener, err error) error {
 // lockedIdentity says what EINVAL means for a value that was validated.
 func lockedIdentity(what, from, to string, err error) error {
 	if errors.Is(err, syscall.EINVAL) {
-		return fmt.Errorf("%w: %s cannot change from %q to %q since a host has discovered the subsystem; remove it and make it anew: %w",
+		return fmt.Errorf("%w: %s cannot change from %q to %q since a host has discovered the subsystem; remove it and create it again: %w",
 			nvmeof.ErrIdentityLocked, what, from, to, err)
 	}
 	return err

@@ -33,7 +33,7 @@ func (s *session) takeDown(sub *subsystem) ([]nvmeof.Drain, error) {
 	return drained, s.absent(sub.NQN)
 }
 
-// unfinished tells whether an earlier call may have died between the drain and
+// unfinished reports whether an earlier call may have died between the drain and
 // the removal, so that hosts may still be connected whom nobody admits. A
 // subsystem that is being made looks the same, and making it again does no harm.
 func (sub *subsystem) unfinished() bool {

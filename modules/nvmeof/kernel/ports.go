@@ -56,7 +56,7 @@ func (s *session) leavePort(p *port, link string) error {
 	return nil
 }
 
-// ownUnused tells whether the port serves nobody and is one that this target
+// ownUnused reports whether the port serves nobody and is one that this target
 // would make.
 func (t *Target) ownUnused(p port) bool {
 	if p.gone || len(p.links) > 0 || p.referrals || p.ID < t.ports.first || p.ID > t.ports.last {

@@ -105,7 +105,7 @@ func (k *Kernel) Disconnect(c *Controller) {
 	c.conn = nil
 }
 
-// Live tells whether the controller is connected now.
+// Live reports whether the controller is connected now.
 func (c *Controller) Live() bool {
 	c.k.mu.Lock()
 	defer c.k.mu.Unlock()
@@ -114,7 +114,7 @@ func (c *Controller) Live() bool {
 
 func (c *Controller) live() bool { return c.conn != nil && !c.conn.ended }
 
-// LostDisk tells whether the host was ever told, over a live connection, that a namespace
+// LostDisk reports whether the host was ever told, over a live connection, that a namespace
 // is gone. Linux then removes the disk if its rescan is answered in time, and what had
 // the disk open stays dead.
 func (c *Controller) LostDisk() bool {

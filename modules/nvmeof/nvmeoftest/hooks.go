@@ -94,7 +94,7 @@ func (k *Kernel) KillAfter(n int) {
 	k.hooks.killAt, k.hooks.after = k.hooks.count+n, true
 }
 
-// Revive lets a new caller in after KillAt, and tells whether the moment had
+// Revive lets a new caller in after KillAt, and reports whether the moment had
 // come.
 func (k *Kernel) Revive() bool {
 	k.mu.Lock()

@@ -139,7 +139,7 @@ func (k *Kernel) Rmdir(p string) error {
 	})
 }
 
-// occupied tells whether d holds links or objects that the kernel did not make
+// occupied reports whether d holds links or objects that the kernel did not make
 // together with it.
 func (d *dir) occupied() bool {
 	if len(d.links) > 0 {

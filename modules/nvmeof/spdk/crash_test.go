@@ -103,7 +103,7 @@ func TestInterruptedAnywhere(t *testing.T) {
 	}
 }
 
-// interrupt tells whether the operation had an n-th call.
+// interrupt reports whether the operation had an n-th call.
 func interrupt(t *testing.T, op operation, fault spdkfake.Fault, n int) bool {
 	fake := start(t)
 	defer fake.Close()

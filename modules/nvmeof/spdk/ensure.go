@@ -138,7 +138,7 @@ func checkIdentity(sub wire.Subsystem, want nvmeof.Subsystem) error {
 		{"serial", sub.Serial, want.Serial}, {"model", sub.Model, want.Model},
 	} {
 		if v.from != v.to && v.to != "" {
-			return fmt.Errorf("%w: %s cannot change from %q to %q; remove the subsystem and make it anew", nvmeof.ErrIdentityLocked, v.what, v.from, v.to)
+			return fmt.Errorf("%w: %s cannot change from %q to %q; remove the subsystem and create it again", nvmeof.ErrIdentityLocked, v.what, v.from, v.to)
 		}
 	}
 	return nil

@@ -20,7 +20,7 @@ func (s *session) ensureNamespaces(sub wire.Subsystem, want nvmeof.Subsystem) er
 	todo := slices.DeleteFunc(slices.Clone(want.Namespaces), func(w nvmeof.Namespace) bool { return have[w] })
 	for _, w := range todo {
 		if w.NSID > sub.MaxNamespaces {
-			return fmt.Errorf("%w: namespace %d: the subsystem was made with room for %d; remove it and make it anew", nvmeof.ErrIdentityLocked, w.NSID, sub.MaxNamespaces)
+			return fmt.Errorf("%w: namespace %d: the subsystem was made with room for %d; remove it and create it again", nvmeof.ErrIdentityLocked, w.NSID, sub.MaxNamespaces)
 		}
 	}
 	for _, ns := range sub.Namespaces {

@@ -45,7 +45,7 @@ func DevicePath(bdev string) string { return bdevDir + bdev }
 // BdevOf is the inverse of DevicePath. Another path names no bdev.
 func BdevOf(path string) (string, bool) { return strings.CutPrefix(path, bdevDir) }
 
-// Fresh tells whether SPDK was started since anything listened there: it has no
+// Fresh reports whether SPDK was started since anything listened there: it has no
 // transport, which it never loses while it runs. Whoever has subsystems that hosts
 // are trying to reach then makes all of them with EnsureAll.
 func (t *Target) Fresh(ctx context.Context) (bool, error) {

@@ -17,7 +17,7 @@ type Repo struct {
 	Dir string
 }
 
-// IsCheckout tells whether there is a repository with a commit: an unpacked archive
+// IsCheckout reports whether there is a repository with a commit: an unpacked archive
 // of the sources has none.
 func (r Repo) IsCheckout(ctx context.Context) bool {
 	top, err := r.run(ctx, "rev-parse", "--show-cdup")
@@ -50,13 +50,13 @@ func (r Repo) LastVersionAt(ctx context.Context, revision, folder string) (strin
 	return last, nil
 }
 
-// HasTag tells whether the tag exists, wherever it points.
+// HasTag reports whether the tag exists, wherever it points.
 func (r Repo) HasTag(ctx context.Context, tag string) (bool, error) {
 	out, err := r.run(ctx, "tag", "--list", tag)
 	return out != "", err
 }
 
-// Changed tells whether the files that the pathspecs select differ from the revision,
+// Changed reports whether the files that the pathspecs select differ from the revision,
 // files that git does not know yet included.
 func (r Repo) Changed(ctx context.Context, revision string, paths ...string) (bool, error) {
 	switch _, err := r.run(ctx, append([]string{"diff", "--quiet", revision, "--"}, paths...)...); {

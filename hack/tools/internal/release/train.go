@@ -69,7 +69,7 @@ type State struct {
 	Train
 	// Last is the version of its highest tag; empty before the first.
 	Last string
-	// Changed tells whether its folder differs from that tag.
+	// Changed reports whether its folder differs from that tag.
 	Changed bool
 }
 

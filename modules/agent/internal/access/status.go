@@ -101,7 +101,7 @@ func revocation(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, node string,
 	return st
 }
 
-// proven tells whether the evidence that this attachment's host is fenced was
+// proven reports whether the evidence that this attachment's host is fenced was
 // written already, by an agent of this node that died before it dropped the
 // finalizer. The host cannot have come back since: a deleting attachment admits
 // nobody.

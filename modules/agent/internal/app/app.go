@@ -286,7 +286,7 @@ func addReports(mgr manager.Manager, o Options, host Host, node backends, gate *
 	return nil
 }
 
-// addSPDK adds what runs SPDK's target and notices when it was started anew.
+// addSPDK adds what runs SPDK's target and notices when it has restarted.
 func addSPDK(mgr manager.Manager, s *SPDK, again func()) error {
 	if s == nil {
 		return nil

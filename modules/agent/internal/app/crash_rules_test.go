@@ -251,7 +251,7 @@ func (w *world) slices() []v1alpha1.Slice {
 	return out
 }
 
-// contained tells whether the published sample of its pool contains the volume.
+// contained reports whether the published sample of its pool contains the volume.
 func (w *world) contained(v *v1alpha1.Volume) bool {
 	w.t.Helper()
 	n := w.node.StorageNode()

@@ -67,7 +67,7 @@ func (w *world) fresh() *world {
 	return newWorld(w.t)
 }
 
-// ended tells whether what was armed has come.
+// ended reports whether what was armed has come.
 func (w *world) ended(a *agent) bool {
 	return a.Dead() || w.node.SPDK != nil && w.restarts && w.node.SPDK.Faultless()
 }

@@ -276,7 +276,7 @@ func provisionRefusals(t *testing.T, on site) {
 	}
 }
 
-// A slice that was there is never made anew.
+// A slice that was there is never recreated.
 func TestALostSliceIsDataLossAndStaysSo(t *testing.T) {
 	w := newWorld(t)
 	p := w.node.Partition("pvc-1", sliceSize)
@@ -296,7 +296,7 @@ func TestALostSliceIsDataLossAndStaysSo(t *testing.T) {
 		t.Errorf("Exported = %s, want it withdrawn", got)
 	}
 	if p.Status.State != v1alpha1.PartitionFailed || len(w.node.Slices()) != 0 || len(w.node.Exports(t)) != 0 {
-		t.Errorf("state %s, slices %v, exports %v: want nothing made anew", p.Status.State, w.node.Slices(), w.node.Exports(t))
+		t.Errorf("state %s, slices %v, exports %v: want nothing recreated", p.Status.State, w.node.Slices(), w.node.Exports(t))
 	}
 }
 

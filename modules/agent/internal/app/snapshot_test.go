@@ -45,7 +45,7 @@ func TestSnapshotIsTakenAndWrittenOnce(t *testing.T) {
 	a = w.boot()
 	a.mustSettle()
 	if got := w.changing(from); len(got) > 0 {
-		t.Errorf("a snapshot that was lost was taken anew: %v", got)
+		t.Errorf("a snapshot that was lost was taken again: %v", got)
 	}
 	w.create(restored(w))
 	_ = a.settle()

@@ -90,7 +90,7 @@ func TestSPDKVolumeIsKeptWhileAHostIsConnected(t *testing.T) {
 	}
 }
 
-// A recorded volume that is lost is never made anew.
+// A recorded volume that is lost is never recreated.
 func TestSPDKVolumeThatIsLostIsDataLoss(t *testing.T) {
 	w := newSPDKWorld(t)
 	createVolume(w)

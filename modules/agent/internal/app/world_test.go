@@ -314,7 +314,7 @@ func (w *world) state(p v1alpha1.Slice) (nvmeof.State, bool) {
 	return s, err == nil
 }
 
-// admits tells whether the target admits the host of the attachment.
+// admits reports whether the target admits the host of the attachment.
 func (w *world) admits(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) bool {
 	w.t.Helper()
 	s, ok := w.state(p)

@@ -110,7 +110,7 @@ var (
 	// ErrForeign: the drive carries what DISTORT did not write.
 	ErrForeign = errors.New("drive is not DISTORT's")
 	// ErrDamaged: the drive's table and the kernel, or its copies, disagree in a way
-	// that only a person can settle.
+	// that only an administrator can settle.
 	ErrDamaged = errors.New("drive needs repair")
 	// ErrNotInitialised: the drive is blank; Init has to come first.
 	ErrNotInitialised = errors.New("drive is not initialised")

@@ -29,7 +29,7 @@ type Volume struct {
 	// Portals are the addresses to listen on.
 	Portals []v1alpha1.Portal
 	// Former are addresses on which the export may go on listening if it does now,
-	// because hosts may be connected there. They are never listened on anew.
+	// because hosts may be connected there. They are never listened on again.
 	Former []v1alpha1.Portal
 	// Hosts are the NQNs of the hosts that are admitted, and no others.
 	Hosts []string
@@ -74,7 +74,7 @@ type Result struct {
 	Changes []string
 }
 
-// Repaired tells whether an export that existed was not as it should be.
+// Repaired reports whether an export that existed was not as it should be.
 func (r Result) Repaired() bool { return !r.Created && len(r.Changes) > 0 }
 
 // Evidence is what proves that a host is fenced.
@@ -92,7 +92,7 @@ type Observation interface {
 	// Differences says in what the export of the volume is not as it should be;
 	// empty means that Ensure would change nothing.
 	Differences(v Volume) ([]string, error)
-	// Serving tells whether the volume has an export that hosts reach on all its portals.
+	// Serving reports whether the volume has an export that hosts reach on all its portals.
 	Serving(v Volume) bool
 	// Device returns what a subsystem of the volume exports, and whether that is a
 	// placeholder; "" without such an export.
@@ -136,7 +136,7 @@ type Backend interface {
 	// Revalidate shows the present size of the slice to the hosts, which stay
 	// connected. Without an error, that size is what the target serves.
 	Revalidate(ctx context.Context, volume types.UID) error
-	// Fresh tells whether the target was started since anything listened there, and has
+	// Fresh reports whether the target was started since anything listened there, and has
 	// forgotten everything: then all of it is made together (EnsureAll) before one of it
 	// is made. The kernel never forgets while it runs.
 	Fresh(ctx context.Context) (bool, error)

@@ -52,7 +52,7 @@ func (r *Reader) scanFunctions(s *scan) {
 	}
 }
 
-// Denied tells whether the deny-list has the drive.
+// Denied reports whether the deny-list has the drive.
 func (r *Reader) Denied(serial, address string) bool { return r.deny[serial] || r.deny[address] }
 
 // OtherNamespaces are the kernel names of the block devices of a controller's

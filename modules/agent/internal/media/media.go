@@ -25,7 +25,7 @@ const (
 	Blank   Verdict = "Blank"
 	Distort Verdict = "Distort"
 	// Damaged: DISTORT's table, of which a copy is broken, or a drive that is blank
-	// although the kernel shows partitions. A person must look at it.
+	// although the kernel shows partitions. An administrator must check it.
 	Damaged Verdict = "Damaged"
 	// Foreign: signatures that DISTORT did not write.
 	Foreign Verdict = "Foreign"

@@ -20,7 +20,7 @@ const headBytes = 8192
 // gptBackupBytes are the entries of the backup table, which its header follows.
 const gptBackupBytes = 128 * 128
 
-// amongVolumes tells whether a volume can cover the offset.
+// amongVolumes reports whether a volume can cover the offset.
 func amongVolumes(d inventory.Drive, offset int64) bool {
 	usable := d.SizeBytes - gptBackupBytes - cmp.Or(d.BlockBytes, inventory.SectorBytes)
 	return offset >= capacity.Unit && offset < usable/capacity.Unit*capacity.Unit

@@ -48,7 +48,7 @@ func (s *Server) EnsureAll(ctx context.Context, each time.Duration, all []export
 	return errs
 }
 
-// mount makes sure that the dataset is at its path, and tells whether it was not.
+// mount makes sure that the dataset is at its path, and reports whether it was not.
 func (s *Server) mount(ctx context.Context, v export.Volume) (mounted bool, err error) {
 	dir := pathOf(v.UID)
 	all, err := s.mounts()

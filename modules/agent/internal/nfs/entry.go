@@ -44,7 +44,7 @@ func formatEntries(all []entry) string {
 // operand names the entry to exportfs, which needs an IPv6 address in brackets.
 func (e entry) operand() string { return net.JoinHostPort(e.client, e.path) }
 
-// servedBy tells whether a line of etab is this entry; etab has the defaults too.
+// servedBy reports whether a line of etab is this entry; etab has the defaults too.
 func (e entry) servedBy(live entry) bool {
 	return e.client == live.client && !slices.ContainsFunc(e.options, func(o string) bool { return !slices.Contains(live.options, o) })
 }

@@ -78,7 +78,7 @@ func (s *Server) Fresh(context.Context) (bool, error) { return false, nil }
 // Revalidate implements export.Backend: clients ask for the size each time.
 func (s *Server) Revalidate(context.Context, types.UID) error { return nil }
 
-// Running tells whether the node's nfsd has threads.
+// Running reports whether the node's nfsd has threads.
 func (s *Server) Running() (bool, error) {
 	text, err := s.read(threads)
 	count, _ := strconv.Atoi(strings.TrimSpace(text))

@@ -163,7 +163,7 @@ func (r *Reconciler) write(ctx context.Context, p *v1alpha1.NVMePartition, st v1
 	return nil
 }
 
-// tell logs what was done, and records events of what is worth a person's notice.
+// tell logs what was done, and records events of what an administrator should notice.
 func (r *Reconciler) tell(ctx context.Context, s *scope) {
 	volume.ReportRetained(r.Recorder, s.partition, s.partition.Status.Conditions)
 	logger := log.FromContext(ctx)

@@ -46,7 +46,7 @@ func (r *Reconciler) enlargeAndServe(ctx context.Context, s *scope) error {
 	return r.serve(ctx, s)
 }
 
-// unserved tells whether the hosts may still see an older size: the slice is not
+// unserved reports whether the hosts may still see an older size: the slice is not
 // the one that was last vouched for. What the target serves cannot be read, so
 // this goes by what is recorded, and showing the size again does no harm.
 func unserved(s *scope) bool {

@@ -132,7 +132,7 @@ func carveFailure(err error) *failure {
 		f.reason, f.remedy = v1alpha1.ReasonZeroing, resume
 	case errors.Is(err, volume.ErrSliceMissing):
 		f.reason, f.remedy = v1alpha1.ReasonDataLoss, needsPerson
-		f.err = fmt.Errorf("the recorded slice is lost and is not made anew: %w", err)
+		f.err = fmt.Errorf("the backing volume is missing and will not be recreated: %w", err)
 	case errors.Is(err, volume.ErrSourceGone):
 		f.reason, f.remedy = v1alpha1.ReasonSourceGone, needsPerson
 	case errors.Is(err, volume.ErrSourceNotReady):

@@ -51,7 +51,7 @@ func (s *scope) trouble() *failure {
 	return s.failure
 }
 
-// recorded tells whether the slice was carved in an earlier life of the agent.
+// recorded reports whether the slice was carved in an earlier life of the agent.
 func (s *scope) recorded() bool {
 	return volume.Carved(s.partition)
 }

@@ -55,7 +55,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, check *volume.Check) err
 }
 
 // ofDevice wakes the partitions on a drive whose object changed, and lets their
-// slices be looked for anew.
+// slices be scanned again.
 func (r *Reconciler) ofDevice(ctx context.Context, o client.Object) []reconcile.Request {
 	serial := o.(*v1alpha1.NVMeDevice).Spec.SerialNumber
 	r.Locators.Doubt(serial)

@@ -59,7 +59,7 @@ func (r *Reconciler) unneeded(ctx context.Context, s *scope) error {
 	if len(names) == 0 {
 		return nil
 	}
-	// Nothing is restored to a drive that SPDK does not have, and once it was started anew
+	// Nothing is restored to a drive that SPDK does not have, and once it has restarted
 	// this may be the only volume that gives it the drive again.
 	if _, err := r.Locators.Device(ctx, s.partition); err != nil {
 		log.FromContext(ctx).Info("the drive of the snapshots is not available", "reason", err.Error())

@@ -108,7 +108,7 @@ func (b *Bus) ForPrograms(address string) (string, error) {
 	return VFIO, b.loaded(VFIO)
 }
 
-// bridge tells whether a class is that of a PCI bridge, which has no data of its own.
+// bridge reports whether a class is that of a PCI bridge, which has no data of its own.
 func bridge(class string) bool { return strings.HasPrefix(strings.TrimSpace(class), "0x0604") }
 
 func (b *Bus) loaded(driver string) error {

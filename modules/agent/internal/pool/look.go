@@ -23,7 +23,7 @@ type sight struct {
 	// pools are those that are imported; nil when they were not looked at.
 	pools map[v1alpha1.PoolGUID]poolSight
 	// strangers are datasets that no object asks for, missing are volumes that are
-	// not there; audited tells whether all pools were compared.
+	// not there; audited reports whether all pools were compared.
 	strangers, missing []string
 	audited            bool
 	// skew says how the versions of ZFS's programs and module differ; empty when they match.

@@ -130,7 +130,7 @@ func (r *Reporter) Publish(ctx context.Context) error {
 	return r.write(ctx, have, want)
 }
 
-// first tells whether this life has not yet written the object.
+// first reports whether this life has not yet written the object.
 func (r *Reporter) first(n *v1alpha1.StorageNode) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -165,7 +165,7 @@ func (r *Reconciler) write(ctx context.Context, v *v1alpha1.Volume, st v1alpha1.
 	return changed, nil
 }
 
-// tell logs what was done, and records events of what is worth a person's notice.
+// tell logs what was done, and records events of what an administrator should notice.
 func (r *Reconciler) tell(ctx context.Context, s *scope) {
 	volume.ReportRetained(r.Recorder, s.volume, s.volume.Status.Conditions)
 	if s.exported != nil && len(s.exported.Changes) > 0 {

@@ -52,7 +52,7 @@ func (r *Reconciler) enlarge(ctx context.Context, s *scope) (zfs.Volume, error) 
 	return r.Locator.ZFS.Grow(ctx, s.pool, r.Locator.specOf(s.volume))
 }
 
-// unserved tells whether the hosts may still see an older size; see package
+// unserved reports whether the hosts may still see an older size; see package
 // partition.
 func unserved(s *scope) bool {
 	st := s.volume.Status

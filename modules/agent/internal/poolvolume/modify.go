@@ -39,7 +39,7 @@ func (r *Reconciler) modify(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// untold tells whether the status does not speak yet of a change that an agent made
+// untold reports whether the status does not speak yet of a change that an agent made
 // which died, or that somebody else made after one had failed. A status that never had a
 // compression is that of a volume which an earlier agent made.
 func untold(s *scope) bool {

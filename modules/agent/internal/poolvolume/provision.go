@@ -104,7 +104,7 @@ func carveFailure(err error) *failure {
 		f.reason, f.remedy = v1alpha1.ReasonKeyRefused, waitForHost
 	case errors.Is(err, ErrLost):
 		f.reason, f.remedy = v1alpha1.ReasonDataLoss, needsPerson
-		f.err = fmt.Errorf("the recorded dataset is lost and is not made anew: %w", err)
+		f.err = fmt.Errorf("the dataset is missing and will not be recreated: %w", err)
 	case errors.Is(err, volume.ErrSourceGone):
 		f.reason, f.remedy = v1alpha1.ReasonSourceGone, needsPerson
 	case errors.Is(err, volume.ErrSourceNotReady):

@@ -58,10 +58,10 @@ func (s *scope) trouble() *failure {
 	return nil
 }
 
-// recorded tells whether the dataset was made in an earlier life of the agent.
+// recorded reports whether the dataset was made in an earlier life of the agent.
 func (s *scope) recorded() bool { return s.volume.Status.DatasetGUID != "" }
 
-// wasExported tells whether the status ever spoke of an export.
+// wasExported reports whether the status ever spoke of an export.
 func (s *scope) wasExported() bool {
 	return s.volume.Status.TargetNQN != "" || s.volume.Status.ExportPath != ""
 }

@@ -113,7 +113,7 @@ func (r *Reconciler) uncarve(ctx context.Context, s *scope) error {
 	case errors.As(err, &dependants):
 		return r.dependants(ctx, dependants)
 	case errors.Is(err, zfs.ErrForeign), errors.Is(err, zfs.ErrDependants):
-		return stuck(waitForHost, fmt.Errorf("waits for a person: %w", err))
+		return stuck(waitForHost, fmt.Errorf("manual intervention required: %w", err))
 	case err != nil:
 		return stuck(tryAgain, fmt.Errorf("waits for the %s to be destroyed: %w", s.noun(), err))
 	}

@@ -26,7 +26,7 @@ type probe struct {
 	changes uint64
 }
 
-// fresh tells whether the look still counts. A drive that was blank is not any more
+// fresh reports whether the look still counts. A drive that was blank is not any more
 // when this agent has changed its table since.
 func (p probe) fresh(d inventory.Drive, now time.Time, changes uint64) bool {
 	if p.drive != d || p.found.Verdict == media.Blank && p.changes != changes {

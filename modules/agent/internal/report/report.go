@@ -80,7 +80,7 @@ type Config struct {
 	Unseen func() string
 	// SPDK is condition SPDKReady; nil on a node without SPDK.
 	SPDK func(context.Context) metav1.Condition
-	// Ready tells whether every target of the node was looked at since the agent
+	// Ready reports whether every target of the node was looked at since the agent
 	// started (volume.Gate).
 	Ready func() bool
 	// TCPPort and RDMAPort are where the node's targets listen.

@@ -53,7 +53,7 @@ func sights(scan inventory.Scan) map[string]*sight {
 	return out
 }
 
-// single tells whether exactly one drive that works was seen.
+// single reports whether exactly one drive that works was seen.
 func (s *sight) single() bool { return len(s.drives) == 1 && s.drives[0].State == inventory.StateLive }
 
 // spec is the object's spec; it needs a drive.
@@ -126,7 +126,7 @@ func (s *sight) media() (metav1.Condition, bool) {
 	return c, true
 }
 
-// inventory tells whether the drive is inventory at all: one that the host uses is
+// inventory reports whether the drive is inventory at all: one that the host uses is
 // not, unless it was before.
 func (s *sight) inventory() bool {
 	return len(s.drives) > 0 && (len(s.uses) == 0 && s.usesErr == nil || len(s.drives) > 1)

@@ -70,7 +70,7 @@ func (u *Uevents) listen(ctx context.Context) error {
 	}
 }
 
-// interesting tells whether an event may change the inventory. Partitions are
+// interesting reports whether an event may change the inventory. Partitions are
 // left out: they are our own doing.
 func interesting(message string) bool {
 	var action, subsystem, devtype string

@@ -38,7 +38,7 @@ func (r *Reconciler) destroyOnPool(ctx context.Context, s *v1alpha1.Snapshot, gu
 	}
 	err = r.ZFS.DestroySnapshot(ctx, p, specOf(s))
 	if errors.Is(err, zfs.ErrForeign) || errors.Is(err, zfs.ErrHeld) {
-		return later(fmt.Errorf("waits for a person: %w", err))
+		return later(fmt.Errorf("manual intervention required: %w", err))
 	}
 	return err
 }

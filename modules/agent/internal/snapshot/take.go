@@ -121,7 +121,7 @@ func (r *Reconciler) destroyWhereItIs(ctx context.Context, s *v1alpha1.Snapshot)
 	return err
 }
 
-// abandoned tells whether a person has given the snapshot up, should its pool or drive
+// abandoned reports whether an administrator has given the snapshot up, should its pool or drive
 // be missing.
 func abandoned(s *v1alpha1.Snapshot) bool {
 	return s.Annotations[v1alpha1.AbandonDataAnnotation] == string(s.UID)

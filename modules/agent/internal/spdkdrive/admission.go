@@ -38,7 +38,7 @@ const (
 // ErrRefused: the node, or a target that somebody else runs, has too little.
 var ErrRefused = errors.New("SPDK is not used")
 
-// Admit tells whether the node has what the plan needs, and shows the arithmetic if
+// Admit reports whether the node has what the plan needs, and shows the arithmetic if
 // it does not: SPDK itself says little, or starts and lets I/O wait for buffers.
 func (p Plan) Admit(bus *pci.Bus) error {
 	cores, err := supervisor.Cores(p.CoreMask)

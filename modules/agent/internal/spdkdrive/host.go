@@ -36,7 +36,7 @@ type Kernel interface {
 	UsesNow(device string) ([]inventory.Use, error)
 	// OtherNamespaces are the devices of a controller besides namespace 1.
 	OtherNamespaces(controller string) ([]string, error)
-	// Denied tells whether the drive is never to be touched.
+	// Denied reports whether the drive is never to be touched.
 	Denied(serial, address string) bool
 }
 

@@ -17,7 +17,7 @@ import (
 )
 
 // Look runs look while SPDK has the drive, from before it until after it. So what look
-// does not find is not on the drive: had SPDK been started anew meanwhile, it would
+// does not find is not on the drive: had SPDK restarted meanwhile, it would
 // have forgotten the drive, which nobody else attaches while this runs.
 func (h *Host) Look(ctx context.Context, serial string, look func(context.Context) error) error {
 	return h.do(ctx, serial, func(ctx context.Context) error {
@@ -35,7 +35,7 @@ func (h *Host) Look(ctx context.Context, serial string, look func(context.Contex
 func (h *Host) still(ctx context.Context, serial string) error {
 	d, err := h.find(ctx, serial)
 	if err == nil && d.Bdev == "" {
-		err = fmt.Errorf("drive %q: %w: SPDK was started anew meanwhile", serial, nvmeof.ErrBusy)
+		err = fmt.Errorf("drive %q: %w: SPDK has restarted meanwhile", serial, nvmeof.ErrBusy)
 	}
 	return err
 }
@@ -176,7 +176,7 @@ func (h *Host) back(serial, address, was string, why error) error {
 }
 
 // Present returns the drive as SPDK or the kernel has it. One that neither has, but
-// that is where the node's objects say, has no name: SPDK was started anew.
+// that is where the node's objects say, has no name: SPDK has restarted.
 func (h *Host) Present(ctx context.Context, serial string) (inventory.Drive, error) {
 	return h.find(ctx, serial)
 }
@@ -288,7 +288,7 @@ func (h *Host) release(ctx context.Context, serial string) (bool, error) {
 		case err != nil:
 			return false, fmt.Errorf("drive %q: %w", serial, err)
 		}
-		// A target that was started anew has no store either, until it has the drive.
+		// A target that has restarted has no store either, until it has the drive.
 		if err := h.still(ctx, serial); err != nil {
 			return false, err
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/spdk/supervisor"
 )
 
-// AdmitRunning tells whether a target that somebody else runs has the buffers for the
+// AdmitRunning reports whether a target that somebody else runs has the buffers for the
 // queues that are expected, and shows the arithmetic if it does not. A target that
 // does not know the question is taken as it is; its memory and cores it has already.
 func (p Plan) AdmitRunning(ctx context.Context, client *rpc.Client) error {

@@ -27,7 +27,7 @@ func Attachments(ctx context.Context, cache client.Reader, volume types.UID) ([]
 	return list.Items, nil
 }
 
-// Refers tells whether the attachment is one of exactly this volume, in this life
+// Refers reports whether the attachment is one of exactly this volume, in this life
 // of it.
 func Refers(a *v1alpha1.NVMeVolumeAttachment, s v1alpha1.Slice) bool {
 	return a.Spec.VolumeRef == s.GetReference()
@@ -62,7 +62,7 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 	return ""
 }
 
-// Admitted tells whether the attachment admits its host now. One without our
+// Admitted reports whether the attachment admits its host now. One without our
 // finalizer does not: its host could not be fenced before it goes.
 func Admitted(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) bool {
 	return !v1alpha1.Deleting(a) && controllerutil.ContainsFinalizer(a, v1alpha1.AccessFinalizer) &&

@@ -119,7 +119,7 @@ func (l Locators) Doubt(serial string) {
 	}
 }
 
-// Carved tells whether the partition's slice was recorded.
+// Carved reports whether the partition's slice was recorded.
 func Carved(p *v1alpha1.NVMePartition) bool {
 	b := p.Status.Backend
 	return b != nil && (b.PartitionUUID != "" || b.LvolUUID != "")

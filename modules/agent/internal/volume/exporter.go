@@ -66,7 +66,7 @@ type Outcome struct {
 	Readmitted bool
 }
 
-// Repaired tells whether an export that existed was not as it was left.
+// Repaired reports whether an export that existed was not as it was left.
 func (o Outcome) Repaired() bool { return !o.Readmitted && o.Result.Repaired() }
 
 // Ensure makes the export of the volume exactly as its object, its live
@@ -105,7 +105,7 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 	return Outcome{Result: result, Volume: v, Readmitted: known && onlyHosts(last, v)}, nil
 }
 
-// onlyHosts tells whether the volumes differ in their hosts and in nothing else.
+// onlyHosts reports whether the volumes differ in their hosts and in nothing else.
 func onlyHosts(a, b export.Volume) bool {
 	same := slices.Equal(a.Hosts, b.Hosts)
 	a.Hosts, a.Dedicated, a.Share.Clients, a.Share.Blank = b.Hosts, b.Dedicated, b.Share.Clients, b.Share.Blank

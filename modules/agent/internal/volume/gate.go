@@ -29,7 +29,7 @@ func NewGate() *Gate {
 // Opened is closed when the gate opens.
 func (g *Gate) Opened() <-chan struct{} { return g.open }
 
-// IsOpen tells whether the gate has opened.
+// IsOpen reports whether the gate has opened.
 func (g *Gate) IsOpen() bool {
 	select {
 	case <-g.open:

@@ -20,7 +20,7 @@ import (
 // Lvols are the slices of SPDK: a store on each drive, a logical volume in it for each
 // partition. A volume has the partition's external ID for its name, which derives from
 // the UID of the object, and an identity that SPDK gave it. That is recorded with the
-// store's, and then goes before the name: what was recorded is never made anew, and
+// store's, and then goes before the name: what was recorded is never recreated, and
 // nothing else is deleted. A store never promises more than it has: each volume, thin
 // or not, and each snapshot counts with its whole size.
 type Lvols struct{ host *spdkdrive.Host }
@@ -215,7 +215,7 @@ func (l *Lvols) Release(ctx context.Context, serial string) (bool, error) {
 func (*Lvols) Doubt(string) {}
 
 // Survey implements Carver: one read of all volumes. One with other limits than it
-// should have is not as it should be: SPDK forgets them when it is started anew.
+// should have is not as it should be: SPDK forgets them when it restarts.
 func (l *Lvols) Survey(ctx context.Context) func(v1alpha1.Slice) (string, error) {
 	all, err := l.host.Volumes.List(ctx)
 	return func(s v1alpha1.Slice) (string, error) {

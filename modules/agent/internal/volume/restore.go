@@ -239,7 +239,7 @@ func (r *Restore) candidates(ctx context.Context, backend export.Backend, transp
 	return out, nil
 }
 
-// wasExported tells whether the volume was exported and nothing but its target keeps it
+// wasExported reports whether the volume was exported and nothing but its target keeps it
 // from being so: while a target is away, reconcilers withdraw what they vouched for.
 func wasExported(conditions []metav1.Condition) bool {
 	is := func(kind string, reasons ...string) bool {

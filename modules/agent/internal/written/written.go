@@ -60,7 +60,7 @@ func (m *Memory[T]) Latest(cached T) T {
 	return cached
 }
 
-// older tells whether a is an earlier version of the object than b. API servers
+// older reports whether a is an earlier version of the object than b. API servers
 // before Kubernetes 1.35 do not promise that versions can be compared; then only
 // the version that the write was made from is known to be older.
 func older(a, b client.Object) bool {

@@ -26,7 +26,7 @@ func TestLatestIsTheWriteUntilTheCacheMoves(t *testing.T) {
 		"cache has the write":                         {[][2]*v1alpha1.NVMeDevice{{object("a", "1"), object("a", "2")}}, object("a", "2"), "2"},
 		"cache has somebody else's write from before": {[][2]*v1alpha1.NVMeDevice{{object("a", "1"), object("a", "3")}}, object("a", "2"), "3"},
 		"cache has somebody else's later write":       {[][2]*v1alpha1.NVMeDevice{{object("a", "1"), object("a", "2")}}, object("a", "5"), "5"},
-		"object was made anew":                        {[][2]*v1alpha1.NVMeDevice{{object("a", "1"), object("a", "2")}}, object("b", "1"), "1"},
+		"object was recreated":                        {[][2]*v1alpha1.NVMeDevice{{object("a", "1"), object("a", "2")}}, object("b", "1"), "1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var m written.Memory[*v1alpha1.NVMeDevice]

@@ -133,7 +133,7 @@ func (m *Manager) Grow(ctx context.Context, p Pool, s Spec) (Volume, error) {
 // guid is its recorded GUID, or "" when none was recorded. A volume of that name with
 // another GUID and another owner is not this one, and stays. ErrBusy: something has
 // it open. DependantsError: it has snapshots that no clone can take over. ErrForeign:
-// GUID and owner contradict each other, which a person has to settle.
+// GUID and owner contradict each other, which an administrator has to settle.
 func (m *Manager) Destroy(ctx context.Context, p Pool, s Spec, guid string) error {
 	_, err := onPool(ctx, m, p, func(ctx context.Context) (struct{}, error) { return struct{}{}, m.destroy(ctx, p, s, guid) })
 	if err != nil {

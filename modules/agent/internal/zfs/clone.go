@@ -10,7 +10,7 @@ import (
 
 // Clone makes sure that the volume exists as a clone of the snapshot, and returns it. It
 // is at least as large as the spec asks, and its space is reserved as that of a volume
-// which was made anew. One that exists already stays what it is. Errors: ErrNotFound
+// which was created empty. One that exists already stays what it is. Errors: ErrNotFound
 // of the snapshot, ErrForeign, ErrNoSpace; ErrRefused: it asks for another type, block
 // size or encryption than its source has.
 func (m *Manager) Clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (Volume, error) {

@@ -32,7 +32,7 @@ func (m *Manager) Modify(ctx context.Context, p Pool, s Spec) (Volume, error) {
 // print as them (module/zcommon/zfs_prop.c).
 var defaultLevels = map[string]string{"gzip-6": "gzip", "zstd-3": "zstd", "zstd-fast-1": "zstd-fast"}
 
-// SameCompression tells whether two values of the property mean the same; "" means
+// SameCompression reports whether two values of the property mean the same; "" means
 // whatever the other one says.
 func SameCompression(a, b string) bool {
 	plain := func(v string) string {

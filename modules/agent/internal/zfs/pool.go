@@ -22,7 +22,7 @@ type Pool struct {
 	ReadOnly bool
 }
 
-// Online tells whether ZFS calls the pool usable.
+// Online reports whether ZFS calls the pool usable.
 func (p Pool) Online() bool { return p.Health == "ONLINE" || p.Health == "DEGRADED" }
 
 // Usable says why nothing can be changed on the pool, as far as ZFS knows.
@@ -40,7 +40,7 @@ func (p Pool) Usable() error {
 
 func (p Pool) String() string { return fmt.Sprintf("%s (%s)", p.GUID, p.Name) }
 
-// ValidGUID tells whether s is a pool's GUID as ZFS prints it.
+// ValidGUID reports whether s is a pool's GUID as ZFS prints it.
 func ValidGUID(s string) bool {
 	n, err := strconv.ParseUint(s, 10, 64)
 	return err == nil && n != 0 && strconv.FormatUint(n, 10) == s

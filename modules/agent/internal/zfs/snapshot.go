@@ -102,7 +102,7 @@ func (m *Manager) FindSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Sna
 // DestroySnapshot makes sure that the snapshot does not exist, or that it goes with
 // the last volume that was cloned from it, and reads that back. A snapshot of that name
 // with another owner is not this one, and stays. ErrForeign: GUID and owner
-// contradict each other, which a person has to settle. ErrHeld: somebody holds it.
+// contradict each other, which an administrator has to settle. ErrHeld: somebody holds it.
 func (m *Manager) DestroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) error {
 	_, err := onPool(ctx, m, p, func(ctx context.Context) (struct{}, error) { return struct{}{}, m.destroySnapshot(ctx, p, s) })
 	if err != nil {

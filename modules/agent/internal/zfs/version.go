@@ -9,7 +9,7 @@ import (
 // Versions are those of the agent's zfs and zpool, and of the node's kernel module.
 type Versions struct{ Programs, Module string }
 
-// Match tells whether both are of one release series, such as 2.3. OpenZFS keeps the
+// Match reports whether both are of one release series, such as 2.3. OpenZFS keeps the
 // interface between them stable only within one.
 func (v Versions) Match() bool { return series(v.Programs) == series(v.Module) }
 

@@ -85,7 +85,7 @@ type Volume struct {
 	Compression string
 }
 
-// holds tells whether a dataset lies where DISTORT makes volumes.
+// holds reports whether a dataset lies where DISTORT makes volumes.
 func (p Pool) holds(name string) bool {
 	return path.Dir(name) == p.Name+blocks || path.Dir(name) == p.Name+filesystems
 }

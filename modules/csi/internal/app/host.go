@@ -22,7 +22,7 @@ type Host struct {
 	Records     node.Records
 	// Commands loads kernel modules.
 	Commands command.Runner
-	// HasModule tells whether the kernel has or can load a module.
+	// HasModule reports whether the kernel has or can load a module.
 	HasModule func(ctx context.Context, module string) bool
 }
 

@@ -44,7 +44,7 @@ func moduleFeatures(ctx context.Context, host Host) []string {
 	return found
 }
 
-// hasModule tells whether a module is loaded, built in, or there for the kernel to load.
+// hasModule reports whether a module is loaded, built in, or there for the kernel to load.
 func hasModule(ctx context.Context, module string) bool {
 	if _, err := os.Stat(filepath.Join("/sys/module", strings.ReplaceAll(module, "-", "_"))); err == nil {
 		return true

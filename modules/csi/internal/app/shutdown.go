@@ -48,7 +48,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	return nil
 }
 
-// nodeGoesDown tells whether the program was asked to end because its node goes
+// nodeGoesDown reports whether the program was asked to end because its node goes
 // down. Connections are left as they are when only the pod does.
 func nodeGoesDown(ctx context.Context, o Options, c client.Reader, log logr.Logger) bool {
 	d := nodeshutdown.Detector{

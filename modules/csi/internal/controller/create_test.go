@@ -229,7 +229,7 @@ func TestAVolumeThatCannotBeCarvedIsWithdrawn(t *testing.T) {
 }
 
 // TestAVolumeThatLostItsDriveIsNotDeletedByARetry: what was once handed out may
-// hold data that a person can still save.
+// hold data that an administrator can still save.
 func TestAVolumeThatLostItsDriveIsNotDeletedByARetry(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	h.created("pvc-1")

@@ -30,7 +30,7 @@ var (
 	// ResourceExhausted for "still going on" and never tries a corrected, smaller size;
 	// after OutOfRange it does.
 	errNoRoomToGrow = errors.New("no capacity")
-	// errFailed: a person must act.
+	// errFailed: an administrator must act.
 	errFailed = errors.New("failed")
 	// errNotYet: what the call needs is not there now.
 	errNotYet = errors.New("not available yet")

@@ -40,7 +40,7 @@ func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerEx
 	return &csi.ControllerExpandVolumeResponse{CapacityBytes: p.GetActualSize(), NodeExpansionRequired: onNode}, nil
 }
 
-// nodeExpands tells whether a node has something to do: to grow a filesystem,
+// nodeExpands reports whether a node has something to do: to grow a filesystem,
 // or to read back that it sees all of a raw device it holds, since an event may
 // be lost. A node that connects later sees the new size.
 func (s *Server) nodeExpands(ctx context.Context, p v1alpha1.Slice) (bool, error) {

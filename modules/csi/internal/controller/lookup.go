@@ -40,7 +40,7 @@ func registerReads(ctx context.Context, c cache.Cache) error {
 	return nil
 }
 
-// volumeNow finds the object of a handle, and tells whether the cache has it;
+// volumeNow finds the object of a handle, and reports whether the cache has it;
 // nil when the API server says that this object, in this life, is no more.
 func (s *Server) volumeNow(ctx context.Context, h handle.Handle) (p v1alpha1.Slice, cached bool, err error) {
 	f := s.familyOf(h)

@@ -23,7 +23,7 @@ var terminal = map[string]map[string]bool{
 	},
 }
 
-// provisioned tells whether the volume is ready; an error when it will not be:
+// provisioned reports whether the volume is ready; an error when it will not be:
 // errNoCapacity or errFailed.
 func provisioned(p v1alpha1.Slice) (bool, error) {
 	conditions := p.GetConditions()
@@ -88,7 +88,7 @@ func growth(p v1alpha1.Slice) string {
 	return fmt.Sprintf("%d of %d bytes so far (distort-agent on %s)", p.GetActualSize(), p.GetSize(), p.GetTargetNode())
 }
 
-// granted tells whether the target admits the host of this attachment.
+// granted reports whether the target admits the host of this attachment.
 func granted(a *v1alpha1.NVMeVolumeAttachment) (bool, error) {
 	c := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady)
 	// What was observed of an earlier lifetime says nothing about this one.

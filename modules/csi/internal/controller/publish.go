@@ -105,7 +105,7 @@ func (s *Server) attachmentName(ctx context.Context, p v1alpha1.Slice, nodeID st
 }
 
 // attach returns the node's attachment, made now or before. One of the same
-// node that is being revoked goes first, and so does another node's that a person
+// node that is being revoked goes first, and so does another node's that an administrator
 // permits to be taken over; any other is that node's.
 func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.NVMeVolumeAttachment], name string, p v1alpha1.Slice, node *registeredNode) (*v1alpha1.NVMeVolumeAttachment, error) {
 	key, nodeID := s.key(name), node.NodeID

@@ -11,7 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// takeOver asks for the deletion of another node's attachment if a person has
+// takeOver asks for the deletion of another node's attachment if an administrator has
 // permitted it by the annotation force-detach-node on exactly this attachment.
 // Else it refuses and names the holder. The permission spares the waiting for
 // Kubernetes to detach the holder, and nothing else: distort-agent lets the

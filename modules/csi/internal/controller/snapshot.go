@@ -192,7 +192,7 @@ func (s *Server) existingSnapshot(ctx context.Context, h handle.Handle) (*v1alph
 	return o, err
 }
 
-// snapshotTaken tells whether the snapshot is ready; errFailed when it will not be.
+// snapshotTaken reports whether the snapshot is ready; errFailed when it will not be.
 func snapshotTaken(o *v1alpha1.Snapshot) (bool, error) {
 	c := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReadyToUse)
 	switch {

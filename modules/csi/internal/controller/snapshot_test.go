@@ -263,7 +263,7 @@ func TestAVolumeHasTheBlockSizeOfItsSource(t *testing.T) {
 	}
 }
 
-// What is made of a source has its filesystem, which is never made anew.
+// What is made of a source has its filesystem, which is never recreated.
 func TestAVolumeHasTheFilesystemOfItsSource(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	volume := h.created("pvc-1", pool)

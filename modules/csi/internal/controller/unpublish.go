@@ -115,7 +115,7 @@ func (s *Server) missingProof(ctx context.Context, a *v1alpha1.NVMeVolumeAttachm
 }
 
 // holders lists the attachments of a volume to the node, or to all nodes, and
-// tells whether they come from the cache. That there is none is only believed
+// reports whether they come from the cache. That there is none is only believed
 // of the API server.
 func (s *Server) holders(ctx context.Context, want request.Unpublish) (held []v1alpha1.NVMeVolumeAttachment, cached bool, err error) {
 	known, err := s.cachedAttachments(ctx, want.Volume.UID)

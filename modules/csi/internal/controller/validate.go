@@ -9,7 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// ValidateVolumeCapabilities tells whether a volume can be used in these ways;
+// ValidateVolumeCapabilities reports whether a volume can be used in these ways;
 // if not, the message says why.
 func (s *Server) ValidateVolumeCapabilities(ctx context.Context, r *csi.ValidateVolumeCapabilitiesRequest) (*csi.ValidateVolumeCapabilitiesResponse, error) {
 	want, err := request.ParseValidate(r, s.namespace)

@@ -18,7 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Has tells whether the node's plugin has announced the feature.
+// Has reports whether the node's plugin has announced the feature.
 func Has(node *storagev1.CSINode, feature string) bool {
 	return slices.Contains(strings.Split(node.Annotations[v1alpha1.NodeFeaturesAnnotation], ","), feature)
 }

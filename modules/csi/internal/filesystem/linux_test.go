@@ -157,7 +157,7 @@ func growOnTheRunningHost(t *testing.T, h *filesystem.Host, life life, device, m
 	}
 }
 
-// mayResize tells whether this process has CAP_SYS_RESOURCE.
+// mayResize reports whether this process has CAP_SYS_RESOURCE.
 func mayResize(t *testing.T) bool {
 	t.Helper()
 	status, err := os.ReadFile("/proc/self/status")

@@ -27,12 +27,12 @@ type Mount struct {
 	SuperOptions []string
 }
 
-// ReadOnly tells whether writes through this mount are refused.
+// ReadOnly reports whether writes through this mount are refused.
 func (m Mount) ReadOnly() bool {
 	return slices.Contains(m.Options, "ro") || slices.Contains(m.SuperOptions, "ro")
 }
 
-// FailedReadOnly tells whether the filesystem refuses writes although it was
+// FailedReadOnly reports whether the filesystem refuses writes although it was
 // mounted for them: ext4 does that to itself after an error,
 // and says so in its own options while those of the mount stay. Since Linux 6.15
 // it says emergency_ro; from 6.12 on until then it says nothing (Host.Errors).

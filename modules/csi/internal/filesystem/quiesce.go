@@ -17,7 +17,7 @@ import (
 //
 // A container that was started with a host path above dir has its own copy of the mount, which
 // keeps the filesystem alive. Removing a directory detaches what other mount namespaces have
-// mounted on it, so dir is made anew. A filesystem that survives this, because somebody has a
+// mounted on it, so dir is recreated. A filesystem that survives this, because somebody has a
 // file open, is flushed and shut down.
 func (h *Host) Quiesce(ctx context.Context, device string, is func(blockdev.Number) bool, dir string) error {
 	if claimed, err := h.claimed(ctx, device); err != nil || !claimed {
@@ -50,7 +50,7 @@ func (h *Host) Quiesce(ctx context.Context, device string, is func(blockdev.Numb
 	return h.Unmount(ctx, dir)
 }
 
-// claimed tells whether a filesystem, or anything else, has the device for itself.
+// claimed reports whether a filesystem, or anything else, has the device for itself.
 func (h *Host) claimed(ctx context.Context, device string) (bool, error) {
 	err := h.calls.Do(ctx, "claim "+device, func() error {
 		claim, err := h.devices.OpenExclusive(device)

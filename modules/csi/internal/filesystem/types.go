@@ -53,7 +53,7 @@ type Content struct {
 	Description string
 }
 
-// Is tells whether the device holds exactly this filesystem.
+// Is reports whether the device holds exactly this filesystem.
 func (c Content) Is(t Type, uuid string) bool {
 	return !c.Blank && c.Type == string(t) && c.UUID == uuid
 }

@@ -38,13 +38,13 @@ type Record struct {
 	RecoveredAt time.Time
 }
 
-// Started tells whether mkfs may have run.
+// Started reports whether mkfs may have run.
 func (r Record) Started() bool { return !r.StartedAt.IsZero() || !r.FormattedAt.IsZero() }
 
-// Finished tells whether the filesystem was made and read back.
+// Finished reports whether the filesystem was made and read back.
 func (r Record) Finished() bool { return !r.FormattedAt.IsZero() }
 
-// Recovered tells whether nodes only read the filesystem from now on.
+// Recovered reports whether nodes only read the filesystem from now on.
 func (r Record) Recovered() bool { return !r.RecoveredAt.IsZero() }
 
 // Recorder keeps the record in the control plane. Save returns only when the

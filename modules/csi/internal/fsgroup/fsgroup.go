@@ -37,7 +37,7 @@ func ParsePolicy(text string) (Policy, error) {
 	return "", fmt.Errorf("want %s, %s or %s", Kubelet, Always, OnRootMismatch)
 }
 
-// Delegated tells whether the driver applies it.
+// Delegated reports whether the driver applies it.
 func (p Policy) Delegated() bool { return p == Always || p == OnRootMismatch }
 
 const (

@@ -14,7 +14,7 @@ import (
 type Options struct {
 	// Version of the program, without the leading v.
 	Version string
-	// Ready tells whether calls can be answered; nil means always.
+	// Ready reports whether calls can be answered; nil means always.
 	Ready func() bool
 }
 
@@ -58,7 +58,7 @@ func (s *Server) GetPluginCapabilities(context.Context, *csi.GetPluginCapabiliti
 	return r, nil
 }
 
-// Probe tells whether calls can be answered. It asks nobody: sidecars call it
+// Probe reports whether calls can be answered. It asks nobody: sidecars call it
 // often.
 func (s *Server) Probe(context.Context, *csi.ProbeRequest) (*csi.ProbeResponse, error) {
 	return &csi.ProbeResponse{Ready: wrapperspb.Bool(s.options.Ready())}, nil

@@ -11,7 +11,7 @@ type Path struct {
 	State string
 }
 
-// Live tells whether I/O can take the path.
+// Live reports whether I/O can take the path.
 func (p Path) Live() bool { return p.State == stateLive }
 
 // String is for messages.

@@ -70,7 +70,7 @@ func (c controller) String() string {
 	return fmt.Sprintf("%s %s %s", c.name, c.portal, c.state)
 }
 
-// goingAway tells whether the controller can no longer become live: deleting,
+// goingAway reports whether the controller can no longer become live: deleting,
 // "deleting (no IO)" and dead. The kernel accepts a new one beside it.
 func (c controller) goingAway() bool {
 	return strings.HasPrefix(c.state, "deleting") || c.state == "dead"
@@ -99,7 +99,7 @@ func orNone(s string) string {
 	return s
 }
 
-// vanished tells whether the error means that the object is gone.
+// vanished reports whether the error means that the object is gone.
 func vanished(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENODEV) || errors.Is(err, unix.ENXIO)
 }
@@ -127,7 +127,7 @@ func attribute(dir, name string) (string, error) {
 	return strings.TrimSpace(string(text)), err
 }
 
-// covers tells whether a subsystem has this NQN, or this NQN with a colon and a suffix. So a
+// covers reports whether a subsystem has this NQN, or this NQN with a colon and a suffix. So a
 // volume's NQN also finds the subsystems of single attachments.
 func covers(nqn, subsystem string) bool {
 	rest, ok := strings.CutPrefix(subsystem, nqn)

@@ -132,7 +132,7 @@ type Device struct {
 	Alternates []Number
 }
 
-// Is tells whether n is this namespace.
+// Is reports whether n is this namespace.
 func (d Device) Is(n Number) bool {
 	if d.Number == n {
 		return true

@@ -146,7 +146,7 @@ func (i *Inventory) load(ctx context.Context, drive *v1alpha1.NVMeDevice) (eligi
 	return load, nil
 }
 
-// unique tells whether only one drive with this serial number is there.
+// unique reports whether only one drive with this serial number is there.
 func (i *Inventory) unique(ctx context.Context, serial string) (bool, error) {
 	var drives v1alpha1.NVMeDeviceList
 	if err := i.cached.List(ctx, &drives, client.MatchingFields{indexSerial: serial}, client.UnsafeDisableDeepCopy); err != nil {

@@ -72,7 +72,7 @@ func code(err error) codes.Code {
 	return codes.Internal
 }
 
-// final tells whether kubelet takes the code as proof that nothing was staged:
+// final reports whether kubelet takes the code as proof that nothing was staged:
 // after such an answer it need not call NodeUnstageVolume (Kubernetes,
 // pkg/volume/csi/csi_client.go, isFinalError).
 func final(c codes.Code) bool {

@@ -25,7 +25,7 @@ func (s *Server) mountDataset(ctx context.Context, r stageRequest) error {
 	return s.records.Save(r.record(staging.Staged))
 }
 
-// servedAt tells whether a mount shows the volume's dataset, or a part of it.
+// servedAt reports whether a mount shows the volume's dataset, or a part of it.
 func (v volume) servedAt(m filesystem.Mount) bool {
 	return strings.HasPrefix(m.Export()+"/", identity.ExportPath(v.handle.UID)+"/")
 }

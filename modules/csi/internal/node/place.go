@@ -70,7 +70,7 @@ func (s *Server) checkShows(r pathRequest, p place, d initiator.Device) error {
 	return nil
 }
 
-// shows tells whether a mount is of the volume's present device, as filesystem
+// shows reports whether a mount is of the volume's present device, as filesystem
 // or as device node.
 func (s *Server) shows(v volume, m filesystem.Mount, d initiator.Device) (bool, error) {
 	if m.DeviceNode() == "" {

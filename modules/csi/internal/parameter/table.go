@@ -60,7 +60,7 @@ func Find(key string) (Parameter, bool) {
 	return table[i], true
 }
 
-// Serves tells whether volumes of a backend have the parameter.
+// Serves reports whether volumes of a backend have the parameter.
 func (p Parameter) Serves(backend string) bool {
 	return len(p.Backends) == 0 || slices.Contains(p.Backends, backend)
 }

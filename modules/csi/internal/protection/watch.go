@@ -124,7 +124,7 @@ func createdByDriver(entry metav1.ManagedFieldsEntry) bool {
 	return err == nil && (bytes.Contains(fields, []byte(`"f:requestFingerprint"`)) || bytes.Contains(fields, []byte(`"f:attachmentID"`)))
 }
 
-// attachmentsAreSwept tells whether all attachments are deleted because their namespace or
+// attachmentsAreSwept reports whether all attachments are deleted because their namespace or
 // their CRD is.
 func (g *Guard) attachmentsAreSwept(ctx context.Context) (bool, error) {
 	for name, kind := range map[string]metav1.TypeMeta{

@@ -126,7 +126,7 @@ func (c Context) Validate() error {
 	return nil
 }
 
-// IsNFS tells whether the volume is a dataset.
+// IsNFS reports whether the volume is a dataset.
 func (c Context) IsNFS() bool { return c.NFSServer.IsValid() }
 
 func (c Context) validateDevice() error {

@@ -34,7 +34,7 @@ func New(driver, endpoint string, log logr.Logger) *Server {
 // SocketName is the name of the registration socket of a driver.
 func SocketName(driver string) string { return driver + "-reg.sock" }
 
-// Registered tells whether kubelet has accepted the driver.
+// Registered reports whether kubelet has accepted the driver.
 func (s *Server) Registered() bool { return s.registered.Load() }
 
 // GetInfo answers what kind of plugin this is and where.

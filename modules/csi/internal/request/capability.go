@@ -34,7 +34,7 @@ var modes = map[csi.VolumeCapability_AccessMode_Mode]v1alpha1.AccessMode{
 	csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER:   v1alpha1.ReadWriteMany,
 }
 
-// SingleNode tells whether at most one node may have the volume at a time.
+// SingleNode reports whether at most one node may have the volume at a time.
 func SingleNode(m v1alpha1.AccessMode) bool {
 	return m == v1alpha1.ReadWriteOnce || m == v1alpha1.ReadWriteOncePod
 }

@@ -53,7 +53,7 @@ type Record struct {
 	Params  initiator.Params
 }
 
-// SameStage tells whether both records are of one stage of one attachment,
+// SameStage reports whether both records are of one stage of one attachment,
 // however far it came and wherever the subsystem listened.
 func (r Record) SameStage(other Record) bool {
 	return r.VolumeHandle == other.VolumeHandle && r.AttachmentID == other.AttachmentID && r.Identity == other.Identity &&

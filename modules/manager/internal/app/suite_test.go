@@ -87,7 +87,7 @@ func (w *writes) wrap(next http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// changesOurs tells whether a request changes an object of ours.
+// changesOurs reports whether a request changes an object of ours.
 func changesOurs(request *http.Request) bool {
 	return request.Method != http.MethodGet && strings.Contains(request.URL.Path, "/storage.distort.io/")
 }

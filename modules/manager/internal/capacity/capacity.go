@@ -83,7 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request Request) (reconcile.
 	case request.Device != "":
 		err := r.device(ctx, request.Device)
 		if errors.Is(err, errBehind) {
-			// A watch that begins anew never tells of what came and went meanwhile.
+			// A watch that restarts never reports what came and went meanwhile.
 			return reconcile.Result{RequeueAfter: Coalesce}, nil
 		}
 		return reconcile.Result{}, err

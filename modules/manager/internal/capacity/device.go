@@ -62,7 +62,7 @@ func (r *Reconciler) confirm(ctx context.Context, plan placement.Plan) error {
 	return nil
 }
 
-// gone tells whether an object does not exist any more. One that the cache does not
+// gone reports whether an object does not exist any more. One that the cache does not
 // show may be too young for it, so the API server is asked.
 func (r *Reconciler) gone(ctx context.Context, ref v1alpha1.VolumeReference) (bool, error) {
 	key := client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}

@@ -143,7 +143,7 @@ func (r *Reconciler) read(ctx context.Context, serial string) (*scene, error) {
 	return s, nil
 }
 
-// lags tells whether the cache does not show an own write yet; the pass is left
+// lags reports whether the cache does not show an own write yet; the pass is left
 // to the event that will.
 func (r *Reconciler) lags(s *scene) bool {
 	for _, device := range s.devices {

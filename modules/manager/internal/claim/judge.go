@@ -141,7 +141,7 @@ func rank(device *v1alpha1.NVMeDevice, holders []placement.Holder) int {
 	return 0
 }
 
-// vacant tells whether no partition is on a device, or about to be.
+// vacant reports whether no partition is on a device, or about to be.
 func vacant(device *v1alpha1.NVMeDevice, holders []placement.Holder) bool {
 	return !device.Status.Occupied() &&
 		!slices.ContainsFunc(holders, func(h placement.Holder) bool { return h.Node == device.Spec.NodeName })
@@ -160,7 +160,7 @@ func bound(device *v1alpha1.NVMeDevice) verdict {
 		message: fmt.Sprintf("owns NVMeDevice %s in node %s", device.Name, device.Spec.NodeName)}
 }
 
-// owns tells whether the device's claimRef is this claim in this life.
+// owns reports whether the device's claimRef is this claim in this life.
 func owns(claim *v1alpha1.NVMeDeviceClaim, device *v1alpha1.NVMeDevice) bool {
 	return device.Status.ClaimRef != nil && device.Status.ClaimRef.UID == claim.UID
 }

@@ -110,7 +110,7 @@ func TestJudge(t *testing.T) {
 		"a drive with partitions of another node": {
 			devices: []*v1alpha1.NVMeDevice{aDevice("d2", "b")}, holders: []placement.Holder{on("a", "1")},
 			reason: v1alpha1.ReasonDriveNotEmpty, says: "ns/p"},
-		"a drive whose object was made anew, with its partitions": {
+		"a drive whose object was recreated, with its partitions": {
 			devices: []*v1alpha1.NVMeDevice{aDevice("d1", "a")}, holders: []placement.Holder{on("a", "1")},
 			device: "d1", reason: v1alpha1.ReasonBound},
 	}

@@ -19,7 +19,7 @@ const retireAfter = 10 * time.Minute
 
 // retire removes the objects of drives that were taken out for good: a complete
 // scan did not see the drive, no claim owns it and no partition is on it. The
-// agent makes the object anew should the drive come back, and nothing is lost. A
+// agent recreates the object should the drive come back, and nothing is lost. A
 // drive that is claimed keeps its object for ever.
 func (r *Reconciler) retire(ctx context.Context, s *scene) error {
 	for _, device := range s.devices {

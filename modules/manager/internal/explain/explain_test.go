@@ -94,7 +94,7 @@ func TestExplainNamesTheFirstBrokenBoundary(t *testing.T) {
 			func(s *explain.Snapshot) { s.Partition = nil },
 			want{explain.Broken, explain.Placement, "NotFound", "csi controller (pod distort-csi-controller-1)", 0, "does not exist", "logs distort-csi-controller-1"},
 		},
-		"partition made anew": {
+		"partition recreated": {
 			func(s *explain.Snapshot) { s.Partition.UID = claimUID },
 			want{explain.Broken, explain.Placement, "Recreated", "csi controller (pod distort-csi-controller-1)", time.Hour, "another volume", ""},
 		},

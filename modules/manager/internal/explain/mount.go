@@ -59,7 +59,7 @@ func (s *Snapshot) admittedAt(pod *corev1.Pod) time.Time {
 	return since
 }
 
-// mounted tells whether the kubelet has mounted the pod's volumes: it makes the
+// mounted reports whether the kubelet has mounted the pod's volumes: it makes the
 // sandbox, and starts containers, only after that.
 func mounted(pod *corev1.Pod) bool {
 	if pod.Status.Phase == corev1.PodRunning {

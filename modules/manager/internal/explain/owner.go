@@ -57,7 +57,7 @@ func (o Owner) String() string {
 	return text
 }
 
-// ours tells whether the component is one of DISTORT's.
+// ours reports whether the component is one of DISTORT's.
 func (o Owner) ours() bool {
 	switch o.Component {
 	case Manager, Agent, CSIController, CSINode:
@@ -66,7 +66,7 @@ func (o Owner) ours() bool {
 	return false
 }
 
-// perNode tells whether the component runs on every node.
+// perNode reports whether the component runs on every node.
 func (o Owner) perNode() bool { return o.Component == Agent || o.Component == CSINode }
 
 // podOf is the pod of one of DISTORT's components: one that is ready, else any.
@@ -109,7 +109,7 @@ func (s *Snapshot) notRunning(o Owner) *Evidence {
 	return e
 }
 
-// PodReady tells whether the pod has that condition.
+// PodReady reports whether the pod has that condition.
 func PodReady(pod *corev1.Pod) bool {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodReady {

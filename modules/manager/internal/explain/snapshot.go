@@ -86,7 +86,7 @@ func NameOf(s v1alpha1.Slice) string {
 	return name(string(s.GetReference().Kind), s.GetNamespace(), s.GetName())
 }
 
-// unreadable tells whether something of the kind could not be read.
+// unreadable reports whether something of the kind could not be read.
 func (s *Snapshot) unreadable(kind string) bool {
 	return slices.ContainsFunc(s.Unreadable, func(u Unreadable) bool { return u.Kind == kind })
 }

@@ -59,7 +59,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 	return append(all, claimless...), err
 }
 
-// surelyOurs tells whether something says that the claim is of the driver.
+// surelyOurs reports whether something says that the claim is of the driver.
 func (v *visit) surelyOurs() bool {
 	claim := v.s.Claim
 	return v.s.Volume != nil || v.s.Class != nil || v.s.Slice() != nil ||

@@ -95,7 +95,7 @@ func (g *Gatherer) start(kind string, key client.ObjectKey) *visit {
 	}}
 }
 
-// missing tells whether an error means that evidence cannot be had: the user has
+// missing reports whether an error means that evidence cannot be had: the user has
 // no right to it, or the cluster does not serve it.
 func missing(err error) bool { return apierrors.IsForbidden(err) || meta.IsNoMatchError(err) }
 
@@ -148,7 +148,7 @@ func (v *visit) readPods(ctx context.Context, claim client.ObjectKey) {
 	}
 }
 
-// ours tells whether the claim is of the driver. One that nothing is known of
+// ours reports whether the claim is of the driver. One that nothing is known of
 // may be.
 func (v *visit) ours() bool {
 	if v.s.Volume != nil {

@@ -62,7 +62,7 @@ func (t *Tracker) Deadline(node string) (time.Time, bool) {
 	return last.deadline, known
 }
 
-// Alive tells whether the node counts as alive now.
+// Alive reports whether the node counts as alive now.
 func (t *Tracker) Alive(node string) bool {
 	deadline, known := t.Deadline(node)
 	return known && t.clock().Before(deadline)

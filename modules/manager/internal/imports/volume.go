@@ -16,7 +16,7 @@ func volumeName(i *v1alpha1.VolumeImport) string {
 	return identity.ImportedVolumeName(string(i.Spec.PoolGUID), string(i.Spec.Dataset))
 }
 
-// has tells whether the Volume, which may be nil, is that of this import.
+// has reports whether the Volume, which may be nil, is that of this import.
 func has(i *v1alpha1.VolumeImport, v *v1alpha1.Volume) bool {
 	return v != nil && v.Spec.Adopts != nil && v.Spec.Adopts.ImportName == i.Name
 }

@@ -1,3 +1,3 @@
-// Package kubectl is the command line of kubectl-distort: what a person asks of
+// Package kubectl is the command line of kubectl-distort: what an administrator asks of
 // DISTORT, with that person's kubeconfig and rights. It only reads.
 package kubectl

@@ -30,7 +30,7 @@ type cell struct {
 
 func plain(text string) cell { return cell{text: text} }
 
-// printer writes for people; with colours when a person watches.
+// printer writes for people; with colours on a terminal.
 type printer struct {
 	out    io.Writer
 	colour bool

@@ -32,7 +32,7 @@ func (t *Tracker) Replaced(object client.Object, version string) {
 	t.replaced[object.GetUID()] = version
 }
 
-// Lags tells whether the cached object is one that this process replaced.
+// Lags reports whether the cached object is one that this process replaced.
 func (t *Tracker) Lags(cached client.Object) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

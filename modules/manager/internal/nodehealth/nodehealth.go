@@ -108,7 +108,7 @@ func (r *Reconciler) deadline(ctx context.Context, reader client.Reader, node *v
 }
 
 // expire writes the condition. The agent writes conditions of the same list, so
-// a write that does not know its latest is refused and made anew.
+// a write that does not know its latest is refused and retried.
 func (r *Reconciler) expire(ctx context.Context, node *v1alpha1.RDMAStorageNode, message string) error {
 	base := node.DeepCopy()
 	meta.SetStatusCondition(&node.Status.Conditions, metav1.Condition{

@@ -25,7 +25,7 @@ type Change struct {
 	// Reserve are the NVMeDevices with decisions that wait to be reserved.
 	Reserve []string
 	// Decide are the partitions to look at now: their reservation is made, or has
-	// to be decided anew.
+	// to be decided again.
 	Decide []client.ObjectKey
 	// Owners are the StorageNodes whose reservations are to be looked at again, and
 	// ReserveOwners those with decisions that wait to be reserved.
@@ -103,7 +103,7 @@ func poolDifference(before, after *Node, nodeChanged bool) Change {
 	return change
 }
 
-// roomierThan tells whether the drive may hold something that it refused before.
+// roomierThan reports whether the drive may hold something that it refused before.
 func (d *Drive) roomierThan(old *Drive) bool {
 	left := func(b v1alpha1.TargetBackend) bool { return !slices.Contains(d.Holders, b) }
 	return old.Refusal != "" || d.Free > old.Free || d.Contiguous > old.Contiguous || old.Full && !d.Full || old.TableFull && !d.TableFull || slices.ContainsFunc(old.Holders, left)

@@ -53,7 +53,7 @@ type Node struct {
 	Backends []v1alpha1.TargetBackend
 	// Drives in order of their names.
 	Drives []Drive
-	// Ceiling is ceilingOf(Drives); whoever changes those sets it anew.
+	// Ceiling is ceilingOf(Drives); whoever changes those updates it.
 	Ceiling Ceiling
 	// PoolRefusal is why nothing can be placed on any of its pools; empty when it
 	// can.

@@ -117,7 +117,7 @@ func (l *Ledger) describe(device *v1alpha1.NVMeDevice, node *v1alpha1.RDMAStorag
 	return d
 }
 
-// duplicate tells whether several drives with this serial number are there.
+// duplicate reports whether several drives with this serial number are there.
 func (l *Ledger) duplicate(serial string) bool {
 	there := 0
 	for name := range l.bySerial[serial] {
@@ -133,7 +133,7 @@ func (l *Ledger) position(name string) (int, bool) {
 	return slices.BinarySearchFunc(l.snapshot, name, func(n *Node, name string) int { return strings.Compare(n.Name, name) })
 }
 
-// rebuild derives a node of the snapshot anew and tells what became of it.
+// rebuild derives a node of the snapshot again and reports what became of it.
 func (l *Ledger) rebuild(name string) Change {
 	object, owner := l.nodes[name], l.owners[name]
 	at, known := l.position(name)
@@ -165,7 +165,7 @@ func (l *Ledger) rebuild(name string) Change {
 	return change
 }
 
-// rebuildDrive derives one drive of the snapshot anew. What happens to a volume
+// rebuildDrive derives one drive of the snapshot again. What happens to a volume
 // changes its drive alone, so the others of the node are not looked at.
 func (l *Ledger) rebuildDrive(device *v1alpha1.NVMeDevice) Change {
 	name := device.Spec.NodeName

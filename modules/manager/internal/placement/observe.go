@@ -48,7 +48,7 @@ func handlerOf[T client.Object](seen, gone func(T)) toolscache.ResourceEventHand
 		AddFunc: func(o any) { seen(o.(T)) },
 		UpdateFunc: func(old, o any) {
 			if old.(T).GetUID() != o.(T).GetUID() {
-				gone(old.(T)) // deleted and made anew while the watch was broken
+				gone(old.(T)) // deleted and recreated while the watch was broken
 			}
 			seen(o.(T))
 		},
@@ -61,7 +61,7 @@ func handlerOf[T client.Object](seen, gone func(T)) toolscache.ResourceEventHand
 	}
 }
 
-// hasSynced tells whether everything that the cache knew at its start is in the
+// hasSynced reports whether everything that the cache knew at its start is in the
 // Ledger.
 func (l *Ledger) hasSynced() bool {
 	l.mu.Lock()

@@ -67,7 +67,7 @@ func (l *Ledger) volumeRequest(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) 
 }
 
 // sourcePool is where the source of a Volume is, where it has to stay; nil for one
-// that is made anew.
+// that is recreated.
 func (l *Ledger) sourcePool(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) (*PoolID, string) {
 	switch of, copied := v.Spec.SourceSnapshot, v.Spec.SourceVolume; {
 	case of != nil && (snapshot == nil || snapshot.UID != of.UID):
@@ -106,7 +106,7 @@ type PoolPlan struct {
 	Reservations []v1alpha1.PoolReservation
 }
 
-// Due tells whether the StorageNode does not say so yet.
+// Due reports whether the StorageNode does not say so yet.
 func (p PoolPlan) Due() bool { return !slices.Equal(p.Owner.Status.Reservations, p.Reservations) }
 
 // PlanPools makes the plan for a StorageNode; false when there is no such object.

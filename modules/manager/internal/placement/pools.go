@@ -267,7 +267,7 @@ func (l *Ledger) recheckPools(owner string) Change {
 	return change
 }
 
-// stands tells whether a decision is still possible, with all others that were made.
+// stands reports whether a decision is still possible, with all others that were made.
 func (l *Ledger) stands(s *share) bool {
 	owner := l.owners[s.pool.Owner]
 	if owner == nil || !slices.Contains(owner.Spec.AuthoritativePoolGUIDs, s.pool.GUID) {

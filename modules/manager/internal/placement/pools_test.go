@@ -248,7 +248,7 @@ func TestCopiesStayOnThePoolOfTheirSource(t *testing.T) {
 		snapshot *v1alpha1.Snapshot
 		refusal  string
 	}{
-		"made anew, to the largest pool": {func(*v1alpha1.Volume) {}, gib, nil, ""},
+		"recreated, to the largest pool": {func(*v1alpha1.Volume) {}, gib, nil, ""},
 		"restored":                       {restored, gib, taken, ""},
 		"copied":                         {copied(source), gib, nil, ""},
 		"restored, too large":            {restored, 3 * gib, taken, "0/2 pools can hold 3122Mi: 1 insufficient space, 1 not the pool of the source"},

@@ -70,7 +70,7 @@ func (l *Ledger) learn(device *v1alpha1.NVMeDevice) Change {
 	return change
 }
 
-// newer tells whether version a comes after b. Versions that cannot be compared
+// newer reports whether version a comes after b. Versions that cannot be compared
 // are taken as they come.
 func newer(a, b string) bool {
 	order, err := resourceversion.CompareResourceVersion(a, b)

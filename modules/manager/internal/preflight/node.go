@@ -153,7 +153,7 @@ func checkConditions(s subject, resource, name string, all []metav1.Condition) {
 
 const hugePages corev1.ResourceName = corev1.ResourceHugePagesPrefix + "2Mi"
 
-// checkHugePages tells whether the node has what the pod with SPDK's target asks for.
+// checkHugePages reports whether the node has what the pod with SPDK's target asks for.
 func checkHugePages(s subject, node *corev1.Node, pod *corev1.Pod) bool {
 	var wanted int64
 	for _, c := range pod.Spec.Containers {

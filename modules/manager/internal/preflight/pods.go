@@ -38,7 +38,7 @@ func nodeOf(pod *corev1.Pod) string {
 	return ""
 }
 
-// checkPod adds a finding unless the pod is ready, and tells whether it is.
+// checkPod adds a finding unless the pod is ready, and reports whether it is.
 func (c *Cluster) checkPod(s subject, check string, pod *corev1.Pod) bool {
 	if explain.PodReady(pod) {
 		return true
@@ -49,7 +49,7 @@ func (c *Cluster) checkPod(s subject, check string, pod *corev1.Pod) bool {
 	return false
 }
 
-// mountFailed tells whether kubelet could not mount this volume of a pod that has not started.
+// mountFailed reports whether kubelet could not mount this volume of a pod that has not started.
 func (c *Cluster) mountFailed(pod *corev1.Pod, volume string) bool {
 	return pod.Status.Phase == corev1.PodPending && slices.ContainsFunc(c.Events, func(e corev1.Event) bool {
 		return e.InvolvedObject.UID == pod.UID && e.Reason == "FailedMount" && strings.Contains(e.Message, `volume "`+volume+`"`)

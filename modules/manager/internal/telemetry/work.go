@@ -98,7 +98,7 @@ type attempt struct {
 	at   time.Time
 }
 
-// first is the first attempt, and tells whether it is too long ago.
+// first is the first attempt, and reports whether it is too long ago.
 func (a *attempts) first(w Work) (span trace.SpanContext, tooOld bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

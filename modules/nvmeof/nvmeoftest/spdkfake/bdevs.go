@@ -307,7 +307,7 @@ func (s *Server) Writes(name string) []Write {
 	return nil
 }
 
-// validName tells whether SPDK takes the name for a store or volume.
+// validName reports whether SPDK takes the name for a store or volume.
 func validName(name string) bool {
 	return name != "" && len(name) < 64 && !strings.ContainsRune(name, 0)
 }

@@ -12,7 +12,7 @@ type Drive struct {
 	Bytes                  uint64
 	// Namespaces are the NSIDs; nil is 1 alone.
 	Namespaces []uint64
-	// Bound tells whether the drive is bound to a driver that gives it to SPDK; nil:
+	// Bound reports whether the drive is bound to a driver that gives it to SPDK; nil:
 	// always.
 	Bound func() bool
 }
@@ -41,7 +41,7 @@ func (s *Server) AddDrive(d Drive) {
 	s.drives = append(s.drives, &pcie{d, m})
 }
 
-// Stored tells whether there is a store on the drive, for who looks at it without
+// Stored reports whether there is a store on the drive, for who looks at it without
 // SPDK.
 func (s *Server) Stored(address string) bool {
 	s.mu.Lock()

@@ -10,7 +10,7 @@ const (
 	// KillAfter is KillBefore, but the call is carried out.
 	KillAfter
 	// RestartBefore ends the target instead of carrying the call out, and starts it
-	// anew: it has forgotten everything but what is on files.
+	// again: it has forgotten everything but what is on files.
 	RestartBefore
 	// RestartAfter is RestartBefore after the call was carried out, before its answer.
 	RestartAfter
@@ -113,7 +113,7 @@ func (s *Server) Observe(do func(method string)) {
 	s.faults.observe = do
 }
 
-// Killed tells whether a fault has ended the client.
+// Killed reports whether a fault has ended the client.
 func (s *Server) Killed() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -137,7 +137,7 @@ func (s *Server) Calls() int {
 	return s.faults.calls
 }
 
-// Faultless tells whether no fault is left to be met.
+// Faultless reports whether no fault is left to be met.
 func (s *Server) Faultless() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

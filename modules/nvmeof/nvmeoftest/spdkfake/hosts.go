@@ -141,14 +141,14 @@ func (s *Server) disconnect(which func(*Host) bool) {
 
 func (s *Server) bury() { s.hosts = slices.DeleteFunc(s.hosts, func(h *Host) bool { return h.ended }) }
 
-// inFlight tells whether I/O of a namespace has not ended, 0 for any.
+// inFlight reports whether I/O of a namespace has not ended, 0 for any.
 func (s *Server) inFlight(sub *subsystem, nsid uint32) bool {
 	return slices.ContainsFunc(s.hosts, func(h *Host) bool {
 		return h.sub == sub && slices.ContainsFunc(h.inFlight, func(c *command) bool { return nsid == 0 || c.nsid == nsid })
 	})
 }
 
-// busy tells whether I/O to a bdev has not ended.
+// busy reports whether I/O to a bdev has not ended.
 func (s *Server) busy(b *bdev) bool {
 	return slices.ContainsFunc(s.hosts, func(h *Host) bool {
 		return slices.ContainsFunc(h.inFlight, func(c *command) bool { return c.bdev == b })

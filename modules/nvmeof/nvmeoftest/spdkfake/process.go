@@ -87,7 +87,7 @@ func (s *Server) enter(x *call, object string) bool {
 	if other := p.changing[object]; other != nil {
 		s.faults.collisions = append(s.faults.collisions, fmt.Sprintf("%s and %s of %s", other.method, x.method, object))
 		if both := []string{other.method, x.method}; slices.Contains(both, "bdev_lvol_resize") && slices.Contains(both, "bdev_lvol_delete") {
-			s.restart() // it crashed, and whoever supervises it starts it anew
+			s.restart() // it crashed, and whoever supervises it restarts it
 			return false
 		}
 	}

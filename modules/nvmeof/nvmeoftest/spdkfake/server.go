@@ -135,7 +135,7 @@ func (s *Server) hangUp() {
 	clear(s.conns)
 }
 
-// Restart ends the process, in whatever it was doing, and starts it anew: it has
+// Restart ends the process, in whatever it was doing, and restarts it: it has
 // forgotten everything but what is on files.
 func (s *Server) Restart() {
 	s.mu.Lock()

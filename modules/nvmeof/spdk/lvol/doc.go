@@ -2,7 +2,7 @@
 // in it for each slice.
 //
 // A store or volume whose UUID was recorded is adopted by that UUID and never made
-// anew: when it is missing, data is missing (ErrLost). Without a record it is looked
+// again: when it is missing, data is missing (ErrLost). Without a record it is looked
 // for by name before it is made, since an earlier call may have made it.
 //
 // SPDK refuses none of what destroys data here (recorded from v26.05): it shrinks a

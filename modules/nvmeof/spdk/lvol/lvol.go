@@ -17,7 +17,7 @@ import (
 var (
 	// ErrNotFound: there is no such store, volume or device.
 	ErrNotFound = errors.New("not found in SPDK")
-	// ErrLost: a store or volume that existed is not there. It is never made anew.
+	// ErrLost: a store or volume that existed is not there. It is never recreated.
 	ErrLost = errors.New("recorded but not there: data may be lost")
 	// ErrConflict: something else has the name.
 	ErrConflict = errors.New("exists with other properties")

@@ -34,7 +34,7 @@ type StoreSpec struct {
 	Device string
 	// Bdev is SPDK's name for the device.
 	Bdev string
-	// UUID is that of the store if it was recorded. Then it is never made anew.
+	// UUID is that of the store if it was recorded. Then it is never recreated.
 	UUID string
 	// Zero writes zeros to the whole device when the store is made. Otherwise volumes
 	// may have what was there before.

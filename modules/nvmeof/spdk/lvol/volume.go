@@ -21,7 +21,7 @@ type Spec struct {
 	// Zero writes zeros to what the volume leaves when it is deleted, so that the next
 	// one does not have its data. It matters when the volume is made.
 	Zero bool
-	// UUID is that of the volume if it was recorded. Then it is never made anew.
+	// UUID is that of the volume if it was recorded. Then it is never recreated.
 	UUID string
 }
 

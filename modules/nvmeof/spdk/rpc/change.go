@@ -81,7 +81,7 @@ func (ch *Change) End() {
 	}()
 }
 
-// settled tells whether SPDK owes no answer.
+// settled reports whether SPDK owes no answer.
 func (ch *Change) settled() bool {
 	if ch.sent == nil {
 		return true

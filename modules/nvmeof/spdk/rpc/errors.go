@@ -42,7 +42,7 @@ func (e *Error) Is(target error) bool {
 	return ok && e.names(errno)
 }
 
-// names tells whether the answer stands for errno. SPDK puts it into the code
+// names reports whether the answer stands for errno. SPDK puts it into the code
 // when it finds the cause at once, and only its text into the message when it
 // finds it later: "File exists" comes with -17 and with -32602.
 func (e *Error) names(errno syscall.Errno) bool {

@@ -15,7 +15,7 @@ type Version struct {
 	Suffix string `json:"suffix"`
 }
 
-// AtLeast tells whether it is this release or a later one.
+// AtLeast reports whether it is this release or a later one.
 func (v Version) AtLeast(major, minor int) bool {
 	return v.Major > major || v.Major == major && v.Minor >= minor
 }
@@ -51,7 +51,7 @@ func (c *Client) Version(ctx context.Context) (Version, error) {
 	return *conn.facts.version, nil
 }
 
-// Has tells whether the process that answers now knows the method.
+// Has reports whether the process that answers now knows the method.
 func (c *Client) Has(ctx context.Context, method string) (bool, error) {
 	conn, err := c.connected(ctx)
 	if err != nil {

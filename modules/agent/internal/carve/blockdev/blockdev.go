@@ -59,7 +59,7 @@ func (Host) Read(path string, offset int64, n int) ([]byte, error) {
 	return append([]byte(nil), buf[:n]...), nil
 }
 
-// IsZero tells whether the length bytes from offset on read as zeros. It reads
+// IsZero reports whether the length bytes from offset on read as zeros. It reads
 // past the page cache where it can: what is cached for the whole drive is older
 // than what was written through a partition.
 func (Host) IsZero(ctx context.Context, path string, offset, length int64) (bool, error) {

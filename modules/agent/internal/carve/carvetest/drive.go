@@ -170,7 +170,7 @@ func (d *Drive) Number(path string) (inventory.DevNum, error) {
 	return inventory.DevNum{}, fmt.Errorf("stat %s: no such file or directory", path)
 }
 
-// IsZero tells whether a region of the whole drive reads zero.
+// IsZero reports whether a region of the whole drive reads zero.
 func (d *Drive) IsZero(_ context.Context, path string, offset, length int64) (bool, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

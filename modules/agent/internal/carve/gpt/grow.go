@@ -58,7 +58,7 @@ func chooseBehind(ctx context.Context, d inventory.Drive, l layout, s carve.Slic
 	return span{e.end(), e.Start + s.SizeBytes}, roomBehind(d, l.table, l.taken, e, s.SizeBytes, placed)
 }
 
-// roomBehind tells whether the partition can have that size, and what stays free
+// roomBehind reports whether the partition can have that size, and what stays free
 // is still enough for the slices that are to be made.
 func roomBehind(d inventory.Drive, t table, parts []inventory.Partition, e entry, size int64, reserved []carve.Slice) error {
 	free := gaps(t, parts)

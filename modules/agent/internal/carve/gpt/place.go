@@ -67,7 +67,7 @@ func place(d inventory.Drive, t table, parts []inventory.Partition, size int64) 
 	return 0, 0, full
 }
 
-// holdsAll tells whether slices of these sizes, multiples of capacity.Unit, find
+// holdsAll reports whether slices of these sizes, multiples of capacity.Unit, find
 // room in whatever order they come and wherever each is put. A slice finds none
 // only where the others took so much of every gap large enough for it that less
 // is left: if they are too few, or too small together, that cannot be.

@@ -110,7 +110,7 @@ func (s *Sysfs) KillAt(n int, after bool) {
 	s.killAt, s.after = s.writes+n, after
 }
 
-// Killed tells whether that change came.
+// Killed reports whether that change came.
 func (s *Sysfs) Killed() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -194,7 +194,7 @@ func (p *Process) Kill() {
 	p.dead = true
 }
 
-// Dead tells whether the process was killed.
+// Dead reports whether the process was killed.
 func (p *Process) Dead() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

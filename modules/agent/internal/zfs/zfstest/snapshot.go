@@ -30,7 +30,7 @@ func (h *Host) snapshot(args []string) error {
 		case p.sets[name] != nil:
 			refusal = "dataset already exists"
 		case of.reserved > 0 && of.used > 1<<20 && of.used > p.available():
-			refusal = "out of space" // the reservation has to be made anew for what is referenced
+			refusal = "out of space" // the reservation has to be renewed for what is referenced
 		}
 		if refusal != "" {
 			text := fmt.Sprintf("cannot create snapshot '%s': %s", name, refusal)

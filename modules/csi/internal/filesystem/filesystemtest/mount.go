@@ -87,7 +87,7 @@ func (h *Host) SetReadOnly(path string, readOnly bool) error {
 	})
 }
 
-// Refuses tells whether the device takes no writes.
+// Refuses reports whether the device takes no writes.
 func (h *Host) Refuses(device blockdev.Number) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
