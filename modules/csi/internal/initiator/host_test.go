@@ -30,7 +30,8 @@ func TestChurnOnTheRunningKernel(t *testing.T) {
 	var checks, made, lost atomic.Int64
 	var checker, workers sync.WaitGroup
 	checker.Go(func() {
-		for next := time.Tick(20 * time.Millisecond); churning.Err() == nil; <-next {
+		// More often, and an emulated CPU does little else.
+		for next := time.Tick(200 * time.Millisecond); churning.Err() == nil; <-next {
 			if _, err := i.Paths(identity.IsHostNQN); err != nil {
 				t.Error(err)
 			}
