@@ -319,7 +319,7 @@ spec:
                 - uid
                 x-kubernetes-list-type: map
               state:
-                description: State tells whether the drive can be claimed. Written
+                description: State reports whether the drive can be claimed. Written
                   by distort-manager.
                 enum:
                 - Available
