@@ -122,10 +122,13 @@ func (l Linux) read(name string, backing blockdev.Number) (Device, error) {
 	return Device{Path: filepath.Join(l.Dev, name), Number: number, Backing: backing, Detaching: strings.TrimSpace(string(autoclear)) == "1"}, err
 }
 
-// Resize gives a loop device the size of its backing device.
-func (Linux) Resize(d Device) error {
-	if err := withFile(d.Path, 0, func(fd int) error { return unix.IoctlSetInt(fd, unix.LOOP_SET_CAPACITY, 0) }); err != nil {
-		return fmt.Errorf("resize %s: %w", d.Path, err)
+// Refresh gives a loop device the size of its backing device, and drops what it has cached.
+func (Linux) Refresh(d Device) error {
+	err := withFile(d.Path, 0, func(fd int) error {
+		return errors.Join(unix.IoctlSetInt(fd, unix.LOOP_SET_CAPACITY, 0), unix.IoctlSetInt(fd, unix.BLKFLSBUF, 0))
+	})
+	if err != nil {
+		return fmt.Errorf("refresh %s: %w", d.Path, err)
 	}
 	return nil
 }

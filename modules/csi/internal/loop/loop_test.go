@@ -82,13 +82,18 @@ func TestOnTheRunningHost(t *testing.T) {
 		if n, err := unix.IoctlGetUint32(int(f.Fd()), unix.BLKSSZGET); err != nil || n != block {
 			t.Errorf("block size %d, %v; want %d", n, err, block)
 		}
-		must(t, os.WriteFile(disk, content, 0)) // other users of the backing device still write
+		// Other users of the backing device still write.
+		changed := bytes.Repeat([]byte("y"), block)
+		must(t, os.WriteFile(disk, changed, 0))
 
 		must(t, os.Truncate(image, 2*size))
 		must(t, exec.Command("losetup", "-c", disk).Run())
-		must(t, loops.Resize(d))
+		must(t, loops.Refresh(d))
+		if _, err := f.ReadAt(got, 0); err != nil || !bytes.Equal(got, changed) {
+			t.Errorf("after Refresh read %q, %v", got[:8], err)
+		}
 		if end, err := f.Seek(0, io.SeekEnd); err != nil || end != 2*size {
-			t.Errorf("%d bytes after Resize, %v; want %d", end, err, 2*size)
+			t.Errorf("%d bytes after Refresh, %v; want %d", end, err, 2*size)
 		}
 	})
 }

@@ -73,7 +73,7 @@ func (s *Server) expand(ctx context.Context, r expandRequest) (int64, error) {
 		return 0, refusef(codes.OutOfRange, "volume %s has %d bytes, limit_bytes is %d", r.id, device.Size, r.limit)
 	}
 	if p.block {
-		return device.Size, s.resizeLoops(r.volume, device)
+		return device.Size, s.refreshLoops(r.volume, device)
 	}
 	m, found, err := s.writable(device)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 type Loops interface {
 	Attach(owner string, backing blockdev.Number) (loop.Device, error)
 	List(owner string) ([]loop.Device, error)
-	Resize(d loop.Device) error
+	Refresh(d loop.Device) error
 	Detach(d loop.Device) error
 }
 
@@ -31,18 +31,19 @@ func (s *Server) readOnlyDevice(v volume, device initiator.Device) (loop.Device,
 	case err != nil:
 		return loop.Device{}, err
 	case len(found) > 0:
-		return found[0], nil
+		// Its cache may be older than what a writer beside it has written.
+		return found[0], s.loops.Refresh(found[0])
 	}
 	return s.loops.Attach(v.handle.UID, device.Number)
 }
 
-func (s *Server) resizeLoops(v volume, device initiator.Device) error {
+func (s *Server) refreshLoops(v volume, device initiator.Device) error {
 	found, err := s.loopsOver(v, device)
 	if err != nil {
 		return err
 	}
 	for _, l := range found {
-		if err := s.loops.Resize(l); err != nil {
+		if err := s.loops.Refresh(l); err != nil {
 			return err
 		}
 	}

@@ -54,8 +54,9 @@ func TestARawVolumeIsPublishedReadOnlyBesideAWriter(t *testing.T) {
 	wantCode(t, h.publishRaw(writer, true), codes.AlreadyExists)
 
 	h.growTarget()
-	if size, err := h.expand(); err != nil || size != newSize || h.loops.Resizes(h.wantLoop(reader)) != 1 {
-		t.Errorf("expanded to %d bytes, %v; want %d, and the loop device resized", size, err, newSize)
+	before := h.loops.Refreshes(h.wantLoop(reader))
+	if size, err := h.expand(); err != nil || size != newSize || h.loops.Refreshes(h.wantLoop(reader)) != before+1 {
+		t.Errorf("expanded to %d bytes, %v; want %d, and the loop device refreshed", size, err, newSize)
 	}
 	health, err := h.server().NodeGetVolumeHealth(t.Context(), &csi.NodeGetVolumeHealthRequest{VolumeId: volumeID(uid), VolumePublishPath: reader})
 	if err != nil || len(health.GetVolumeHealth().GetHealthStatuses()) > 0 {

@@ -14,7 +14,7 @@ const major = 7
 
 // Host stands in for loop.Linux. The zero value has no devices.
 type Host struct {
-	// Fault, when set, is asked before ("attach loop", "resize loop", "detach loop") and, with
+	// Fault, when set, is asked before ("attach loop", "refresh loop", "detach loop") and, with
 	// " done" added, after each effect. An error is the call's answer.
 	Fault func(op string) error
 
@@ -24,8 +24,8 @@ type Host struct {
 
 type device struct {
 	loop.Device
-	owner   string
-	resizes int
+	owner     string
+	refreshes int
 }
 
 // Attach takes the lowest free number, as the kernel does.
@@ -54,16 +54,16 @@ func (h *Host) List(owner string) ([]loop.Device, error) {
 	return found, nil
 }
 
-// Resize is counted.
-func (h *Host) Resize(d loop.Device) error {
-	return h.around("resize loop", func() { h.devices[h.index(d.Number)].resizes++ })
+// Refresh is counted.
+func (h *Host) Refresh(d loop.Device) error {
+	return h.around("refresh loop", func() { h.devices[h.index(d.Number)].refreshes++ })
 }
 
-// Resizes tells how often the device was resized.
-func (h *Host) Resizes(d loop.Device) int {
+// Refreshes tells how often the device was refreshed.
+func (h *Host) Refreshes(d loop.Device) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.devices[h.index(d.Number)].resizes
+	return h.devices[h.index(d.Number)].refreshes
 }
 
 // Detach removes the device, if it exists.
