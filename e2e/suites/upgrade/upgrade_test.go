@@ -72,6 +72,7 @@ func TestUpgrade(t *testing.T) {
 			held := []string{"agent.updateStrategy.type=OnDelete", "csiNode.updateStrategy.type=OnDelete"}
 			suite.Upgrade(t, l, install.Chart{Values: append(held, features...)})
 			w.mustRun(t, w.checkout, w.released)
+			w.mustBeProtected(t)
 			w.mustWriteOn(t, late, early)
 		}},
 		{"with the nodes one version behind, old volumes move, expand and are deleted", func(t *testing.T) { w.useUp(t, early) }},

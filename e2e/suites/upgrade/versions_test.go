@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/install"
 	"github.com/distort-io/distort/e2e/internal/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // rolloutTimeout bounds the wait for old pods that helm has not waited for.
@@ -65,4 +66,25 @@ func (w *world) mustRun(t *testing.T, controllers, nodes string) {
 		}
 		return "", nil
 	}))
+}
+
+// mustBeProtected waits until the new controller has given deletion protection to every object
+// that the released one created.
+func (w *world) mustBeProtected(t *testing.T) {
+	t.Helper()
+	for _, kind := range []string{"NVMePartition", "Volume", "Snapshot", "NVMeVolumeAttachment"} {
+		suite.Must(t, flow.Eventually(t.Context(), "each "+kind+" is protected", rolloutTimeout, func(ctx context.Context) (string, error) {
+			list := &metav1.PartialObjectMetadataList{}
+			list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
+			if err := w.Client().List(ctx, list); err != nil || len(list.Items) == 0 {
+				return "there is none", err
+			}
+			for _, o := range list.Items {
+				if !v1alpha1.DeletionProtected(&o) {
+					return o.Name + " is not", nil
+				}
+			}
+			return "", nil
+		}))
+	}
 }

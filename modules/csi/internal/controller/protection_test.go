@@ -2,14 +2,17 @@ package controller_test
 
 import (
 	"context"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
@@ -35,15 +38,33 @@ func TestVolumesOfAnEarlierDriverAreProtectedAndOthersAreNot(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	h.created("pvc-1")
 	spec := h.partitions()[0].Spec
-	// The guard looks at them in this order.
-	for _, o := range []struct{ name, creator string }{{"direct", "some-operator"}, {"earlier", protection.FieldManager}} {
+	// The guard reconciles them in this order. Placement has cleared their managedFields.
+	for _, o := range []struct{ name, provisioner string }{{"direct", ""}, {"direct-with-pv", "none"}, {"earlier", v1alpha1.DriverName}} {
 		p := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: o.name}, Spec: spec}
-		h.must(server.Client().Create(t.Context(), p, client.FieldOwner(o.creator)))
+		h.must(server.Client().Create(t.Context(), p, client.FieldOwner(protection.FieldManager)))
+		h.must(server.Client().Patch(t.Context(), p, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"managedFields":[{}]}}`))))
+		if o.provisioner == "" {
+			continue
+		}
+		id := handle.Handle{Kind: handle.NVMePartition, Namespace: p.Namespace, Name: p.Name, UID: string(p.UID)}
+		pv := &corev1.PersistentVolume{
+			ObjectMeta: metav1.ObjectMeta{Name: o.name, Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": o.provisioner}},
+			Spec: corev1.PersistentVolumeSpec{
+				Capacity: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("64Mi")}, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+				PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: id.String()}},
+			},
+		}
+		h.must(server.Client().Create(t.Context(), pv))
+		t.Cleanup(func() {
+			ctx := context.WithoutCancel(t.Context())
+			h.must(server.Client().Patch(ctx, pv, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
+			h.must(server.Client().Delete(ctx, pv))
+		})
 	}
 	go h.Run(t.Context())
 	h.cacheShows("earlier", func(p *v1alpha1.NVMePartition) bool { return v1alpha1.DeletionProtected(p) })
 	for _, p := range h.partitions() {
-		if v1alpha1.DeletionProtected(&p) != (p.Name != "direct") {
+		if v1alpha1.DeletionProtected(&p) == strings.HasPrefix(p.Name, "direct") {
 			t.Errorf("%s has the annotations %v", p.Name, p.Annotations)
 		}
 	}

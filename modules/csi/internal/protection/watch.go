@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -103,7 +105,10 @@ func (g *Guard) reconcile(ctx context.Context, next item) error {
 		return err
 	}
 	switch {
-	case unmarked(o) && slices.ContainsFunc(o.GetManagedFields(), createdByDriver):
+	case unmarked(o):
+		if ours, err := g.createdByDriver(ctx, o); err != nil || !ours {
+			return err
+		}
 		return g.patch(ctx, o, v1alpha1.DeletionProtectionAnnotation, "true", client.MergeFromWithOptimisticLock{})
 	case retainedAttachment(o):
 		// Deleting an attachment is how an administrator fences a node.
@@ -115,8 +120,28 @@ func (g *Guard) reconcile(ctx context.Context, next item) error {
 	return nil
 }
 
-// createdByDriver looks for a field that only the creator of an object writes.
-func createdByDriver(entry metav1.ManagedFieldsEntry) bool {
+// provisionedBy is the annotation that external-provisioner gives its PersistentVolumes.
+const provisionedBy = "pv.kubernetes.io/provisioned-by"
+
+// createdByDriver goes by managedFields. Placement clears those of a volume, which is then
+// known by the PersistentVolume of its name.
+func (g *Guard) createdByDriver(ctx context.Context, o client.Object) (bool, error) {
+	if slices.ContainsFunc(o.GetManagedFields(), isDriversCreation) {
+		return true, nil
+	}
+	if _, volume := o.(v1alpha1.Slice); !volume {
+		return false, nil
+	}
+	pv := &corev1.PersistentVolume{}
+	if err := g.live.Get(ctx, client.ObjectKey{Name: o.GetName()}, pv); err != nil || pv.Spec.CSI == nil {
+		return false, client.IgnoreNotFound(err)
+	}
+	h, err := handle.Parse(pv.Spec.CSI.VolumeHandle)
+	return err == nil && h.UID == string(o.GetUID()) && pv.Annotations[provisionedBy] == v1alpha1.DriverName, nil
+}
+
+// isDriversCreation looks for a field that only the creator of an object writes.
+func isDriversCreation(entry metav1.ManagedFieldsEntry) bool {
 	if entry.Manager != FieldManager || entry.FieldsV1 == nil {
 		return false
 	}
