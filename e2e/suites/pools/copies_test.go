@@ -12,6 +12,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/zpool"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -76,7 +77,7 @@ func read(t *testing.T, w *world) {
 		if mib < 270 {
 			t.Errorf("the filesystem in pod %s has %d MiB, want those of the 320 MiB of the claim less its own tables", pod, mib)
 		}
-		flags, err := suite.Guest(t, w.lab, node).Output(ctx, "sh", "-c", readOnly, volume.Status.TargetNQN)
+		flags, err := suite.Guest(t, w.lab, node).Output(ctx, "sh", "-c", readOnly, identity.NamespaceUUID(string(volume.UID)))
 		suite.Must(t, err)
 		if strings.TrimSpace(flags) != "1" {
 			t.Errorf("the device on %s takes writes: blockdev --getro says %q", node, flags)
@@ -93,10 +94,9 @@ func read(t *testing.T, w *world) {
 	suite.Must(t, w.DeleteClaim(ctx, name))
 }
 
-// readOnly prints whether the device of a subsystem takes no writes.
-const readOnly = `for s in /sys/class/nvme-subsystem/*; do
-	[ "$(cat $s/subsysnqn)" = "$0" ] || continue
-	for n in $s/nvme*n*; do blockdev --getro /dev/$(basename $n); done
+// readOnly prints whether the device with this namespace UUID takes no writes.
+const readOnly = `for n in /sys/class/nvme-subsystem/*/nvme*n*; do
+	[ "$(cat $n/uuid)" != "$0" ] || blockdev --getro /dev/$(basename $n)
 done`
 
 // Zvol, device and filesystem: what Kubernetes says is what ZFS says.
