@@ -27,6 +27,8 @@ import (
 // The driver is asked for several values directly, and then through Kubernetes.
 func recompressed(t *testing.T, w *world) {
 	ctx := t.Context()
+	// First, because csi-resizer does not retry a claim whose class was not in its cache yet.
+	attributes := createAttributesClass(t, w)
 	was := w.write(t, source)
 	volume, err := w.PoolVolume(ctx, source)
 	suite.Must(t, err)
@@ -61,21 +63,28 @@ func recompressed(t *testing.T, w *world) {
 	if err := modify(map[string]string{"blocksize": "4096"}); status.Code(err) != codes.InvalidArgument {
 		t.Errorf("a block size that is to change: %v", err)
 	}
-	byAttributesClass(t, w, volume.Status.DatasetPath)
+	if attributes != nil {
+		byAttributesClass(t, w, attributes, volume.Status.DatasetPath)
+	}
 	w.mustHave(t, source, first, was)
 }
 
-func byAttributesClass(t *testing.T, w *world, dataset string) {
-	ctx := t.Context()
+// createAttributesClass returns nil where Kubernetes has none.
+func createAttributesClass(t *testing.T, w *world) *storagev1.VolumeAttributesClass {
 	attributes := &storagev1.VolumeAttributesClass{
 		ObjectMeta: metav1.ObjectMeta{Name: "e2e-pools"}, DriverName: v1alpha1.DriverName, Parameters: map[string]string{"compression": "zstd-7"},
 	}
-	err := w.Client().Create(ctx, attributes)
+	err := w.Client().Create(t.Context(), attributes)
 	if meta.IsNoMatchError(err) {
 		t.Log("this Kubernetes has no VolumeAttributesClasses")
-		return
+		return nil
 	}
 	suite.Must(t, err)
+	return attributes
+}
+
+func byAttributesClass(t *testing.T, w *world, attributes *storagev1.VolumeAttributesClass, dataset string) {
+	ctx := t.Context()
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: source}}
 	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"volumeAttributesClassName":"e2e-pools"}}`))))
 	suite.Must(t, flow.Eventually(ctx, "the claim has its attributes class", 3*time.Minute, func(ctx context.Context) (string, error) {
