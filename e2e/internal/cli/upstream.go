@@ -42,31 +42,33 @@ func newUpstream() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			run := upstream.Run{Definition: filepath.Join(root, "e2e", "upstream", backend), Focus: focus, Kubeconfig: os.Getenv("KUBECONFIG")}
+			run := upstream.Run{
+				Definition: filepath.Join(root, "e2e", "upstream", backend), Focus: focus, Kubeconfig: os.Getenv("KUBECONFIG"), Kubectl: "kubectl",
+			}
+			results := func(cluster string) string { return filepath.Join(root, "dist", "upstream", cluster+"-"+backend+".jsonl") }
+			l, err := openLab(cmd.ErrOrStderr())
+			if err != nil {
+				return err
+			}
+			if run.Kubeconfig != "" && run.Kubeconfig != l.Kubeconfig() {
+				cluster, err := contextOf(run.Kubeconfig)
+				if err != nil {
+					return err
+				}
+				run.Results = results(cluster)
+				return runUpstream(cmd, run, fresh)
+			}
 			return changeLab(cmd, func(ctx context.Context, out io.Writer, l *lab.Lab) error {
-				cluster := "lab"
-				if run.Kubeconfig == "" || run.Kubeconfig == l.Kubeconfig() {
-					run.Kubeconfig, run.Registries = l.Kubeconfig(), filepath.Join(root, prepare.UpstreamRegistries)
-					err = furnishForUpstream(ctx, out, l, backend)
-				} else {
-					cluster, err = contextOf(run.Kubeconfig)
+				if err := furnishForUpstream(ctx, out, l, backend); err != nil {
+					return err
 				}
+				bin, err := linkClients(l)
 				if err != nil {
 					return err
 				}
-				made, err := prepare.Make(ctx, out, []string{prepare.StepUpstreamSuite, prepare.StepKubernetes})
-				if err != nil {
-					return err
-				}
-				run.Program = filepath.Join(made[prepare.StepUpstreamSuite], prepare.StorageSuite)
-				run.Kubectl = filepath.Join(made[prepare.StepKubernetes], "kubectl")
-				run.Results = filepath.Join(root, "dist", "upstream", cluster+"-"+backend+".jsonl")
-				if fresh {
-					if err := os.Remove(run.Results); err != nil && !errors.Is(err, fs.ErrNotExist) {
-						return err
-					}
-				}
-				return run.Do(ctx, cmd.OutOrStdout())
+				run.Kubeconfig, run.Kubectl = l.Kubeconfig(), filepath.Join(bin, "kubectl")
+				run.Registries, run.Results = filepath.Join(root, prepare.UpstreamRegistries), results("lab")
+				return runUpstream(cmd, run, fresh)
 			})
 		},
 	}
@@ -74,6 +76,20 @@ func newUpstream() *cobra.Command {
 	cmd.Flags().StringVar(&focus, "focus", "", "run only the specs whose names match this regular expression")
 	cmd.Flags().BoolVar(&fresh, "fresh", false, "forget the outcomes of earlier runs")
 	return cmd
+}
+
+func runUpstream(cmd *cobra.Command, run upstream.Run, fresh bool) error {
+	made, err := prepare.Make(cmd.Context(), cmd.ErrOrStderr(), []string{prepare.StepUpstreamSuite})
+	if err != nil {
+		return err
+	}
+	run.Program = filepath.Join(made[prepare.StepUpstreamSuite], prepare.StorageSuite)
+	if fresh {
+		if err := os.Remove(run.Results); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return run.Do(cmd.Context(), cmd.OutOrStdout())
 }
 
 // contextOf names the cluster of a kubeconfig, as part of a file name.
