@@ -72,6 +72,7 @@ func volumeRefusals() []refusal {
 		keep("spec", "type is immutable", blockVolume, toNFS),
 		keep("spec", "transport is immutable", blockVolume, func(v *aVolume) { v.Spec.Transport = v1alpha1.ProtocolNVMeRDMA }),
 		keep("spec", "fsType is immutable", blockVolume, func(v *aVolume) { v.Spec.FSType = v1alpha1.Ext4 }),
+		keep("spec", "recordSize is immutable", nfsVolume, func(v *aVolume) { v.Spec.RecordSize = 16384 }),
 		keep("spec", "volBlockSize is immutable", blockVolume, func(v *aVolume) { v.Spec.VolBlockSize = 0 }),
 		keep("spec", "provenance is immutable", blockVolume, func(v *aVolume) {
 			v.Spec.Provenance, v.Spec.RequestFingerprint = v1alpha1.ProvenanceImported, ""
@@ -98,6 +99,7 @@ func volumeRefusals() []refusal {
 		refuse("filesystem without export", "spec", exportRule, nfsVolume, func(v *aVolume) { v.Spec.NFSExport = nil }),
 		refuse("block with export", "spec", exportRule, blockVolume, func(v *aVolume) { v.Spec.NFSExport = nfsExport() }),
 		refuse("filesystem with fsType", "spec", "fsType and volBlockSize need type block", nfsVolume, func(v *aVolume) { v.Spec.FSType = v1alpha1.Ext4 }),
+		refuse("block with recordSize", "spec", "recordSize needs type filesystem", blockVolume, func(v *aVolume) { v.Spec.RecordSize = 16384 }),
 		refuse("filesystem with volBlockSize", "spec", "fsType and volBlockSize need type block", nfsVolume, func(v *aVolume) { v.Spec.VolBlockSize = 4096 }),
 		refuse("two sources", "spec", "at most one of sourceSnapshot and sourceVolume may be set", restored, func(v *aVolume) { v.Spec.SourceVolume = ptr.To(volumeRef()) }),
 		refuse("a source with namespace", "spec.sourceVolume", namespaceRule, cloned, func(v *aVolume) { v.Spec.SourceVolume.Namespace = "default" }),
