@@ -45,7 +45,9 @@ func newUpstream() *cobra.Command {
 			run := upstream.Run{
 				Definition: filepath.Join(root, "e2e", "upstream", backend), Focus: focus, Kubeconfig: os.Getenv("KUBECONFIG"), Kubectl: "kubectl",
 			}
-			results := func(cluster string) string { return filepath.Join(root, "dist", "upstream", cluster+"-"+backend+".jsonl") }
+			results := func(cluster string) string {
+				return filepath.Join(root, "dist", "upstream", cluster+"-"+backend+".jsonl")
+			}
 			l, err := openLab(cmd.ErrOrStderr())
 			if err != nil {
 				return err
