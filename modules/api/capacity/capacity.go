@@ -1,5 +1,5 @@
 // Package capacity has the arithmetic of sizes: one rounding for requests,
-// drives and free space, so that what placement counts is what is carved.
+// drives and free space, so that what placement counts is what is allocated.
 package capacity
 
 import (

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -11,7 +12,7 @@ import (
 // Share is what one partition takes of its drive.
 type Share struct {
 	Backend v1alpha1.TargetBackend
-	// Size in bytes that is taken, and how much of it is not carved yet.
+	// Size in bytes that is taken, and how much of it is not allocated yet.
 	Size, Uncarved int64
 }
 
@@ -76,7 +77,7 @@ type Room struct {
 	// Free is the space left in bytes.
 	Free int64
 	// Contiguous is how much of it in bytes is certain to be in one piece, once
-	// everything that is placed but not carved yet has taken its part.
+	// everything that is placed but not allocated yet has taken its part.
 	Contiguous int64
 	// Full is true when the drive holds as many partitions as it can.
 	Full bool
@@ -101,13 +102,13 @@ func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 }
 
 // Refuses is why a volume of this size in bytes and this backend does not go there.
-func (r *Room) Refuses(backend v1alpha1.TargetBackend, size int64) Reason {
+func (r *Room) Refuses(target v1alpha1.TargetBackend, size int64) Reason {
 	switch {
-	case r.KernelOnly && backend == v1alpha1.BackendSPDK:
+	case r.KernelOnly && backend.OnDrive(target, "").NeedsPCIe:
 		return NotPCIe
-	case slices.ContainsFunc(r.Holders, func(b v1alpha1.TargetBackend) bool { return b != backend }):
+	case slices.ContainsFunc(r.Holders, func(b v1alpha1.TargetBackend) bool { return b != target }):
 		return BackendElsewhere
-	case r.Full, r.TableFull && backend == v1alpha1.BackendKernel:
+	case r.Full, r.TableFull && backend.OnDrive(target, "").PartitionTable:
 		return TooManyPartitions
 	case r.Free < size:
 		return NoSpace
@@ -119,8 +120,8 @@ func (r *Room) Refuses(backend v1alpha1.TargetBackend, size int64) Reason {
 
 // For is the space in bytes that volumes of this backend can fill, and the size of
 // the largest one that is not refused.
-func (r *Room) For(backend v1alpha1.TargetBackend) (total, largest int64) {
-	if r.Refuses(backend, 0) != "" {
+func (r *Room) For(target v1alpha1.TargetBackend) (total, largest int64) {
+	if r.Refuses(target, 0) != "" {
 		return 0, 0
 	}
 	return whole(r.Free), whole(min(r.Free, r.Contiguous))

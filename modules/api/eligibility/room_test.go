@@ -8,7 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// FuzzTheLargestVolumeIsNotRefusedAndTheNextOneIs: what a drive is said to have room
+// FuzzTheLargestVolumeIsNotRefusedAndTheNextOneIs: what a drive is said to have space
 // for can be placed on it, and nothing that is larger.
 func FuzzTheLargestVolumeIsNotRefusedAndTheNextOneIs(f *testing.F) {
 	f.Add(int64(0), int64(0), int64(0), int64(0), uint16(0), false)

@@ -19,7 +19,7 @@ func Events(to EventRecorder) EventRecorder { return recorder{to} }
 
 type recorder struct{ to EventRecorder }
 
-// maxNote is how much of a note in bytes leaves room for the trace: the API takes
+// maxNote is how much of a note in bytes leaves space for the trace: the API takes
 // 1024.
 const maxNote = 960
 

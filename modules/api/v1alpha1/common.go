@@ -53,7 +53,7 @@ const (
 	DefaultNamespace = "distort-system"
 )
 
-// TargetBackend is what exports a slice of a drive.
+// TargetBackend is what exports a volume on a drive.
 // +kubebuilder:validation:Enum=kernel;spdk
 type TargetBackend string
 

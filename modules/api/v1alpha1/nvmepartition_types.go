@@ -17,11 +17,11 @@ const (
 	PartitionFailed PartitionState = "Failed"
 )
 
-// VolumeManager is what carves a slice out of a drive.
+// VolumeManager is what creates volumes on a drive. With targetBackend it selects the storage driver.
 // +kubebuilder:validation:Enum=partition
 type VolumeManager string
 
-// VolumeManagerPartition carves a GPT partition with the kernel backend and a
+// VolumeManagerPartition creates a GPT partition with the kernel backend and a
 // logical volume with SPDK.
 const VolumeManagerPartition VolumeManager = "partition"
 
@@ -49,7 +49,7 @@ const (
 	ReasonDeviceMissing = "DeviceMissing"
 )
 
-// Condition Provisioned of an NVMePartition: its capacity is carved. Written by
+// Condition Provisioned of an NVMePartition: its backing volume exists. Written by
 // distort-agent.
 const (
 	ConditionProvisioned = "Provisioned"
@@ -60,7 +60,7 @@ const (
 	// ReasonDriveRefused (terminal): the drive carries somebody else's data, or
 	// is in use; the message names it.
 	ReasonDriveRefused = "DriveRefused"
-	// ReasonDataLoss (terminal): a recorded slice is not on the drive any more; it
+	// ReasonDataLoss (terminal): a recorded backing volume is not on the drive any more; it
 	// is never recreated under the same identity.
 	ReasonDataLoss = "DataLoss"
 	// ReasonCarveFailed (retryable): the tools failed; the message says how.
@@ -73,7 +73,7 @@ const (
 )
 
 // Condition Exported of an NVMePartition: the target was read back and is
-// exactly as it should be. Written by distort-agent.
+// in the desired state. Written by distort-agent.
 const (
 	ConditionExported = "Exported"
 	// ReasonExported: the target listens on every portal.
@@ -92,16 +92,16 @@ const (
 	ReasonHostsConnected = "HostsConnected"
 )
 
-// Condition Resized of an NVMePartition: the slice has the size that spec asks
+// Condition Resized of an NVMePartition: the backing volume has the size that spec asks
 // for, and the target serves all of it. Only partitions that were asked to grow
 // have it; observedGeneration says which spec it speaks of. Written by
 // distort-agent.
 const (
 	ConditionResized = "Resized"
-	// ReasonResized: slice and target were read back with the new size.
+	// ReasonResized: backing volume and target were read back with the new size.
 	ReasonResized = "Resized"
-	// ReasonGrowthNoSpace (terminal until space behind the slice becomes free, or
-	// spec changes): the space behind the slice does not suffice, or is kept for
+	// ReasonGrowthNoSpace (terminal until space behind the partition becomes free, or
+	// spec changes): the space behind the partition does not suffice, or is kept for
 	// partitions that were placed before; the message has the numbers. Nothing was
 	// changed.
 	ReasonGrowthNoSpace = "GrowthNoSpace"
@@ -196,7 +196,7 @@ type NVMePartitionSpec struct {
 	Size int64 `json:"size"`
 	// TargetBackend exports the partition.
 	TargetBackend TargetBackend `json:"targetBackend"`
-	// VolumeManager carves the partition.
+	// VolumeManager creates the backing volume.
 	// +kubebuilder:default=partition
 	// +optional
 	VolumeManager VolumeManager `json:"volumeManager,omitempty"`
@@ -244,7 +244,7 @@ type NVMePartitionSpec struct {
 	ClaimRef *ObjectReference `json:"claimRef,omitempty"`
 }
 
-// BackendIdentity is the exact thing that was carved. Deletion goes by it and
+// BackendIdentity identifies the backing volume. Deletion goes by it and
 // never by a name that merely matches.
 type BackendIdentity struct {
 	// PartitionUUID is the unique GUID of the GPT partition (kernel backend).
@@ -274,7 +274,7 @@ type NVMePartitionStatus struct {
 	// VolumeHandle is the CSI volume ID (package handle).
 	// +optional
 	VolumeHandle string `json:"volumeHandle,omitempty"`
-	// AllocatedCapacity is what was carved and read back, in bytes.
+	// AllocatedCapacity is the size of the backing volume as read back, in bytes.
 	// +optional
 	AllocatedCapacity int64 `json:"allocatedCapacity,omitempty"`
 
@@ -293,7 +293,7 @@ type NVMePartitionStatus struct {
 	// RateLimits are those that were last read back from the target.
 	// +optional
 	RateLimits RateLimits `json:"rateLimits,omitempty,omitzero"`
-	// Backend is the exact thing that was carved.
+	// Backend identifies the backing volume.
 	// +optional
 	Backend *BackendIdentity `json:"backend,omitempty"`
 	// NQN of the subsystem.
@@ -328,7 +328,7 @@ type NVMePartitionStatus struct {
 	Verdict *metav1.Condition `json:"verdict,omitempty"`
 }
 
-// NVMePartition is a volume of the device family: a slice of one drive,
+// NVMePartition is a volume on one drive,
 // exported over NVMe-oF.
 //
 // +kubebuilder:object:root=true

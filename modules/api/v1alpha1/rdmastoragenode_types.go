@@ -30,9 +30,9 @@ const (
 // distort-manager.
 const (
 	ConditionReady = "Ready"
-	// ReasonAgentReady: the agent runs and every target is as it should be.
+	// ReasonAgentReady: the agent runs and has reconciled every volume.
 	ReasonAgentReady = "AgentReady"
-	// ReasonAgentStarting: the agent has not yet looked at every target.
+	// ReasonAgentStarting: the agent has not yet reconciled every volume.
 	ReasonAgentStarting = "AgentStarting"
 	// ReasonHeartbeatExpired: the Lease is older than LeaseStaleSeconds.
 	ReasonHeartbeatExpired = "HeartbeatExpired"

@@ -44,9 +44,9 @@ type Slice interface {
 	// SetSize replaces it.
 	SetSize(bytes int64)
 	// GetActualSize is the size in bytes that was last read back, 0 before the volume
-	// was carved.
+	// was created.
 	GetActualSize() int64
-	// IsCarved reports whether capacity was ever made for the volume.
+	// IsCarved reports whether the backing volume was ever created.
 	IsCarved() bool
 	// IsFailed reports whether an administrator must act on the volume.
 	IsFailed() bool

@@ -14,7 +14,7 @@ const (
 	// ReasonSourceNotReady (retryable): the source, or its pool, is not ready.
 	ReasonSourceNotReady = "SourceNotReady"
 	// ReasonSnapshotFailed (retryable): the snapshot could not be taken. One that found
-	// no room for what may be overwritten has ReasonNoSpace.
+	// no capacity for what may be overwritten has ReasonNoSpace.
 	ReasonSnapshotFailed = "SnapshotFailed"
 	// ReasonSourceGone (terminal): the source is gone or is another volume now.
 	ReasonSourceGone = "SourceGone"

@@ -134,7 +134,7 @@ type StorageNodeStatus struct {
 	// ObservedGeneration is the generation that the status speaks of.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// LastObservedTime is when the pools were last looked at.
+	// LastObservedTime is when the pools were last sampled.
 	// +optional
 	LastObservedTime *metav1.Time `json:"lastObservedTime,omitempty"`
 	// ReachableFrom are the network domains that reach the endpoints.

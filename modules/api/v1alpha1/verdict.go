@@ -8,7 +8,7 @@ const (
 	ConditionBroken = "Broken"
 	// ReasonPlacement (retryable): no drive or pool takes the volume.
 	ReasonPlacement = "Placement"
-	// ReasonStorage (retryable): its agent, its drive or pool, or its slice is not there.
+	// ReasonStorage (retryable): its agent, its drive or pool, or its backing volume is not there.
 	ReasonStorage = "Storage"
 	// ReasonExport (retryable): the target does not serve it.
 	ReasonExport = "Export"

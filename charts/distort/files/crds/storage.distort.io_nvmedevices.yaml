@@ -251,7 +251,7 @@ spec:
                 description: |-
                   LargestFreeExtent is the largest contiguous space in bytes that one new
                   partition could get, as distort-agent last saw it: partitions that are
-                  placed but not carved yet are still to come out of it, and what was carved
+                  placed but not created yet are still to come out of it, and what was created
                   since the agent's last scan too. 0 or absent means that it is not known,
                   unless partitionLimit is set. Written by distort-agent.
                 format: int64

@@ -49,7 +49,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          NVMePartition is a volume of the device family: a slice of one drive,
+          NVMePartition is a volume on one drive,
           exported over NVMe-oF.
         properties:
           apiVersion:
@@ -293,7 +293,7 @@ spec:
                 type: string
               volumeManager:
                 default: partition
-                description: VolumeManager carves the partition.
+                description: VolumeManager creates the backing volume.
                 enum:
                 - partition
                 type: string
@@ -358,12 +358,12 @@ spec:
               Placed=False.
             properties:
               allocatedCapacity:
-                description: AllocatedCapacity is what was carved and read back, in
-                  bytes.
+                description: AllocatedCapacity is the size of the backing volume as
+                  read back, in bytes.
                 format: int64
                 type: integer
               backend:
-                description: Backend is the exact thing that was carved.
+                description: Backend identifies the backing volume.
                 properties:
                   lvolName:
                     description: LvolName and LvolUUID are the logical volume (SPDK

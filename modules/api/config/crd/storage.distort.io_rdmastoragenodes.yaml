@@ -132,7 +132,7 @@ spec:
                   TargetBackends are the backends that serve volumes on this node's drives now.
                   Absent, as from an agent of before there were others, it is the kernel alone.
                 items:
-                  description: TargetBackend is what exports a slice of a drive.
+                  description: TargetBackend is what exports a volume on a drive.
                   enum:
                   - kernel
                   - spdk

@@ -188,7 +188,7 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               lastObservedTime:
-                description: LastObservedTime is when the pools were last looked at.
+                description: LastObservedTime is when the pools were last sampled.
                 format: date-time
                 type: string
               observedGeneration:

@@ -1,0 +1,101 @@
+// Package backend declares the storage backends of DISTORT and what each can do. The CSI driver,
+// the manager and the agent read this table and do not branch on a backend's name.
+package backend
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Name identifies a backend, and the agent's storage driver for it.
+type Name string
+
+// The backends.
+const (
+	// GPT is partitions of a drive, exported by the kernel target.
+	GPT Name = "gpt"
+	// Lvol is logical volumes of SPDK.
+	Lvol Name = "lvol"
+	// ZFS is zvols and datasets of a pool.
+	ZFS Name = "zfs"
+)
+
+// Backend is one way to store volumes. The zero value is a backend that this release does not
+// know, and can do nothing.
+type Backend struct {
+	Name Name
+	// Noun is what messages call its volumes.
+	Noun string
+
+	// Class is its value of the StorageClass parameter target-backend.
+	Class string
+	// Kind is the kind of its volumes' objects.
+	Kind v1alpha1.VolumeKind
+	// Target exports its block volumes.
+	Target v1alpha1.TargetBackend
+	// VolumeManager is spec.volumeManager of its NVMePartitions.
+	VolumeManager v1alpha1.VolumeManager
+
+	// Snapshots is true if its volumes can be snapshotted, restored and cloned.
+	Snapshots bool
+	// SnapshotsHoldVolume is true if snapshots count towards the capacity that their volume takes
+	// of its drive, and the volume's deletion waits for them.
+	SnapshotsHoldVolume bool
+	// PartitionTable is true if each volume takes an entry of its drive's partition table.
+	PartitionTable bool
+	// NeedsPCIe is true if it takes over the drive's controller, and cannot use other block devices.
+	NeedsPCIe bool
+}
+
+// table lists the default backend of each class first.
+var table = []Backend{
+	{
+		Name: GPT, Noun: "partition", Class: "kernel",
+		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition,
+		PartitionTable: true,
+	},
+	{
+		Name: Lvol, Noun: "logical volume", Class: "spdk",
+		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendSPDK, VolumeManager: v1alpha1.VolumeManagerPartition,
+		Snapshots: true, SnapshotsHoldVolume: true, NeedsPCIe: true,
+	},
+	{
+		Name: ZFS, Noun: "ZFS volume", Class: "zfs",
+		Kind: v1alpha1.KindVolume, Target: v1alpha1.BackendKernel,
+		Snapshots: true,
+	},
+}
+
+// All returns every backend.
+func All() []Backend { return slices.Clone(table) }
+
+// Of returns the backend of a volume.
+func Of(v v1alpha1.Slice) Backend {
+	if p, ok := v.(*v1alpha1.NVMePartition); ok {
+		return OnDrive(p.Spec.TargetBackend, p.Spec.VolumeManager)
+	}
+	return find(func(b Backend) bool { return b.Kind == v.GetReference().Kind })
+}
+
+// OnDrive returns the backend of an NVMePartition with this target and volume manager. An empty
+// manager means the target's default.
+func OnDrive(target v1alpha1.TargetBackend, manager v1alpha1.VolumeManager) Backend {
+	return find(func(b Backend) bool {
+		return b.Kind == v1alpha1.KindNVMePartition && b.Target == target && b.VolumeManager == cmp.Or(manager, b.VolumeManager)
+	})
+}
+
+// ForClass returns the backend that a StorageClass selects with target-backend and
+// volume-manager. An empty manager means the class's default.
+func ForClass(class string, manager v1alpha1.VolumeManager) Backend {
+	return find(func(b Backend) bool { return b.Class == class && b.VolumeManager == cmp.Or(manager, b.VolumeManager) })
+}
+
+func find(match func(Backend) bool) Backend {
+	if i := slices.IndexFunc(table, match); i >= 0 {
+		return table[i]
+	}
+	return Backend{}
+}
