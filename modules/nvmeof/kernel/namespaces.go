@@ -70,7 +70,7 @@ func (s *session) ensureNamespaces(sub *subsystem, want nvmeof.Subsystem) error 
 			}
 		}
 	}
-	// Nobody else takes a device or an identity between the last look and the
+	// Nobody else takes a device or an identity between the last check and the
 	// moment when it can be seen that they are taken.
 	err := s.share(func() error {
 		if err := free(); err != nil {
@@ -156,8 +156,8 @@ func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace, shared 
 				return err
 			}
 		}
-		// A subsystem that vanishes under the look is being removed, and comes to
-		// this same look before it gets a device again.
+		// A subsystem that vanishes during the check is being removed, and comes to
+		// this same check before it gets a device again.
 		if r.err != nil && !errors.Is(r.err, fs.ErrNotExist) {
 			return fmt.Errorf("read subsystem %s: %w", other, r.err)
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // A device that has grown is not seen by its hosts until the target
-// looks at it again; then it is, and they stay connected.
+// checks it again; then it is, and they stay connected.
 func TestRevalidateShowsAGrownDeviceToConnectedHosts(t *testing.T) {
 	k := newKernel()
 	k.Resize(disk, 4<<20)

@@ -89,7 +89,7 @@ func change[T any](ctx context.Context, t *Target, nqn string, body func(*sessio
 		return r.value, r.err
 	case <-ctx.Done():
 	}
-	doing := mine.Step.Load() // before done is looked at: whoever is done does nothing
+	doing := mine.Step.Load() // before done is read: whoever is done does nothing
 	select {
 	case r := <-done: // finished in the same moment
 		return r.value, r.err

@@ -54,7 +54,7 @@ type connection struct {
 	owner *Controller
 }
 
-// packet is a write that has reached the target's socket and was not looked at.
+// packet is a write that has reached the target's socket and was not checked.
 type packet struct {
 	nsid uint32
 	data string

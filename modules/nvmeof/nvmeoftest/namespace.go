@@ -17,7 +17,7 @@ type namespace struct {
 	uuid    [16]byte
 	nguid   [16]byte
 	enabled *device // nil: disabled
-	size    int64   // that hosts see: the device's when it was last looked at
+	size    int64   // that hosts see: the device's when it was last checked
 }
 
 func (k *Kernel) makeNamespace(s *subsystem, name string) (*dir, error) {

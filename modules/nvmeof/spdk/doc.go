@@ -16,7 +16,7 @@
 //   - allow_any_host(false) disconnects nobody.
 //   - Errors are "Invalid parameters" or "Internal error" whatever the cause. So
 //     the state is read before each change, and again after an error or a lost
-//     answer: what is then as it should be counts as done.
+//     answer: what then matches the desired state counts as done.
 //   - Two changes of one object in flight together can crash the target, or leave
 //     a write without an answer for ever. See rpc.Change.
 //   - SPDK accepts an identity that another namespace has.

@@ -87,7 +87,7 @@ func (s *session) fenceStrangers(sub *wire.Subsystem, strangers []string) (*nvme
 	return e, s.fence(e)
 }
 
-// minNamespaces is the highest NSID that SPDK gives a subsystem room for unless
+// minNamespaces is the highest NSID that SPDK allows in a subsystem unless
 // told otherwise, maxNamespaces the highest that this package asks for: SPDK takes
 // memory for each.
 const (
@@ -95,8 +95,8 @@ const (
 	maxNamespaces = 1024
 )
 
-// room is the highest NSID that a subsystem must have room for.
-func room(want nvmeof.Subsystem) uint32 {
+// highestNSID is the highest NSID that a subsystem must allow.
+func highestNSID(want nvmeof.Subsystem) uint32 {
 	highest := uint32(minNamespaces)
 	for _, ns := range want.Namespaces {
 		highest = max(highest, ns.NSID)
@@ -106,7 +106,7 @@ func room(want nvmeof.Subsystem) uint32 {
 
 // create makes the subsystem, with nobody on its list and nothing in it.
 func (s *session) create(want nvmeof.Subsystem) (*wire.Subsystem, error) {
-	highest := room(want)
+	highest := highestNSID(want)
 	if highest > maxNamespaces {
 		return nil, fmt.Errorf("%w: namespace %d: the highest NSID is %d", nvmeof.ErrUnsupported, highest, maxNamespaces)
 	}

@@ -34,7 +34,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		"serial is another":     {func(w *nvmeof.Subsystem) { w.Serial = "OTHER" }, nvmeof.ErrIdentityLocked, "serial"},
 		"model is another":      {func(w *nvmeof.Subsystem) { w.Model = "OTHER" }, nvmeof.ErrIdentityLocked, "model"},
-		"no room for the nsid":  {func(w *nvmeof.Subsystem) { w.Namespaces[0].NSID = 33 }, nvmeof.ErrIdentityLocked, "namespace 33"},
+		"no space for the nsid": {func(w *nvmeof.Subsystem) { w.Namespaces[0].NSID = 33 }, nvmeof.ErrIdentityLocked, "namespace 33"},
 		"nsid is too high":      {func(w *nvmeof.Subsystem) { w.NQN, w.Namespaces[0].NSID = w.NQN+"-2", 1025 }, nvmeof.ErrUnsupported, "1024"},
 		"path of a kernel":      {func(w *nvmeof.Subsystem) { w.Namespaces[0].DevicePath = "/dev/nvme0n1" }, nvmeof.ErrDeviceNotFound, "/bdev/NAME"},
 		"no such bdev":          {func(w *nvmeof.Subsystem) { w.Namespaces[0].DevicePath = spdk.DevicePath("C") }, nvmeof.ErrDeviceNotFound, `"C"`},

@@ -20,7 +20,7 @@ func (s *session) ensureNamespaces(sub wire.Subsystem, want nvmeof.Subsystem) er
 	todo := slices.DeleteFunc(slices.Clone(want.Namespaces), func(w nvmeof.Namespace) bool { return have[w] })
 	for _, w := range todo {
 		if w.NSID > sub.MaxNamespaces {
-			return fmt.Errorf("%w: namespace %d: the subsystem was made with room for %d; remove it and create it again", nvmeof.ErrIdentityLocked, w.NSID, sub.MaxNamespaces)
+			return fmt.Errorf("%w: namespace %d: the subsystem was created for at most %d; remove it and create it again", nvmeof.ErrIdentityLocked, w.NSID, sub.MaxNamespaces)
 		}
 	}
 	for _, ns := range sub.Namespaces {
@@ -52,7 +52,7 @@ func (s *session) removeNamespace(nsid uint32) error {
 }
 
 // addNamespaces adds them while nobody deletes their bdevs, or exports these or
-// their identities elsewhere between the last look and the adding.
+// their identities elsewhere between the last check and the adding.
 func (s *session) addNamespaces(todo []nvmeof.Namespace) error {
 	var objects []string
 	for _, w := range todo {

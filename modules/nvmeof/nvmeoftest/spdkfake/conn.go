@@ -20,7 +20,7 @@ type conn struct {
 	net    net.Conn
 	gone   bool
 	// out are answers that are not written yet: they are, when all requests that
-	// came together have been looked at.
+	// came together have been checked.
 	out []byte
 }
 

@@ -41,7 +41,7 @@ func (s *Server) AddDrive(d Drive) {
 	s.drives = append(s.drives, &pcie{d, m})
 }
 
-// Stored reports whether there is a store on the drive, for who looks at it without
+// Stored reports whether there is a store on the drive, for who checks it without
 // SPDK.
 func (s *Server) Stored(address string) bool {
 	s.mu.Lock()

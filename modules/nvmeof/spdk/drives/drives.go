@@ -82,7 +82,7 @@ func (d *Drives) List(ctx context.Context) ([]Drive, error) {
 }
 
 // Attach returns the drive at the PCI address, and attaches it under the name if it is
-// not attached. When it answers, what is on the drive has been looked at: its stores
+// not attached. When it answers, what is on the drive has been examined: its stores
 // and volumes are there.
 func (d *Drives) Attach(ctx context.Context, name, address string) (Drive, error) {
 	drive, err := d.attach(ctx, name, address)

@@ -25,7 +25,7 @@ var (
 	ErrInUse = errors.New("in use")
 	// ErrHasClones: the snapshot has more than one clone.
 	ErrHasClones = errors.New("snapshot has clones")
-	// ErrNoSpace: the store has too little room.
+	// ErrNoSpace: the store has too little free space.
 	ErrNoSpace = errors.New("no space in the store")
 )
 

@@ -145,7 +145,7 @@ func TestStoreIsFoundBeforeItIsMade(t *testing.T) {
 	}
 }
 
-func TestWhatWasRecordedIsNeverMadeAnew(t *testing.T) {
+func TestWhatWasRecordedIsNeverMadeAgain(t *testing.T) {
 	m := start(t)
 	lost := nvmeof.DeriveUUID("lost").String()
 	if _, err := m.volumes().EnsureStore(t.Context(), lvol.StoreSpec{Device: "SN1", Bdev: "disk", UUID: lost}); !errors.Is(err, lvol.ErrLost) {

@@ -109,7 +109,7 @@ func (c *change) descends(v, snapshot Volume) error {
 // its data stays with that; one with more answers ErrHasClones.
 func (v *Volumes) Delete(ctx context.Context, uuid string) error {
 	_, err := v.ofVolume(ctx, uuid, func(c *change, now Volume) (*Volume, error) {
-		// Nobody can export it between this look and the end of it.
+		// Nobody can export it between this check and the end of it.
 		if err := c.unused(uuid); err != nil {
 			return nil, err
 		}

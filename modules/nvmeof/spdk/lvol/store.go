@@ -80,7 +80,7 @@ func (v *Volumes) ensureStore(ctx context.Context, name string, spec StoreSpec) 
 	if found, err := v.findStore(ctx, name, spec); err != nil || found != nil {
 		return deref(found), err
 	}
-	// What is on the device may still be being looked at.
+	// SPDK may still be examining the device.
 	if err := v.client.Call(ctx, "bdev_wait_for_examine", nil, nil); err != nil {
 		return Store{}, err
 	}
