@@ -1,23 +1,15 @@
-// Package agent is the storage node's part of DISTORT: distort-agent reports the
-// node's local NVMe drives, ZFS pools and addresses, carves partitions out of
-// drives that were claimed and zvols out of pools that are its own, exports them
-// over NVMe-oF, and admits and fences hosts.
+// Package agent is the storage node's part of DISTORT. distort-agent reports the node's drives, ZFS
+// pools and addresses, creates volumes on claimed drives and declared pools, exports them over
+// NVMe-oF or NFS, and admits and fences hosts.
 //
-// It has no Go API; everything is below cmd and internal. What flows through it,
-// and in which package:
+// It has no Go API. Below internal, each folder imports only those after it:
 //
-//	internal/inventory   what the hardware is, read from sysfs
-//	internal/media       what is on a drive
-//	internal/report      NVMeDevice, RDMAStorageNode and the node's Lease
-//	internal/carve       slices of a drive (carve/gpt: GPT partitions)
-//	internal/pci         which driver has a function, by sysfs
-//	internal/spdkdrive   drives between the kernel and SPDK
-//	internal/zfs         pools and zvols, by zpool and zfs
-//	internal/pool        which pools are this node's, and its StorageNode
-//	internal/export      exports of a slice (the kernel's nvmet, SPDK)
-//	internal/volume      where a slice is, who may reach it, and its one export
-//	internal/partition   NVMePartitions: claim, drive, slice, export, status
-//	internal/poolvolume  Volumes: pool, zvol, export, status
-//	internal/access      NVMeVolumeAttachments: admit, fence, evidence
-//	internal/app         options and wiring
+//	app         options and wiring; backends.go registers the storage drivers
+//	controller  the reconcilers: volume, snapshot, attachment, and the reporters of drives and pools
+//	telemetry   traces and metrics
+//	export      exports of a device, their restore after a restart, and their verification
+//	storage     the Driver interface, and the drivers gpt, lvol and zfs
+//	objects     reads from the cache of this node's objects
+//	inventory   drives and addresses, read from sysfs
+//	host        programs, block devices, PCI, udev and locks
 package agent

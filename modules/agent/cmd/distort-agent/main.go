@@ -1,4 +1,4 @@
-// distort-agent carves and exports the drives of one storage node.
+// distort-agent creates and exports the volumes of one storage node.
 package main
 
 import (

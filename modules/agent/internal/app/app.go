@@ -30,16 +30,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	"github.com/distort-io/distort/modules/agent/internal/access"
-	"github.com/distort-io/distort/modules/agent/internal/jitter"
-	"github.com/distort-io/distort/modules/agent/internal/metrics"
-	"github.com/distort-io/distort/modules/agent/internal/partition"
-	"github.com/distort-io/distort/modules/agent/internal/pool"
-	"github.com/distort-io/distort/modules/agent/internal/poolvolume"
-	"github.com/distort-io/distort/modules/agent/internal/report"
-	"github.com/distort-io/distort/modules/agent/internal/snapshot"
+	"github.com/distort-io/distort/modules/agent/internal/controller/attachment"
+	"github.com/distort-io/distort/modules/agent/internal/controller/pool"
+	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
+	"github.com/distort-io/distort/modules/agent/internal/controller/report"
+	"github.com/distort-io/distort/modules/agent/internal/controller/snapshot"
+	"github.com/distort-io/distort/modules/agent/internal/controller/volume"
+	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
-	"github.com/distort-io/distort/modules/agent/internal/volume"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/metrics"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
@@ -124,7 +125,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 		return nil, fmt.Errorf("make the manager: %w", err)
 	}
 	gate, uevents := volume.NewGate(), report.NewUevents()
-	node, err := newBackends(host, mgr.GetClient())
+	node, err := NewBackends(host, o, mgr.GetClient(), mgr.GetAPIReader())
 	if err != nil {
 		return nil, err
 	}
@@ -168,97 +169,62 @@ func cacheOptions(o Options) cache.Options {
 	}
 }
 
-// addVolumes adds what carves, exports and admits. audited is called when the
-// check of the exports found something else than before.
-func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, node backends, tracer *telemetry.Tracer, gate *volume.Gate, audited func()) (*volume.Check, error) {
-	if err := volume.AddIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
+// addVolumes adds the controllers that create, export and attach volumes. audited is called when the
+// check of the exports has found other orphans than before.
+func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, node Backends, tracer *telemetry.Tracer, gate *volume.Gate, audited func()) (*export.Check, error) {
+	c := mgr.GetClient()
+	if err := objects.AddIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return nil, err
 	}
-	pools := &pool.Owner{Client: mgr.GetClient(), NodeName: o.NodeName, ZFS: host.ZFS}
-	datasets := &poolvolume.Locator{Pools: pools, ZFS: host.ZFS, Secrets: mgr.GetAPIReader(), Namespace: o.Namespace}
-	finders := volume.Finders{v1alpha1.KindNVMePartition: node.carvers, v1alpha1.KindVolume: datasets}
-	var portals volume.Portals = volume.NewHostPortals(node.hardware, o.TCPPort, o.RDMAPort)
-	if host.NFS != nil {
-		node.exports[host.NFS.Name()], portals = host.NFS, volume.WithNFS(portals, host.NFS)
-	}
-	exporter := volume.NewExporter(mgr.GetClient(), node.exports, portals, node.hardware)
-	restore := volume.NewRestore(exporter, finders, host.Placeholders)
-	delay := jitter.HalfToFull(o.CheckInterval)
-	check := volume.NewCheck(mgr.GetClient(), volume.NewVerifier(exporter, finders), delay, audited)
+	exporter := export.NewExporter(c, node.Exports, node.Portals, node.Hardware)
+	restore := export.NewRestore(exporter, node.Drivers, host.Placeholders)
+	delay := reconcileutil.Jittered(o.CheckInterval)
+	check := export.NewCheck(c, export.NewVerifier(exporter, node.Drivers), delay, audited)
 	for _, runnable := range []manager.Runnable{restore, check, gate.Watch(mgr.GetCache())} {
 		if err := mgr.Add(runnable); err != nil {
 			return nil, fmt.Errorf("add to the manager: %w", err)
 		}
 	}
-	recorder := tracing.Events(mgr.GetEventRecorder(component))
-
-	partitions := &partition.Reconciler{
-		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName,
-		Backends: node.exports, Locators: node.carvers, Exporter: exporter, Started: gate, Restored: restore.Done(), Delay: delay, Tracer: tracer,
-	}
-	measured := metrics.Source{Cache: mgr.GetClient(), Strangers: check.Strangers, Sessions: check.Sessions}
+	measured := metrics.Source{Cache: c, Orphans: check.Orphans, Sessions: check.Sessions}
 	if host.SPDK != nil {
 		measured.Traffic = lvol.New(host.SPDK.Client).Stats
 	}
 	metrics.Node(measured)
-	if err := partitions.SetupWithManager(mgr, check); err != nil {
-		return nil, fmt.Errorf("set up the partition controller: %w", err)
+
+	pools, err := pool.NewReporter(pool.Config{Client: c, NodeName: o.NodeName, ZFS: host.ZFS, Portals: node.Portals, Delay: reconcileutil.Jittered(o.ScanInterval)})
+	if err != nil {
+		return nil, err
 	}
-	accounts, err := pool.NewReporter(pool.Config{
-		Client: mgr.GetClient(), NodeName: o.NodeName, ZFS: host.ZFS, Portals: portals, Delay: jitter.HalfToFull(o.ScanInterval),
+	recorder := tracing.Events(mgr.GetEventRecorder(component))
+	volumes, err := volume.New(volume.Config{
+		Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Exporter: exporter, Samples: pools,
+		Started: gate, Restored: restore.Done(), Delay: delay, Tracer: tracer,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err := accounts.SetupWithManager(mgr); err != nil {
-		return nil, fmt.Errorf("set up the pool reporter: %w", err)
+	snapshots := &snapshot.Reconciler{Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Delay: delay, Tracer: tracer}
+	attachments := &attachment.Reconciler{
+		Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Exporter: exporter,
+		Latest: volumes.Latest, Restored: restore.Done(), Delay: delay, Tracer: tracer,
 	}
-	volumes := &poolvolume.Reconciler{
-		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Locator: datasets, Exporter: exporter,
-		Accounts: accounts, Started: gate, Restored: restore.Done(), Delay: delay, Tracer: tracer,
-	}
-	if err := volumes.SetupWithManager(mgr, check); err != nil {
-		return nil, fmt.Errorf("set up the volume controller: %w", err)
-	}
-	snapshots := &snapshot.Reconciler{
-		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Pools: pools, ZFS: host.ZFS, Locators: node.carvers, Delay: delay, Tracer: tracer,
-	}
-	if err := snapshots.SetupWithManager(mgr); err != nil {
-		return nil, fmt.Errorf("set up the snapshot controller: %w", err)
-	}
-	attachments := &access.Reconciler{
-		Client: mgr.GetClient(), Recorder: recorder, NodeName: o.NodeName, Locator: finders, Exporter: exporter,
-		Latest: latest(partitions, volumes), Restored: restore.Done(), Delay: delay, Tracer: tracer,
-	}
-	if err := attachments.SetupWithManager(mgr); err != nil {
-		return nil, fmt.Errorf("set up the access controller: %w", err)
+	err = errors.Join(pools.SetupWithManager(mgr), volumes.SetupWithManager(mgr, check), snapshots.SetupWithManager(mgr), attachments.SetupWithManager(mgr))
+	if err != nil {
+		return nil, fmt.Errorf("set up the controllers: %w", err)
 	}
 	return check, nil
 }
 
-// latest asks the reconciler of a volume for what it wrote last.
-func latest(partitions *partition.Reconciler, volumes *poolvolume.Reconciler) func(v1alpha1.Slice) v1alpha1.Slice {
-	return func(cached v1alpha1.Slice) v1alpha1.Slice {
-		switch s := cached.(type) {
-		case *v1alpha1.NVMePartition:
-			return partitions.Latest(s)
-		case *v1alpha1.Volume:
-			return volumes.Latest(s)
-		}
-		return cached
-	}
-}
-
 // addReports adds what tells the cluster of this node.
-func addReports(mgr manager.Manager, o Options, host Host, node backends, gate *volume.Gate, uevents *report.Uevents, check *volume.Check) error {
+func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *volume.Gate, uevents *report.Uevents, check *export.Check) error {
 	var spdk func(context.Context) metav1.Condition
 	if host.SPDK != nil {
 		spdk = host.SPDK.condition
 	}
 	reporter, err := report.New(report.Config{
-		SPDK: spdk, Client: mgr.GetClient(), NodeName: o.NodeName, Hardware: node.hardware, Media: node.prober,
-		Tables: node.tables, Strangers: check.Strangers, Unseen: check.Unseen, Ready: gate.IsOpen,
-		TCPPort: o.TCPPort, RDMAPort: o.RDMAPort, Delay: jitter.HalfToFull(o.ScanInterval),
+		SPDK: spdk, Client: mgr.GetClient(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
+		Tables: drive.DriversIn(node.Drivers), Orphans: check.Orphans, Unseen: check.Unseen, Ready: gate.IsOpen,
+		TCPPort: o.TCPPort, RDMAPort: o.RDMAPort, Delay: reconcileutil.Jittered(o.ScanInterval),
 	})
 	if err != nil {
 		return err
@@ -303,7 +269,7 @@ func addSPDK(mgr manager.Manager, s *SPDK, again func()) error {
 func started(gate *volume.Gate) healthz.Checker {
 	return func(*http.Request) error {
 		if !gate.IsOpen() {
-			return errors.New("not every export was looked at yet")
+			return errors.New("not every volume was reconciled yet")
 		}
 		return nil
 	}

@@ -16,10 +16,11 @@ import (
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 
+	"github.com/distort-io/distort/modules/agent/internal/agenttest"
+	"github.com/distort-io/distort/modules/agent/internal/agenttest/instant"
+	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/app"
-	"github.com/distort-io/distort/modules/agent/internal/instant"
-	"github.com/distort-io/distort/modules/agent/internal/media"
-	"github.com/distort-io/distort/modules/agent/internal/volume/volumetest"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 )
 
 // TestHelperAgent is distort-agent with its real wiring on a storage node in
@@ -46,7 +47,7 @@ func TestHelperAgent(t *testing.T) {
 		t.Fatal(err)
 	}
 	config.QPS, config.Burst = o.KubeAPIQPS, o.KubeAPIBurst
-	node := volumetest.NewNode(o.NodeName, os.Getenv("DISTORT_HELPER_SERIAL"), driveSize)
+	node := agenttest.NewNode(o.NodeName, os.Getenv("DISTORT_HELPER_SERIAL"), scenario.DriveSize)
 	process := node.Boot(t, nil)
 	host := app.Host{Hardware: node, Media: media.NewProber(node.Drive.Runner(), node, node.Drive), Manager: process.Manager, ZFS: process.ZFS, Target: process.Target, Placeholders: node.Placeholders()}
 	if drives := os.Getenv("DISTORT_HELPER_DRIVES"); drives != "" {
@@ -82,7 +83,7 @@ func TestHelperAgent(t *testing.T) {
 const instantDrive = 16 << 30
 
 // obey does what standard input says, until it ends.
-func obey(node *volumetest.Node, restart chan<- struct{}) {
+func obey(node *agenttest.Node, restart chan<- struct{}) {
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		switch order, device, _ := strings.Cut(lines.Text(), " "); order {

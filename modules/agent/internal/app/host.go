@@ -10,26 +10,24 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/distort-io/distort/modules/agent/internal/carve"
-	"github.com/distort-io/distort/modules/agent/internal/carve/blockdev"
-	"github.com/distort-io/distort/modules/agent/internal/carve/gpt"
-	"github.com/distort-io/distort/modules/agent/internal/command"
+	"github.com/distort-io/distort/modules/agent/internal/controller/report"
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
+	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
+	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/udev"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
-	"github.com/distort-io/distort/modules/agent/internal/media"
-	"github.com/distort-io/distort/modules/agent/internal/nfs"
-	"github.com/distort-io/distort/modules/agent/internal/placeholder"
-	"github.com/distort-io/distort/modules/agent/internal/report"
-	"github.com/distort-io/distort/modules/agent/internal/udev"
-	"github.com/distort-io/distort/modules/agent/internal/volume"
-	"github.com/distort-io/distort/modules/agent/internal/zfs"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
 
 // Hardware is what a node's drives and addresses are read from.
 type Hardware interface {
-	volume.Drives
-	volume.PortalSource
+	inventory.Drives
+	export.PortalSource
 }
 
 // Host is everything of the node that the agent reads and changes. Tests bring
@@ -37,11 +35,11 @@ type Hardware interface {
 type Host struct {
 	Hardware Hardware
 	Media    report.Prober
-	Manager  carve.VolumeManager
+	Manager  gpt.Partitioner
 	ZFS      *zfs.Manager
 	Target   export.KernelTarget
 	// Placeholders stand in for missing devices.
-	Placeholders volume.Placeholders
+	Placeholders export.Placeholders
 	// SPDK and NFS are nil on a node without them.
 	SPDK *SPDK
 	NFS  *nfs.Server

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
-	"github.com/distort-io/distort/modules/agent/internal/pci"
-	"github.com/distort-io/distort/modules/agent/internal/spdkdrive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/supervisor"
 )
@@ -56,7 +56,7 @@ type Options struct {
 	// BlockDevices are the paths of loop devices, virtio disks and SATA/SCSI disks that
 	// are in the inventory beside the NVMe drives.
 	BlockDevices []string
-	// ScanInterval and CheckInterval are the longest times between two looks at the
+	// ScanInterval and CheckInterval are the longest times between two scans of the
 	// hardware and at the exports; the shortest are half of them.
 	ScanInterval, CheckInterval time.Duration
 

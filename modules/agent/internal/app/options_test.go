@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/distort-io/distort/modules/agent/internal/app"
-	"github.com/distort-io/distort/modules/agent/internal/spdkdrive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 )
 
 func env(values map[string]string) func(string) string {

@@ -25,9 +25,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/distort-io/distort/modules/agent/internal/agenttest"
+	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/app"
-	"github.com/distort-io/distort/modules/agent/internal/media"
-	"github.com/distort-io/distort/modules/agent/internal/volume/volumetest"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -74,7 +75,7 @@ func newCluster(t *testing.T) *cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: volumetest.Namespace}}); err != nil {
+	if err := c.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: agenttest.Namespace}}); err != nil {
 		t.Fatal(err)
 	}
 	return &cluster{t: t, config: config, client: c}
@@ -105,7 +106,7 @@ func (r *running) heardOf(name string) bool {
 }
 
 // start runs the agent of the node until stop.
-func (c *cluster) start(t *testing.T, node *volumetest.Node) *running {
+func (c *cluster) start(t *testing.T, node *agenttest.Node) *running {
 	t.Helper()
 	r := &running{}
 	config := rest.CopyConfig(c.config)
@@ -228,13 +229,13 @@ func (c *cluster) delete(t *testing.T, o client.Object) {
 }
 
 // claimDrive plays distort-manager: it waits for the drive and binds it.
-func (c *cluster) claimDrive(t *testing.T, node *volumetest.Node) {
+func (c *cluster) claimDrive(t *testing.T, node *agenttest.Node) {
 	t.Helper()
 	d := node.Device()
 	eventually(t, "the drive is reported", func() bool {
 		return c.get(t, d) && meta.IsStatusConditionTrue(d.Status.Conditions, v1alpha1.ConditionMediaUsable)
 	})
-	claim := volumetest.Claim()
+	claim := agenttest.Claim()
 	before := d.DeepCopy()
 	d.Status.State, d.Status.ClaimRef = v1alpha1.DeviceClaimed, &claim
 	if err := c.client.Status().Patch(t.Context(), d, client.MergeFrom(before)); err != nil {
@@ -246,9 +247,9 @@ func (c *cluster) claimDrive(t *testing.T, node *volumetest.Node) {
 
 // provision plays distort-csi and distort-manager: it asks for a volume and places
 // it.
-func (c *cluster) provision(t *testing.T, node *volumetest.Node, name string) *v1alpha1.NVMePartition {
+func (c *cluster) provision(t *testing.T, node *agenttest.Node, name string) *v1alpha1.NVMePartition {
 	t.Helper()
-	p := node.Partition(name, sliceSize)
+	p := node.Partition(name, scenario.VolumeSize)
 	placed := p.Spec
 	p.Spec.NodeName, p.Spec.ParentDeviceSerialNumber, p.Spec.ClaimRef = "", "", nil
 	c.create(t, p)
@@ -276,7 +277,7 @@ func (c *cluster) isGone(t *testing.T, o client.Object) func() bool {
 	return func() bool { return !c.get(t, o) }
 }
 
-func (c *cluster) isReady(t *testing.T, node *volumetest.Node) func() bool {
+func (c *cluster) isReady(t *testing.T, node *agenttest.Node) func() bool {
 	return func() bool {
 		n := &v1alpha1.RDMAStorageNode{ObjectMeta: metav1.ObjectMeta{Name: node.Name}}
 		return c.get(t, n) && meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionReady)
@@ -287,14 +288,14 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	c := newCluster(t)
 
 	t.Run("nothing of another node is sent", func(t *testing.T) {
-		here, there := volumetest.NewNode("at-home", "HOME1", driveSize), volumetest.NewNode("abroad", "ABROAD1", driveSize)
+		here, there := agenttest.NewNode("at-home", "HOME1", scenario.DriveSize), agenttest.NewNode("abroad", "ABROAD1", scenario.DriveSize)
 		agent := c.start(t, here)
 		c.start(t, there)
 		// Watches keep the order: what came of the other node came before its own.
-		for _, node := range []*volumetest.Node{there, here} {
+		for _, node := range []*agenttest.Node{there, here} {
 			c.claimDrive(t, node)
 			p := c.provision(t, node, node.Name+"-1")
-			at := node.Attachment(p, consumer)
+			at := node.Attachment(p, scenario.Consumer)
 			c.create(t, at)
 			eventually(t, "granted", c.isGranted(t, at))
 		}
@@ -305,7 +306,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 
 	t.Run("a fence waits for no admission", func(t *testing.T) {
 		const workers = 16
-		node := volumetest.NewNode("hanging", "HANGING1", driveSize)
+		node := agenttest.NewNode("hanging", "HANGING1", scenario.DriveSize)
 		var drive sync.RWMutex
 		var scanning atomic.Int32
 		node.BeforeScan = func() {
@@ -318,7 +319,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 		c.claimDrive(t, node)
 		var attachments []*v1alpha1.NVMeVolumeAttachment
 		for i := range workers + 3 {
-			attachments = append(attachments, node.Attachment(c.provision(t, node, fmt.Sprint("hanging-", i)), consumer))
+			attachments = append(attachments, node.Attachment(c.provision(t, node, fmt.Sprint("hanging-", i)), scenario.Consumer))
 		}
 		leaving := attachments[0]
 		c.create(t, leaving)
@@ -337,7 +338,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Run("a volume's whole life in the fewest writes", func(t *testing.T) {
-		node := volumetest.NewNode("life", "LIFE1", driveSize)
+		node := agenttest.NewNode("life", "LIFE1", scenario.DriveSize)
 		agent := c.start(t, node)
 		c.claimDrive(t, node)
 		before := node.Dump()
@@ -346,7 +347,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 		if diff := cmp.Diff([]string{"PATCH status 200"}, agent.to("nvmepartitions")); diff != "" {
 			t.Errorf("writes of the partition (-want +got):\n%s", diff)
 		}
-		at := node.Attachment(p, consumer)
+		at := node.Attachment(p, scenario.Consumer)
 		c.create(t, at)
 		eventually(t, "granted", c.isGranted(t, at))
 		if diff := cmp.Diff([]string{"PATCH status 200"}, agent.to("nvmevolumeattachments")); diff != "" {
@@ -369,7 +370,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 
 	t.Run("many at once without a conflict", func(t *testing.T) {
 		const n = 8
-		node := volumetest.NewNode("many", "MANY1", driveSize)
+		node := agenttest.NewNode("many", "MANY1", scenario.DriveSize)
 		agent := c.start(t, node)
 		c.claimDrive(t, node)
 		var volumes []*v1alpha1.NVMePartition
@@ -379,7 +380,7 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 		}
 		for _, p := range volumes {
 			eventually(t, "exported", c.isExported(t, p))
-			at := node.Attachment(p, consumer)
+			at := node.Attachment(p, scenario.Consumer)
 			c.create(t, at)
 			attachments = append(attachments, at)
 		}
@@ -406,8 +407,8 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 				}
 			}
 		}
-		if got := node.Slices(); len(got) != 0 {
-			t.Errorf("slices %v are left", got)
+		if got := node.VolumeIDs(); len(got) != 0 {
+			t.Errorf("volumes %v are left", got)
 		}
 		d := node.Device()
 		eventually(t, "the drive is given back", func() bool {
@@ -416,12 +417,12 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Run("a restart after a reboot rebuilds everything and writes nothing", func(t *testing.T) {
-		node := volumetest.NewNode("reboot", "BOOT1", driveSize)
+		node := agenttest.NewNode("reboot", "BOOT1", scenario.DriveSize)
 		agent := c.start(t, node)
 		c.claimDrive(t, node)
 		p := c.provision(t, node, "boot-1")
 		eventually(t, "exported", c.isExported(t, p))
-		at := node.Attachment(p, consumer)
+		at := node.Attachment(p, scenario.Consumer)
 		c.create(t, at)
 		eventually(t, "granted", c.isGranted(t, at))
 		want := node.Dump()
@@ -438,15 +439,15 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Run("an attachment deleted while the agent was away is fenced", func(t *testing.T) {
-		node := volumetest.NewNode("away", "AWAY1", driveSize)
+		node := agenttest.NewNode("away", "AWAY1", scenario.DriveSize)
 		agent := c.start(t, node)
 		c.claimDrive(t, node)
 		p := c.provision(t, node, "away-1")
 		eventually(t, "exported", c.isExported(t, p))
-		at := node.Attachment(p, consumer)
+		at := node.Attachment(p, scenario.Consumer)
 		c.create(t, at)
 		eventually(t, "granted", c.isGranted(t, at))
-		host, err := node.Kernel.Connect(at.Spec.HostNQN, volumetest.NQN(p), listener())
+		host, err := node.Kernel.Connect(at.Spec.HostNQN, agenttest.NQN(p), scenario.Listener())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -463,14 +464,14 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Run("a broken export is repaired without a write", func(t *testing.T) {
-		node := volumetest.NewNode("broken", "BROKEN1", driveSize)
+		node := agenttest.NewNode("broken", "BROKEN1", scenario.DriveSize)
 		agent := c.start(t, node)
 		c.claimDrive(t, node)
 		p := c.provision(t, node, "broken-1")
 		eventually(t, "exported", c.isExported(t, p))
 		agent.to("nvmepartitions")
 		want := node.Dump()
-		if err := node.Kernel.WriteFile("subsystems/"+volumetest.NQN(p)+"/namespaces/1/enable", []byte("0")); err != nil {
+		if err := node.Kernel.WriteFile("subsystems/"+agenttest.NQN(p)+"/namespaces/1/enable", []byte("0")); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, "repaired", func() bool { return cmp.Equal(want, node.Dump()) })
@@ -480,15 +481,15 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Run("other nodes' objects are not in its cache", func(t *testing.T) {
-		node := volumetest.NewNode("mine", "MINE1", driveSize)
-		other := volumetest.NewNode("other", "OTHER1", driveSize)
+		node := agenttest.NewNode("mine", "MINE1", scenario.DriveSize)
+		other := agenttest.NewNode("other", "OTHER1", scenario.DriveSize)
 		agent := c.start(t, node)
 		c.claimDrive(t, node)
 		theirs := c.provision(t, other, "other-1")
-		c.create(t, other.Attachment(theirs, consumer))
+		c.create(t, other.Attachment(theirs, scenario.Consumer))
 		mine := c.provision(t, node, "mine-1")
 		eventually(t, "exported", c.isExported(t, mine))
-		if diff := cmp.Diff([]string{volumetest.NQN(mine)}, node.Exports(t)); diff != "" {
+		if diff := cmp.Diff([]string{agenttest.NQN(mine)}, node.Exports(t)); diff != "" {
 			t.Errorf("exports (-want +got):\n%s", diff)
 		}
 		if got := agent.to("nvmepartitions"); len(got) != 1 {
@@ -500,20 +501,20 @@ func TestAgentOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Run("a volume that cannot be exported does not keep the node from being ready", func(t *testing.T) {
-		node := volumetest.NewNode("stuck", "STUCK1", driveSize)
+		node := agenttest.NewNode("stuck", "STUCK1", scenario.DriveSize)
 		p := c.provision(t, node, "stuck-1")
 		c.start(t, node)
 		eventually(t, "the node is ready", c.isReady(t, node))
-		if c.get(t, p); condition(p.Status.Conditions, v1alpha1.ConditionClaimAuthorized) == "True/ClaimMatches" {
+		if c.get(t, p); scenario.Condition(p.Status.Conditions, v1alpha1.ConditionClaimAuthorized) == "True/ClaimMatches" {
 			t.Error("a drive that nobody claimed was authorised")
 		}
-		if got := node.Slices(); len(got) != 0 {
-			t.Errorf("slices %v were made without a claim", got)
+		if got := node.VolumeIDs(); len(got) != 0 {
+			t.Errorf("volumes %v were made without a claim", got)
 		}
 		c.claimDrive(t, node)
 		eventually(t, "exported once the drive is claimed", c.isExported(t, p))
-		if got := node.Slices(); !cmp.Equal(got, []string{identity.PartitionUUID(string(p.UID))}) {
-			t.Errorf("slices = %v", got)
+		if got := node.VolumeIDs(); !cmp.Equal(got, []string{identity.PartitionUUID(string(p.UID))}) {
+			t.Errorf("volumes = %v", got)
 		}
 	})
 }

@@ -12,18 +12,11 @@ import (
 	"github.com/go-logr/logr"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/distort-io/distort/modules/agent/internal/carve"
-	"github.com/distort-io/distort/modules/agent/internal/export"
-	"github.com/distort-io/distort/modules/agent/internal/inventory"
-	"github.com/distort-io/distort/modules/agent/internal/pci"
-	"github.com/distort-io/distort/modules/agent/internal/report"
-	"github.com/distort-io/distort/modules/agent/internal/spdkdrive"
-	"github.com/distort-io/distort/modules/agent/internal/volume"
+	"github.com/distort-io/distort/modules/agent/internal/host/pci"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/nvmeof/spdk"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/supervisor"
 )
@@ -37,7 +30,7 @@ type SPDK struct {
 	Run func(context.Context) error
 	// Refused is why the target is not run although it should be.
 	Refused error
-	// Plan is what a target that somebody else runs is to have room for.
+	// Plan is what a target that somebody else runs must have capacity for.
 	Plan spdkdrive.Plan
 
 	// ended is why a target that was run is not any more.
@@ -80,55 +73,6 @@ func (o SPDKOptions) target() supervisor.Config {
 		c.Args = append(c.Args, "--interrupt-mode")
 	}
 	return c
-}
-
-// backends are the node as the controllers see it: of each backend what exports, what
-// carves, and what tells of drives.
-type backends struct {
-	hardware Hardware
-	prober   report.Prober
-	tables   report.Surveyor
-	exports  export.Backends
-	carvers  volume.Locators
-}
-
-// newBackends puts the backends of the host together.
-func newBackends(host Host, cache client.Reader) (backends, error) {
-	kernel := export.NewKernel(host.Target)
-	if host.SPDK == nil {
-		return backends{
-			hardware: host.Hardware, prober: host.Media, tables: host.Manager, exports: export.NewBackends(kernel),
-			carvers: volume.Locators{v1alpha1.BackendKernel: volume.NewLocator(host.Hardware, host.Manager)},
-		}, nil
-	}
-	drives, err := spdkdrive.New(spdkdrive.Config{
-		Kernel: host.SPDK.Kernel, Bus: host.SPDK.Bus, Prober: host.Media, Client: host.SPDK.Client, Known: volume.KnownDrives(cache),
-	})
-	if err != nil {
-		return backends{}, err
-	}
-	return backends{
-		hardware: drives, prober: drives, tables: surveyors{host.Manager, drives},
-		exports: export.NewBackends(kernel, export.NewSPDK(spdk.New(host.SPDK.Client))),
-		carvers: volume.Locators{v1alpha1.BackendKernel: volume.NewLocator(drives, host.Manager), v1alpha1.BackendSPDK: volume.NewLvols(drives)},
-	}, nil
-}
-
-// surveyors look at the table or the store of a drive, as who has it keeps one.
-type surveyors struct {
-	kernel carve.VolumeManager
-	spdk   *spdkdrive.Host
-}
-
-func (s surveyors) Survey(ctx context.Context, d inventory.Drive, blank bool) (carve.Survey, error) {
-	if d.Bdev != "" {
-		return s.spdk.Survey(ctx, d)
-	}
-	return s.kernel.Survey(ctx, d, blank)
-}
-
-func (s surveyors) Changes(serial string) uint64 {
-	return s.kernel.Changes(serial) + s.spdk.Changes(serial)
 }
 
 // condition is SPDKReady.
@@ -174,7 +118,7 @@ func (s *SPDK) run(ctx context.Context) error {
 	return nil
 }
 
-// answerPause is the time between two looks whether a target that went has come back;
+// answerPause is the time between two checks whether a stopped target is back;
 // there is no event for that.
 const answerPause = time.Second
 

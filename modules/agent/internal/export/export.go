@@ -1,5 +1,5 @@
 // Package export offers volumes to hosts. A Backend is one target (the kernel's nvmet,
-// SPDK's nvmf_tgt, nfsd); it knows nothing of how a slice was carved, and takes all
+// SPDK's nvmf_tgt, nfsd); it knows nothing of how a device was created, and takes all
 // identities of the export from the UID of the volume's object, so that an export
 // made again is the same one to its initiators.
 package export
@@ -24,7 +24,7 @@ import (
 type Volume struct {
 	// UID of the object that holds the volume.
 	UID types.UID
-	// DevicePath is the block device of the slice, or the name of its dataset.
+	// DevicePath is the block device of the volume, or the name of its dataset.
 	DevicePath string
 	// Portals are the addresses to listen on.
 	Portals []v1alpha1.Portal
@@ -74,7 +74,7 @@ type Result struct {
 	Changes []string
 }
 
-// Repaired reports whether an export that existed was not as it should be.
+// Repaired reports whether an export that existed had drifted.
 func (r Result) Repaired() bool { return !r.Created && len(r.Changes) > 0 }
 
 // Evidence is what proves that a host is fenced.
@@ -89,7 +89,7 @@ type Evidence struct {
 
 // Observation is one bulk read of all exports of a backend.
 type Observation interface {
-	// Differences says in what the export of the volume is not as it should be;
+	// Differences says how the export of the volume has drifted;
 	// empty means that Ensure would change nothing.
 	Differences(v Volume) ([]string, error)
 	// Serving reports whether the volume has an export that hosts reach on all its portals.
@@ -100,10 +100,10 @@ type Observation interface {
 	// Sessions counts the hosts that are connected to the volume; false where the target
 	// does not show who is.
 	Sessions(volume types.UID) (int, bool)
-	// Strangers are the exports with a name of DISTORT's whose volume is not among
+	// Orphans are the exports with a name of DISTORT's whose volume is not among
 	// those given. They are reported and never touched: only the object of a volume
 	// permits to remove its export.
-	Strangers(volumes []types.UID) []string
+	Orphans(volumes []types.UID) []string
 	// Foreign are the devices of the exports that do not have a name of DISTORT's, by
 	// name of the export. They are somebody else's.
 	Foreign() map[string][]string
@@ -133,7 +133,7 @@ type Backend interface {
 	// Revoke fences the host: without an error, none of its writes can reach the
 	// medium any more. No export is a success, with that as the evidence.
 	Revoke(ctx context.Context, volume types.UID, host Host) (Evidence, error)
-	// Revalidate shows the present size of the slice to the hosts, which stay
+	// Revalidate announces the current size of the device to the hosts, which stay
 	// connected. Without an error, that size is what the target serves.
 	Revalidate(ctx context.Context, volume types.UID) error
 	// Fresh reports whether the target was started since anything listened there, and has

@@ -100,11 +100,11 @@ func TestObservationComparesInMemory(t *testing.T) {
 			t.Errorf("%s: differences %v (%v), want %d", name, got, err, c.want)
 		}
 	}
-	if got := o.Strangers(nil); len(got) != 1 {
-		t.Errorf("strangers = %v, want the one export", got)
+	if got := o.Orphans(nil); len(got) != 1 {
+		t.Errorf("orphans = %v, want the one export", got)
 	}
-	if got := o.Strangers([]types.UID{uid}); len(got) != 0 {
-		t.Errorf("strangers = %v, want none", got)
+	if got := o.Orphans([]types.UID{uid}); len(got) != 0 {
+		t.Errorf("orphans = %v, want none", got)
 	}
 	if got := o.Foreign(); len(got) != 0 {
 		t.Errorf("foreign = %v, want none", got)
@@ -121,7 +121,7 @@ func TestObservationComparesInMemory(t *testing.T) {
 	}
 }
 
-// A former address stays only where the target listens on it now, and a stranger's
+// A former address stays only where the target listens on it now, and a foreign
 // listener is none.
 func TestFormerAddressesStayWhereTheyAreAndAreNeverMade(t *testing.T) {
 	k, target, backend := newKernel()

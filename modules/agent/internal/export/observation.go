@@ -85,7 +85,7 @@ func (o observation) Sessions(volume types.UID) (count int, shown bool) {
 	return count, shown
 }
 
-func (o observation) Strangers(volumes []types.UID) []string {
+func (o observation) Orphans(volumes []types.UID) []string {
 	known := map[string]bool{}
 	for _, v := range volumes {
 		known[nqn(v)] = true

@@ -78,7 +78,7 @@ func TestSPDKExportIsExactAndRepaired(t *testing.T) {
 	}
 	client := rpc.New(fake.Socket())
 	defer client.Close()
-	if err := client.Call(t.Context(), "nvmf_subsystem_add_host", map[string]any{"nqn": subsystemOf(uid), "host": "nqn.2014-08.org.example:stranger"}, nil); err != nil {
+	if err := client.Call(t.Context(), "nvmf_subsystem_add_host", map[string]any{"nqn": subsystemOf(uid), "host": "nqn.2014-08.org.example:intruder"}, nil); err != nil {
 		t.Fatal(err)
 	}
 	o, err := backend.Observe(t.Context())
@@ -86,13 +86,13 @@ func TestSPDKExportIsExactAndRepaired(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := o.Differences(v); err != nil || len(got) != 1 {
-		t.Errorf("differences %v, %v; want the stranger", got, err)
+		t.Errorf("differences %v, %v; want the intruder", got, err)
 	}
 	if got := o.Unseen(); got != "" {
 		t.Errorf("unseen: %q; SPDK shows its controllers", got)
 	}
-	if got := o.Strangers(nil); len(got) != 1 || !o.Serving(v) {
-		t.Errorf("strangers %v, serving %t", got, o.Serving(v))
+	if got := o.Orphans(nil); len(got) != 1 || !o.Serving(v) {
+		t.Errorf("orphans %v, serving %t", got, o.Serving(v))
 	}
 	if r, err := backend.Ensure(t.Context(), v); err != nil || !r.Repaired() {
 		t.Errorf("%+v, %v; want a repair", r, err)

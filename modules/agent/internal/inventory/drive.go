@@ -12,7 +12,7 @@ import (
 )
 
 // Drive is namespace 1 of a local PCIe NVMe drive, or a named block device. Only
-// namespace 1 is managed; the others are never looked at. Names and numbers may differ
+// namespace 1 is managed; the others are ignored. Names and numbers may differ
 // after a reboot: Serial is the identity.
 type Drive struct {
 	Serial     string
@@ -36,7 +36,7 @@ type Drive struct {
 // StateLive is the state of a controller that serves I/O.
 const StateLive = "live"
 
-// Scan is what one look at the drives saw.
+// Scan is what one read of the drives found.
 type Scan struct {
 	// Drives by serial number, then PCI address. Drives that share a serial are
 	// all here: see Find.
@@ -138,7 +138,7 @@ func addressesOf(drives []Drive) []string {
 	return out
 }
 
-// scan collects what one look sees.
+// scan collects what one read finds.
 type scan struct {
 	Scan
 	controllers map[string]bool // PCI addresses of functions that have a controller

@@ -5,17 +5,6 @@ import (
 	"testing"
 )
 
-func FuzzParseMount(f *testing.F) {
-	f.Add("27 1 254:0 / / rw,noatime shared:1 - ext4 /dev/vda rw")
-	f.Add(`99 27 0:55 / /a\040b rw - btrfs /dev/nvme1n1p9 rw`)
-	f.Add("- - -")
-	f.Fuzz(func(t *testing.T, line string) {
-		if m, err := parseMount(line); err == nil && m.point == "" {
-			t.Errorf("%q gave a mount without a mount point", line)
-		}
-	})
-}
-
 func FuzzParseGID(f *testing.F) {
 	f.Add("0000:0000:0000:0000:0000:ffff:0a4d:000a")
 	f.Add("fe80::1")

@@ -29,7 +29,7 @@ type Portal struct {
 	NUMANode  int        // of the network card; -1 when unknown
 }
 
-// PortalScan is what one look at the network saw.
+// PortalScan is what one read of the network interfaces found.
 type PortalScan struct {
 	// Portals by fabric, device, port and address: InfiniBand and RoCE first.
 	Portals  []Portal

@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
 )
 
@@ -131,18 +131,13 @@ func (r *Reader) hostMounts() ([]mount, error) {
 		return nil, fmt.Errorf("read mounts: %w", err)
 	}
 	defer f.Close()
-	var out []mount
-	lines := bufio.NewScanner(f)
-	lines.Buffer(nil, 1<<20)
-	for lines.Scan() {
-		m, err := parseMount(lines.Text())
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
-		out = append(out, m)
-	}
-	if err := lines.Err(); err != nil {
+	all, err := mountinfo.GetMountsFromReader(f, nil)
+	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	var out []mount
+	for _, m := range all {
+		out = append(out, mount{dev: DevNum{Major: uint32(m.Major), Minor: uint32(m.Minor)}, point: m.Mountpoint, source: m.Source})
 	}
 	return out, nil
 }
@@ -152,28 +147,6 @@ type mount struct {
 	point  string
 	source string
 }
-
-// parseMount reads a line of mountinfo (proc_pid_mountinfo(5)).
-func parseMount(line string) (mount, error) {
-	before, after, ok := strings.Cut(line, " - ")
-	fields, tail := strings.Fields(before), strings.Fields(after)
-	if !ok || len(fields) < 6 || len(tail) < 1 {
-		return mount{}, fmt.Errorf("line %q is not a mount", line)
-	}
-	dev, err := ParseDevNum(fields[2])
-	if err != nil {
-		return mount{}, fmt.Errorf("line %q: %w", line, err)
-	}
-	m := mount{dev: dev, point: unescape(fields[4])}
-	if len(tail) > 1 {
-		m.source = unescape(tail[1])
-	}
-	return m, nil
-}
-
-var mountEscapes = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
-
-func unescape(s string) string { return mountEscapes.Replace(s) }
 
 func (r *Reader) swaps(of []member) ([]Use, error) {
 	b, err := os.ReadFile(r.proc("swaps"))
@@ -190,7 +163,7 @@ func (r *Reader) swaps(of []member) ([]Use, error) {
 			continue
 		}
 		for _, d := range of {
-			if unescape(fields[0]) == "/dev/"+d.name {
+			if fields[0] == "/dev/"+d.name {
 				out = append(out, Use{d.name, UsedBySwap, ""})
 			}
 		}

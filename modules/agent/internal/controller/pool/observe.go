@@ -1,0 +1,237 @@
+package pool
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// observation is what one scan of the node found. Reason is why the node is not ready,
+// ReasonObservationSucceeded when it is.
+type observation struct {
+	reason, message string
+	endpoints       []v1alpha1.Endpoint
+	// pools are those that are imported; nil when they were not read.
+	pools map[v1alpha1.PoolGUID]poolObservation
+	// orphans are datasets that no object asks for, missing are volumes that are
+	// not there; audited reports whether all pools were compared.
+	orphans, missing []string
+	audited          bool
+	// skew says how the versions of ZFS's programs and module differ; empty when they match.
+	skew string
+	// awaited: a volume waits for a sample of a later generation than is published.
+	awaited bool
+}
+
+// poolObservation is one pool of the node.
+type poolObservation struct {
+	name       string
+	sample     *zfs.Sample // nil when it could not be taken
+	generation int64
+}
+
+// look finds everything out that the status says. Its error is one that says
+// nothing about the node.
+func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode) (*observation, error) {
+	volumes, err := r.volumes(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s := &observation{reason: v1alpha1.ReasonObservationSucceeded}
+	no := func(reason, format string, args ...any) {
+		if s.reason == v1alpha1.ReasonObservationSucceeded {
+			s.reason, s.message = reason, fmt.Sprintf(format, args...)
+		}
+	}
+	r.observeNode(ctx, n, no)
+	for _, guid := range zfs.Declared(n) {
+		if !zfs.ValidGUID(guid) {
+			no(v1alpha1.ReasonInvalidAuthoritativeIdentity, "authoritativePoolGUIDs has %q, which is not a 64-bit number that is not zero", guid)
+		}
+	}
+	if err := r.observeEndpoints(ctx, s); err != nil {
+		no(v1alpha1.ReasonEndpointInvalid, "%v", err)
+	}
+	if len(n.Spec.AuthoritativePoolGUIDs) == 0 {
+		s.message = orElse(s.message, "no pools are declared")
+		return s, nil
+	}
+	pools, err := r.ZFS.Pools(ctx)
+	if err != nil {
+		no(v1alpha1.ReasonDiscoveryFailed, "%v", err)
+		return s, nil
+	}
+	if v, err := r.ZFS.Versions(ctx); err != nil {
+		s.skew = err.Error()
+	} else if !v.Match() {
+		s.skew = fmt.Sprintf("the agent's zfs and zpool are %s and the node's module is %s; use an agent image of the module's release series", v.Programs, v.Module)
+	}
+	if err := zfs.Authorize(zfs.Declared(n), slices.DeleteFunc(slices.Clone(pools), func(p zfs.Pool) bool { return !p.Online() })); err != nil {
+		no(v1alpha1.ReasonPoolIdentityMismatch, "%s", described(err, pools))
+	}
+	s.pools, s.audited = map[v1alpha1.PoolGUID]poolObservation{}, true
+	for _, p := range pools {
+		if guid := v1alpha1.PoolGUID(p.GUID); slices.Contains(n.Spec.AuthoritativePoolGUIDs, guid) {
+			if err := r.observePool(ctx, n, s, p, volumes); err != nil {
+				s.audited = false
+				no(v1alpha1.ReasonCapacityAccountingFailed, "%v", err)
+			}
+		}
+	}
+	return s, nil
+}
+
+// described adds the health of the pools that ZFS does not call usable.
+func described(err error, pools []zfs.Pool) string {
+	out := []string{err.Error()}
+	for _, p := range pools {
+		if !p.Online() {
+			out = append(out, fmt.Sprintf("pool %s is %s", p, p.Health))
+		}
+	}
+	return strings.Join(out, "; ")
+}
+
+// observeNode finds out whether the Kubernetes node can serve volumes.
+func (r *Reporter) observeNode(ctx context.Context, n *v1alpha1.StorageNode, no func(reason, format string, args ...any)) {
+	node := &corev1.Node{}
+	switch err := r.Client.Get(ctx, client.ObjectKey{Name: r.NodeName}, node); {
+	case apierrors.IsNotFound(err):
+		no(v1alpha1.ReasonNodeNotFound, "there is no node %s", r.NodeName)
+		return
+	case err != nil:
+		no(v1alpha1.ReasonNodeReadFailed, "read node %s: %v", r.NodeName, err)
+		return
+	}
+	if n.Spec.Enabled != nil && !*n.Spec.Enabled {
+		no(v1alpha1.ReasonDisabled, "spec.enabled is false")
+	}
+	for _, c := range node.Status.Conditions {
+		if c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue {
+			return
+		}
+	}
+	no(v1alpha1.ReasonNodeNotReady, "node %s is not Ready", r.NodeName)
+}
+
+// observeEndpoints finds the addresses that volumes are served from.
+func (r *Reporter) observeEndpoints(ctx context.Context, s *observation) error {
+	var errs []error
+	for _, t := range []v1alpha1.Transport{v1alpha1.TransportTCP, v1alpha1.TransportRDMA, v1alpha1.TransportNFS} {
+		portals, err := r.Portals.On(ctx, t)
+		errs = append(errs, err)
+		for _, p := range portals {
+			s.endpoints = append(s.endpoints, v1alpha1.Endpoint{Protocol: t.Protocol(), Host: p.Address, Port: p.Port})
+		}
+	}
+	const limit = 64 // of the API
+	s.endpoints = s.endpoints[:min(len(s.endpoints), limit)]
+	switch err := errors.Join(errs...); {
+	case len(s.endpoints) > 0:
+		return nil
+	case err != nil:
+		return err
+	}
+	return errors.New("the node has no address that a target can listen on")
+}
+
+// observePool samples a pool, and compares what it holds with the volumes. The
+// generation is given before.
+func (r *Reporter) observePool(ctx context.Context, n *v1alpha1.StorageNode, s *observation, p zfs.Pool, volumes []v1alpha1.Volume) error {
+	guid := v1alpha1.PoolGUID(p.GUID)
+	published := int64(0)
+	if at := slices.IndexFunc(n.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == guid }); at >= 0 {
+		published = n.Status.Pools[at].SampleGeneration
+	}
+	for i := range volumes {
+		if v := &volumes[i]; v.Spec.PoolGUID == guid && v.Status.AccountedGeneration > published {
+			s.awaited = true
+		}
+	}
+	seen := poolObservation{name: p.Name, generation: r.begin(guid, published, volumes)}
+	err := r.ZFS.Check(ctx, p)
+	if err == nil {
+		var sample zfs.Sample
+		if sample, err = r.ZFS.Sample(ctx, p); err == nil {
+			seen.sample = &sample
+			err = r.audit(ctx, s, p, sample, volumes)
+		}
+	}
+	s.pools[guid] = seen
+	return err
+}
+
+// begin gives the next sample of the pool its generation.
+func (r *Reporter) begin(guid v1alpha1.PoolGUID, published int64, volumes []v1alpha1.Volume) int64 {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	next := max(r.begun[guid], published) + 1
+	for i := range volumes {
+		if v := &volumes[i]; v.Spec.PoolGUID == guid {
+			next = max(next, v.Status.AccountedGeneration)
+		}
+	}
+	r.begun[guid] = next
+	return next
+}
+
+// volumes are those that this node owns.
+func (r *Reporter) volumes(ctx context.Context) ([]v1alpha1.Volume, error) {
+	var all v1alpha1.VolumeList
+	if err := r.Client.List(ctx, &all); err != nil {
+		return nil, fmt.Errorf("list volumes of this node: %w", err)
+	}
+	return slices.DeleteFunc(all.Items, func(v v1alpha1.Volume) bool { return v.Spec.OwnerNode != r.NodeName }), nil
+}
+
+// audit compares a pool with the objects as they were before the sample and are
+// after it: what is created or deleted meanwhile is neither an orphan nor missing.
+func (r *Reporter) audit(ctx context.Context, s *observation, p zfs.Pool, sample zfs.Sample, before []v1alpha1.Volume) error {
+	after, err := r.volumes(ctx)
+	if err != nil {
+		return err
+	}
+	known, still, there := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for _, v := range slices.Concat(before, after) {
+		known[string(v.UID)] = true
+		if v.IsImported() {
+			known[v.Status.DatasetPath] = true
+		}
+	}
+	for _, v := range after {
+		still[string(v.UID)] = !v1alpha1.Deleting(&v) && !v.IsImported() // the sample has only what DISTORT made
+	}
+	for _, v := range sample.Volumes {
+		there[v.GUID] = true
+		if !known[v.UID] && !known[v.Dataset] {
+			s.orphans = append(s.orphans, zfs.Noun(v.Filesystem)+" "+v.Dataset)
+		}
+	}
+	for _, name := range sample.Others {
+		s.orphans = append(s.orphans, "dataset "+name)
+	}
+	for _, v := range before {
+		if guid := v.Status.DatasetGUID; string(v.Spec.PoolGUID) == p.GUID && guid != "" && still[string(v.UID)] && !there[guid] {
+			s.missing = append(s.missing, fmt.Sprintf("%s (%s %s)", v.Name, zfs.Noun(v.Spec.Type == v1alpha1.VolumeFilesystem), v.Status.DatasetPath))
+		}
+	}
+	slices.Sort(s.orphans)
+	slices.Sort(s.missing)
+	return nil
+}
+
+func orElse(s, other string) string {
+	if s == "" {
+		return other
+	}
+	return s
+}

@@ -1,0 +1,88 @@
+package volume
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// device reads the NVMeDevice of a drive without copying it; callers must not modify it.
+func (k *onDrive) device(ctx context.Context, serial string) (*v1alpha1.NVMeDevice, error) {
+	d, key := &v1alpha1.NVMeDevice{}, client.ObjectKey{Name: identity.DeviceName(k.NodeName, serial)}
+	if err := k.Client.Get(ctx, key, d, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("read NVMeDevice %s: %w", key.Name, err)
+	}
+	return k.devices.Latest(d), nil
+}
+
+// assignDrive sets the drive's activeBackend, so that the kernel and SPDK never share a drive. Each
+// change of the NVMeDevice reconciles all of its partitions, so a value that was just cleared is set
+// again. The caller holds the drive's lock.
+func (k *onDrive) assignDrive(ctx context.Context, s *scope) error {
+	want := v1alpha1.ActiveBackend(s.volume.GetTargetBackend())
+	d, err := k.device(ctx, drive.Serial(s.volume))
+	if err != nil || d.Status.ActiveBackend == want {
+		return err
+	}
+	if _, err := s.driver.(drive.Driver).Drive(ctx, d.Spec.SerialNumber); err != nil {
+		return err
+	}
+	if assigned(d) {
+		return storage.Mark(storage.ErrBusy,
+			fmt.Errorf("drive %s is used by backend %s; it can change to %s only while it holds no partition", d.Name, d.Status.ActiveBackend, want))
+	}
+	return k.setActiveBackend(ctx, d, want)
+}
+
+func assigned(d *v1alpha1.NVMeDevice) bool {
+	return d.Status.ActiveBackend != "" && d.Status.ActiveBackend != v1alpha1.ActiveBackendNone
+}
+
+// unassignDrive releases the drive if the deleted volume was its last. The caller holds the drive's lock.
+func (k *onDrive) unassignDrive(ctx context.Context, deleted v1alpha1.Slice) error {
+	all, err := objects.OnDrive(ctx, k.Client, drive.Serial(deleted))
+	if err != nil {
+		return err
+	}
+	for i := range all {
+		if p := k.Latest(&all[i]); p.GetUID() != deleted.GetUID() && (!v1alpha1.Deleting(p) || len(p.GetFinalizers()) > 0) {
+			return nil
+		}
+	}
+	d, err := k.device(ctx, drive.Serial(deleted))
+	if err != nil || !assigned(d) {
+		return client.IgnoreNotFound(err)
+	}
+	driver, ok := k.Drivers[backend.OnDrive(v1alpha1.TargetBackend(d.Status.ActiveBackend), "").Name].(drive.Driver)
+	if !ok {
+		return nil // an agent that has the backend releases it
+	}
+	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
+	defer cancel()
+	switch released, err := driver.Release(ctx, d.Spec.SerialNumber); {
+	case err != nil:
+		return fmt.Errorf("release drive %s: %w", d.Name, err)
+	case !released:
+		return nil
+	}
+	return k.setActiveBackend(ctx, d, v1alpha1.ActiveBackendNone)
+}
+
+func (k *onDrive) setActiveBackend(ctx context.Context, d *v1alpha1.NVMeDevice, b v1alpha1.ActiveBackend) error {
+	changed := d.DeepCopy()
+	changed.Status.ActiveBackend = b
+	// Unlike in Writer.PatchStatus, a deleted NVMeDevice is an error: its drive must not be touched.
+	if err := k.Client.Status().Patch(ctx, changed, client.MergeFrom(d)); err != nil {
+		return fmt.Errorf("set activeBackend %s of NVMeDevice %s: %w", b, d.Name, err)
+	}
+	k.devices.Note(d, changed)
+	return nil
+}

@@ -1,0 +1,257 @@
+package export
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Errors of Exporter, besides those of a Backend.
+var (
+	// ErrNoPortal: the node has no usable address for the transport now.
+	ErrNoPortal = errors.New("node has no portal")
+	// ErrDeviceInUse: the node itself uses the device.
+	ErrDeviceInUse = errors.New("device is in use on this node")
+	// ErrGone: the volume is being deleted, or its object is gone. Its export
+	// must not be recreated.
+	ErrGone = errors.New("volume is being deleted")
+)
+
+// Portals answers where targets of this node can listen now.
+type Portals interface {
+	// On returns the node's addresses for the transport, in a stable order.
+	On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.Portal, error)
+}
+
+// Exporter changes the exports of this node. It is safe for concurrent use.
+type Exporter struct {
+	cache    client.Reader
+	backends Backends
+	portals  Portals
+	drives   inventory.Drives
+	locks    *lock.Locks
+
+	// restore is asked before a portal is used; nil asks nobody.
+	restore *Restore
+
+	mu sync.Mutex
+	// good is what the last Ensure that succeeded was given; the periodic check
+	// compares with it.
+	good map[types.UID]Volume
+}
+
+// NewExporter returns an Exporter. The cache has the Indexes.
+func NewExporter(cache client.Reader, backends Backends, portals Portals, drives inventory.Drives) *Exporter {
+	return &Exporter{cache: cache, backends: backends, portals: portals, drives: drives, locks: lock.New("volume"), good: map[types.UID]Volume{}}
+}
+
+// Outcome is what Ensure did and what is exported now.
+type Outcome struct {
+	Result
+	Volume
+	// Readmitted: since the last Ensure the attachments admit other hosts, and nothing
+	// else is asked for. What changed is their doing, whichever reconciler came first.
+	Readmitted bool
+}
+
+// Repaired reports whether an export that existed had drifted.
+func (o Outcome) Repaired() bool { return !o.Readmitted && o.Result.Repaired() }
+
+// Ensure makes the export of the volume exactly as its object, its live
+// attachments and this node's addresses say. All of these are read under the
+// volume's lock, from the same cache that told the caller: what a caller has seen
+// deleted is deleted here too.
+func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath string) (Outcome, error) {
+	portals := readOnce(e.portals)
+	if e.restore != nil {
+		if err := e.restore.prepare(ctx, s, portals); err != nil {
+			return Outcome{}, err
+		}
+	}
+	backend, unlock, err := e.take(ctx, s)
+	if err != nil {
+		return Outcome{}, err
+	}
+	defer unlock()
+	v, err := e.desired(ctx, s, devicePath, portals)
+	if err != nil {
+		return Outcome{}, err
+	}
+	if err := e.unused(s, devicePath); err != nil {
+		return Outcome{}, err
+	}
+	last, known := e.last(v.UID)
+	result, err := backend.Ensure(ctx, v)
+	if err != nil {
+		e.set(v.UID, nil)
+		return Outcome{}, err
+	}
+	e.set(v.UID, &v)
+	if !known && !result.Created {
+		e.endStandby(ctx, backend, v.UID)
+	}
+	return Outcome{Result: result, Volume: v, Readmitted: known && onlyHosts(last, v)}, nil
+}
+
+// onlyHosts reports whether the volumes differ in their hosts and in nothing else.
+func onlyHosts(a, b Volume) bool {
+	same := slices.Equal(a.Hosts, b.Hosts)
+	a.Hosts, a.Dedicated, a.Share.Clients, a.Share.Blank = b.Hosts, b.Dedicated, b.Share.Clients, b.Share.Blank
+	return !same && reflect.DeepEqual(a, b)
+}
+
+// take returns the backend of the volume and its lock.
+func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (backend Backend, unlock func(), err error) {
+	if backend, err = e.backends.Get(s.GetTargetBackend()); err != nil {
+		return nil, nil, err
+	}
+	unlock, err = e.locks.Lock(ctx, string(s.GetUID()))
+	return backend, unlock, err
+}
+
+// unused makes sure that the node itself does not use the device: nvmet would
+// export it all the same.
+func (e *Exporter) unused(s v1alpha1.Slice, devicePath string) error {
+	if s.GetTargetBackend() != v1alpha1.BackendKernel {
+		return nil // nobody on the node can open a bdev, and a dataset bears many users
+	}
+	uses, err := e.drives.Uses(filepath.Base(devicePath))
+	if err != nil {
+		return fmt.Errorf("look for other users of %s: %w", devicePath, err)
+	}
+	if len(uses) > 0 {
+		return fmt.Errorf("%w: %s", ErrDeviceInUse, uses[0])
+	}
+	return nil
+}
+
+// desired reads what the export has to be.
+func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath string, at Portals) (Volume, error) {
+	now := v1alpha1.NewSlice(s.GetReference().Kind)
+	switch err := e.cache.Get(ctx, client.ObjectKeyFromObject(s), now, client.UnsafeDisableDeepCopy); {
+	case apierrors.IsNotFound(err):
+		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
+	case err != nil:
+		return Volume{}, fmt.Errorf("read %s: %w", objects.Name(s), err)
+	case now.GetUID() != s.GetUID() || v1alpha1.Deleting(now):
+		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
+	}
+	attachments, err := objects.Attachments(ctx, e.cache, s.GetUID())
+	if err != nil {
+		return Volume{}, err
+	}
+	portals, err := at.On(ctx, s.GetTransport())
+	if err != nil {
+		return Volume{}, err
+	}
+	if len(portals) == 0 {
+		// An export that exists keeps its listeners: they serve whoever still reaches
+		// them, and the address may come back.
+		return Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
+	}
+	v := Volume{UID: s.GetUID(), DevicePath: devicePath, Portals: portals}
+	v.Hosts, v.Dedicated = Hosts(s, attachments)
+	if dataset := datasetOf(s); dataset != nil {
+		v.Share = shareOf(dataset, attachments)
+	} else if len(v.Hosts) > 0 {
+		v.Former = e.former(now, portals)
+	}
+	return v, nil
+}
+
+// former are the addresses that the export had and that the node does not have
+// any more. A port that is down for a moment must not cost the sessions on it, so
+// they stay as long as there are hosts.
+func (e *Exporter) former(s v1alpha1.Slice, wanted []v1alpha1.Portal) []v1alpha1.Portal {
+	var out []v1alpha1.Portal
+	last, _ := e.last(s.GetUID())
+	for _, old := range slices.Concat(s.GetPortals(), last.Portals, last.Former) {
+		if !slices.Contains(wanted, old) && !slices.Contains(out, old) {
+			out = append(out, old)
+		}
+	}
+	return out
+}
+
+// Revalidate announces the current size of the volume's device to its hosts.
+func (e *Exporter) Revalidate(ctx context.Context, s v1alpha1.Slice) error {
+	backend, unlock, err := e.take(ctx, s)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	return backend.Revalidate(ctx, s.GetUID())
+}
+
+// Remove takes the export of the volume away.
+func (e *Exporter) Remove(ctx context.Context, s v1alpha1.Slice) error {
+	backend, unlock, err := e.take(ctx, s)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	_, known := e.last(s.GetUID())
+	e.set(s.GetUID(), nil)
+	if err = backend.Remove(ctx, s.GetUID()); err == nil && !known {
+		e.endStandby(ctx, backend, s.GetUID())
+	}
+	return err
+}
+
+// Revoke fences the host from the volume. The backend is that of the volume's
+// object; it is empty when there is no such object any more, and then each
+// backend is asked.
+func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.TargetBackend, host Host) ([]Evidence, error) {
+	backends := e.backends
+	if name != "" {
+		backend, err := e.backends.Get(name)
+		if err != nil {
+			return nil, err
+		}
+		backends = NewBackends(backend)
+	}
+	unlock, err := e.locks.Lock(ctx, string(volume))
+	if err != nil {
+		return nil, err
+	}
+	defer unlock()
+	var out []Evidence
+	for _, backend := range backends {
+		evidence, err := backend.Revoke(ctx, volume, host)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, evidence)
+	}
+	return out, nil
+}
+
+func (e *Exporter) set(volume types.UID, v *Volume) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if v == nil {
+		delete(e.good, volume)
+		return
+	}
+	e.good[volume] = *v
+}
+
+func (e *Exporter) last(volume types.UID) (Volume, bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	v, ok := e.good[volume]
+	return v, ok
+}

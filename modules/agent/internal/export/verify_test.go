@@ -1,0 +1,92 @@
+package export_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/agent/internal/agenttest"
+	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/objects/objectstest"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/nvmeof"
+)
+
+const volumeSize = 16 << 20
+
+// counted counts what is asked of the host.
+type counted struct {
+	*agenttest.Node
+	calls map[string]int
+}
+
+func count(n *agenttest.Node) *counted { return &counted{Node: n, calls: map[string]int{}} }
+
+func (c *counted) Scan(ctx context.Context) inventory.Scan {
+	c.calls["scan"]++
+	return c.Node.Scan(ctx)
+}
+
+func (c *counted) Partitions(device string) ([]inventory.Partition, error) {
+	c.calls["partitions"]++
+	return c.Node.Partitions(device)
+}
+
+func (c *counted) Portals(ctx context.Context) inventory.PortalScan {
+	c.calls["portals"]++
+	return c.Node.Portals(ctx)
+}
+
+// countedTarget counts bulk reads.
+type countedTarget struct {
+	export.KernelTarget
+	calls map[string]int
+}
+
+func (c *countedTarget) List(ctx context.Context) ([]nvmeof.State, error) {
+	c.calls["list"]++
+	return c.KernelTarget.List(ctx)
+}
+
+func TestVerificationIsOneReadOfEachSourceForAnyNumberOfVolumes(t *testing.T) {
+	node := agenttest.NewNode("storage-0", "S1", 1<<30)
+	host := count(node)
+	var partitions []v1alpha1.NVMePartition
+	var objects []client.Object
+	for i := range 12 {
+		p := node.Partition(fmt.Sprintf("pvc-%d", i), volumeSize)
+		partitions, objects = append(partitions, *p), append(objects, p)
+	}
+	process := node.Boot(t, nil)
+	target := &countedTarget{process.Target, host.calls}
+	driver := gpt.NewDriver(nil, host, process.Manager)
+	exporter := export.NewExporter(objectstest.NewAPI(t, objects...), export.NewBackends(export.NewKernel(target)), export.NewHostPortals(host, 4420, 4421), host)
+	for i := range partitions {
+		device, err := driver.Create(t.Context(), &partitions[i], nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := exporter.Ensure(t.Context(), &partitions[i], device.Path); err != nil {
+			t.Fatal(err)
+		}
+	}
+	clear(host.calls)
+	var all []v1alpha1.Slice
+	for i := range partitions {
+		all = append(all, &partitions[i])
+	}
+	v, err := export.NewVerifier(exporter, storage.Registry{backend.GPT: driver}).Verify(t.Context(), all)
+	if err != nil || len(v.Broken) != 0 || len(v.Orphans) != 0 {
+		t.Errorf("verification = %+v, %v", v, err)
+	}
+	if diff := cmp.Diff(map[string]int{"list": 1, "scan": 1, "partitions": 1, "portals": 1}, host.calls); diff != "" {
+		t.Errorf("reads (-want +got):\n%s", diff)
+	}
+}

@@ -1,0 +1,68 @@
+// Package drive holds what the drivers for claimed drives share.
+//
+// A volume on a drive is identified by a UUID or a name that derives from the UID of its object,
+// never by an index, so that no other volume can be mistaken for it.
+package drive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+)
+
+// ErrMissing: no working drive has the serial number.
+var ErrMissing = storage.Mark(storage.ErrMissing, errors.New("drive is not available"))
+
+// Driver is a storage.Driver for NVMePartitions.
+type Driver interface {
+	storage.Driver
+	// Drive returns the drive with this serial number, or ErrMissing.
+	Drive(ctx context.Context, serial string) (inventory.Drive, error)
+	// Release gives up the drive after its last volume was deleted. False means that the driver
+	// must keep it.
+	Release(ctx context.Context, serial string) (bool, error)
+	// Invalidate makes Find read the drive again instead of trusting its cache.
+	Invalidate(serial string)
+	// Manages reports whether this is the driver that can list the drive now.
+	Manages(d inventory.Drive) bool
+	// List returns what the drive holds, without waiting for a change in progress. blank says that
+	// the drive is known to be blank.
+	List(ctx context.Context, d inventory.Drive, blank bool) (Contents, error)
+	// Changes counts this process's changes of the drive. While it stays the same, so does List.
+	Changes(serial string) uint64
+}
+
+// Drivers are all drivers for drives on this node.
+type Drivers []Driver
+
+// DriversIn returns those of the registry.
+func DriversIn(r storage.Registry) Drivers {
+	var all Drivers
+	for _, d := range r {
+		if d, ok := d.(Driver); ok {
+			all = append(all, d)
+		}
+	}
+	return all
+}
+
+// List is Driver.List of the driver that manages the drive.
+func (all Drivers) List(ctx context.Context, d inventory.Drive, blank bool) (Contents, error) {
+	i := slices.IndexFunc(all, func(driver Driver) bool { return driver.Manages(d) })
+	if i < 0 {
+		return Contents{}, fmt.Errorf("the layout of drive %q is %w", d.Serial, storage.ErrUnsupported)
+	}
+	return all[i].List(ctx, d, blank)
+}
+
+// Changes sums Driver.Changes.
+func (all Drivers) Changes(serial string) (sum uint64) {
+	for _, d := range all {
+		sum += d.Changes(serial)
+	}
+	return sum
+}

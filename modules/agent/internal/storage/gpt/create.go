@@ -1,0 +1,137 @@
+package gpt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+)
+
+// Create implements Partitioner.
+func (m *Manager) Create(ctx context.Context, d inventory.Drive, s drive.Spec) (drive.Volume, error) {
+	if err := checkDrive(d); err != nil {
+		return drive.Volume{}, err
+	}
+	if err := checkSpec(s); err != nil {
+		return drive.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	var v drive.Volume
+	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
+		v, err = w.allocate(ctx, allocation{
+			choose: func(l layout) (span, error) { return chooseNew(d, l, s) },
+			commit: func(l layout, region span) (entry, error) { return m.add(ctx, d, l, s, region) },
+		})
+		return err
+	})
+	if err != nil {
+		return drive.Volume{}, err
+	}
+	return v, nil
+}
+
+// chooseNew returns the region of a new partition: the one that is being zeroed for it, or
+// else the first gap that holds it.
+func chooseNew(d inventory.Drive, l layout, s drive.Spec) (span, error) {
+	if e, exists := l.byUUID(s.UUID); exists {
+		if !e.ours() || e.Size != s.SizeBytes {
+			return span{}, fmt.Errorf("drive %q: partition %s: %w: it has %d bytes and type %s, wanted %d bytes and type %s",
+				d.Serial, s.UUID, storage.ErrConflict, e.Size, e.Type, s.SizeBytes, TypeGUID)
+		}
+		return span{}, nil
+	}
+	start, _, err := place(d, l.table, l.taken, s.SizeBytes)
+	if begun := l.reserved[s.UUID]; begun.size() == s.SizeBytes && spans(gaps(l.table, l.taken)).within(begun).size() == begun.size() {
+		start = begun.start
+	}
+	return span{start, start + s.SizeBytes}, err
+}
+
+// add makes the entry of a new partition, if there is none yet, and reads it back.
+func (m *Manager) add(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, region span) (entry, error) {
+	t, start := l.table, region.start
+	if e, exists := t.byUUID(s.UUID); exists {
+		return e, nil
+	}
+	_, number, err := place(d, t, l.taken, s.SizeBytes)
+	if err != nil {
+		return entry{}, err
+	}
+	want := entry{Number: number, UUID: s.UUID, Type: TypeGUID, Name: s.Name, Start: start, Size: s.SizeBytes}
+	// The number comes first: without it sfdisk takes the lowest that the table has
+	// free, which the kernel may still use for a deleted partition.
+	script := fmt.Sprintf("%d : start=%d, size=%d, type=%s, uuid=%s, name=%q\n",
+		number, start/d.BlockBytes, s.SizeBytes/d.BlockBytes, TypeGUID, s.UUID, s.Name)
+	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--wipe", "never", "--wipe-partitions", "never",
+		"--quiet", "--append", "--", d.Path).WithStdin(script)
+	if _, err := m.run.Run(ctx, cmd); err != nil {
+		return entry{}, fmt.Errorf("drive %q: add partition %s: %w", d.Serial, s.UUID, err)
+	}
+	after, err := m.read(ctx, d)
+	if err != nil {
+		return entry{}, err
+	}
+	got, ok := after.byUUID(s.UUID)
+	if !ok || got != want || !slices.Equal(after.without(s.UUID), t.entries) {
+		return entry{}, fmt.Errorf("drive %q: %w: after partition %+v was added the table has %+v", d.Serial, storage.ErrDamaged, want, after.entries)
+	}
+	return got, nil
+}
+
+// How long Create and Delete wait for the kernel and for other programs' short
+// has a partition open (udev probes what was just closed).
+const (
+	settleStep  = 50 * time.Millisecond
+	settleSteps = 100
+)
+
+// activate makes the kernel know the partition with the size that the table has, if
+// it does not yet, and waits for its node. A kill between the table's change and
+// here is made good by the next Create or Grow.
+func (m *Manager) activate(ctx context.Context, d inventory.Drive, e entry) (drive.Volume, error) {
+	var tried error
+	for range settleSteps {
+		parts, err := m.kernel.Partitions(d.Name)
+		if err != nil {
+			return drive.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+		}
+		if p, ok := find(parts, e); ok {
+			v := e.volume()
+			v.DevicePath, v.Dev = p.Path, p.Dev
+			// The node must be this partition's: a name may be an older one's.
+			n, err := m.blocks.Number(p.Path)
+			if err == nil && n == p.Dev {
+				return v, nil
+			}
+			tried = fmt.Errorf("node %s is %s, not %s: %w", p.Path, n, p.Dev, orMismatch(err))
+		} else {
+			how := "-a"
+			if i := slices.IndexFunc(parts, func(p inventory.Partition) bool { return p.Number == e.Number }); i >= 0 {
+				if parts[i].StartBytes != e.Start || parts[i].SizeBytes > e.Size {
+					return drive.Volume{}, fmt.Errorf("drive %q: partition %s: %w: the kernel has number %d at %d with %d bytes, the table at %d with %d bytes",
+						d.Serial, e.UUID, storage.ErrDamaged, e.Number, parts[i].StartBytes, parts[i].SizeBytes, e.Start, e.Size)
+				}
+				how = "-u" // it has grown; one that is open is resized in place
+			}
+			// It answers 1 when somebody else was faster: what the kernel shows decides.
+			_, tried = m.run.Run(ctx, command.New("partx", how, "--nr", strconv.Itoa(e.Number), "--", d.Path))
+			if _, exited := command.ExitCode(tried); tried != nil && !exited {
+				return drive.Volume{}, fmt.Errorf("drive %q: partition %s: %w", d.Serial, e.UUID, tried)
+			}
+			if parts, err = m.kernel.Partitions(d.Name); err == nil {
+				if _, ok := find(parts, e); ok {
+					continue
+				}
+			}
+		}
+		if err := m.wait(ctx, settleStep); err != nil {
+			return drive.Volume{}, fmt.Errorf("drive %q: wait for the node of partition %s: %w", d.Serial, e.UUID, err)
+		}
+	}
+	return drive.Volume{}, fmt.Errorf("drive %q: the kernel does not show partition %s (number %d): %w", d.Serial, e.UUID, e.Number, orMismatch(tried))
+}

@@ -1,0 +1,115 @@
+package gpt
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+)
+
+// Grow implements Partitioner.
+func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kept func(context.Context) ([]drive.Spec, error)) (drive.Volume, error) {
+	if err := checkDrive(d); err != nil {
+		return drive.Volume{}, err
+	}
+	if err := checkSpec(s); err != nil {
+		return drive.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	var v drive.Volume
+	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
+		// The table gets the new size first, and then the kernel, which takes it for an open
+		// partition too. A run that was killed in between is finished by the next call.
+		v, err = w.allocate(ctx, allocation{
+			choose: func(l layout) (span, error) { return chooseBehind(ctx, d, l, s, kept) },
+			commit: func(l layout, region span) (e entry, err error) {
+				if e, _ = l.byUUID(s.UUID); region.size() > 0 {
+					_, e, err = m.resize(ctx, d, l.table, e, s.SizeBytes)
+				}
+				return e, err
+			},
+		})
+		return err
+	})
+	if err != nil {
+		return drive.Volume{}, err
+	}
+	return v, nil
+}
+
+// chooseBehind returns the region by which the partition grows.
+func chooseBehind(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, kept func(context.Context) ([]drive.Spec, error)) (span, error) {
+	e, ok := l.byUUID(s.UUID)
+	if !ok || !e.ours() {
+		return span{}, fmt.Errorf("drive %q: %w: grow partition %s: the table has no volume of that UUID", d.Serial, storage.ErrInvalid, s.UUID)
+	}
+	if e.Size >= s.SizeBytes {
+		return span{}, nil
+	}
+	placed, err := kept(ctx)
+	if err != nil {
+		return span{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	// Those that are being zeroed have their region already.
+	placed = slices.DeleteFunc(slices.Clone(placed), func(p drive.Spec) bool { return l.reserved[p.UUID] != span{} })
+	return span{e.end(), e.Start + s.SizeBytes}, spaceBehind(d, l.table, l.taken, e, s.SizeBytes, placed)
+}
+
+// spaceBehind reports whether the partition can have that size, and what stays free
+// is still enough for the pending volumes.
+func spaceBehind(d inventory.Drive, t table, parts []inventory.Partition, e entry, size int64, reserved []drive.Spec) error {
+	free := gaps(t, parts)
+	i := slices.IndexFunc(free, func(g span) bool { return g.start == e.end() })
+	behind := int64(0)
+	if i >= 0 {
+		behind = free[i].size()
+		free[i].start += min(behind, size-e.Size)
+	}
+	full := func(why string) error {
+		return fmt.Errorf("drive %q: %w to grow partition %s from %d to %d bytes: %d bytes are free behind it%s",
+			d.Serial, storage.ErrNoSpace, e.UUID, e.Size, size, behind, why)
+	}
+	if size-e.Size > behind {
+		return full("")
+	}
+	var wanted []int64
+	var sum int64
+	for _, s := range reserved {
+		if _, made := t.byUUID(s.UUID); !made {
+			wanted = append(wanted, s.SizeBytes)
+			sum += s.SizeBytes
+		}
+	}
+	if !holdsAll(free, wanted) {
+		return full(fmt.Sprintf(", and %d partitions of together %d bytes that were placed on the drive come first", len(wanted), sum))
+	}
+	return nil
+}
+
+// resize writes another size of the entry to the table and reads it back. It
+// answers the table as it is then. Who shrinks an entry has made sure that the
+// kernel does not know it and that what it loses reads zero.
+func (m *Manager) resize(ctx context.Context, d inventory.Drive, t table, e entry, size int64) (table, entry, error) {
+	// Only the size is given: sfdisk keeps the rest of the entry.
+	script := fmt.Sprintf("size=%d\n", size/d.BlockBytes)
+	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--wipe", "never", "--wipe-partitions", "never",
+		"--quiet", "-N", strconv.Itoa(e.Number), "--", d.Path).WithStdin(script)
+	if _, err := m.run.Run(ctx, cmd); err != nil {
+		return table{}, entry{}, fmt.Errorf("drive %q: set size of partition %s: %w", d.Serial, e.UUID, err)
+	}
+	after, err := m.read(ctx, d)
+	if err != nil {
+		return table{}, entry{}, err
+	}
+	want := e
+	want.Size = size
+	got, ok := after.byUUID(e.UUID)
+	if !ok || got != want || !slices.Equal(after.without(e.UUID), t.without(e.UUID)) {
+		return table{}, entry{}, fmt.Errorf("drive %q: %w: after partition %+v was resized to %d bytes the table has %+v", d.Serial, storage.ErrDamaged, e, size, after.entries)
+	}
+	return after, got, nil
+}

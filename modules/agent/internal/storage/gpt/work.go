@@ -1,0 +1,122 @@
+package gpt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/api/capacity"
+)
+
+// work is one call that changes a volume. It holds the volume's lock throughout, and the
+// drive's lock only while it reads or changes table and map: zeroing holds up nobody.
+type work struct {
+	*Manager
+	drive inventory.Drive
+	uuid  string
+	// open is nil until something is written past sfdisk.
+	open blockdev.Writer
+}
+
+// onVolume runs do as the only change of the volume. A call that hangs in the kernel keeps
+// the volume's lock, and with it the region that it is zeroing.
+func (m *Manager) onVolume(ctx context.Context, d inventory.Drive, uuid string, do func(context.Context, *work) error) error {
+	return m.volumes.Do(ctx, d.Serial+"/"+uuid, func(ctx context.Context) error {
+		w := &work{Manager: m, drive: d, uuid: uuid}
+		err := do(ctx, w)
+		if errors.Is(err, storage.ErrZeroing) {
+			m.reserved.pause(d.Serial, uuid)
+		} else {
+			m.reserved.drop(d.Serial, uuid)
+		}
+		return errors.Join(err, w.close())
+	})
+}
+
+// locked runs do as the only change of the drive, and counts it whatever came of it.
+func (w *work) locked(ctx context.Context, do func() error) error {
+	unlock, err := w.locks.Lock(ctx, w.drive.Serial)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	defer w.count(w.drive.Serial)
+	return do()
+}
+
+func (w *work) writer() (blockdev.Writer, error) {
+	if w.open == nil {
+		open, err := w.blocks.Writer(w.drive.Path)
+		if err != nil {
+			return nil, fmt.Errorf("drive %q: %w", w.drive.Serial, err)
+		}
+		w.open = open
+	}
+	return w.open, nil
+}
+
+func (w *work) write(offset int64, block []byte) error {
+	open, err := w.writer()
+	if err != nil {
+		return err
+	}
+	return open.Write(offset, block)
+}
+
+func (w *work) close() error {
+	open := w.open
+	if w.open = nil; open == nil {
+		return nil
+	}
+	return open.Close()
+}
+
+// zero zeroes the regions from their end, a step at a time, until all is done or the call's
+// time is up, and returns what it has zeroed: at least one step.
+func (w *work) zero(ctx context.Context, dirty spans) (spans, error) {
+	open, err := w.writer()
+	if err != nil {
+		return nil, err
+	}
+	var done spans
+	for began := time.Now(); len(dirty) > 0 && (done == nil || time.Since(began) < w.patience); {
+		last := dirty[len(dirty)-1]
+		next := span{max(last.start, last.end-w.step), last.end}
+		if err := open.Zero(ctx, next.start, next.size()); err != nil {
+			return nil, fmt.Errorf("drive %q: zero the region of partition %s: %w", w.drive.Serial, w.uuid, err)
+		}
+		done, dirty = done.plus(next), dirty.minus(next)
+	}
+	for _, s := range done {
+		switch blank, err := w.seemsBlank(ctx, w.drive, s); {
+		case err != nil:
+			return nil, err
+		case !blank:
+			return nil, fmt.Errorf("drive %q: %w: %d bytes at %d were zeroed and do not read zero", w.drive.Serial, storage.ErrDamaged, s.size(), s.start)
+		}
+	}
+	return done, nil
+}
+
+// seemsBlank samples head, middle and tail of a region. That never proves it clean; it
+// catches a drive that ignores commands, and most writes behind the agent's back.
+func (m *Manager) seemsBlank(ctx context.Context, d inventory.Drive, region span) (bool, error) {
+	n := min(capacity.Unit, region.size())
+	var samples spans
+	for _, at := range []int64{region.start, region.start + alignDown((region.size()-n)/2), region.end - n} {
+		samples = samples.plus(span{at, at + n})
+	}
+	for _, s := range samples {
+		switch zero, err := m.blocks.IsZero(ctx, d.Path, s.start, s.size()); {
+		case err != nil:
+			return false, fmt.Errorf("drive %q: %w", d.Serial, err)
+		case !zero:
+			return false, nil
+		}
+	}
+	return true, nil
+}

@@ -1,0 +1,105 @@
+package zfs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+func snapshotSpecOf(s *v1alpha1.Snapshot) SnapshotSpec {
+	return SnapshotSpec{ID: identity.SnapshotID(string(s.UID)), UID: string(s.UID), GUID: s.Status.BackendGUID}
+}
+
+// CreateSnapshot implements storage.Snapshotter.
+func (d *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) (storage.Snapshot, error) {
+	t, err := d.locate(ctx, source, true)
+	if err != nil {
+		return storage.Snapshot{}, err
+	}
+	got, err := d.ZFS.Snapshot(ctx, t.pool, t.spec, t.Status.DatasetGUID, snapshotSpecOf(s))
+	if errors.Is(err, ErrNotFound) {
+		err = storage.Mark(objects.ErrSourceGone, err)
+	}
+	return storage.Snapshot{ID: got.GUID, Name: got.Name, SizeBytes: got.SizeBytes, CreatedAt: got.CreatedAt, Pool: t.Spec.PoolGUID}, err
+}
+
+// DeleteSnapshot implements storage.Snapshotter. It reads only the pool from source. ZFS keeps a
+// snapshot that has clones until the last of them is destroyed.
+func (d *Driver) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) error {
+	t, err := d.locate(ctx, source, true)
+	if err != nil {
+		return err
+	}
+	err = d.ZFS.DestroySnapshot(ctx, t.pool, snapshotSpecOf(s))
+	if errors.Is(err, ErrForeign) || errors.Is(err, ErrHeld) {
+		return fmt.Errorf("%w: %w", storage.ErrBlocked, err)
+	}
+	return err
+}
+
+// clone creates the volume from a snapshot or from another volume.
+func (d *Driver) clone(ctx context.Context, t target, from *objects.Source) (v Volume, err error) {
+	switch s := from.Snapshot; {
+	case s == nil:
+		v, err = d.cloneVolume(ctx, t, from.Volume.(*v1alpha1.Volume))
+	case s.Status.PoolGUID != t.Spec.PoolGUID:
+		err = fmt.Errorf("%w: Snapshot %s is on pool %s", objects.ErrSourceGone, s.Name, s.Status.PoolGUID)
+	default:
+		v, err = d.ZFS.Clone(ctx, t.pool, snapshotSpecOf(s), t.spec)
+	}
+	if errors.Is(err, ErrNotFound) {
+		err = fmt.Errorf("%w: %w", objects.ErrSourceGone, err)
+	}
+	return v, err
+}
+
+func (d *Driver) cloneVolume(ctx context.Context, t target, source *v1alpha1.Volume) (Volume, error) {
+	if source.Spec.PoolGUID != t.Spec.PoolGUID {
+		return Volume{}, fmt.Errorf("%w: Volume %s is on pool %s", objects.ErrSourceGone, source.Name, source.Spec.PoolGUID)
+	}
+	if source.IsImported() {
+		return Volume{}, fmt.Errorf("%w: Volume %s is imported, and has no clones", ErrRefused, source.Name)
+	}
+	if _, err := d.ZFS.Snapshot(ctx, t.pool, d.specOf(source), source.Status.DatasetGUID, t.temporarySnapshot()); err != nil {
+		return Volume{}, err
+	}
+	v, err := d.ZFS.Clone(ctx, t.pool, t.temporarySnapshot(), t.spec)
+	if err != nil {
+		return Volume{}, err
+	}
+	return v, d.ZFS.DestroySnapshot(ctx, t.pool, t.temporarySnapshot())
+}
+
+// temporarySnapshot is the snapshot through which another volume is cloned. ZFS destroys it with
+// the clone.
+func (t target) temporarySnapshot() SnapshotSpec {
+	return SnapshotSpec{ID: identity.CopyID(t.spec.UID), UID: t.spec.UID}
+}
+
+// describe names the snapshots that keep a dataset from being destroyed, by their objects if they
+// have any.
+func (d *Driver) describe(ctx context.Context, dependants *DependantsError) error {
+	var all v1alpha1.SnapshotList
+	if err := d.Client.List(ctx, &all); err != nil {
+		return fmt.Errorf("list snapshots of this node: %w", err)
+	}
+	var names []string
+	for _, s := range dependants.Snapshots {
+		switch at := slices.IndexFunc(all.Items, func(o v1alpha1.Snapshot) bool { return string(o.UID) == s.UID }); {
+		case at >= 0:
+			names = append(names, all.Items[at].Name)
+		case len(s.Clones) > 0:
+			names = append(names, fmt.Sprintf("%s (which no Snapshot names, with clones %s)", s.Name, strings.Join(s.Clones, ", ")))
+		default:
+			names = append(names, s.Name+" (which no Snapshot names)")
+		}
+	}
+	return storage.Mark(storage.ErrDependants, fmt.Errorf("waits for snapshots: %s", strings.Join(names, ", ")))
+}

@@ -1,0 +1,263 @@
+package zfs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"strconv"
+	"strings"
+)
+
+// The datasets that hold the volumes of DISTORT, below the pool.
+const (
+	root        = "/distort"
+	blocks      = root + "/block"
+	filesystems = root + "/fs"
+)
+
+// Spec is a zvol or filesystem that should exist.
+type Spec struct {
+	// ID names it (identity.ExternalID).
+	ID string
+	// UID of the object that it belongs to.
+	UID string
+	// SizeBytes is a multiple of capacity.Unit.
+	SizeBytes int64
+	// BlockSize is its volblocksize in bytes; 0 means ZFS's default.
+	BlockSize int32
+	// RecordSize is a filesystem's recordsize in bytes; 0 means that of the pool.
+	RecordSize int32
+	// Compression is the property of that name; "" means that of the pool.
+	Compression string
+	// Filesystem asks for one, and not for a zvol.
+	Filesystem bool
+	// Adopted is the name below the pool of a dataset that somebody else made; it does
+	// not say whose it is.
+	Adopted string
+	// Key reads the key that it is encrypted with; nil when it has none of its own.
+	Key Key
+}
+
+// On is its full name on the pool.
+func (s Spec) On(p Pool) string {
+	switch {
+	case s.Adopted != "":
+		return p.Name + "/" + s.Adopted
+	case s.Filesystem:
+		return p.Name + filesystems + "/" + s.ID
+	}
+	return p.Name + blocks + "/" + s.ID
+}
+
+// String names it in errors.
+func (s Spec) String() string { return Noun(s.Filesystem) + " " + cmp.Or(s.Adopted, s.ID) }
+
+// Noun is what people call a volume that is a filesystem, or is none.
+func Noun(filesystem bool) string {
+	if filesystem {
+		return "dataset"
+	}
+	return "zvol"
+}
+
+// Volume is a zvol or filesystem that exists.
+type Volume struct {
+	// Dataset is its full name.
+	Dataset string
+	// GUID is what ZFS knows it by, for its whole life.
+	GUID string
+	// UID of the object that it says it belongs to; "" when it does not say so.
+	UID string
+	// Filesystem is false for a zvol.
+	Filesystem bool
+	// SizeBytes of a filesystem is what it may hold and has reserved.
+	SizeBytes int64
+	BlockSize int64
+	// Sparse tells that a zvol has reserved less than its size.
+	Sparse bool
+	// EncryptionRoot is the dataset whose key opens it, "" when it is not encrypted;
+	// Locked tells that this key is not loaded.
+	EncryptionRoot string
+	Locked         bool
+	// Compression is the property of that name, as ZFS prints it.
+	Compression string
+}
+
+// holds reports whether a dataset lies where DISTORT makes volumes.
+func (p Pool) holds(name string) bool {
+	return path.Dir(name) == p.Name+blocks || path.Dir(name) == p.Name+filesystems
+}
+
+// properties are what is read of a dataset, in this order.
+const properties = "type,guid,available,volsize,volblocksize,referenced,refquota,refreservation,compression,encryptionroot,keystatus," + UIDProperty
+
+// dataset is one dataset with its properties as ZFS prints them.
+type dataset struct {
+	name   string
+	values map[string]string
+}
+
+// get reads datasets by `zfs get`.
+func (m *Manager) get(ctx context.Context, args ...string) ([]dataset, error) {
+	lines, err := m.run(ctx, "zfs", append([]string{"get", "-Hp", "-o", "name,property,value,source"}, args...)...)
+	if err != nil {
+		return nil, err
+	}
+	var out []dataset
+	for _, line := range lines {
+		f, err := fields(line, 4)
+		if err != nil {
+			return nil, err
+		}
+		if len(out) == 0 || out[len(out)-1].name != f[0] {
+			out = append(out, dataset{name: f[0], values: map[string]string{}})
+		}
+		if f[1] == UIDProperty && f[3] != "local" {
+			// A parent's property says nothing about the zvol itself.
+			f[2] = ""
+		}
+		out[len(out)-1].values[f[1]] = f[2]
+	}
+	return out, nil
+}
+
+// volume is the dataset as a volume.
+func (d dataset) volume() (Volume, error) {
+	v := Volume{
+		Dataset: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Compression: d.values["compression"],
+		Filesystem: d.values["type"] == "filesystem", Locked: d.values["keystatus"] == "unavailable",
+		EncryptionRoot: strings.TrimPrefix(d.values["encryptionroot"], "-"),
+	}
+	if v.Filesystem {
+		quota, reserved, err := d.numbers("refquota", "refreservation")
+		v.SizeBytes = min(quota, reserved)
+		return v, err
+	}
+	size, reserved, err := d.numbers("volsize", "refreservation")
+	if err != nil {
+		return v, err
+	}
+	v.SizeBytes, v.Sparse = size, reserved < size
+	v.BlockSize, err = d.number("volblocksize")
+	return v, err
+}
+
+// capacity is what a filesystem can hold in bytes, whether that is reserved or not.
+func (d dataset) capacity() (int64, error) {
+	if quota, err := d.number("refquota"); err != nil || quota > 0 {
+		return quota, err
+	}
+	used, left, err := d.numbers("referenced", "available")
+	return used + left, err
+}
+
+func (d dataset) numbers(first, second string) (a, b int64, err error) {
+	if a, err = d.number(first); err != nil {
+		return 0, 0, err
+	}
+	b, err = d.number(second)
+	return a, b, err
+}
+
+func (d dataset) number(property string) (int64, error) {
+	n, err := strconv.ParseInt(d.values[property], 10, 64)
+	if err != nil {
+		return 0, fmt.Errorf("property %s of %s is %q, which is not a number", property, d.name, d.values[property])
+	}
+	return n, nil
+}
+
+// one reads the dataset of that name: ErrNotFound.
+func (m *Manager) one(ctx context.Context, p Pool, name string) (dataset, error) {
+	found, err := m.get(ctx, properties, "--", name)
+	if errors.Is(err, ErrNotFound) {
+		// So ZFS also says when the whole pool is gone.
+		if gone := m.present(ctx, p); gone != nil {
+			err = gone
+		}
+	}
+	if err != nil {
+		return dataset{}, err
+	}
+	if len(found) != 1 || found[0].name != name {
+		return dataset{}, fmt.Errorf("ZFS answered %+v when it was asked for %s", found, name)
+	}
+	return found[0], nil
+}
+
+// find reads one volume. ErrNotFound: there is none. ErrForeign: there is a dataset
+// of that name which is of another type, or belongs to another object.
+func (m *Manager) find(ctx context.Context, p Pool, s Spec) (Volume, error) {
+	d, err := m.one(ctx, p, s.On(p))
+	if err != nil {
+		return Volume{}, err
+	}
+	v, err := d.volume()
+	switch {
+	case err != nil:
+	case v.Filesystem != s.Filesystem:
+		err = fmt.Errorf("%w: %s is a %s", ErrForeign, d.name, d.values["type"])
+	case s.Adopted == "" && v.UID != s.UID:
+		err = fmt.Errorf("%w: property %s of %s is %q, not %q", ErrForeign, UIDProperty, d.name, v.UID, s.UID)
+	case s.Adopted != "" && v.Filesystem:
+		v.SizeBytes, err = d.capacity()
+	}
+	return v, err
+}
+
+// Find returns the volume of the spec: ErrNotFound, ErrForeign.
+func (m *Manager) Find(ctx context.Context, p Pool, s Spec) (Volume, error) {
+	return onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.find(ctx, p, s) })
+}
+
+// Sample is one read of a pool.
+type Sample struct {
+	// FreeBytes is what new volumes can take, quotas considered.
+	FreeBytes int64
+	// Volumes are those that DISTORT made.
+	Volumes []Volume
+	// Others are the datasets below DISTORT's that are not.
+	Others []string
+}
+
+// Sample reads all of DISTORT's datasets at once, and how much space is left.
+func (m *Manager) Sample(ctx context.Context, p Pool) (Sample, error) {
+	s, err := onPool(ctx, m, p, func(ctx context.Context) (Sample, error) { return m.sample(ctx, p) })
+	if err != nil {
+		return Sample{}, fmt.Errorf("sample pool %s: %w", p, err)
+	}
+	return s, nil
+}
+
+func (m *Manager) sample(ctx context.Context, p Pool) (Sample, error) {
+	all, err := m.get(ctx, "-r", "-t", "filesystem,volume", properties, "--", p.Name+root)
+	if errors.Is(err, ErrNotFound) {
+		// Nothing was ever made on this pool.
+		all, err = m.get(ctx, properties, "--", p.Name)
+	}
+	if err != nil {
+		return Sample{}, err
+	}
+	var s Sample
+	for _, d := range all {
+		switch name := d.name; {
+		case name == p.Name, name == p.Name+root, name == p.Name+blocks:
+			// The last of them is the closest to what new volumes are made in.
+			if s.FreeBytes, err = d.number("available"); err != nil {
+				return Sample{}, err
+			}
+		case name == p.Name+filesystems:
+		case d.values[UIDProperty] != "" && p.holds(name):
+			v, err := d.volume()
+			if err != nil {
+				return Sample{}, err
+			}
+			s.Volumes = append(s.Volumes, v)
+		default:
+			s.Others = append(s.Others, name)
+		}
+	}
+	return s, nil
+}
