@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/app"
@@ -112,10 +113,10 @@ func TestKubeletFindsTheDriver(t *testing.T) {
 	if diff := cmp.Diff([]string{"1.0.0"}, info.GetSupportedVersions()); diff != "" {
 		t.Error(diff)
 	}
-	if _, err := client.NotifyRegistrationStatus(t.Context(), &registerapi.RegistrationStatus{Error: "no room for you"}); err != nil {
+	if _, err := client.NotifyRegistrationStatus(t.Context(), &registerapi.RegistrationStatus{Error: "no space for you"}); err != nil {
 		t.Error(err)
 	}
-	if !strings.Contains(logged.String(), "no room for you") {
+	if !strings.Contains(logged.String(), "no space for you") {
 		t.Error("a refusal is not logged")
 	}
 	for path, want := range map[string]os.FileMode{

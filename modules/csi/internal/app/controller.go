@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/classcheck"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
+	"github.com/distort-io/distort/modules/csi/internal/controller/classcheck"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 

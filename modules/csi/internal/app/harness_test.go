@@ -22,13 +22,13 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/app"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
-	"github.com/distort-io/distort/modules/csi/internal/loop/looptest"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/node/loop/looptest"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 var server *controlplanetest.Server

@@ -6,12 +6,12 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/distort-io/distort/modules/csi/internal/command"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // Host is the machine that the Node service works on.
@@ -31,7 +31,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 	return Host{
 		Initiator: initiator.New(initiator.Options{
 			MaxConnects: o.MaxConnects,
-			Warn:        func(err error) { log.Error(err, "a connection is not as it should be") },
+			Warn:        func(err error) { log.Error(err, "a connection is degraded") },
 		}),
 		Filesystems: filesystem.New(filesystem.Options{}),
 		Loops:       loop.Linux{Sys: "/sys", Dev: "/dev"},

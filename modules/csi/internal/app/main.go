@@ -19,8 +19,8 @@ import (
 	"k8s.io/klog/v2"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/distort-io/distort/modules/csi/internal/command"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 )
 
 // Main runs the program until ctx ends and returns its exit code.

@@ -10,7 +10,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/command"
 )
 
 // fabricModules are the kernel's NVMe-oF initiator.

@@ -13,9 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/csi/internal/features"
-	"github.com/distort-io/distort/modules/csi/internal/formatrecord"
-	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatrecord"
+	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 

@@ -17,14 +17,14 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/identity"
-	"github.com/distort-io/distort/modules/csi/internal/metrics"
-	"github.com/distort-io/distort/modules/csi/internal/protection"
-	"github.com/distort-io/distort/modules/csi/internal/redact"
-	"github.com/distort-io/distort/modules/csi/internal/registration"
+	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
+	"github.com/distort-io/distort/modules/csi/internal/node/registration"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
+	"github.com/distort-io/distort/modules/csi/internal/rpc/identity"
+	"github.com/distort-io/distort/modules/csi/internal/rpc/redact"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // flushTimeout bounds the export of the last spans.

@@ -10,8 +10,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/modules/csi/internal/metrics"
-	"github.com/distort-io/distort/modules/csi/internal/nodeshutdown"
+	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // shutdownTimeout bounds what is done at the end, within the 30 s after which

@@ -10,11 +10,12 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/app"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
 )
 
 // Connections are made impatient when the node goes down, and left as

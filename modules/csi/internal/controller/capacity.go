@@ -12,7 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// GetCapacity tells how much room there is for volumes of these parameters in a
+// GetCapacity reports how much free space there is for volumes of these parameters in a
 // network domain, so that pods are not sent where there is none.
 func (s *Server) GetCapacity(ctx context.Context, r *csi.GetCapacityRequest) (*csi.GetCapacityResponse, error) {
 	want, err := request.ParseCapacity(r, s.defaults)
@@ -24,13 +24,13 @@ func (s *Server) GetCapacity(ctx context.Context, r *csi.GetCapacityRequest) (*c
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	room, err := s.inventory.Room(ctx, want)
+	free, err := s.inventory.Capacity(ctx, want)
 	if err != nil {
 		return nil, toStatus(err)
 	}
 	return &csi.GetCapacityResponse{
-		AvailableCapacity: room.Total,
-		MaximumVolumeSize: wrapperspb.Int64(room.Largest),
+		AvailableCapacity: free.Total,
+		MaximumVolumeSize: wrapperspb.Int64(free.Largest),
 		MinimumVolumeSize: wrapperspb.Int64(capacity.Unit),
 	}, nil
 }

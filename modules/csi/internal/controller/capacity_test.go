@@ -8,9 +8,10 @@ import (
 	"google.golang.org/grpc/codes"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
 func capacityIn(domain string, change ...func(*csi.GetCapacityRequest)) *csi.GetCapacityRequest {
@@ -130,7 +131,7 @@ func TestGetCapacityAddsDrivesAndNamesTheLargestVolume(t *testing.T) {
 
 // TestGetCapacityKeepsWhatIsPlacedAndNotCarved: the agent may cut it out of the
 // largest extent.
-func TestGetCapacityKeepsWhatIsPlacedAndNotCarved(t *testing.T) {
+func TestGetCapacityKeepsWhatIsPlacedAndNotCreated(t *testing.T) {
 	const node = "room-uncarved"
 	storage := controlplanetest.NewStorage(node, node, controlplanetest.SerialOn(node), 1<<30)
 	storage.Device.Status.LargestFreeExtent = 512 * mib

@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
@@ -145,7 +145,7 @@ func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Sl
 // withdraw takes a request back that cannot be met, before the caller is told
 // so: it will not ask again, or ask for another place, and nobody would ever
 // delete what is placed later. A volume that
-// was ever carved is not touched.
+// was ever created is not touched.
 func (s *Server) withdraw(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], p v1alpha1.Slice, reason error) error {
 	if err := s.remove(ctx, p); err != nil {
 		return refusef(errBusy, "%v; the request could not be withdrawn yet: %v", reason, err)

@@ -13,11 +13,12 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
 func TestCreateIsOnePOSTAndDescribesTheVolume(t *testing.T) {
@@ -188,9 +189,9 @@ func TestCreateOutOfTimeLeavesAnObjectThatTheRetryFinds(t *testing.T) {
 }
 
 func TestNoCandidateIsResourceExhaustedAndLeavesNothing(t *testing.T) {
-	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "0/3 drives: 3 have no room"})
+	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "0/3 drives: 3 have no space"})
 	_, err := h.CreateVolume(h.within(enough), createRequest("pvc-1"))
-	wantError(t, err, codes.ResourceExhausted, "0/3 drives: 3 have no room")
+	wantError(t, err, codes.ResourceExhausted, "0/3 drives: 3 have no space")
 	if left := h.partitions(); len(left) != 0 {
 		t.Errorf("left behind: %v", left)
 	}
@@ -203,15 +204,15 @@ func TestNoCandidateIsResourceExhaustedAndLeavesNothing(t *testing.T) {
 // TestWithdrawalThatTakesTooLongIsNotFinal: after a final code the caller would
 // forget a volume that still exists.
 func TestWithdrawalThatTakesTooLongIsNotFinal(t *testing.T) {
-	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "no room", HoldDelete: true})
+	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "no space", HoldDelete: true})
 	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
-	wantError(t, err, codes.Aborted, "no room", "still being withdrawn")
+	wantError(t, err, codes.Aborted, "no space", "still being withdrawn")
 	h.stub.Become(controlplanetest.Behaviour{})
 	_, err = h.CreateVolume(h.within(enough), createRequest("pvc-1"))
 	h.must(err)
 }
 
-func TestAVolumeThatCannotBeCarvedIsWithdrawn(t *testing.T) {
+func TestAVolumeThatCannotBeCreatedIsWithdrawn(t *testing.T) {
 	for reason, code := range map[string]codes.Code{
 		v1alpha1.ReasonNoSpace:            codes.ResourceExhausted,
 		v1alpha1.ReasonDriveRefused:       codes.FailedPrecondition,
@@ -260,7 +261,7 @@ func TestInvalidRequestsAskNothingOfTheAPIServer(t *testing.T) {
 		code   codes.Code
 	}{
 		"unknown parameter": {func(r *csi.CreateVolumeRequest) { r.Parameters["transprot"] = "tcp" }, codes.InvalidArgument},
-		"no room between": {func(r *csi.CreateVolumeRequest) {
+		"no space between": {func(r *csi.CreateVolumeRequest) {
 			r.CapacityRange = &csi.CapacityRange{RequiredBytes: 5 << 20, LimitBytes: 6 << 20}
 		}, codes.OutOfRange},
 	} {

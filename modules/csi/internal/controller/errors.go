@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/status"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/distort-io/distort/modules/csi/internal/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -24,12 +24,12 @@ var (
 	errConflict = errors.New("already exists")
 	// errState: somebody must do something else first.
 	errState = errors.New("refused in this state")
-	// errNoCapacity: nothing was changed, since there is no room for it.
+	// errNoCapacity: nothing was changed, since there is no capacity for it.
 	errNoCapacity = errors.New("no capacity")
-	// errNoRoomToGrow is errNoCapacity for an expansion. external-resizer takes
+	// errNoCapacityToExpand is errNoCapacity for an expansion. external-resizer takes
 	// ResourceExhausted for "still going on" and never tries a corrected, smaller size;
 	// after OutOfRange it does.
-	errNoRoomToGrow = errors.New("no capacity")
+	errNoCapacityToExpand = errors.New("no capacity")
 	// errFailed: an administrator must act.
 	errFailed = errors.New("failed")
 	// errNotYet: what the call needs is not there now.
@@ -59,7 +59,7 @@ func codeOf(err error) codes.Code {
 		return codes.Canceled
 	case is(request.ErrInvalid):
 		return codes.InvalidArgument
-	case is(request.ErrOutOfRange), is(errNoRoomToGrow):
+	case is(request.ErrOutOfRange), is(errNoCapacityToExpand):
 		return codes.OutOfRange
 	case is(request.ErrNoVolume), is(request.ErrNoSnapshot), is(errNotFound):
 		return codes.NotFound

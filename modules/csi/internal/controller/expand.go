@@ -10,14 +10,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
-	"github.com/distort-io/distort/modules/csi/internal/inventory"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/inventory"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// ControllerExpandVolume asks for more space behind the volume's slice and waits
+// ControllerExpandVolume asks for a larger backing volume and waits
 // until distort-agent has read the new size back. A growth that the drive or pool has
-// no room for is withdrawn, so that it neither holds space nor happens later,
+// no capacity for is withdrawn, so that it neither holds space nor happens later,
 // unasked.
 func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerExpandVolumeRequest) (*csi.ControllerExpandVolumeResponse, error) {
 	want, err := request.ParseExpand(r, s.namespace)
@@ -75,7 +75,7 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 			// An earlier call asked for more, and nobody waits for it any more.
 			p, err = s.resize(ctx, p, allocated)
 		case p.GetSize() != want.Size:
-			if err = s.hasRoom(ctx, p, want.Size); err == nil {
+			if err = s.checkCapacity(ctx, p, want.Size); err == nil {
 				p, err = s.resize(ctx, p, want.Size)
 			}
 		case refusal != nil:
@@ -107,10 +107,10 @@ func expandable(p v1alpha1.Slice, limit int64) error {
 	return nil
 }
 
-// hasRoom refuses a growth for which the drive or pool has no space, before
-// anything is changed. Whether a drive's space lies behind the slice only
+// checkCapacity refuses a growth for which the drive or pool has no space, before
+// anything is changed. Whether a drive's space lies behind the partition only
 // distort-agent can tell.
-func (s *Server) hasRoom(ctx context.Context, p v1alpha1.Slice, size int64) error {
+func (s *Server) checkCapacity(ctx context.Context, p v1alpha1.Slice, size int64) error {
 	where, free, known, err := s.inventory.Free(ctx, p)
 	if err != nil || !known {
 		return err
@@ -123,7 +123,7 @@ func (s *Server) hasRoom(ctx context.Context, p v1alpha1.Slice, size int64) erro
 	if more -= now; err != nil || more <= free {
 		return err
 	}
-	return refusef(errNoRoomToGrow, "%d bytes more are wanted, %s of node %s has %d free", more, where, p.GetTargetNode(), free)
+	return refusef(errNoCapacityToExpand, "%d bytes more are wanted, %s of node %s has %d free", more, where, p.GetTargetNode(), free)
 }
 
 // resize writes the size that the volume shall have.

@@ -10,10 +10,11 @@ import (
 	"google.golang.org/grpc/codes"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
 const (
@@ -127,7 +128,7 @@ func TestExpandOfWhatIsNotThereOrNotLikeThat(t *testing.T) {
 
 // TestAGrowthThatTheDriveHasNoRoomForIsRefusedBeforeAnythingChanges goes by what
 // distort-manager says is free.
-func TestAGrowthThatTheDriveHasNoRoomForIsRefusedBeforeAnythingChanges(t *testing.T) {
+func TestAGrowthThatTheDriveHasNoSpaceForIsRefusedBeforeAnythingChanges(t *testing.T) {
 	const node = "storage-nearly-full"
 	server.Provide(t, controlplanetest.NewStorage(node, "rack-expand", controlplanetest.SerialOn(node), 32*mib))
 	h := newHarness(t, controlplanetest.Behaviour{StorageNode: node})

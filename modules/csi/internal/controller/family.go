@@ -7,7 +7,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 )
 
 // family is where the volumes of one kind are kept: NVMePartitions or Volumes. All

@@ -20,9 +20,9 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 

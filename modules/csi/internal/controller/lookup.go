@@ -14,8 +14,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/controller/inventory"
 	"github.com/distort-io/distort/modules/csi/internal/features"
-	"github.com/distort-io/distort/modules/csi/internal/index"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -29,8 +29,8 @@ const (
 // registerReads starts the informers behind the reads of this file.
 func registerReads(ctx context.Context, c cache.Cache) error {
 	if err := errors.Join(
-		index.Add(ctx, c, newAttachment(), indexVolumeUID, func(a *v1alpha1.NVMeVolumeAttachment) string { return string(a.Spec.VolumeRef.UID) }),
-		index.Add(ctx, c, newAttachment(), indexNodeID, func(a *v1alpha1.NVMeVolumeAttachment) string { return a.Spec.NodeID }),
+		inventory.AddIndex(ctx, c, newAttachment(), indexVolumeUID, func(a *v1alpha1.NVMeVolumeAttachment) string { return string(a.Spec.VolumeRef.UID) }),
+		inventory.AddIndex(ctx, c, newAttachment(), indexNodeID, func(a *v1alpha1.NVMeVolumeAttachment) string { return a.Spec.NodeID }),
 	); err != nil {
 		return err
 	}

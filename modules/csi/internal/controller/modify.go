@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -121,5 +121,5 @@ func modification(p v1alpha1.Slice) string {
 	if c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionModified); c != nil && c.ObservedGeneration == p.GetGeneration() {
 		return describe(c)
 	}
-	return fmt.Sprintf("its attributes are not read back yet (distort-agent on %s)", p.GetTargetNode())
+	return awaitingAgent("its attributes are not read back yet", p.GetTargetNode())
 }

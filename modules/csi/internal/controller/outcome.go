@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -61,23 +62,23 @@ func progress(p v1alpha1.Slice) string {
 		}
 	}
 	if p.GetTargetNode() == "" {
-		return "not placed yet (distort-manager)"
+		return "not placed yet " + errortext.AwaitsManager
 	}
 	if v1alpha1.Deleting(p) {
-		return fmt.Sprintf("not erased yet (distort-agent on %s)", p.GetTargetNode())
+		return awaitingAgent("not erased yet", p.GetTargetNode())
 	}
-	return fmt.Sprintf("not exported yet (distort-agent on %s)", p.GetTargetNode())
+	return awaitingAgent("not exported yet", p.GetTargetNode())
 }
 
 // growthRefusal is distort-agent's final answer to the size that the spec now
-// asks for, errNoRoomToGrow; nil as long as there is none.
+// asks for, errNoCapacityToExpand; nil as long as there is none.
 func growthRefusal(p v1alpha1.Slice) error {
 	c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionResized)
 	if p.GetSize() <= p.GetActualSize() || c == nil || c.Status != metav1.ConditionFalse ||
 		c.Reason != v1alpha1.ReasonGrowthNoSpace || c.ObservedGeneration != p.GetGeneration() {
 		return nil
 	}
-	return refusef(errNoRoomToGrow, "%s", c.Message)
+	return refusef(errNoCapacityToExpand, "%s", c.Message)
 }
 
 // growth says what a volume waits for that is to have more space.
@@ -85,7 +86,7 @@ func growth(p v1alpha1.Slice) string {
 	if c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionResized); c != nil && c.ObservedGeneration == p.GetGeneration() {
 		return describe(c)
 	}
-	return fmt.Sprintf("%d of %d bytes so far (distort-agent on %s)", p.GetActualSize(), p.GetSize(), p.GetTargetNode())
+	return awaitingAgent(fmt.Sprintf("%d of %d bytes so far", p.GetActualSize(), p.GetSize()), p.GetTargetNode())
 }
 
 // granted reports whether the target admits the host of this attachment.
@@ -106,9 +107,14 @@ func access(a *v1alpha1.NVMeVolumeAttachment) string {
 	if c := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady); c != nil {
 		return describe(c)
 	}
-	return fmt.Sprintf("no answer yet (distort-agent on %s)", a.Spec.TargetNode)
+	return awaitingAgent("no answer yet", a.Spec.TargetNode)
 }
 
 func describe(c *metav1.Condition) string {
 	return fmt.Sprintf("%s=%s, %s: %s", c.Type, c.Status, c.Reason, c.Message)
+}
+
+// awaitingAgent adds to a state which agent has to change it.
+func awaitingAgent(state, node string) string {
+	return state + " " + errortext.AwaitsAgent + node + ")"
 }

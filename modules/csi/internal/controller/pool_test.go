@@ -6,14 +6,15 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 // newPoolHarness is newHarness with a stub that plays Volumes. They are the
@@ -182,7 +183,7 @@ func TestAVolumeThatNoPoolTakesIsWithdrawn(t *testing.T) {
 	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonPoolUnavailable)
 }
 
-func TestAGrowthThatThePoolHasNoRoomForIsRefusedBeforeAnythingChanges(t *testing.T) {
+func TestAGrowthThatThePoolHasNoSpaceForIsRefusedBeforeAnythingChanges(t *testing.T) {
 	storage := controlplanetest.NewPool("grow-full", "default", controlplanetest.PoolGUID, 32*mib)
 	server.Provide(t, storage)
 	h := newPoolHarness(t, controlplanetest.Behaviour{StorageNode: storage.Owner.Name})
@@ -261,7 +262,7 @@ func TestGetCapacityCountsThePoolsThatPlacementWouldTake(t *testing.T) {
 		"node silent": {func(s *storage) {
 			untrue(&s.Node.Status.Conditions, v1alpha1.ConditionReady, v1alpha1.ReasonHeartbeatExpired)
 		}, 0},
-		"drives not looked at": {func(s *storage) {
+		"drives not checked": {func(s *storage) {
 			untrue(&s.Node.Status.Conditions, v1alpha1.ConditionNVMeInventoryReady, v1alpha1.ReasonScanDegraded)
 		}, whole},
 		"other pools than declared": {func(s *storage) {

@@ -11,14 +11,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
 	"github.com/distort-io/distort/modules/csi/internal/features"
-	"github.com/distort-io/distort/modules/csi/internal/protection"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 func TestAVolumeWhoseObjectWasDeletedIsUsedUntilDeleteVolume(t *testing.T) {

@@ -10,12 +10,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc/codes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 func TestPublishIsOnePOSTAndTellsTheNodeWhatToFind(t *testing.T) {
@@ -148,7 +149,7 @@ func TestPublishRefusesAUseThatTheVolumeWasNotMadeFor(t *testing.T) {
 	h.wantRequests()
 }
 
-// TestANodeTakesNoMoreVolumesThanItSaid: what goes makes room, and what is
+// TestANodeTakesNoMoreVolumesThanItSaid: what goes makes space, and what is
 // there may be asked for again.
 func TestANodeTakesNoMoreVolumesThanItSaid(t *testing.T) {
 	const node, most = "worker-small", 2

@@ -9,7 +9,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
 
-	"github.com/distort-io/distort/modules/csi/internal/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
 // TestWhatPartitionsCannotDoIsRefusedWithTheReason and never answered OK.

@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
-	"github.com/distort-io/distort/modules/csi/internal/inflight"
-	"github.com/distort-io/distort/modules/csi/internal/inventory"
-	"github.com/distort-io/distort/modules/csi/internal/protection"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/inventory"
+	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
 	"github.com/distort-io/distort/modules/csi/internal/request"
+	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
 
 // Options configure a Server. Every field is required but NewAttachmentID.
@@ -52,7 +52,7 @@ type Server struct {
 	attachments     *await.Kind[*v1alpha1.NVMeVolumeAttachment]
 	protection      *protection.Guard
 	newAttachmentID func() string
-	busy            inflight.Set
+	busy            rpc.InFlight
 }
 
 var _ csi.ControllerServer = (*Server)(nil)

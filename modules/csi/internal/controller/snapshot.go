@@ -15,7 +15,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
@@ -215,7 +215,7 @@ func snapshotProgress(o *v1alpha1.Snapshot) string {
 	if c := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReadyToUse); c != nil {
 		return describe(c)
 	}
-	return fmt.Sprintf("no answer yet (distort-agent on %s)", o.Spec.NodeName)
+	return awaitingAgent("no answer yet", o.Spec.NodeName)
 }
 
 // describeSnapshot is a snapshot as the driver describes it to its callers.

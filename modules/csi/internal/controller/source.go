@@ -6,6 +6,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -26,9 +27,9 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	c, err := s.contentOf(ctx, want.Source.Handle)
 	switch {
 	case err != nil:
-	case c.backend != request.BackendName(want.Kind, want.Backend):
-		err = refusef(request.ErrInvalid, "parameter %s %q: what is made of a source stays with it, and that is of %q",
-			request.ParameterTargetBackend, request.BackendName(want.Kind, want.Backend), c.backend)
+	case c.backend != want.Storage():
+		err = refusef(request.ErrInvalid, "parameter %s %q: a copy stays with its source, which is of %q",
+			request.ParameterTargetBackend, want.Storage().Class, c.backend.Class)
 	case want.Size < c.size:
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
 	case c.pooled != nil && unlike(c.pooled, *want) != nil:
@@ -61,8 +62,7 @@ func unlike(source *v1alpha1.Volume, want request.CreateVolume) error {
 
 // content is what is to be restored or cloned.
 type content struct {
-	// backend is its value of target-backend.
-	backend string
+	backend backend.Backend
 	// size in bytes.
 	size int64
 	// filesystem is its format record, nil when there is none.
@@ -81,16 +81,19 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		if v1alpha1.Deleting(snapshot) || !snapshot.Status.ReadyToUse {
 			return content{}, refusef(errNotYet, "Snapshot %s is not ready to use: %s", h.Name, snapshotProgress(snapshot))
 		}
-		of := &v1alpha1.Volume{}
-		if err := s.client.Get(ctx, client.ObjectKey{Name: snapshot.Spec.Source.Name}, of); client.IgnoreNotFound(err) != nil {
-			return content{}, fmt.Errorf("read Volume %s: %w", snapshot.Spec.Source.Name, err)
+		ref := snapshot.Spec.Source
+		of := v1alpha1.NewSlice(ref.Kind)
+		// Only the source of a snapshot in a pool can be gone, and its kind is enough to know its backend.
+		if err := s.client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, of); client.IgnoreNotFound(err) != nil {
+			return content{}, fmt.Errorf("read %s %s: %w", ref.Kind, ref.Name, err)
 		}
-		if of.UID != snapshot.Spec.Source.UID {
-			of = nil
+		c := content{backend: backend.Of(of), size: snapshot.Status.Size, filesystem: snapshot.Status.Filesystem}
+		if of.GetUID() == ref.UID {
+			c.pooled, _ = of.(*v1alpha1.Volume)
+		} else if ref.Kind == v1alpha1.KindNVMePartition {
+			return content{}, refusef(request.ErrNoSnapshot, "the source of Snapshot %s, %s %s, is gone, and with it the snapshot's drive", h.Name, ref.Kind, ref.Name)
 		}
-		// Of the slices of drives only logical volumes have snapshots.
-		backend := request.BackendName(snapshot.Spec.Source.Kind, v1alpha1.BackendSPDK)
-		return content{backend, snapshot.Status.Size, snapshot.Status.Filesystem, of}, nil
+		return c, nil
 	}
 	v, err := s.existingVolume(ctx, h)
 	switch {
@@ -103,7 +106,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 	case !v.IsCarved():
 		return content{}, refusef(errNotYet, "%s %s is not made yet", h.Kind, h.Name)
 	}
-	c := content{backend: request.BackendOf(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
+	c := content{backend: backend.Of(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
 	c.pooled, _ = v.(*v1alpha1.Volume)
 	return c, nil
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
-	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
+	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 )
 
 func TestKubeletLeavesTheFSGroupToTheDriverOnlyWhenAsked(t *testing.T) {

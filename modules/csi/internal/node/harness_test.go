@@ -18,17 +18,17 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
-	"github.com/distort-io/distort/modules/csi/internal/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/formatonce/formatoncetest"
-	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
-	"github.com/distort-io/distort/modules/csi/internal/loop/looptest"
 	"github.com/distort-io/distort/modules/csi/internal/node"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce/formatoncetest"
+	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/node/loop/looptest"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 const (

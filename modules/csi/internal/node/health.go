@@ -10,9 +10,9 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
 
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // NodeGetVolumeHealth tells what is wrong with a volume on this node. It reads
@@ -82,7 +82,7 @@ func (s *Server) examine(v volume, stagingPath, publishPath string) (examination
 		return examination{}, err
 	}
 	if dataset := found && x.record.Identity == (initiator.Identity{}); !dataset {
-		x.device, x.paths, x.missing = s.initiator.Look(identityOf(v))
+		x.device, x.paths, x.missing = s.initiator.Observe(identityOf(v))
 	}
 	if stagingPath == "" {
 		stagingPath = x.record.StagingPath

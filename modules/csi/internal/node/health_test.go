@@ -13,10 +13,10 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/initiator/initiatortest"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 var secondPortal = initiator.Portal{Transport: initiator.RDMA, Address: netip.MustParseAddr("fd00::1"), Port: 4421}

@@ -5,8 +5,8 @@ import (
 	"context"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // target is what a stage connected, or connects, to.
@@ -23,7 +23,7 @@ func (s *Server) maintain(ctx context.Context, r staging.Record) {
 		return
 	}
 	if err := s.initiator.Maintain(ctx, s.target(r)); err != nil {
-		s.log.Error(err, "a connection is not as it should be", "volume", r.VolumeHandle)
+		s.log.Error(err, "a connection is degraded", "volume", r.VolumeHandle)
 	}
 }
 

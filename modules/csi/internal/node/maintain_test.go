@@ -10,7 +10,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 // A portal that nobody answered at when the volume was staged is tried again by

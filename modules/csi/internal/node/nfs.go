@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // mountDataset is all that the stage of a volume over NFS does. What it asks the server for

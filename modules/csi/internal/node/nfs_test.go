@@ -12,9 +12,9 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 // useDataset stages and publishes a dataset that many nodes write, for that attachment.
@@ -36,7 +36,7 @@ func TestDatasetIsMountedOnceWhereverTheDriverIsKilled(t *testing.T) {
 		if m := h.fs.Mounts(); len(m) != 2 || m[1].Source != "[fd00::1]:"+identity.ExportPath(uid) || len(h.fs.Ran()) > 0 {
 			t.Errorf("mounts %v, programs %v", m, h.fs.Ran())
 		}
-		h.must(h.useDataset("second")) // the node was fenced, and mounts anew
+		h.must(h.useDataset("second")) // the node was fenced, and mounts again
 		wantCode(t, h.unstage(), codes.FailedPrecondition)
 		_, err := h.server().NodeUnpublishVolume(t.Context(), &csi.NodeUnpublishVolumeRequest{VolumeId: volumeID(otherUID), TargetPath: h.target()})
 		wantCode(t, err, codes.FailedPrecondition)

@@ -13,14 +13,14 @@ import (
 	"github.com/go-logr/logr"
 	"google.golang.org/grpc/codes"
 
-	"github.com/distort-io/distort/modules/csi/internal/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/detach"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/fsgroup"
-	"github.com/distort-io/distort/modules/csi/internal/inflight"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/detach"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
 
 // Initiator connects to subsystems and finds devices; initiator.Initiator is
@@ -29,7 +29,7 @@ type Initiator interface {
 	Connect(ctx context.Context, t initiator.Target) error
 	Maintain(ctx context.Context, t initiator.Target) error
 	Find(ctx context.Context, id initiator.Identity) (initiator.Device, error)
-	Look(id initiator.Identity) (initiator.Device, []initiator.Path, error)
+	Observe(id initiator.Identity) (initiator.Device, []initiator.Path, error)
 	Paths(isOurs func(hostNQN string) bool) ([]initiator.Path, error)
 	Resize(ctx context.Context, id initiator.Identity, atLeast int64) (initiator.Device, error)
 	Hold(ctx context.Context, d initiator.Device) (io.Closer, error)
@@ -112,13 +112,15 @@ type Server struct {
 	initiator   Initiator
 	filesystems Filesystems
 	loops       Loops
-	records     Records
-	recorder    formatonce.Recorder
-	formatter   *formatonce.Formatter
-	now         func() time.Time
-	timeout     time.Duration
-	log         logr.Logger
-	busy        inflight.Set
+	// loopSizes has, by volume UID, the size that its loop devices were last given.
+	loopSizes sync.Map
+	records   Records
+	recorder  formatonce.Recorder
+	formatter *formatonce.Formatter
+	now       func() time.Time
+	timeout   time.Duration
+	log       logr.Logger
+	busy      rpc.InFlight
 	// mounting are the jobs that format, check and mount, by mountJob, and those of groupJob.
 	mounting detach.Jobs
 	// grouped has the target paths whose fsGroup is applied.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/distort-io/distort/modules/api/handle"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 

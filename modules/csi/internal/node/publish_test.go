@@ -80,7 +80,7 @@ func TestPublishNeedsTheStageItIsPublishedFor(t *testing.T) {
 
 // The recorded trap: the connection was lost and made again; the staging path
 // still shows the dead device. It is refused, taken away, and made
-// anew.
+// again.
 func TestPublishRefusesADeadStage(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage())

@@ -7,10 +7,10 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem/filesystemtest"
-	"github.com/distort-io/distort/modules/csi/internal/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 // copied is the record of a filesystem that was made in another volume.

@@ -3,10 +3,10 @@ package node
 import (
 	"slices"
 
-	"github.com/distort-io/distort/modules/csi/internal/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 )
 
 // Loops are the read-only loop devices that pods get in place of a raw volume that they may
@@ -50,9 +50,28 @@ func (s *Server) refreshLoops(v volume, device initiator.Device) error {
 	return nil
 }
 
+// followExpansion refreshes the volume's loop devices when its device has a new size. kubelet calls
+// NodeExpandVolume only for pods that may write, so on a node with only readers nothing else does.
+func (s *Server) followExpansion(r pathRequest, device initiator.Device) {
+	release, idle := s.busy.TryAcquire(r.id)
+	if !idle {
+		return
+	}
+	defer release()
+	if last, _ := s.loopSizes.Load(r.volume.handle.UID); last == device.Size {
+		return
+	}
+	if err := s.refreshLoops(r.volume, device); err != nil {
+		s.log.Error(err, "read-only pods may see an old size", "volume", r.id)
+		return
+	}
+	s.loopSizes.Store(r.volume.handle.UID, device.Size)
+}
+
 // detachUnusedLoops keeps those that a target still shows, even of a device that is gone: their
 // number would go to another loop device, which the pod could then read.
 func (s *Server) detachUnusedLoops(v volume) error {
+	s.loopSizes.Delete(v.handle.UID)
 	all, err := s.loops.List(v.handle.UID)
 	if err != nil || len(all) == 0 {
 		return err

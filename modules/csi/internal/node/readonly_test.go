@@ -7,7 +7,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
 
-	"github.com/distort-io/distort/modules/csi/internal/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 )
 
 func (h *host) stageRaw() error {
@@ -70,6 +70,27 @@ func TestARawVolumeIsPublishedReadOnlyBesideAWriter(t *testing.T) {
 	unpublish(reader)
 	h.must(h.unstage())
 	h.wantNothing()
+}
+
+func TestAReaderSeesAnExpansionWithoutNodeExpandVolume(t *testing.T) {
+	h := newHost(t)
+	h.must(h.stageRaw())
+	h.must(h.publishRaw(h.target(), true))
+	server := h.server()
+	refreshes := func() int {
+		before := h.loops.Refreshes(h.wantLoop(h.target()))
+		_, err := server.NodeGetVolumeStats(t.Context(), &csi.NodeGetVolumeStatsRequest{VolumeId: volumeID(uid), VolumePath: h.target()})
+		h.must(err)
+		return h.loops.Refreshes(h.wantLoop(h.target())) - before
+	}
+	refreshes()
+	if n := refreshes(); n != 0 {
+		t.Errorf("%d refreshes without a new size", n)
+	}
+	h.growTarget()
+	if n := refreshes(); n != 1 {
+		t.Errorf("%d refreshes after an expansion, want 1", n)
+	}
 }
 
 func TestManyReadersOfARawVolumeCannotWrite(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/request"
-	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
 // volume is what every request names.
@@ -116,7 +116,7 @@ func parsePathRequest(id, field, path string) (pathRequest, error) {
 	return pathRequest{volume: v, path: p}, err
 }
 
-// parseVolume accepts the handles of volumes; their grammar has no room for a
+// parseVolume accepts the handles of volumes; their grammar does not allow a
 // path.
 func parseVolume(id string) (volume, error) {
 	if id == "" {

@@ -10,12 +10,12 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/metrics"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // NodeStageVolume connects the volume, proves that the device is the volume,

@@ -6,13 +6,13 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 )
 
 // answerTimeout bounds the wait for a filesystem that is asked how it is.
 const answerTimeout = 10 * time.Second
 
-// NodeGetVolumeStats tells how full a filesystem is, or how large a raw block
+// NodeGetVolumeStats reports how full a filesystem is, or how large a raw block
 // volume.
 func (s *Server) NodeGetVolumeStats(ctx context.Context, req *csi.NodeGetVolumeStatsRequest) (*csi.NodeGetVolumeStatsResponse, error) {
 	r, err := parsePlace(req.GetVolumeId(), req.GetVolumePath())
@@ -33,13 +33,14 @@ func (s *Server) stats(ctx context.Context, r pathRequest) ([]*csi.VolumeUsage, 
 		return nil, err
 	}
 	if p.block {
-		device, _, err := s.initiator.Look(identityOf(r.volume))
+		device, _, err := s.initiator.Observe(identityOf(r.volume))
 		if err != nil {
 			return nil, err
 		}
 		if err := s.checkShows(r, p, device); err != nil {
 			return nil, err
 		}
+		s.followExpansion(r, device)
 		return []*csi.VolumeUsage{{Unit: csi.VolumeUsage_BYTES, Total: device.Size}}, nil
 	}
 	u, err := s.usage(ctx, p.mount.Path)

@@ -8,7 +8,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/metrics"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // PathStates counts this node's connections, of all volumes together.

@@ -9,9 +9,9 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // supersede removes what an earlier attachment of the volume left on this node, which was
@@ -25,7 +25,7 @@ func (s *Server) supersede(ctx context.Context, r stageRequest) error {
 	if err != nil && !errors.Is(err, staging.ErrCorrupt) {
 		return err
 	}
-	_, paths, _ := s.initiator.Look(identityOf(r.volume))
+	_, paths, _ := s.initiator.Observe(identityOf(r.volume))
 	left := slices.ContainsFunc(paths, func(p initiator.Path) bool { return p.HostNQN != r.publish.HostNQN && identity.IsHostNQN(p.HostNQN) })
 	if found && old.AttachmentID == r.publish.AttachmentID && !left || !found && !left {
 		return nil

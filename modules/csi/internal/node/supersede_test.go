@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
 // attachedAgain is the context of a later attachment with unique NQNs, which the target admits.
@@ -53,7 +53,7 @@ func TestAFencedNodeDropsItsOldDiskBeforeItConnectsAgain(t *testing.T) {
 			if first("delete") < 0 || first("delete") > first("connect") {
 				t.Errorf("the old controller was not deleted before the connect: %q", ops)
 			}
-			device, paths, err := h.initiator().Look(c.Namespace)
+			device, paths, err := h.initiator().Observe(c.Namespace)
 			if err != nil || len(paths) != 1 || paths[0].HostNQN != c.HostNQN {
 				t.Fatalf("paths %+v, %v; want one of host %s", paths, err, c.HostNQN)
 			}

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"github.com/distort-io/distort/modules/csi/internal/metrics"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // TestCallsLinkToTheProvisioning: what comes with a publish context links to the

@@ -7,7 +7,7 @@ import (
 )
 
 // NodeUnpublishVolume unmounts the target path and removes it. The path itself
-// is never looked at: on a dead filesystem that fails.
+// is never read: on a dead filesystem that fails.
 func (s *Server) NodeUnpublishVolume(ctx context.Context, req *csi.NodeUnpublishVolumeRequest) (*csi.NodeUnpublishVolumeResponse, error) {
 	r, err := parseUnpublish(req)
 	if err != nil {

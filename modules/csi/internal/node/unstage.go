@@ -9,9 +9,9 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // NodeUnstageVolume unmounts the staging path, waits until everything is written, and
@@ -71,7 +71,7 @@ func (s *Server) unstage(ctx context.Context, r pathRequest) error {
 // settle makes durable what was written, and keeps more from being written. Without a live
 // path nothing can be written, and waiting for one would keep the volume on this node.
 func (s *Server) settle(ctx context.Context, r pathRequest, block bool) error {
-	device, _, missing := s.initiator.Look(identityOf(r.volume))
+	device, _, missing := s.initiator.Observe(identityOf(r.volume))
 	if missing != nil {
 		return nil //nolint:nilerr // no device, nothing to write to
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/distort-io/distort/modules/csi/internal/parameter"
+	"github.com/distort-io/distort/modules/csi/internal/request/parameter"
 )
 
 // sidecarKeys are added by external-provisioner --extra-create-metadata. They

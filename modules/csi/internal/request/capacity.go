@@ -9,7 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Capacity is a valid GetCapacityRequest: the volumes whose room is asked for.
+// Capacity is a valid GetCapacityRequest: the volumes whose capacity is asked for.
 type Capacity struct {
 	Kind      v1alpha1.VolumeKind
 	Backend   v1alpha1.TargetBackend
@@ -42,7 +42,7 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 			return Capacity{}, err
 		}
 	}
-	c := Capacity{Kind: p.kind, Backend: p.backend, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name}
+	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name}
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
 		domains, err := parseDomains("accessible", []*csi.Topology{t}, d.TopologyKey)
 		if err != nil {

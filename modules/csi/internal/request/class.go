@@ -30,7 +30,7 @@ func CheckClass(all map[string]string, mountOptions []string, d Defaults) v1alph
 	if err != nil {
 		return v1alpha1.ClassCheck{ParameterError: err.Error()}
 	}
-	check := v1alpha1.ClassCheck{Kind: p.kind, Backend: p.backend, Transport: p.transport}
+	check := v1alpha1.ClassCheck{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport}
 	if err := checkMountFlags(access.Filesystem, [][]string{mountOptions}); err != nil {
 		check.MountOptionError = err.Error()
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
 // maxName is the largest CreateVolumeRequest.name in bytes (CSI spec, "Size
@@ -82,7 +82,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		return CreateVolume{}, err
 	}
 	// They take precedence over the others (CSI spec, CreateVolumeRequest).
-	if err := setMutable(&p.attributes, p.backendName(), r.GetMutableParameters()); err != nil {
+	if err := setMutable(&p.attributes, p.backend.Class, r.GetMutableParameters()); err != nil {
 		return CreateVolume{}, err
 	}
 	access, err := parseCapabilities(r.GetVolumeCapabilities())
@@ -120,14 +120,14 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if access.Mode == v1alpha1.ReadOnlyMany && r.GetVolumeContentSource() == nil {
 		return CreateVolume{}, invalidf("access mode %s: a volume without volume_content_source is empty, and no node could ever write to this one", access.Mode)
 	}
-	source, err := parseSource(r.GetVolumeContentSource(), p.backendName(), d.Namespace)
+	source, err := parseSource(r.GetVolumeContentSource(), p.backend, d.Namespace)
 	if err != nil {
 		return CreateVolume{}, err
 	}
 	return CreateVolume{
 		Source: source,
 		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size + padding, Padding: padding,
-		Kind: p.kind, Backend: p.backend, VolumeManager: p.volumeManager, BlockSize: p.blockSize, Transport: p.transport,
+		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Context: p.context, filesystemOpen: open, mountFlags: flags,
 	}, nil

@@ -8,9 +8,10 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/parameter"
+	"github.com/distort-io/distort/modules/csi/internal/request/parameter"
 )
 
 // mutable are the parameters that can change.
@@ -39,15 +40,15 @@ func ParseModify(r *csi.ControllerModifyVolumeRequest, namespace string) (Modify
 // (CSI spec, ControllerModifyVolumeRequest). The error is ErrInvalid.
 func (m Modify) Attributes(volume v1alpha1.Slice) (v1alpha1.Attributes, error) {
 	a := volume.GetAttributes()
-	err := setMutable(&a, BackendOf(volume), m.parameters)
+	err := setMutable(&a, backend.Of(volume).Class, m.parameters)
 	return a, err
 }
 
-// setMutable reads mutable_parameters for a volume of the backend.
-func setMutable(a *v1alpha1.Attributes, backend string, values map[string]string) error {
+// setMutable reads mutable_parameters for a volume of this target-backend.
+func setMutable(a *v1alpha1.Attributes, class string, values map[string]string) error {
 	known := slices.DeleteFunc(slices.Clone(mutable), func(key string) bool {
 		p, _ := parameter.Find(key)
-		return !p.Serves(backend)
+		return !p.Serves(class)
 	})
 	var others []string
 	for _, key := range slices.Sorted(maps.Keys(values)) {
@@ -63,7 +64,7 @@ func setMutable(a *v1alpha1.Attributes, backend string, values map[string]string
 		}
 		return setAttributes(a, "mutable_parameters", values)
 	case len(known) == 0:
-		return invalidf("mutable_parameters %s: volumes of %s %q have no parameter that can change", strings.Join(others, ", "), ParameterTargetBackend, backend)
+		return invalidf("mutable_parameters %s: volumes of %s %q have no parameter that can change", strings.Join(others, ", "), ParameterTargetBackend, class)
 	}
 	return invalidf("mutable_parameters %s: cannot change; want %s", strings.Join(others, ", "), strings.Join(known, ", "))
 }
@@ -95,17 +96,4 @@ func setAttributes(a *v1alpha1.Attributes, in string, values map[string]string) 
 		return checkCompression(in, v)
 	}
 	return nil
-}
-
-// BackendOf is the value of target-backend that a volume was made with.
-func BackendOf(volume v1alpha1.Slice) string {
-	return BackendName(volume.GetReference().Kind, volume.GetTargetBackend())
-}
-
-// BackendName is the value of target-backend for volumes of this kind and target.
-func BackendName(kind v1alpha1.VolumeKind, target v1alpha1.TargetBackend) string {
-	if kind == v1alpha1.KindVolume {
-		return backendZFS
-	}
-	return string(target)
 }

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/parameter"
-	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/parameter"
+	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
 // Canonical names of StorageClass parameters; package parameter declares what they mean.
@@ -47,10 +48,7 @@ const (
 
 // parameters are the parameters of a StorageClass as values.
 type parameters struct {
-	// kind of the volumes, and what exports them.
-	kind             v1alpha1.VolumeKind
-	backend          v1alpha1.TargetBackend
-	volumeManager    v1alpha1.VolumeManager
+	backend          backend.Backend
 	blockSize        int32
 	onPool           OnPool
 	attributes       v1alpha1.Attributes
@@ -77,10 +75,10 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 	if err := p.setTransport(values); err != nil {
 		return parameters{}, err
 	}
-	if p.kind == v1alpha1.KindVolume {
+	if p.backend.Kind == v1alpha1.KindVolume {
 		err = p.setPool(values)
 	} else {
-		err = p.setDrive(values, d)
+		err = checkCoreMask(values, d)
 	}
 	if err != nil {
 		return parameters{}, err
@@ -94,9 +92,6 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 	}
 	return p, nil
 }
-
-// backendName is the value of target-backend.
-func (p *parameters) backendName() string { return BackendName(p.kind, p.backend) }
 
 // impliedBackend is the only backend that a class can mean, or empty.
 func impliedBackend(values map[string]string) string {
@@ -112,18 +107,32 @@ func impliedBackend(values map[string]string) string {
 // setBackend refuses parameters of another backend. Whether a node serves the backend,
 // placement tells.
 func (p *parameters) setBackend(values map[string]string, d Defaults) error {
-	backend := cmp.Or(values[ParameterTargetBackend], impliedBackend(values), string(d.Backend))
-	p.kind, p.backend = v1alpha1.KindNVMePartition, v1alpha1.TargetBackend(backend)
-	if backend == backendZFS {
-		// Zvols are exported by the kernel.
-		p.kind, p.backend = v1alpha1.KindVolume, v1alpha1.BackendKernel
-	}
+	class := cmp.Or(values[ParameterTargetBackend], impliedBackend(values), string(d.Backend))
 	for _, row := range parameter.All() {
-		if _, given := values[row.Name]; given && !row.Serves(backend) {
-			return invalidf("parameter %s: belongs to %s %s, not %q", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), backend)
+		if _, given := values[row.Name]; given && !row.Serves(class) {
+			return invalidf("parameter %s: belongs to %s %s, not %q", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), class)
 		}
 	}
-	return nil
+	manager := v1alpha1.VolumeManager(values[ParameterVolumeManager])
+	if manager == managerLvol && class == backendSPDK {
+		manager = "" // objects say "partition" for logical volumes of SPDK too
+	}
+	if p.backend = backend.ForClass(class, manager); p.backend.Name != "" {
+		return nil
+	}
+	needed := classesWhere(func(b backend.Backend) bool { return b.VolumeManager == manager || string(b.Name) == string(manager) })
+	return invalidf("parameter %s %q: needs %s %s, not %q", ParameterVolumeManager, manager, ParameterTargetBackend, needed, class)
+}
+
+// classesWhere lists the values of target-backend that have such a backend, for a message.
+func classesWhere(has func(backend.Backend) bool) string {
+	var classes []string
+	for _, b := range backend.All() {
+		if has(b) && !slices.Contains(classes, b.Class) {
+			classes = append(classes, b.Class)
+		}
+	}
+	return parameter.Either(classes)
 }
 
 func (p *parameters) setTransport(values map[string]string) error {
@@ -133,28 +142,23 @@ func (p *parameters) setTransport(values map[string]string) error {
 		p.transport = v1alpha1.Transport(named)
 	case volumeType == v1alpha1.VolumeFilesystem:
 		p.transport = v1alpha1.TransportNFS
-	case p.kind == v1alpha1.KindVolume && values[ParameterTargetBackend] == "":
+	case p.backend.Kind == v1alpha1.KindVolume && values[ParameterTargetBackend] == "":
 		// Such classes come from drivers for ZFS, whose default is TCP.
 		p.transport = v1alpha1.TransportTCP
 	default:
 		p.transport = v1alpha1.TransportRDMA
 	}
 	switch nfs := p.transport == v1alpha1.TransportNFS; {
-	case nfs && p.kind != v1alpha1.KindVolume:
-		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterTransport, p.transport, ParameterTargetBackend, backendZFS, p.backend)
+	case nfs && p.backend.Kind != v1alpha1.KindVolume:
+		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterTransport, p.transport, ParameterTargetBackend, backendZFS, p.backend.Class)
 	case volumeType != "" && nfs != (volumeType == v1alpha1.VolumeFilesystem):
 		return invalidf("parameter %s %q and %s %q: a filesystem is served over NFS, a block volume over NVMe-oF", ParameterType, volumeType, ParameterTransport, p.transport)
 	}
 	return nil
 }
 
-// setDrive reads how a volume of a drive is made.
-func (p *parameters) setDrive(values map[string]string, d Defaults) error {
-	// The API has this one value for partitions and logical volumes.
-	p.volumeManager = v1alpha1.VolumeManagerPartition
-	if values[ParameterVolumeManager] == managerLvol && p.backend != v1alpha1.BackendSPDK {
-		return invalidf("parameter %s %q: needs %s %q, not %q", ParameterVolumeManager, managerLvol, ParameterTargetBackend, backendSPDK, p.backend)
-	}
+// checkCoreMask accepts only the mask that the target has.
+func checkCoreMask(values map[string]string, d Defaults) error {
 	if mask, given := values[ParameterSPDKCoreMask]; given && !sameMask(mask, d.SPDKCoreMask) {
 		return invalidf("parameter %s %s: there is one target for each node, and its mask is %q (the chart's spdk.coreMask)", ParameterSPDKCoreMask, shown(mask), d.SPDKCoreMask)
 	}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
 // OnPool is what only volumes of a pool have.

@@ -4,7 +4,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
 	"github.com/distort-io/distort/modules/api/handle"
-	"github.com/distort-io/distort/modules/csi/internal/volumecontext"
+	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
 // Publish is a valid ControllerPublishVolumeRequest.

@@ -10,6 +10,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -45,8 +46,8 @@ func ParseCreateSnapshot(r *csi.CreateSnapshotRequest, namespace string) (Create
 
 // Suits tells why there can be no snapshot of a volume; the error is ErrInvalid.
 func (CreateSnapshot) Suits(volume v1alpha1.Slice) error {
-	if BackendOf(volume) == string(v1alpha1.BackendKernel) {
-		return invalidf("source_volume_id: volumes of %s %q are partitions of a drive, which have no snapshots", ParameterTargetBackend, BackendOf(volume))
+	if b := backend.Of(volume); !b.Snapshots {
+		return invalidf("source_volume_id: volumes of %s %q are %ss of a drive, which have no snapshots", ParameterTargetBackend, b.Class, b.Noun)
 	}
 	return nil
 }
@@ -114,12 +115,13 @@ type Source struct {
 }
 
 // parseSource reads the content of a new volume of this backend; nil is an empty volume.
-func parseSource(content *csi.VolumeContentSource, backend, namespace string) (*Source, error) {
+func parseSource(content *csi.VolumeContentSource, b backend.Backend, namespace string) (*Source, error) {
 	switch {
 	case content == nil:
 		return nil, nil
-	case backend == string(v1alpha1.BackendKernel):
-		return nil, invalidf("volume_content_source: partitions of a drive can be neither restored nor cloned; volumes of %s %q and %q can", ParameterTargetBackend, backendSPDK, backendZFS)
+	case !b.Snapshots:
+		return nil, invalidf("volume_content_source: %ss of a drive can be neither restored nor cloned; volumes of %s %s can",
+			b.Noun, ParameterTargetBackend, classesWhere(func(b backend.Backend) bool { return b.Snapshots }))
 	}
 	var h handle.Handle
 	var err error

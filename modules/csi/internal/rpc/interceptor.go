@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/distort-io/distort/modules/csi/internal/redact"
+	"github.com/distort-io/distort/modules/csi/internal/rpc/redact"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 

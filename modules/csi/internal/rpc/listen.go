@@ -46,7 +46,7 @@ func Listen(ctx context.Context, path string, private bool) (net.Listener, error
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
-		return nil, fmt.Errorf("look at socket: %w", err)
+		return nil, fmt.Errorf("stat socket: %w", err)
 	case info.Mode().Type() != fs.ModeSocket:
 		return nil, fmt.Errorf("%s is a %s, not a socket", path, info.Mode().Type())
 	default:
@@ -71,7 +71,7 @@ func privateDir(dir string) error {
 	}
 	info, err := os.Stat(dir)
 	if err != nil {
-		return fmt.Errorf("look at directory of socket: %w", err)
+		return fmt.Errorf("stat directory of socket: %w", err)
 	}
 	if info.Mode().Perm() == dirMode {
 		return nil

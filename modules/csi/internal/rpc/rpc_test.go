@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 
-	"github.com/distort-io/distort/modules/csi/internal/redact"
+	"github.com/distort-io/distort/modules/csi/internal/rpc/redact"
 )
 
 func TestSocketPathHasOneGrammar(t *testing.T) {

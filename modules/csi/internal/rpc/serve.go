@@ -9,7 +9,7 @@ import (
 	"github.com/go-logr/logr"
 	"google.golang.org/grpc"
 
-	"github.com/distort-io/distort/modules/csi/internal/redact"
+	"github.com/distort-io/distort/modules/csi/internal/rpc/redact"
 )
 
 // stopTimeout is how long running calls may take to finish when the program

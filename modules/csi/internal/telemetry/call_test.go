@@ -108,7 +108,7 @@ func TestOriginsOfCalls(t *testing.T) {
 // still the next call for it is a retry.
 func TestARefusedVolumeIsAskedForAgain(t *testing.T) {
 	tracer, exporter := newTracer(t)
-	full := status.Error(grpccodes.ResourceExhausted, "no room")
+	full := status.Error(grpccodes.ResourceExhausted, "no space")
 	for i, err := range []error{full, full, nil, nil} {
 		volume := Origin{Volume: "pvc-1"}
 		if i == 3 {

@@ -1,0 +1,72 @@
+package filesystem
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"strings"
+	"time"
+
+	"github.com/distort-io/distort/modules/api/errortext"
+)
+
+// NFS is the type of a mounted dataset. It is never made, checked or grown here.
+const NFS Type = "nfs4"
+
+// ErrServer: an NFS server does not answer, or does not export that to this node.
+var ErrServer = errors.New(errortext.NFSServer)
+
+// defaultPatience is how long an unmount waits for an NFS server.
+const defaultPatience = 20 * time.Second
+
+// Export is the directory of a server that is mounted; empty for what is not NFS.
+func (m Mount) Export() string {
+	if _, dir, found := strings.Cut(m.Source, ":/"); found && m.FSType == string(NFS) {
+		return "/" + dir
+	}
+	return ""
+}
+
+// MountNFS mounts a directory of a server at target by NFS 4, hard: while the server is
+// away I/O waits. When that directory is there already, from whichever address, that is
+// success; anything else there is ErrOccupied. ErrServer: the kernel refused.
+func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target string, o MountOptions) error {
+	resolved, err := resolve(target)
+	if err != nil {
+		return err
+	}
+	same := func(m Mount) bool { return m.Export() == export }
+	if mounted, err := h.only(resolved, same); err != nil || mounted {
+		return err
+	}
+	source := net.JoinHostPort(server.String(), export) // IPv6 in brackets
+	data, err := h.mountData(o, "vers="+cmp.Or(o.nfsVersion, "4.2"), "hard", "addr="+server.String())
+	if err != nil {
+		return err
+	}
+	err = h.calls.Do(ctx, "mount at "+resolved, func() error { return h.mounter.Mount(source, resolved, string(NFS), o.flags, data) })
+	if err != nil {
+		return fmt.Errorf("%w: %s at %s: %w", ErrServer, source, target, err)
+	}
+	return h.verify(resolved, same)
+}
+
+// unmount removes one mount. One whose server does not answer is abandoned:
+// unlike a device, it can write nothing behind the back of the server, which fences.
+func (h *Host) unmount(ctx context.Context, m Mount) error {
+	plain := func(ctx context.Context) error {
+		return h.calls.Do(ctx, "unmount "+m.Path, func() error { return h.mounter.Unmount(m.Path) })
+	}
+	if m.Export() == "" {
+		return plain(ctx)
+	}
+	patient, cancel := context.WithTimeout(ctx, h.patience)
+	defer cancel()
+	if err := plain(patient); ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
+		return err
+	}
+	return h.calls.Do(ctx, "abandon "+m.Path, func() error { return h.mounter.Abandon(m.Path) })
+}

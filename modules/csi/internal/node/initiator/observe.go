@@ -1,0 +1,53 @@
+package initiator
+
+import "fmt"
+
+// Path is one connection of a subsystem, as sysfs shows it.
+type Path struct {
+	Controller string
+	HostNQN    string
+	Portal     Portal
+	// State is the kernel's word, for example live or connecting.
+	State string
+}
+
+// Live reports whether I/O can take the path.
+func (p Path) Live() bool { return p.State == stateLive }
+
+// String is for messages.
+func (p Path) String() string { return fmt.Sprintf("%s %s %s", p.Controller, p.Portal, p.State) }
+
+// Observe reads sysfs once: the device that has the identity and the paths of its
+// subsystem, those that are going away or still being made left out. Without a device the error
+// says why (*NotFoundError, ErrAmbiguous); the paths are there nevertheless. It
+// sends nothing and cannot hang.
+func (i *Initiator) Observe(id Identity) (Device, []Path, error) {
+	device, controllers, err := i.observe(id)
+	return device, pathsOf(controllers), err
+}
+
+// Paths lists the paths of every subsystem that a host NQN of ours is connected to.
+func (i *Initiator) Paths(isOurs func(hostNQN string) bool) ([]Path, error) {
+	list, err := i.sysfs.controllers("")
+	if err != nil {
+		return nil, fmt.Errorf("list controllers: %w", err)
+	}
+	var ours []controller
+	for _, c := range list {
+		if isOurs(c.hostNQN) {
+			ours = append(ours, c)
+		}
+	}
+	err = i.withPortals(ours)
+	return pathsOf(ours), err
+}
+
+func pathsOf(controllers []controller) []Path {
+	var paths []Path
+	for _, c := range controllers {
+		if !c.goingAway() && c.state != "" && c.portal != (Portal{}) {
+			paths = append(paths, Path{Controller: c.name, HostNQN: c.hostNQN, Portal: c.portal, State: c.state})
+		}
+	}
+	return paths
+}
