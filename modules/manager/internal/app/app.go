@@ -213,7 +213,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 	return nil
 }
 
-// releasedDrives asks for a look at the claims of drives that lost a partition.
+// releasedDrives enqueues the claims of drives that lost a partition.
 func releasedDrives(change placement.Change) []claim.Request {
 	var requests []claim.Request
 	for _, serial := range change.Released {
@@ -234,7 +234,7 @@ func decidedDrives(change placement.Change) []capacity.Request {
 	return requests
 }
 
-// changedSpace asks for a look at the free capacity of devices and nodes.
+// changedSpace enqueues an update of the free capacity of devices and nodes.
 func changedSpace(change placement.Change) []capacity.Request {
 	var requests []capacity.Request
 	for _, device := range change.Devices {

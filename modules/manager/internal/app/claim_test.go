@@ -96,7 +96,7 @@ func TestClaimWaitsAndSaysWhy(t *testing.T) {
 			}()},
 			reason: v1alpha1.ReasonDriveUnavailable, says: []string{"DuplicateSerial", "also at 0000:5e:00.0"},
 		},
-		"a drive that was never looked at": {
+		"a drive that was never checked": {
 			devices: []*v1alpha1.NVMeDevice{func() *v1alpha1.NVMeDevice {
 				d := device("d1", "storage-a", "S1", 16)
 				d.Status.Conditions = d.Status.Conditions[:1]
@@ -216,7 +216,7 @@ func TestDuplicateOfAClaimedDriveIsNamedAndGetsNothing(t *testing.T) {
 	eventually(t, "drive", deviceIs(device("b", "b", "a", 99), v1alpha1.DeviceAvailable, nil))
 }
 
-func TestDriveWhoseObjectWasMadeAnewIsAdoptedByItsClaim(t *testing.T) {
+func TestDriveWhoseObjectWasMadeAgainIsAdoptedByItsClaim(t *testing.T) {
 	start(t)
 	c := readyDrive(t, "a", 16)
 	p := partition("p", 2)

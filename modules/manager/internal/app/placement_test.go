@@ -43,7 +43,7 @@ func TestPartitionIsPlacedInOneWrite(t *testing.T) {
 	}
 }
 
-func TestPartitionWithoutRoomSaysWhyAndIsPlacedWhenThereIsRoom(t *testing.T) {
+func TestPartitionWithoutRoomSaysWhyAndIsPlacedWhenThereIsSpace(t *testing.T) {
 	counted := start(t)
 	p := partition("p", 4)
 	create(t, p)

@@ -37,7 +37,7 @@ type Request struct{ Device, Node, Owner string }
 type Ledger interface {
 	// Plan for the status of a device; false when there is no such device.
 	Plan(device string) (placement.Plan, bool)
-	// Confirm ends the doubt of a plan, unless one of these partitions was not seen yet.
+	// Confirm confirms a plan, unless one of these partitions was not seen yet.
 	Confirm(plan placement.Plan, there []v1alpha1.NVMePartition) bool
 	// Wrote takes note of a device as it is after an own write.
 	Wrote(device *v1alpha1.NVMeDevice)

@@ -30,7 +30,7 @@ func (r *Reconciler) device(ctx context.Context, name string) error {
 	}
 	plan, known := r.Ledger.Plan(name)
 	switch {
-	case known && plan.Doubtful:
+	case known && plan.Unconfirmed:
 		return r.confirm(ctx, plan)
 	case !known || !plan.Due:
 		return nil
@@ -49,7 +49,7 @@ func (r *Reconciler) device(ctx context.Context, name string) error {
 // errBehind: the watch has not shown all partitions of a drive yet.
 var errBehind = errors.New("the watch of partitions is behind")
 
-// confirm asks the API server what is on a drive whose tally another manager wrote.
+// confirm asks the API server what is on a drive whose allocation summary another manager wrote.
 func (r *Reconciler) confirm(ctx context.Context, plan placement.Plan) error {
 	var there v1alpha1.NVMePartitionList
 	drive := client.MatchingFields{"spec.nodeName": plan.Device.Spec.NodeName, "spec.parentDeviceSerialNumber": plan.Device.Spec.SerialNumber}

@@ -105,7 +105,7 @@ func (s *scene) owners() map[types.UID]string {
 }
 
 // Reconcile brings the devices and claims of one serial number in order. A
-// write that lost against another one ends the pass: the watch brings the next.
+// write that lost against another one ends the reconcile: the watch brings the next.
 func (r *Reconciler) Reconcile(ctx context.Context, request Request) (reconcile.Result, error) {
 	s, err := r.read(ctx, request.Serial)
 	if err != nil || r.lags(s) {
@@ -143,7 +143,7 @@ func (r *Reconciler) read(ctx context.Context, serial string) (*scene, error) {
 	return s, nil
 }
 
-// lags reports whether the cache does not show an own write yet; the pass is left
+// lags reports whether the cache does not show an own write yet; the reconcile is left
 // to the event that will.
 func (r *Reconciler) lags(s *scene) bool {
 	for _, device := range s.devices {

@@ -13,7 +13,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/drive"
 	"github.com/distort-io/distort/modules/manager/internal/placement"
 )
 
@@ -21,7 +20,7 @@ import (
 type verdict struct {
 	// device that the claim owns or is to own; nil when it gets none.
 	device *v1alpha1.NVMeDevice
-	// leaves are devices that the claim owns and is to let go first.
+	// leaves are devices that the claim owns and must release first.
 	leaves []*v1alpha1.NVMeDevice
 	// reason and message of condition Bound.
 	reason, message string
@@ -66,7 +65,7 @@ func choose(claim *v1alpha1.NVMeDeviceClaim, devices []*v1alpha1.NVMeDevice, own
 		return verdict{reason: v1alpha1.ReasonClaimedByAnother,
 			message: fmt.Sprintf("NVMeDevice %s belongs to NVMeDeviceClaim %s", device.Name, owner)}
 	}
-	if reason, message, ok := drive.Unusable(device); !ok {
+	if reason, message, ok := Unusable(device); !ok {
 		v := verdict{reason: v1alpha1.ReasonDriveUnavailable,
 			message: fmt.Sprintf("NVMeDevice %s: %s: %s", device.Name, reason, message)}
 		if reason == v1alpha1.ReasonForeignSignature {
@@ -188,7 +187,7 @@ func stateOf(device *v1alpha1.NVMeDevice) v1alpha1.DeviceState {
 	if device.Status.ClaimRef != nil {
 		return v1alpha1.DeviceClaimed
 	}
-	if _, _, ok := drive.Unusable(device); !ok {
+	if _, _, ok := Unusable(device); !ok {
 		return v1alpha1.DeviceUnavailable
 	}
 	return v1alpha1.DeviceAvailable

@@ -147,12 +147,12 @@ func TestExplainNamesTheFirstBrokenBoundary(t *testing.T) {
 			},
 			want{explain.Broken, explain.Storage, v1alpha1.ReasonClaimMismatch, "manager (pod distort-manager-1)", time.Minute, "belongs to claim x", ""},
 		},
-		"slice lost": {
+		"volume lost": {
 			func(s *explain.Snapshot) {
-				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionProvisioned, metav1.ConditionFalse, v1alpha1.ReasonDataLoss, "the recorded slice is lost", time.Minute))
+				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionProvisioned, metav1.ConditionFalse, v1alpha1.ReasonDataLoss, "the recorded volume is lost", time.Minute))
 				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionExported, metav1.ConditionFalse, v1alpha1.ReasonExportFailed, "not verified", time.Minute))
 			},
-			want{explain.Broken, explain.Storage, v1alpha1.ReasonDataLoss, "agent on node storage-a (pod distort-agent-1)", time.Minute, "slice is lost", ""},
+			want{explain.Broken, explain.Storage, v1alpha1.ReasonDataLoss, "agent on node storage-a (pod distort-agent-1)", time.Minute, "volume is lost", ""},
 		},
 		"space is being zeroed": {
 			func(s *explain.Snapshot) {
@@ -168,7 +168,7 @@ func TestExplainNamesTheFirstBrokenBoundary(t *testing.T) {
 			},
 			want{explain.Broken, explain.Storage, v1alpha1.ReasonForeignSignature, "agent on node storage-a (pod distort-agent-1)", time.Minute, "xfs", ""},
 		},
-		"carving refused, and the request is withdrawn": {
+		"creation refused, and the request is withdrawn": {
 			func(s *explain.Snapshot) {
 				pending(s, 3*time.Minute)
 				provisionFailed(s, `rpc error: code = FailedPrecondition desc = create volume "pvc-1": failed: Provisioned=False, DriveRefused: in use`)
@@ -355,12 +355,12 @@ func TestExplainTellsProgressFromFailure(t *testing.T) {
 			func(s *explain.Snapshot) { unplaced(s, 3*time.Second) },
 			want{explain.Waiting, explain.Placement, "InProgress", "manager (pod distort-manager-1)", 3 * time.Second, "not placed yet", ""},
 		},
-		"being carved": {
+		"being created": {
 			func(s *explain.Snapshot) {
 				s.Partition.CreationTimestamp = ago(20 * time.Second)
 				s.Partition.Status.Conditions = nil
 			},
-			want{explain.Waiting, explain.Storage, "InProgress", "agent on node storage-a (pod distort-agent-1)", 20 * time.Second, "not carved yet", ""},
+			want{explain.Waiting, explain.Storage, "InProgress", "agent on node storage-a (pod distort-agent-1)", 20 * time.Second, "not created yet", ""},
 		},
 		"being exported": {
 			func(s *explain.Snapshot) {

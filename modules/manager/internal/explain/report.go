@@ -11,73 +11,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// sign is a text by which the message of an error tells the boundary that it
-// comes from.
-type sign struct {
-	text     string
-	boundary Boundary
-	owner    Component
-}
-
-// stageSigns are the errors of distort-csi's node service, and of the kubelet
-// when it finds no such service. Errors cross the kubelet as text alone.
-var stageSigns = []sign{
-	{"not found in the list of registered CSI drivers", Connection, CSINode},
-	{"target refused the connection", Access, Agent},
-	{"target is unreachable", Connection, CSINode},
-	{"NFS server does not serve the mount", Connection, CSINode},
-	{"not supported by this host", Connection, CSINode},
-	{"subsystem is connected by somebody else", Connection, CSINode},
-	{"namespaces seen: ", Connection, CSINode},
-	{"namespace identity is not unique", Connection, CSINode},
-	{"device changed under its name", Connection, CSINode},
-	{"connect nqn.", Connection, CSINode},
-	{"refused to use the device", Mount, CSINode},
-	{"filesystem record is not available", Mount, CSINode},
-}
-
-// createSigns are what distort-csi says of a volume that it waited for: the
-// condition that was False, or who has not answered.
-var createSigns = []sign{
-	{"Placed=False", Placement, Manager},
-	{"ClaimAuthorized=False", Storage, Agent},
-	{"Provisioned=False", Storage, Agent},
-	{"Exported=False", Export, Agent},
-	{"(distort-manager)", Placement, Manager},
-	{"(distort-agent on ", Storage, Agent},
-	{"code = ResourceExhausted", Placement, Manager},
-	{"code = InvalidArgument", Claim, User},
-	{"code = OutOfRange", Claim, User},
-	{"code = AlreadyExists", Claim, User},
-}
-
-// tell is the boundary and the owner of an error, the fallback's when no sign is
-// in it.
-func tell(message string, signs []sign, fallback sign) sign {
-	for _, s := range signs {
-		if strings.Contains(message, s.text) {
-			return s
-		}
-	}
-	return fallback
-}
-
-// grpcError matches how sidecars and kubelet write an error of a CSI call.
-var grpcError = regexp.MustCompile(`rpc error: code = (\w+) desc = `)
-
-// codeIn is the gRPC code in a message, else the other reason.
-func codeIn(message, otherwise string) string {
-	if m := grpcError.FindStringSubmatch(message); m != nil {
-		return m[1]
-	}
-	return otherwise
-}
-
-// plain is a message without the wrapping of gRPC.
-func plain(message string) string {
-	return strings.TrimSpace(grpcError.ReplaceAllString(message, ""))
-}
-
 // provisioning is what csi-provisioner last reported of a claim that has no
 // volume; nil when it reported no failure, or when the volume object itself tells.
 func (s *Snapshot) provisioning() (*corev1.Event, sign) {
@@ -88,7 +21,7 @@ func (s *Snapshot) provisioning() (*corev1.Event, sign) {
 	if e == nil {
 		return nil, sign{}
 	}
-	return e, tell(e.Message, createSigns, sign{"", Claim, CSIController})
+	return e, classify(e.Message, createSigns, sign{"", Claim, CSIController})
 }
 
 // provisioningFailed is the finding of this boundary when csi-provisioner's
@@ -128,7 +61,7 @@ func (s *Snapshot) mounting(pod *corev1.Pod) (*corev1.Event, sign) {
 	if grpcError.MatchString(e.Message) {
 		fallback.owner = CSINode
 	}
-	return e, tell(e.Message, stageSigns, fallback)
+	return e, classify(e.Message, stageSigns, fallback)
 }
 
 // mountingFailed is the finding of this boundary when the kubelet's report points

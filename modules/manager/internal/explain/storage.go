@@ -24,7 +24,7 @@ func judgePlacement(s *Snapshot) Finding {
 	}
 	p := s.Slice()
 	if p == nil {
-		return s.sliceMissing()
+		return s.volumeObjectMissing()
 	}
 	object := NameOf(p)
 	if s.Volume != nil {
@@ -47,8 +47,8 @@ func judgePlacement(s *Snapshot) Finding {
 	return s.waiting(Owner{Component: Manager}, p.GetCreationTimestamp().Time, "not placed yet")
 }
 
-// sliceMissing is the finding when there is no object of the volume.
-func (s *Snapshot) sliceMissing() Finding {
+// volumeObjectMissing is the finding when there is no object of the volume.
+func (s *Snapshot) volumeObjectMissing() Finding {
 	for _, kind := range []string{KindPartition, KindPooled} {
 		if s.unreadable(kind) {
 			return unknown(kind)
@@ -66,14 +66,14 @@ func (s *Snapshot) sliceMissing() Finding {
 	return broken(Owner{Component: CSIController}, object+" of the claim does not exist", Evidence{Object: object, Reason: "NotFound"})
 }
 
-// judgeStorage judges whether the slice is there: its agent, its drive, itself.
+// judgeStorage judges whether the backing volume is there: its agent, its drive, itself.
 func judgeStorage(s *Snapshot) Finding {
 	if f := s.provisioningFailed(Storage); f != nil {
 		return *f
 	}
 	p := s.Slice()
 	if p == nil {
-		return s.sliceMissing()
+		return s.volumeObjectMissing()
 	}
 	if f := s.agentDead(); f != nil {
 		return *f
@@ -116,7 +116,7 @@ func judgeStorage(s *Snapshot) Finding {
 			return brokenBy(owner, e)
 		}
 	}
-	return s.waiting(owner, transition(p.GetConditions(), v1alpha1.ConditionPlaced, p.GetCreationTimestamp().Time), "not carved yet")
+	return s.waiting(owner, transition(p.GetConditions(), v1alpha1.ConditionPlaced, p.GetCreationTimestamp().Time), "not created yet")
 }
 
 // zeroing is the finding while the volume's space is zeroed, which may take hours; else nil.
@@ -236,7 +236,7 @@ func judgeExport(s *Snapshot) Finding {
 	}
 	p := s.Slice()
 	if p == nil {
-		return s.sliceMissing()
+		return s.volumeObjectMissing()
 	}
 	owner := Owner{Component: Agent, Node: p.GetTargetNode()}
 	object := NameOf(p)

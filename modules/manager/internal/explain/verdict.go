@@ -12,7 +12,7 @@ const (
 	Claim Boundary = "pvc"
 	// Placement: a node and a drive are chosen.
 	Placement Boundary = "placement"
-	// Storage: the slice is on the drive, and the drive and its agent are there.
+	// Storage: the backing volume is on the drive, and the drive and its agent are there.
 	Storage Boundary = "storage"
 	// Export: the target serves the slice.
 	Export Boundary = "export"

@@ -29,9 +29,9 @@ func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 		if v.err == nil && !v.ours() {
 			return explain.Snapshot{}, fmt.Errorf("PersistentVolumeClaim %s/%s: %w", claim.Namespace, claim.Name, ErrNotOurs)
 		}
-		v.readSlice(ctx)
+		v.readVolumeObject(ctx)
 	}
-	v.followSlice(ctx)
+	v.followVolumeObject(ctx)
 	var components corev1.PodList
 	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})
 	v.s.Components = components.Items
@@ -39,9 +39,9 @@ func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 	return v.s, v.err
 }
 
-// readSlice reads the volume's object: as the volume's handle says, else of whichever
+// readVolumeObject reads the volume's object: as the volume's handle says, else of whichever
 // kind there is one under the name that csi-provisioner and distort-csi give it.
-func (v *visit) readSlice(ctx context.Context) {
+func (v *visit) readVolumeObject(ctx context.Context) {
 	h := handle.Handle{Namespace: v.g.Namespace, Name: identity.VolumeName("pvc-" + string(v.s.Claim.UID))}
 	if v.s.Volume != nil && v.s.Volume.Spec.CSI != nil {
 		var err error
@@ -70,13 +70,13 @@ func (g *Gatherer) startAt(s v1alpha1.Slice) *visit {
 func (g *Gatherer) Slice(ctx context.Context, s v1alpha1.Slice) (explain.Snapshot, error) {
 	v := g.startAt(s)
 	v.s.Unreadable = []explain.Unreadable{{Kind: explain.KindClaim}, {Kind: explain.KindPod}, {Kind: explain.KindComponent}}
-	v.followSlice(ctx)
+	v.followVolumeObject(ctx)
 	return v.s, v.err
 }
 
-// followSlice reads the drive or pool, the storage node with its agent, and the
+// followVolumeObject reads the drive or pool, the storage node with its agent, and the
 // attachments.
-func (v *visit) followSlice(ctx context.Context) {
+func (v *visit) followVolumeObject(ctx context.Context) {
 	s := v.s.Slice()
 	if s == nil || s.GetTargetNode() == "" {
 		return

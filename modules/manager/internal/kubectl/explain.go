@@ -48,7 +48,7 @@ namespaces unless --namespace names one. In progress is not broken.`,
 		}
 		var snapshots []explain.Snapshot
 		if all {
-			snapshots, err = s.gatherer.All(command.Context(), o.namespace)
+			snapshots, err = s.gatherer.All(command.Context(), *o.kube.Namespace)
 		} else {
 			snapshots, err = s.snapshots(command.Context(), args[0])
 		}

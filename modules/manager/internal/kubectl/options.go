@@ -9,10 +9,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/kubernetes"
 	kubescheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
-	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -21,14 +21,16 @@ import (
 
 // options are the flags of every command.
 type options struct {
-	kubeconfig, context, namespace, driverNamespace string
-	timeout                                         time.Duration
+	kube            *genericclioptions.ConfigFlags
+	driverNamespace string
+	timeout         time.Duration
 }
 
 func (o *options) bind(flags *pflag.FlagSet) {
-	flags.StringVar(&o.kubeconfig, "kubeconfig", "", "kubeconfig file; without it KUBECONFIG or ~/.kube/config")
-	flags.StringVar(&o.context, "context", "", "context of the kubeconfig")
-	flags.StringVarP(&o.namespace, "namespace", "n", "", "namespace of claims and pods; without it that of the context")
+	o.kube = genericclioptions.NewConfigFlags(true)
+	// Nothing is cached, and unlike in kubectl a request always has a timeout.
+	o.kube.CacheDir, o.kube.Timeout = nil, nil
+	o.kube.AddFlags(flags)
 	flags.StringVar(&o.driverNamespace, "driver-namespace", v1alpha1.DefaultNamespace, "namespace that DISTORT is installed in")
 	flags.DurationVar(&o.timeout, "request-timeout", 30*time.Second, "how long one request to the API server may take")
 }
@@ -46,21 +48,15 @@ func (o *options) connect() (*session, error) {
 	if o.timeout <= 0 {
 		return nil, fmt.Errorf("--request-timeout %s: must be above 0", o.timeout)
 	}
-	rules := clientcmd.NewDefaultClientConfigLoadingRules()
-	rules.ExplicitPath = o.kubeconfig
-	overrides := &clientcmd.ConfigOverrides{CurrentContext: o.context}
-	loader := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(rules, overrides)
-	config, err := loader.ClientConfig()
+	config, err := o.kube.ToRESTConfig()
 	if err != nil {
 		return nil, fmt.Errorf("find the API server: %w", err)
 	}
 	config.Timeout, config.QPS, config.Burst = o.timeout, 100, 200
 	config.WarningHandler = rest.NoWarnings{}
-	namespace := o.namespace
-	if namespace == "" {
-		if namespace, _, err = loader.Namespace(); err != nil {
-			return nil, fmt.Errorf("find the namespace: %w", err)
-		}
+	namespace, _, err := o.kube.ToRawKubeConfigLoader().Namespace()
+	if err != nil {
+		return nil, fmt.Errorf("find the namespace: %w", err)
 	}
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{kubescheme.AddToScheme, v1alpha1.AddToScheme} {

@@ -48,12 +48,12 @@ func newRoot() *cobra.Command {
 	o := &options{}
 	root := &cobra.Command{
 		Use:   "kubectl-distort",
-		Short: "See how DISTORT's volumes are, and what is wrong with one that is not well",
-		Long: `See how DISTORT's volumes are, and what is wrong with one that is not well.
+		Short: "Inspect and troubleshoot DISTORT's volumes",
+		Long: `Inspect and troubleshoot DISTORT's volumes.
 
-Nothing is changed: every command only reads, with the rights of your kubeconfig.
+Nothing is changed: every command only reads, with the permissions of your kubeconfig.
 
-Exit codes: 0 all is well, 1 something is broken (or would be), 2 wrong usage or
+Exit codes: 0 healthy, 1 something is broken (or would be), 2 wrong usage or
 no answer from the API server.`,
 		Annotations:       map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl distort"},
 		SilenceUsage:      true,

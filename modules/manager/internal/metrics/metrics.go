@@ -17,7 +17,7 @@ var (
 	}, []string{"result"})
 	placed = prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name:    "distort_manager_placement_duration_seconds",
-		Help:    "Time from the look at a volume that found a drive until its placement was written, the reservation included.",
+		Help:    "Time from the start of the reconcile that found a drive until its placement was written, the reservation included.",
 		Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
 	})
 )

@@ -57,7 +57,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Complete(r)
 }
 
-// Reconcile looks at one node and comes back when its heartbeat would expire.
+// Reconcile checks one node and is requeued for when its heartbeat would expire.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	node := &v1alpha1.RDMAStorageNode{}
 	if err := r.Client.Get(ctx, request.NamespacedName, node); err != nil {

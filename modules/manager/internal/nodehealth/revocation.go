@@ -104,7 +104,7 @@ func (r *RevocationReconciler) onNode(ctx context.Context, node client.Object) [
 	return requests
 }
 
-// Reconcile looks at one attachment.
+// Reconcile checks one attachment.
 func (r *RevocationReconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	a := &v1alpha1.NVMeVolumeAttachment{}
 	if err := r.Client.Get(ctx, request.NamespacedName, a); err != nil {

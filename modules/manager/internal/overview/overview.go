@@ -11,7 +11,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/drive"
+	"github.com/distort-io/distort/modules/manager/internal/claim"
 	"github.com/distort-io/distort/modules/manager/internal/explain"
 	"github.com/distort-io/distort/modules/manager/internal/gather"
 )
@@ -172,7 +172,7 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 		Serial: device.Spec.SerialNumber, Device: device.Name, Model: device.Spec.Model, Path: device.Spec.BlockDevicePath, State: string(device.Status.State),
 		Backend: string(device.Status.ActiveBackend), Cordoned: v1alpha1.Cordoned(device), Space: Space{Total: device.Spec.TotalCapacity},
 	}
-	if reason, _, ok := drive.Unusable(device); !ok {
+	if reason, _, ok := claim.Unusable(device); !ok {
 		d.State = reason
 	}
 	// A reservation is written before its partition is placed.

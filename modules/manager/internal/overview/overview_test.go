@@ -85,7 +85,7 @@ func TestBuild(t *testing.T) {
 				Drives: []overview.Drive{
 					{
 						Serial: "S1", Device: "a-S1", State: "Claimed", Claim: "d/S1", Space: overview.Space{Total: 8 * gib, Reserved: 3 * gib, Free: 5 * gib, Largest: &largest},
-						// What is being deleted counts, and so does what was carved beyond what was asked.
+						// What is being deleted counts, and so does what was created beyond what was asked.
 						Volumes: []overview.Volume{{Partition: "d/old", Bytes: gib, Deleting: true}, {Partition: "d/pvc-1", Claim: "demo/data", Bytes: 2 * gib}},
 					},
 					{

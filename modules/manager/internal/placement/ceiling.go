@@ -1,7 +1,7 @@
 package placement
 
 // Ceiling is a rank that no drive of a node exceeds, whatever is asked for. With it Decide
-// passes over most nodes without a look at their drives.
+// skips most nodes without reading their drives.
 type Ceiling struct {
 	// Free is the most space in bytes that a usable drive has.
 	Free int64
@@ -24,9 +24,9 @@ func ceilingOf(drives []Drive) (c Ceiling) {
 	return c
 }
 
-// roomiest is the index of the node with the highest ceiling. Whoever begins there can pass
+// mostFree is the index of the node with the highest ceiling. Whoever begins there can pass
 // over most others.
-func roomiest(nodes []*Node) (at int) {
+func mostFree(nodes []*Node) (at int) {
 	for i, node := range nodes {
 		if node.Ceiling.Free > nodes[at].Ceiling.Free {
 			at = i

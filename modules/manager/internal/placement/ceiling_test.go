@@ -41,9 +41,9 @@ func TestCeilingsChangeNoDecision(t *testing.T) {
 	}
 }
 
-func TestDrivesBelowALowCeilingAreNotLookedAt(t *testing.T) {
+func TestDrivesBelowALowCeilingAreNotChecked(t *testing.T) {
 	nodes := []*Node{node("a", aDrive("a1", unit)), node("b", aDrive("b1", 2*unit))}
-	nodes[0].Drives[0].Free = 9 * unit // wins if it is looked at
+	nodes[0].Drives[0].Free = 9 * unit // wins if it is checked
 	request := Request{Size: unit, Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP}
 	if got, _ := Decide(now, request, nodes); got.Device != "b1" {
 		t.Errorf("chose %q, want b1", got.Device)

@@ -16,18 +16,18 @@ type Change struct {
 	// Reasons is true when a volume that found no drive may be refused for another
 	// reason now.
 	Reasons bool
-	// Devices are the NVMeDevices whose space is to be looked at again.
+	// Devices are the NVMeDevices whose space must be recomputed.
 	Devices []string
-	// Nodes are the RDMAStorageNodes whose space is to be looked at again.
+	// Nodes are the RDMAStorageNodes whose space must be recomputed.
 	Nodes []string
 	// Released are the serial numbers of drives that lost a partition.
 	Released []string
 	// Reserve are the NVMeDevices with decisions that wait to be reserved.
 	Reserve []string
-	// Decide are the partitions to look at now: their reservation is made, or has
+	// Decide are the partitions to reconcile now: their reservation is made, or has
 	// to be decided again.
 	Decide []client.ObjectKey
-	// Owners are the StorageNodes whose reservations are to be looked at again, and
+	// Owners are the StorageNodes whose reservations must be recomputed, and
 	// ReserveOwners those with decisions that wait to be reserved.
 	Owners, ReserveOwners []string
 	// DecideVolumes is Decide for Volumes.
@@ -83,7 +83,7 @@ func driveDifference(node *Node, nodeChanged bool, old, drive *Drive) Change {
 		change.Devices, change.Nodes = []string{drive.Device}, []string{node.Name}
 	}
 	change.Reasons = old == nil || old.Refusal != drive.Refusal || old.Free != drive.Free || old.Contiguous != drive.Contiguous || !slices.Equal(old.Holders, drive.Holders)
-	change.Room = node.Refusal == "" && drive.Refusal == "" && (nodeChanged || old == nil || drive.roomierThan(old))
+	change.Room = node.Refusal == "" && drive.Refusal == "" && (nodeChanged || old == nil || drive.hasMoreSpaceThan(old))
 	return change
 }
 
@@ -97,14 +97,14 @@ func poolDifference(before, after *Node, nodeChanged bool) Change {
 	}
 	for _, pool := range after.Pools {
 		old, had := known[pool.GUID]
-		roomier := !had || nodeChanged || old.Refusal != "" || pool.Free > old.Free || old.Full && !pool.Full
-		change.Room = change.Room || after.PoolRefusal == "" && pool.Refusal == "" && roomier
+		moreSpace := !had || nodeChanged || old.Refusal != "" || pool.Free > old.Free || old.Full && !pool.Full
+		change.Room = change.Room || after.PoolRefusal == "" && pool.Refusal == "" && moreSpace
 	}
 	return change
 }
 
-// roomierThan reports whether the drive may hold something that it refused before.
-func (d *Drive) roomierThan(old *Drive) bool {
+// hasMoreSpaceThan reports whether the drive may hold something that it refused before.
+func (d *Drive) hasMoreSpaceThan(old *Drive) bool {
 	left := func(b v1alpha1.TargetBackend) bool { return !slices.Contains(d.Holders, b) }
 	return old.Refusal != "" || d.Free > old.Free || d.Contiguous > old.Contiguous || old.Full && !d.Full || old.TableFull && !d.TableFull || slices.ContainsFunc(old.Holders, left)
 }

@@ -12,10 +12,10 @@
 // package capacity together with freeCapacity), and a partition is placed only after its
 // reservation was written. The next write moves it to status.tally, so that a write costs
 // the same on a full drive as on an empty one. A manager writes only when it has seen all
-// that the tally stands for: it wrote the tally, or comes to the same by what its watch
+// that status.tally summarizes: it wrote that summary, or comes to the same by what its watch
 // showed, or has asked the API server (Ledger.Confirm). So
 //
-//   - every placed partition is in the list or the tally, and whoever adds one has seen
+//   - every placed partition is in the list or the summary, and whoever adds one has seen
 //     all others: two managers that are active at once cannot give the same space
 //     away, however far their watches lag behind and however long one of them was
 //     stopped between two steps;

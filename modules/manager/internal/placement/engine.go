@@ -58,7 +58,7 @@ type Node struct {
 	// PoolRefusal is why nothing can be placed on any of its pools; empty when it
 	// can.
 	PoolRefusal Reason
-	// Observed is when the node last looked at its pools, by its own clock.
+	// Observed is when the node last sampled its pools, by its own clock.
 	Observed time.Time
 	// Pools in the order in which the node declares them.
 	Pools []Pool
@@ -136,7 +136,7 @@ func (r rank) betterThan(other rank) bool {
 // why.
 func Decide(now time.Time, request Request, nodes []*Node) (chosen Placement, found bool) {
 	var best rank
-	first := roomiest(nodes)
+	first := mostFree(nodes)
 	for n := range nodes {
 		node := nodes[(first+n)%len(nodes)]
 		preference := slices.Index(request.Topology.Preferred, node.Domain)

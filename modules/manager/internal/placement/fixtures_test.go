@@ -128,7 +128,7 @@ func mustDecide(t *testing.T, l *Ledger, p *v1alpha1.NVMePartition) (device stri
 }
 
 // mustPlace places a partition with all steps and fails the test when there is
-// no room.
+// no space.
 func mustPlace(t *testing.T, l *Ledger, p *v1alpha1.NVMePartition) *Placement {
 	t.Helper()
 	reserve(t, l, mustDecide(t, l, p))

@@ -166,7 +166,7 @@ func (l *Ledger) rebuild(name string) Change {
 }
 
 // rebuildDrive derives one drive of the snapshot again. What happens to a volume
-// changes its drive alone, so the others of the node are not looked at.
+// changes its drive alone, so the others of the node are not read.
 func (l *Ledger) rebuildDrive(device *v1alpha1.NVMeDevice) Change {
 	name := device.Spec.NodeName
 	at, known := l.position(name)

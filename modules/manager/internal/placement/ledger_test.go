@@ -172,7 +172,7 @@ func TestSilentNodeIsNotChosenUntilItIsHeardAgain(t *testing.T) {
 	}
 	l.leaseSeen(aLease("n1", at))
 	if room != 1 {
-		t.Errorf("the end of the silence made room %d times, want 1", room)
+		t.Errorf("the end of the silence made space %d times, want 1", room)
 	}
 	at = at.Add(15 * time.Second)
 	l.leaseSeen(aLease("n1", at))
@@ -261,7 +261,7 @@ func TestHoldersAreThosePlacedReservedAndDecided(t *testing.T) {
 	}
 }
 
-func TestWaitingIsWokenByRoomAlone(t *testing.T) {
+func TestWaitingIsWokenBySpaceAlone(t *testing.T) {
 	ref := v1alpha1.ObjectReference{Namespace: "default", Name: "claim-d1", UID: "claim-d1"}
 	placement := &Placement{DriveID: DriveID{"n1", "serial-d1"}, Device: "d1", Claim: ref}
 	cases := map[string]struct {
@@ -321,11 +321,11 @@ func TestSources(t *testing.T) {
 		device  string
 		refusal string
 	}{
-		"a clone stays with its source, though another drive is roomier": {source: ref(v1alpha1.KindNVMePartition, "s"), device: "d1"},
-		"a source that is not placed":                                    {source: ref(v1alpha1.KindNVMePartition, "t"), refusal: "source NVMePartition distort-system/s is not placed"},
-		"a source in a pool":                                             {source: ref(v1alpha1.KindVolume, "v"), refusal: "a drive cannot hold a copy of Volume s"},
-		"a restore stays with the source of its snapshot":                {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap", UID: "now"}}, device: "d1"},
-		"a snapshot of another life":                                     {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap"}}, refusal: "there is no Snapshot snap"},
+		"a clone stays with its source, though another drive is moreSpace": {source: ref(v1alpha1.KindNVMePartition, "s"), device: "d1"},
+		"a source that is not placed":                                      {source: ref(v1alpha1.KindNVMePartition, "t"), refusal: "source NVMePartition distort-system/s is not placed"},
+		"a source in a pool":                                               {source: ref(v1alpha1.KindVolume, "v"), refusal: "a drive cannot hold a copy of Volume s"},
+		"a restore stays with the source of its snapshot":                  {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap", UID: "now"}}, device: "d1"},
+		"a snapshot of another life":                                       {source: &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: "snap"}}, refusal: "there is no Snapshot snap"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -399,7 +399,7 @@ func TestWhatIsCachedOfAPartitionIsEnoughToAccountForIt(t *testing.T) {
 }
 
 // An informer whose watch was broken lists again, and compares by name.
-func TestAPartitionMadeAnewDuringABrokenWatchFreesTheSpaceOfTheOld(t *testing.T) {
+func TestAPartitionMadeAgainDuringABrokenWatchFreesTheSpaceOfTheOld(t *testing.T) {
 	l := newLedger(fixed, 9*unit)
 	events, empty := handlerOf(l.partitionSeen, l.partitionGone), free(t, l, "d1")
 	old := aPartition("p", 4*unit)

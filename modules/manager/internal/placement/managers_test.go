@@ -183,7 +183,7 @@ func (m *process) reconcileDevice(name string) {
 		}
 	}
 	plan, known := m.ledger.Plan(name)
-	if plan.Doubtful {
+	if plan.Unconfirmed {
 		there := m.server.on(plan.Device)
 		m.beingWritten[name] = true
 		m.requests = append(m.requests, request{send: func() {}, answer: func() {
@@ -336,7 +336,7 @@ func settled(t *testing.T, seed uint64, s *apiServer) {
 	t.Helper()
 	fresh := newProcess(s)
 	for name, d := range s.devices {
-		var want tally
+		var want summary
 		left, there := d.Spec.TotalCapacity, s.on(d)
 		for _, p := range there {
 			if left -= p.Spec.Size; !slices.Contains(d.Status.Reservations, aReservation(p.Name, p.Spec.Size)) {
@@ -350,7 +350,7 @@ func settled(t *testing.T, seed uint64, s *apiServer) {
 	for _, p := range s.partitions {
 		if p.Spec.NodeName == "" {
 			if attempt := fresh.ledger.Place(p, nil); attempt.Refusal == "" {
-				t.Fatalf("seed %d: partition %s waits although there is room: %+v", seed, p.Name, attempt)
+				t.Fatalf("seed %d: partition %s waits although there is space: %+v", seed, p.Name, attempt)
 			}
 		}
 	}

@@ -207,7 +207,7 @@ func (l *Ledger) forget(uid types.UID) Change {
 	if at := l.remove(uid); at != nil {
 		for _, device := range l.on(at.drive) {
 			change.merge(l.rebuildDrive(device))
-			change.Devices = append(change.Devices, device.Name) // for its tally, even if nothing is freed
+			change.Devices = append(change.Devices, device.Name) // for its allocation summary, even if nothing is freed
 		}
 		change.Released = append(change.Released, at.drive.Serial)
 	}

@@ -26,11 +26,11 @@ type Plan struct {
 	// claimed, and so gives nothing.
 	Free *int64
 	// Due is true when the plan has to be written. That reservations could move to the
-	// tally is not worth a write.
+	// allocation summary is not worth a write.
 	Due bool
-	// Doubtful is true when the device's tally may stand for a partition that the Ledger
+	// Unconfirmed is true when the device's allocation summary may include a partition that the Ledger
 	// has not seen. Nothing is due until Ledger.Confirm has ruled that out.
-	Doubtful bool
+	Unconfirmed bool
 }
 
 // Applied is the device as the plan wants it.
@@ -52,7 +52,7 @@ func (l *Ledger) Plan(device string) (Plan, bool) {
 	if d.Status.ClaimRef != nil {
 		plan.Free = ptr.To(l.freeOf(d))
 	}
-	var placed, unlisted tally
+	var placed, unlisted summary
 	standing := 0 // of the device's reservations
 	l.each(d, func(a *assignment) {
 		uid := a.partition.UID
@@ -74,13 +74,13 @@ func (l *Ledger) Plan(device string) (Plan, bool) {
 	if agrees {
 		l.seen[device] = d.Status.Tally
 	}
-	plan.Doubtful = l.seen[device] != d.Status.Tally
-	plan.Due = !plan.Doubtful &&
+	plan.Unconfirmed = l.seen[device] != d.Status.Tally
+	plan.Due = !plan.Unconfirmed &&
 		(!agrees || standing < len(d.Status.Reservations) || len(l.decidedFor[device]) > 0 || !ptr.Equal(d.Status.FreeCapacity, plan.Free))
 	return plan, true
 }
 
-// Confirm ends the doubt of a plan if the Ledger has seen all these partitions, which are
+// Confirm confirms a plan if the Ledger has seen all these partitions, which are
 // those that the API server had on the drive after the plan was made. False says that the
 // watch is behind.
 func (l *Ledger) Confirm(plan Plan, there []v1alpha1.NVMePartition) (confirmed bool) {
@@ -96,19 +96,19 @@ func (l *Ledger) Confirm(plan Plan, there []v1alpha1.NVMePartition) (confirmed b
 	return confirmed
 }
 
-// tally sums up partitions, in any order.
-type tally struct {
+// summary sums up partitions, in any order.
+type summary struct {
 	count  int32
 	digest uint64
 }
 
-func (t *tally) add(partition types.UID) {
+func (t *summary) add(partition types.UID) {
 	hash := sha256.Sum256([]byte(partition))
 	t.count++
 	t.digest ^= binary.BigEndian.Uint64(hash[:])
 }
 
-func (t *tally) sum() v1alpha1.Tally {
+func (t *summary) sum() v1alpha1.Tally {
 	if t.count == 0 {
 		return v1alpha1.Tally{}
 	}

@@ -29,7 +29,7 @@ func TestADrivesStatusDoesNotGrowWithItsPartitions(t *testing.T) {
 		t.Errorf("%d reservations, tally %+v, due %v: want the last listed, the others counted, and no write", len(status.Reservations), status.Tally, plan.Due)
 	}
 	l.partitionGone(&all[0])
-	if plan, _ := l.Plan("d1"); !plan.Due || plan.Doubtful {
+	if plan, _ := l.Plan("d1"); !plan.Due || plan.Unconfirmed {
 		t.Errorf("plan %+v after a deletion: an own tally needs no question", plan)
 	}
 }
@@ -45,7 +45,7 @@ func TestTheTallyOfAnotherManagerIsDoubtedUntil(t *testing.T) {
 		l.partitionSeen(&all[1])
 		mustDecide(t, l, aPartition("late", unit))
 		plan, _ := l.Plan("d1")
-		if plan.Due || !plan.Doubtful || l.Confirm(plan, all) {
+		if plan.Due || !plan.Unconfirmed || l.Confirm(plan, all) {
 			t.Fatalf("plan %+v gives away the space of a partition that was not seen", plan)
 		}
 		return l, plan
@@ -53,7 +53,7 @@ func TestTheTallyOfAnotherManagerIsDoubtedUntil(t *testing.T) {
 	t.Run("the watch has shown the rest", func(t *testing.T) {
 		l, _ := behind(t)
 		l.partitionSeen(&all[2])
-		if plan, _ := l.Plan("d1"); plan.Doubtful || plan.Due || len(plan.Reservations) > 0 {
+		if plan, _ := l.Plan("d1"); plan.Unconfirmed || plan.Due || len(plan.Reservations) > 0 {
 			t.Errorf("plan %+v, want a full drive", plan)
 		}
 	})

@@ -204,7 +204,7 @@ func TestPoolThatTwoNodesDeclareIsNotUsed(t *testing.T) {
 	}
 }
 
-func TestVolumesThatAPoolWithRoomDoesNotTake(t *testing.T) {
+func TestVolumesThatAPoolWithSpaceDoesNotTake(t *testing.T) {
 	for name, change := range map[string]func(*v1alpha1.Volume){
 		"dataset without nfsd": func(v *v1alpha1.Volume) { v.Spec.Transport = v1alpha1.ProtocolNFS },
 		"another pool":         func(v *v1alpha1.Volume) { v.Spec.Pool = "other" },
@@ -287,11 +287,11 @@ type market struct {
 	managers [2]*contender
 	made     int // volumes so far
 
-	// The agent: what it has made and not told, and a look that is under way.
+	// The agent: what it has made and not told, and a scan that is under way.
 	used   map[string]int64
 	begun  int64
 	look   *v1alpha1.PoolStatus
-	lookAt string // resourceVersion that the look began with
+	lookAt string // resourceVersion that the scan began with
 }
 
 // contender is a manager without leader election.
@@ -364,7 +364,7 @@ func (m *market) create() {
 	m.storeVolume(v)
 }
 
-// place is a pass of a manager over a volume, as far as its cache shows it.
+// place is a reconcile by a manager over a volume, as far as its cache shows it.
 func (m *market) place(c *contender) {
 	v := m.pick(c.cache, func(v *v1alpha1.Volume) bool { return v.Spec.OwnerNode == "" })
 	if v == nil {
@@ -381,7 +381,7 @@ func (m *market) place(c *contender) {
 	c.ledger.Sent(v.UID, v.ResourceVersion)
 }
 
-// reserve is a pass of a manager over the reservations.
+// reserve is a reconcile by a manager over the reservations.
 func (m *market) reserve(c *contender) {
 	for _, r := range c.ledger.UnsettledVolumes("n1") {
 		if v := m.volumes[r.Name]; v == nil || v.UID != r.UID {
@@ -414,7 +414,7 @@ func (m *market) agent() {
 			told.Status.ActualCapacity, told.Status.AccountedGeneration = v.Spec.Capacity, m.begun+1
 			m.storeVolume(told)
 		}
-	case 2: // begin a look
+	case 2: // begin a scan
 		m.begun++
 		m.look, m.lookAt = &v1alpha1.PoolStatus{GUID: poolA, FreeBytes: m.free(), SampleGeneration: m.begun, Ready: true}, m.owner.ResourceVersion
 	case 3: // publish it

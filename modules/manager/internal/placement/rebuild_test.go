@@ -13,7 +13,7 @@ import (
 )
 
 // Whatever happens to drives, claims and volumes, the snapshot is what deriving all of
-// it anew makes, although an event derives its own drive only.
+// it again makes, although an event derives its own drive only.
 func TestTheSnapshotIsWhatDerivingAllOfItMakes(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 1))
@@ -78,7 +78,7 @@ func TestTheSnapshotIsWhatDerivingAllOfItMakes(t *testing.T) {
 				l.rebuild(node)
 			}
 			if diff := cmp.Diff(l.snapshot, before); diff != "" {
-				t.Fatalf("seed %d, step %d, %s (-anew +snapshot):\n%s", seed, step, name, diff)
+				t.Fatalf("seed %d, step %d, %s (-again +snapshot):\n%s", seed, step, name, diff)
 			}
 		}
 	}

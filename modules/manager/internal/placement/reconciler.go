@@ -32,7 +32,7 @@ import (
 )
 
 // How long a change of the inventory may wait for others before the partitions
-// that found no drive are looked at again: for a new decision, and for a new
+// that found no drive are reconciled again: for a new decision, and for a new
 // reason.
 const (
 	retryDelay  = 100 * time.Millisecond

@@ -37,7 +37,7 @@ func TestDecisionCountsAtOnceAndIsPlacedOnceReserved(t *testing.T) {
 		t.Errorf("%d bytes free, want none; reservations (-want +got):\n%s", *device.Status.FreeCapacity, diff)
 	}
 	if !slices.Equal(told.Decide, []client.ObjectKey{client.ObjectKeyFromObject(p)}) {
-		t.Errorf("told to look at %v, want p", told.Decide)
+		t.Errorf("told to check %v, want p", told.Decide)
 	}
 	placement := l.Place(p, nil).Placement
 	if placement == nil || placement.Device != "d1" || placement.Claim.UID != "claim-d1" {
@@ -61,7 +61,7 @@ func TestReservationOfAnotherManagerIsKept(t *testing.T) {
 	d.Status.Reservations = []v1alpha1.Reservation{aReservation("p", 3*unit)}
 	l.deviceSeen(d)
 	if attempt := l.Place(aPartition("p", 3*unit), nil); attempt.Placement == nil || attempt.Placement.Device != "d1" {
-		t.Errorf("got %+v, want the placement on d1 that is reserved, though d2 is roomier", attempt)
+		t.Errorf("got %+v, want the placement on d1 that is reserved, though d2 is moreSpace", attempt)
 	}
 	if got := free(t, l, "d1"); got != unit {
 		t.Errorf("%d units free, want 1", got/unit)
@@ -212,7 +212,7 @@ func TestFragmentation(t *testing.T) {
 	d.Status.LargestFreeExtent = 4 * unit
 	l.deviceSeen(d)
 	at := &Placement{DriveID: DriveID{"n1", "serial-d1"}}
-	carved := placed(aPartition("carved", 3*unit), at, "2")
+	carved := placed(aPartition("created", 3*unit), at, "2")
 	carved.Status.AllocatedCapacity = 3 * unit
 	l.partitionSeen(carved)
 

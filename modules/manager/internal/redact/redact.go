@@ -1,5 +1,5 @@
 // Package redact takes out of texts and objects whatever looks like a secret. It
-// rather takes too much: what it leaves is sent to strangers.
+// rather takes too much: what it leaves is sent outside the organization.
 package redact
 
 import (

@@ -16,7 +16,7 @@ import (
 
 // Work is what was done for an object, or tried.
 type Work struct {
-	// Name of the span, such as "carve".
+	// Name of the span, such as "export".
 	Name string
 	// Object that the work was for, and the phase of its life.
 	Object metav1.Object

@@ -31,13 +31,13 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	for _, kind := range []client.Object{
 		&v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.NVMeVolumeAttachment{}, &v1alpha1.NVMeDevice{}, &v1alpha1.RDMAStorageNode{}, &v1alpha1.StorageNode{},
 	} {
-		b = b.Watches(kind, handler.TypedEnqueueRequestsFromMapFunc(r.troubled))
+		b = b.Watches(kind, handler.TypedEnqueueRequestsFromMapFunc(r.unhealthy))
 	}
 	return b.Complete(r)
 }
 
-// troubled are the volumes that something is wrong with, as far as the object tells.
-func (r *Reconciler) troubled(ctx context.Context, o client.Object) []v1alpha1.VolumeReference {
+// unhealthy are the volumes that something is wrong with, as far as the object tells.
+func (r *Reconciler) unhealthy(ctx context.Context, o client.Object) []v1alpha1.VolumeReference {
 	bad := func(c metav1.Condition) bool {
 		return c.Status != metav1.ConditionTrue && c.Reason != v1alpha1.ReasonRevoked
 	}

@@ -1,5 +1,4 @@
-// Package drive answers what every controller asks of an NVMeDevice.
-package drive
+package claim
 
 import (
 	"k8s.io/apimachinery/pkg/api/meta"
