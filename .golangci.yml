@@ -87,7 +87,7 @@ linters:
       - path: _test\.go
         linters: [revive]
       # The first process of a guest waits for devices before anything could tell it.
-      - path: e2e/internal/guestinit/
+      - path: e2e/internal/lab/guest/guestinit/
         text: time\.Sleep
         linters: [forbidigo]
 issues:

@@ -54,8 +54,8 @@ e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some
 	$(BIN)/lab e2e $(if $(SUITES),--suites=$(SUITES))
 
 .PHONY: e2e-upstream
-e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|spdk|zfs|nfs, FOCUS=regexp, FRESH=1)
-	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$$FOCUS" $(if $(FRESH),--fresh)
+e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
+	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$$FOCUS" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(FRESH),--fresh)
 
 .PHONY: lab-up lab-down lab-status
 lab-up: preflight $(BIN)/lab ## Start the lab with DISTORT installed and leave it running; bin/ gets lab, kubectl and helm (STORAGE_NODES=2)
@@ -164,7 +164,7 @@ unit: $(BIN)/gotestsum ## Run the tests of every module with the race detector
 
 .PHONY: fence-model
 fence-model: ## Check the attachment protocol exhaustively, deeper than make test does
-	FENCE_MODEL_DEEP=1 go test -count=1 -v -timeout 60m -run TestFenceModel ./modules/agent/internal/fencemodel
+	FENCE_MODEL_DEEP=1 go test -count=1 -v -timeout 60m -run TestFenceModel ./modules/agent/internal/controller/attachment/fencemodel
 
 .PHONY: conformance
 conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and a real nvmf_tgt where there is one
@@ -194,7 +194,7 @@ bench-data: ## Measure in the lab a volume beside one made by hand, and staging 
 .PHONY: page-test
 page-test: ## Lay out the trace page of the demo in a headless Chromium (part of make test)
 	go run ./e2e/cmd/lab prepare --only browser
-	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/otlp
+	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/measure/otlp
 
 .PHONY: pictures
 pictures: ## Make docs/traces.png of the page that the last make demo left

@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/demo"
-	"github.com/distort-io/distort/e2e/internal/pages"
 	"github.com/distort-io/distort/e2e/internal/repo"
+	"github.com/distort-io/distort/e2e/internal/repo/pages"
 )
 
 // anyKind is a client for objects of every kind that the API server has.

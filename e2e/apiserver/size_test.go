@@ -7,9 +7,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// A growth that is not possible is withdrawn, but never below what was carved: the
+// A growth that is not possible is withdrawn, but never below what was created: the
 // capacity that a partition holds is always at least the one it is counted with.
-func TestSizeGoesBackToWhatWasCarvedAndNoFurther(t *testing.T) {
+func TestSizeGoesBackToWhatWasCreatedAndNoFurther(t *testing.T) {
 	p := placedPartition()
 	if err := create(t, p); err != nil {
 		t.Fatal(err)
@@ -28,7 +28,7 @@ func TestSizeGoesBackToWhatWasCarvedAndNoFurther(t *testing.T) {
 		t.Fatalf("growth refused: %v", err)
 	}
 	if err := set(size); !apierrors.IsInvalid(err) {
-		t.Errorf("size went back before anything was carved: %v", err)
+		t.Errorf("size went back before anything was created: %v", err)
 	}
 	carved := p.DeepCopy()
 	carved.Status.AllocatedCapacity = size
@@ -37,7 +37,7 @@ func TestSizeGoesBackToWhatWasCarvedAndNoFurther(t *testing.T) {
 	}
 	p = carved
 	if err := set(size - 4*mib); !apierrors.IsInvalid(err) {
-		t.Errorf("size went below what was carved: %v", err)
+		t.Errorf("size went below what was created: %v", err)
 	}
 	if err := set(size); err != nil {
 		t.Errorf("withdrawal refused: %v", err)

@@ -11,10 +11,10 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/demo"
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/pages"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
+	"github.com/distort-io/distort/e2e/internal/repo/pages"
 )
 
 // tutorial is the page by which somebody does by hand what the demo does.

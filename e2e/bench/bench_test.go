@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -38,16 +38,16 @@ const leastDrives = 100
 // aftermath is how long the writes that no caller waits for take to come.
 const aftermath = 700 * time.Millisecond
 
-// turns is how often product and floor take turns in one measurement.
+// turns is how often product and baseline take turns in one measurement.
 const turns = 3
 
 // bench is one run.
 type bench struct {
-	t       *testing.T
-	system  *programs.System
-	product *driver
-	floor   *floor
-	names   int
+	t        *testing.T
+	system   *programs.System
+	product  *driver
+	baseline *baseline
+	names    int
 }
 
 // TestMeasure is the benchmark.
@@ -63,7 +63,7 @@ func TestMeasure(t *testing.T) {
 	for _, volumes := range scales {
 		t.Run(strconv.Itoa(volumes), func(t *testing.T) {
 			b := start(t, max(leastDrives, (volumes+perCaller(slices.Max(many)))/volumesPerDrive+2), nil)
-			b.floor = newFloor(t, b.system)
+			b.baseline = newBaseline(t, b.system)
 			b.fill(volumes)
 			b.settle(time.Minute)
 			for _, n := range many {
@@ -168,16 +168,16 @@ func (b *bench) phases(volumes, callers int) (all []*row) {
 			m, err := run(b.t.Context(), callers, names, c)
 			must(b.t, err)
 			r.Product.add(m)
-			b.pause(aftermath) // or the floor would pay for them
+			b.pause(aftermath) // or the baseline would pay for them
 			r.requests(count(b.t, b.system).since(before))
-			m, err = run(b.t.Context(), callers, names, b.floor.calls()[i])
+			m, err = run(b.t.Context(), callers, names, b.baseline.calls()[i])
 			must(b.t, err)
-			r.Floor.add(m)
+			r.Baseline.add(m)
 		}
 	}
-	// A caller that looks each second takes seconds for each volume.
+	// A caller that polls each second takes seconds for each volume.
 	names := b.more(max(3, callers))
-	for _, c := range b.floor.polling().calls() {
+	for _, c := range b.baseline.polling().calls() {
 		m, err := run(b.t.Context(), callers, names, c)
 		must(b.t, err)
 		rows[c.phase].Polling.add(m)
@@ -197,7 +197,7 @@ func (b *bench) rss() map[string]int64 {
 }
 
 // settle waits until nothing was written for so long: what was measured before may
-// still be looked at.
+// still be checked.
 func (b *bench) settle(quiet time.Duration) {
 	last, since := count(b.t, b.system).writes(), time.Now()
 	must(b.t, wait.PollUntilContextTimeout(b.t.Context(), time.Second, 5*time.Minute, false, func(context.Context) (bool, error) {
@@ -231,7 +231,7 @@ func (b *bench) pause(d time.Duration) {
 	}
 }
 
-// restart starts another agent on the same node, and waits until it has looked at all
+// restart starts another agent on the same node, and waits until it has reconciled all
 // volumes. It must change none of them.
 func (b *bench) restart() restart {
 	logged, requests := len(b.system.Log(programs.Agent)), count(b.t, b.system)
@@ -239,7 +239,7 @@ func (b *bench) restart() restart {
 	began := time.Now()
 	b.system.Order("restart")
 	must(b.t, wait.PollUntilContextTimeout(b.t.Context(), 20*time.Millisecond, 5*time.Minute, true, func(context.Context) (bool, error) {
-		return said("looked at every volume") > 0, nil
+		return said("reconciled every volume") > 0, nil
 	}))
 	took := time.Since(began)
 	b.settle(2 * time.Second)
@@ -249,7 +249,7 @@ func (b *bench) restart() restart {
 		b.t.Errorf("the agent made exports without saying %q", changed)
 	}
 	if said(changed) > 0 || found.Requests.ofVolumes().writes() > 0 {
-		b.t.Errorf("an agent that was started anew changed %d exports and asked for %v", said(changed), found.Requests)
+		b.t.Errorf("an agent that was restarted changed %d exports and asked for %v", said(changed), found.Requests)
 	}
 	return found
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 )
 
 // The phases of a volume's life.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 )
 
 // event tells of a change; no caller waits for it.
@@ -66,6 +66,6 @@ func TestRequestsAreCountedExactly(t *testing.T) {
 		t.Errorf("idle programs asked for %v", got)
 	}
 	if got := b.restart().Requests; got.writes() > 0 {
-		t.Errorf("an agent that was started anew asked for %v", got)
+		t.Errorf("an agent that was restarted asked for %v", got)
 	}
 }

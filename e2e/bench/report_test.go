@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
-	"github.com/distort-io/distort/e2e/internal/otlp"
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
+	"github.com/distort-io/distort/e2e/internal/measure/otlp"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/e2e/internal/repo"
 )
 
@@ -32,7 +32,7 @@ type row struct {
 	Volumes, Callers int
 	Phase            string
 
-	Product, Floor, Polling measured
+	Product, Baseline, Polling measured
 	// Requests of the product for its own kinds.
 	Requests requests
 }
@@ -70,12 +70,12 @@ func (r *row) requests(more requests) {
 	}
 }
 
-func (r *row) toFloor() float64 { return ratio(r.Product.Quantile(.5), r.Floor.Quantile(.5)) }
+func (r *row) toBaseline() float64 { return ratio(r.Product.Quantile(.5), r.Baseline.Quantile(.5)) }
 
 func (r *row) String() string {
-	return fmt.Sprintf("%d volumes, %d callers, %s: p50 %s p99 %s %.0f/s; floor p50 %s p99 %s %.0f/s; each second p50 %s; %v",
+	return fmt.Sprintf("%d volumes, %d callers, %s: p50 %s p99 %s %.0f/s; baseline p50 %s p99 %s %.0f/s; each second p50 %s; %v",
 		r.Volumes, r.Callers, r.Phase, ms(r.Product.Quantile(.5)), ms(r.Product.Quantile(.99)), r.Product.rate(),
-		ms(r.Floor.Quantile(.5)), ms(r.Floor.Quantile(.99)), r.Floor.rate(), ms(r.Polling.Quantile(.5)), r.Requests)
+		ms(r.Baseline.Quantile(.5)), ms(r.Baseline.Quantile(.99)), r.Baseline.rate(), ms(r.Polling.Quantile(.5)), r.Requests)
 }
 
 func ratio(a, b time.Duration) float64 { return float64(a) / float64(b) }
@@ -124,7 +124,7 @@ func (r *result) plot() string {
 	for _, row := range r.Rows {
 		if row.Volumes == most {
 			groups = append(groups, figures.Group{Name: fmt.Sprintf("%s, %d at a time", short(row.Phase), row.Callers), Bars: []figures.Bar{
-				{Name: "DISTORT", Value: value(row.Product)}, {Name: "the bare writes", Value: value(row.Floor)}, {Name: "polling each second", Value: value(row.Polling)},
+				{Name: "DISTORT", Value: value(row.Product)}, {Name: "the bare writes", Value: value(row.Baseline)}, {Name: "polling each second", Value: value(row.Polling)},
 			}})
 		}
 	}
@@ -160,7 +160,7 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	for _, row := range r.Rows {
 		rows = append(rows, []string{
 			row.Phase, fmt.Sprint(row.Volumes), fmt.Sprint(row.Callers), ms(row.Product.Quantile(.5)), ms(row.Product.Quantile(.99)),
-			fmt.Sprintf("%.0f", row.Product.rate()), ms(row.Floor.Quantile(.99)), times(row.toFloor()), fmt.Sprintf("%.0f %%", 100*row.Product.rate()/row.Floor.rate()),
+			fmt.Sprintf("%.0f", row.Product.rate()), ms(row.Baseline.Quantile(.99)), times(row.toBaseline()), fmt.Sprintf("%.0f %%", 100*row.Product.rate()/row.Baseline.rate()),
 			times(ratio(row.Polling.Quantile(.5), row.Product.Quantile(.5))),
 		})
 	}
@@ -185,7 +185,7 @@ func (r *result) summary() string {
 	for _, one := range r.Rows {
 		for _, many := range r.Rows {
 			if one.Volumes == last.Volumes && one.Callers == 1 && many.Volumes == last.Volumes && many.Callers == last.Callers && many.Phase == one.Phase {
-				rows = append(rows, []string{one.Phase, ms(one.Product.Quantile(.5)), times(one.toFloor()), fmt.Sprintf("%.0f", many.Product.rate())})
+				rows = append(rows, []string{one.Phase, ms(one.Product.Quantile(.5)), times(one.toBaseline()), fmt.Sprintf("%.0f", many.Product.rate())})
 			}
 		}
 	}
@@ -221,13 +221,13 @@ func (r *result) series() (all []series) {
 }
 
 // growth are the exponents of a quantile.
-func (s series) growth(q float64) (product, floor float64) {
-	var products, floors []figures.Point
+func (s series) growth(q float64) (product, baseline float64) {
+	var products, baselines []figures.Point
 	for _, row := range s {
 		products = append(products, figures.Point{X: float64(row.Volumes), Y: float64(row.Product.Quantile(q))})
-		floors = append(floors, figures.Point{X: float64(row.Volumes), Y: float64(row.Floor.Quantile(q))})
+		baselines = append(baselines, figures.Point{X: float64(row.Volumes), Y: float64(row.Baseline.Quantile(q))})
 	}
-	return figures.Exponent(products), figures.Exponent(floors)
+	return figures.Exponent(products), figures.Exponent(baselines)
 }
 
 func (r *result) growthTable() string {
@@ -235,8 +235,8 @@ func (r *result) growthTable() string {
 	for _, s := range r.series() {
 		line := []string{s[0].Phase, fmt.Sprint(s[0].Callers)}
 		for _, q := range []float64{.5, .99} {
-			product, floor := s.growth(q)
-			line = append(line, fmt.Sprintf("%+.3f", product), fmt.Sprintf("%+.3f", floor))
+			product, baseline := s.growth(q)
+			line = append(line, fmt.Sprintf("%+.3f", product), fmt.Sprintf("%+.3f", baseline))
 		}
 		rows = append(rows, line)
 	}
@@ -269,7 +269,7 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 		for _, phase := range []string{create, publish, unpublish, remove} {
 			r.Rows = append(r.Rows, &row{
 				Volumes: volumes, Callers: 1, Phase: phase, Product: sample(time.Duration(volumes) * time.Millisecond),
-				Floor: sample(80 * time.Millisecond), Polling: sample(3 * time.Second), Requests: requests{"POST nvmepartitions": 2},
+				Baseline: sample(80 * time.Millisecond), Polling: sample(3 * time.Second), Requests: requests{"POST nvmepartitions": 2},
 			})
 		}
 		r.Sizes = append(r.Sizes, size{

@@ -12,7 +12,7 @@ import (
 	eventsv1 "k8s.io/api/events/v1"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -91,7 +91,7 @@ apiserver_request_total{code="409",component="apiserver",group="storage.distort.
 apiserver_request_total{code="201",component="apiserver",group="storage.distort.io",resource="nvmepartitions",scope="resource",subresource="",verb="POST",version="v1alpha1"} 3
 apiserver_request_total{code="200",component="apiserver",group="storage.distort.io",resource="nvmepartitions",scope="cluster",subresource="",verb="LIST",version="v1alpha1"} 5
 apiserver_request_total{code="0",component="apiserver",group="storage.distort.io",resource="nvmepartitions",scope="cluster",subresource="",verb="WATCH",version="v1alpha1"} 9
-apiserver_request_total{code="200",component="apiserver",group="floor.storage.distort.io",resource="nvmepartitions",scope="resource",subresource="",verb="PATCH",version="v1alpha1"} 11
+apiserver_request_total{code="200",component="apiserver",group="baseline.storage.distort.io",resource="nvmepartitions",scope="resource",subresource="",verb="PATCH",version="v1alpha1"} 11
 `
 	got := parse(t, []byte(text))
 	want := requests{"PATCH nvmepartitions/status": 9, "409 nvmepartitions/status": 2, "POST nvmepartitions": 3, "LIST nvmepartitions": 5}

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
-	"github.com/distort-io/distort/e2e/internal/otlp"
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
+	"github.com/distort-io/distort/e2e/internal/measure/otlp"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 )
 
 // measureSpans makes calls one after the other, with tracing on.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 )
 
 // statedFor is the number of volumes for which there are limits of memory and restart.
@@ -27,11 +27,11 @@ func (r *result) targets() string {
 		who := fmt.Sprintf("%s, %d volumes, %d callers", row.Phase, row.Volumes, row.Callers)
 		switch row.Callers {
 		case 1:
-			add("p50 ≤ 2.5 × the baseline: "+who, row.toFloor() <= 2.5, "%.2f ×", row.toFloor())
+			add("p50 ≤ 2.5 × the baseline: "+who, row.toBaseline() <= 2.5, "%.2f ×", row.toBaseline())
 			faster := ratio(row.Polling.Quantile(.5), row.Product.Quantile(.5))
 			add("≥ 20 × faster than polling each second: "+who, faster >= 20, "%.0f ×", faster)
 		case 100:
-			rate := row.Product.rate() / row.Floor.rate()
+			rate := row.Product.rate() / row.Baseline.rate()
 			add("rate ≥ 70 % of the baseline: "+who, rate >= .7, "%.0f %%", 100*rate)
 			p99 := row.Product.Quantile(.99)
 			add("p99 < 2 s: "+who, p99 < 2*time.Second, "%s", ms(p99))

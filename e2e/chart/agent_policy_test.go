@@ -201,7 +201,7 @@ func TestAgentTakesNothing(t *testing.T) {
 	denied(t, "distort-agent-attachments", patch(attachment, func(o client.Object) { annotate(o, v1alpha1.ForceDetachAnnotation, "node-c") }))
 	allowed := clone(attachment)
 	annotate(allowed, v1alpha1.ForceDetachAnnotation, "node-c")
-	own(t, "a person's permission", here.admin.Patch(t.Context(), allowed, client.MergeFrom(attachment)))
+	own(t, "an administrator's permission", here.admin.Patch(t.Context(), allowed, client.MergeFrom(attachment)))
 	own(t, "a finalizer beside it", patch(allowed, func(o client.Object) { controllerutil.AddFinalizer(o, v1alpha1.AccessFinalizer) })(t.Context()))
 	denied(t, "distort-agent-attachments", patch(allowed, func(o client.Object) { o.SetAnnotations(nil) }))
 

@@ -8,7 +8,7 @@ import (
 )
 
 // TestServerAccepts has the API server check every manifest, without effect. It
-// does not know ServiceMonitor, which TestMonitors looks at.
+// does not know ServiceMonitor, which TestMonitors checks.
 func TestServerAccepts(t *testing.T) {
 	installed(t)
 	seen := map[string]bool{}

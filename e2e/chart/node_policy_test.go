@@ -20,7 +20,7 @@ import (
 
 const nodePolicy = "distort-csi-node-attachments"
 
-// set is a JSON patch of one path, as modules/csi/internal/formatrecord writes it.
+// set is a JSON patch of one path, as modules/csi/internal/node/formatrecord writes it.
 func set(path string, value any) client.Patch {
 	data, err := json.Marshal([]map[string]any{{"op": "add", "path": path, "value": value}})
 	if err != nil {

@@ -23,7 +23,7 @@ type checker struct {
 	resources, values []string
 }
 
-// machines are programs of the machine, of which the arguments alone are looked at.
+// machines are programs of the machine, of which the arguments alone are checked.
 var machines = []string{"head", "cd", "cat", "sed", "export", "git", "grep", "jq", "ls", "sort", "xargs", "zpool", "modprobe", "install", "rm", "for", "do", "done"}
 
 // plugin is kubectl-distort as TestMain has built it.

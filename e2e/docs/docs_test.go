@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/pages"
+	"github.com/distort-io/distort/e2e/internal/repo/pages"
 )
 
-// TestWhatPagesTellToTypeExists looks at every command of every block of language sh
+// TestWhatPagesTellToTypeExists checks every command of every block of language sh
 // below docs.
 func TestWhatPagesTellToTypeExists(t *testing.T) {
 	c := newChecker(t)

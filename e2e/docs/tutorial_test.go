@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/pages"
 	"github.com/distort-io/distort/e2e/internal/repo"
+	"github.com/distort-io/distort/e2e/internal/repo/pages"
 )
 
 // numbered is a heading of a step.

@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -46,11 +46,11 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 
 	s := (&system{t: t}).start(programs.ExportTo("grpc", overGRPC), programs.ExportTo("http/protobuf", overHTTP))
 	s.claimDrive()
-	s.Order("use " + slice)
+	s.Order("use " + firstDevice)
 	if _, err := s.createVolume(3 * time.Second); err == nil {
-		t.Fatal("a slice that is in use was exported")
+		t.Fatal("a volume that is in use was exported")
 	}
-	s.Order("free " + slice)
+	s.Order("free " + firstDevice)
 	created, err := s.createVolume(time.Minute)
 	must(t, err)
 	id := created.GetVolume().GetVolumeId()
@@ -59,7 +59,7 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 	s.bind("data", id)
 
 	for output, want := range map[string]string{
-		"text": `CreateVolume.*manager +place.*agent +carve.*agent +export +slice is in use.*CreateVolume +links to.*attach to consumer-1.*PublishVolume.*agent +grant`,
+		"text": `CreateVolume.*manager +place.*agent +carve.*agent +export +firstDevice is in use.*CreateVolume +links to.*attach to consumer-1.*PublishVolume.*agent +grant`,
 		"html": `^<!doctype html>.*class="failed".*>place <.*>carve <.*>again<.*>grant <`,
 	} {
 		var got string

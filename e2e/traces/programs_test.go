@@ -6,8 +6,8 @@ import (
 	"google.golang.org/grpc"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/otlp"
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/otlp"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 )
 
 const (
@@ -15,8 +15,8 @@ const (
 	storage   = programs.Storage
 	consumer  = programs.Consumer
 	serial    = "TRACED-1"
-	// slice is the device of the first slice on the agent's drive.
-	slice = "nvme3n1p1"
+	// firstDevice is the device of the first volume on the agent's drive.
+	firstDevice = "nvme3n1p1"
 )
 
 // system is the control plane with the three programs, and a receiver of their spans.

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -20,7 +20,7 @@ import (
 // overTCP are the parameters of every volume here: the agent's node has a TCP portal.
 func overTCP() map[string]string { return map[string]string{"transport": "tcp"} }
 
-// TestWhatGetCapacityPromisesCanBePlaced holds GetCapacity against placement, carving
+// TestWhatGetCapacityPromisesCanBePlaced holds GetCapacity against placement, creation
 // and export: after each of a row of creations and deletions that fill and fragment
 // the drive, a volume of MaximumVolumeSize is made, and one that is one step larger is
 // refused.
@@ -56,7 +56,7 @@ func TestWhatGetCapacityPromisesCanBePlaced(t *testing.T) {
 }
 
 // promiseHolds asks and tries when the drive's status is that of what is there, and
-// again if the agent has looked at the drive meanwhile: what was carved since its last
+// again if the agent has scanned the drive meanwhile: what was created since its last
 // look is promised and refused.
 func (s *system) promiseHolds(round int) {
 	t := s.t

@@ -19,8 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/otlp"
-	"github.com/distort-io/distort/e2e/internal/programs"
+	"github.com/distort-io/distort/e2e/internal/measure/otlp"
+	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -34,7 +34,7 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 	s := startSystem(t)
 	s.claimDrive()
 
-	s.Order("use " + slice)
+	s.Order("use " + firstDevice)
 	if _, err := s.createVolume(3 * time.Second); status.Code(err) != codes.DeadlineExceeded {
 		t.Fatalf("CreateVolume of a volume that cannot be exported: %v", err)
 	}
@@ -43,7 +43,7 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 	if exported := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported); exported == nil || !strings.Contains(exported.Message, "(trace_id "+begin+")") {
 		t.Errorf("the failure does not name trace %s: %+v", begin, exported)
 	}
-	s.Order("free " + slice)
+	s.Order("free " + firstDevice)
 	created, err := s.createVolume(time.Minute)
 	must(t, err)
 	id := created.GetVolume().GetVolumeId()

@@ -6,7 +6,7 @@ import (
 	"context"
 	"os"
 
-	"github.com/distort-io/distort/e2e/internal/fenceio"
+	"github.com/distort-io/distort/e2e/internal/flow/fenceio"
 )
 
 func main() {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/distort-io/distort/e2e/internal/guestinit"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestinit"
 )
 
 func main() {

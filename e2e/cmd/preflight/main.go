@@ -9,8 +9,8 @@ import (
 	"os"
 	"slices"
 
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/preflight"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/preflight"
 )
 
 func main() {

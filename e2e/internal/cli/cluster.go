@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare/cache"
 )
 
 // reserveLab returns the lab of this user for a command that changes it.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/demo"
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/install"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 func newInstall() *cobra.Command {

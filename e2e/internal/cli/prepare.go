@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/spf13/cobra"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/otlp"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/measure/otlp"
 )
 
 // lastSpans is how long the product keeps spans before it exports them (traced), and

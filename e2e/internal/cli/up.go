@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/distort-io/distort/e2e/internal/install"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/preflight"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/preflight"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
 )
 
@@ -88,7 +88,7 @@ func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 }
 
 // downAfterInterrupt stops the lab if the user has pressed Ctrl-C. After a
-// failure it stays, to be looked at; the next start cleans up.
+// failure it stays, for inspection; the next start cleans up.
 func downAfterInterrupt(ctx context.Context, l *lab.Lab) error {
 	if ctx.Err() == nil {
 		return nil

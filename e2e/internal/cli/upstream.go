@@ -16,9 +16,9 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
-	"github.com/distort-io/distort/e2e/internal/upstream"
+	"github.com/distort-io/distort/e2e/internal/suite/upstream"
 )
 
 // backends are the folders of e2e/upstream.
@@ -27,6 +27,7 @@ var backends = []string{"kernel", "spdk", "zfs", "nfs"}
 func newUpstream() *cobra.Command {
 	var backend, focus string
 	var fresh bool
+	var parallel int
 	cmd := &cobra.Command{
 		Use:   "upstream",
 		Short: "Run or resume Kubernetes' external storage suite, in the lab or in the cluster of KUBECONFIG",
@@ -38,12 +39,16 @@ func newUpstream() *cobra.Command {
 			if _, err := regexp.Compile(focus); err != nil {
 				return fmt.Errorf("--focus %q: %w", focus, err)
 			}
+			if parallel < 1 {
+				return fmt.Errorf("--parallel %d: must be at least 1", parallel)
+			}
 			root, err := repo.Root()
 			if err != nil {
 				return err
 			}
 			run := upstream.Run{
 				Definition: filepath.Join(root, "e2e", "upstream", backend), Focus: focus, Kubeconfig: os.Getenv("KUBECONFIG"), Kubectl: "kubectl",
+				Parallel: parallel,
 			}
 			results := func(cluster string) string {
 				return filepath.Join(root, "dist", "upstream", cluster+"-"+backend+".jsonl")
@@ -76,6 +81,7 @@ func newUpstream() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&backend, "backend", "kernel", fmt.Sprintf("one of %v", backends))
 	cmd.Flags().StringVar(&focus, "focus", "", "run only the specs whose names match this regular expression")
+	cmd.Flags().IntVar(&parallel, "parallel", 3, "how many specs run at once")
 	cmd.Flags().BoolVar(&fresh, "fresh", false, "forget the outcomes of earlier runs")
 	return cmd
 }
@@ -91,7 +97,7 @@ func runUpstream(cmd *cobra.Command, run upstream.Run, fresh bool) error {
 			return err
 		}
 	}
-	return run.Do(cmd.Context(), cmd.OutOrStdout())
+	return run.Do(cmd.Context(), os.Stdout)
 }
 
 // contextOf names the cluster of a kubeconfig, as part of a file name.

@@ -178,7 +178,7 @@ func (d *Demo) remove(ctx context.Context, s *shown) error {
 		if err := d.Flow.DeleteClaim(ctx, s.way.Claim().Name); err != nil {
 			return "", err
 		}
-		return "volume and slice are gone", d.Flow.DeleteClass(ctx, s.way.Class().Name)
+		return "the volume and its object are gone", d.Flow.DeleteClass(ctx, s.way.Class().Name)
 	})
 }
 

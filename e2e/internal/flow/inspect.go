@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 )
 
 type runtimeObject = runtime.Object
@@ -71,7 +71,7 @@ func fabricControllers(ctx context.Context, guest *guestexec.Client) ([]string, 
 	for _, path := range strings.Fields(out) {
 		transport, err := guest.Output(ctx, "cat", path+"/transport")
 		if err != nil {
-			// It was removed between the two looks.
+			// It was removed between the two reads.
 			continue
 		}
 		if transport = strings.TrimSpace(transport); transport == "pcie" {

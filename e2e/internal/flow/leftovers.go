@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -25,12 +25,12 @@ var ErrLeftovers = errors.New("something is left")
 
 // NothingLeft proves that no volume has left a trace: objects in Kubernetes,
 // exports and partitions on the storage nodes, controllers and mounts on the
-// consumers. It returns what it looked at, one line for each place.
+// consumers. It returns what it checked, one line for each place.
 func (f *Flow) NothingLeft(ctx context.Context) ([]string, error) {
 	var seen, left []string
 	err := Eventually(ctx, "nothing is left", leftoverTimeout, func(ctx context.Context) (string, error) {
 		var err error
-		seen, left, err = f.lookAround(ctx)
+		seen, left, err = f.listLeftovers(ctx)
 		return strings.Join(left, "; "), err
 	})
 	if errors.Is(err, ErrTimeout) {
@@ -39,8 +39,8 @@ func (f *Flow) NothingLeft(ctx context.Context) ([]string, error) {
 	return seen, err
 }
 
-// lookAround looks at every place once.
-func (f *Flow) lookAround(ctx context.Context) (seen, left []string, err error) {
+// listLeftovers checks every place once.
+func (f *Flow) listLeftovers(ctx context.Context) (seen, left []string, err error) {
 	for _, look := range []func(context.Context) (place string, found []string, err error){
 		f.leftObjects, f.leftOnStorage, f.leftOnConsumers,
 	} {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 // restartTimeout bounds how long kubelet waits before it starts again what was

@@ -105,15 +105,15 @@ func (f *Flow) CreateClaim(ctx context.Context, claim Claim) error {
 type Bound struct {
 	// Volume is the name of the PersistentVolume, Handle the driver's name of it.
 	Volume, Handle string
-	// Partition is the slice behind it.
+	// Partition is the NVMePartition behind it.
 	Partition *v1alpha1.NVMePartition
-	// Exported and Bound are how long after since the slice was exported and the
+	// Exported and Bound are how long after since the partition was exported and the
 	// claim bound.
 	Exported, Bound time.Duration
 }
 
-// WaitBound waits until the claim is bound, and notes on the way when its slice
-// was exported. The provisioner names volumes and slices after the claim's UID.
+// WaitBound waits until the claim is bound, and notes on the way when its partition
+// was exported. The provisioner names volumes and their objects after the claim's UID.
 func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bound, error) {
 	var bound Bound
 	err := Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
@@ -191,16 +191,16 @@ func (f *Flow) GrowClaim(ctx context.Context, name, size string) error {
 	})
 }
 
-// sliceName is the name of the slice of a claim: the provisioner names volumes
+// volumeName is the name of the volume object of a claim: the provisioner names volumes
 // after the claim's UID.
-func sliceName(claim *corev1.PersistentVolumeClaim) string {
+func volumeName(claim *corev1.PersistentVolumeClaim) string {
 	return identity.VolumeName("pvc-" + string(claim.UID))
 }
 
-// PartitionOf returns the slice of a claim, nil if there is none.
+// PartitionOf returns the NVMePartition of a claim, nil if there is none.
 func (f *Flow) PartitionOf(ctx context.Context, claim *corev1.PersistentVolumeClaim) (*v1alpha1.NVMePartition, error) {
 	partition := &v1alpha1.NVMePartition{}
-	err := f.client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.DefaultNamespace, Name: sliceName(claim)}, partition)
+	err := f.client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.DefaultNamespace, Name: volumeName(claim)}, partition)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -231,7 +231,7 @@ func (f *Flow) WaitDetached(ctx context.Context, name string) error {
 	})
 }
 
-// Partition returns the slice of a claim.
+// Partition returns the NVMePartition of a claim.
 func (f *Flow) Partition(ctx context.Context, name string) (*v1alpha1.NVMePartition, error) {
 	claim := &corev1.PersistentVolumeClaim{}
 	if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil {
@@ -244,7 +244,7 @@ func (f *Flow) Partition(ctx context.Context, name string) (*v1alpha1.NVMePartit
 	return partition, err
 }
 
-// DeleteClaim deletes a claim and waits until its volume and slice, of whichever
+// DeleteClaim deletes a claim and waits until its PersistentVolume and volume object, of whichever
 // family, are gone.
 func (f *Flow) DeleteClaim(ctx context.Context, name string) error {
 	claim := &corev1.PersistentVolumeClaim{}
@@ -255,7 +255,7 @@ func (f *Flow) DeleteClaim(ctx context.Context, name string) error {
 	if err != nil {
 		return fmt.Errorf("delete PersistentVolumeClaim %s: %w", name, err)
 	}
-	slice := sliceName(claim)
+	slice := volumeName(claim)
 	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}}
 	partition := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: slice}}
 	zvol := &v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: slice}}

@@ -3,7 +3,7 @@ package kind
 import (
 	"sigs.k8s.io/kind/pkg/apis/config/v1alpha4"
 
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 // clusterConfig is a cluster of one storage node, as kind makes it by default.

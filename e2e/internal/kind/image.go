@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/distort-io/distort/e2e/internal/command"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 // importNodeImage gives the artifact of prepare.StepKindNode to the Docker engine,

@@ -14,9 +14,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/command"
-	"github.com/distort-io/distort/e2e/internal/preflight"
+	"github.com/distort-io/distort/e2e/internal/lab/preflight"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare/cache"
 )
 
 const usage = `usage: kind [down]

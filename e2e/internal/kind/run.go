@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/install"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
 )
 

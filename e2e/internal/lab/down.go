@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 const (
@@ -19,7 +19,7 @@ const (
 	cleanTimeout = time.Minute
 )
 
-// kept are the entries of the lab's directory that outlive it: logs, to look at
+// kept are the entries of the lab's directory that outlive it: logs, to read
 // afterwards, and the lock that is being held.
 var kept = map[string]bool{"logs": true, ".lock": true}
 

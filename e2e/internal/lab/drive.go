@@ -3,8 +3,8 @@ package lab
 import (
 	"fmt"
 
-	"github.com/distort-io/distort/e2e/internal/guest"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 // Unplug presses the button beside a drive: the guest lets it go some seconds

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 // listenerFD is the first descriptor after standard error.

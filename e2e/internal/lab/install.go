@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/e2e/internal/command"
-	"github.com/distort-io/distort/e2e/internal/install"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
 )
 

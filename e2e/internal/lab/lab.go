@@ -13,12 +13,12 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/distort-io/distort/e2e/internal/cache"
 	"github.com/distort-io/distort/e2e/internal/command"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/network"
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
+	"github.com/distort-io/distort/e2e/internal/lab/network"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare/cache"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 // Lab is one lab, running or not.

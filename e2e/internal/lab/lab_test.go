@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 func TestOneCommandAtATimeUsesALab(t *testing.T) {

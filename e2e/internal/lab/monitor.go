@@ -8,7 +8,7 @@ import (
 
 	"github.com/digitalocean/go-qemu/qmp"
 
-	"github.com/distort-io/distort/e2e/internal/guest"
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
 )
 
 const monitorTimeout = 10 * time.Second

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 func TestPanicIsSeenOnTheConsoleAndKept(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/guest"
-	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 // offTimeout bounds how long an emulator takes to end.

@@ -8,8 +8,8 @@ import (
 	"os"
 	"sync"
 
-	"github.com/distort-io/distort/e2e/internal/controlplane"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/controlplane"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 // establishTimeout bounds the time until the API server serves a new kind.

@@ -1,6 +1,6 @@
 // Package lab starts, finds and stops a whole lab: network, control plane and
 // guests. What runs is found again by its identity and by its network
-// namespace, so that a lab whose starter was killed can be looked at and
+// namespace, so that a lab whose starter was killed can be inspected and
 // cleaned up.
 package lab
 
@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/guest"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 // stateFile is the record in the lab's directory.

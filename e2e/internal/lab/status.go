@@ -12,8 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
-	"github.com/distort-io/distort/e2e/internal/controlplane"
-	"github.com/distort-io/distort/e2e/internal/guestspec"
+	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
 )
 
 // statusTimeout bounds the question to the API server.
@@ -58,7 +58,7 @@ func (s Status) Up() bool {
 	return s.Ready && s.APIError == nil
 }
 
-// Status looks at the lab; ErrNotUp if there is none.
+// Status inspects the lab; ErrNotUp if there is none.
 func (l *Lab) Status(ctx context.Context) (Status, error) {
 	state, err := l.State()
 	if err != nil {

@@ -8,11 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/controlplane"
-	"github.com/distort-io/distort/e2e/internal/guest"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 // guestTimeout bounds the boot of a guest, on two CPUs that do other work too.

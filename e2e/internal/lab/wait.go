@@ -13,9 +13,9 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/guestspec"
-	"github.com/distort-io/distort/e2e/internal/process"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 const (
@@ -123,7 +123,7 @@ func (l *Lab) waitNodes(ctx context.Context, clock *clock) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%d of %d nodes are Ready: %w (look at: lab logs <node>/kubelet)", len(told), len(l.Nodes()), ctx.Err())
+			return fmt.Errorf("%d of %d nodes are Ready: %w (see: lab logs <node>/kubelet)", len(told), len(l.Nodes()), ctx.Err())
 		case <-ticker.C:
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 )
 
 // Drop makes a guest lose arriving packets that match, until heal is called or

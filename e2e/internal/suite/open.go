@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 )
 
 // Open returns the running lab, or skips the test where there is none: suites

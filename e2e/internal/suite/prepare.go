@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 // steps are what suites need that the lab does not boot from.

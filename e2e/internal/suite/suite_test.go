@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 func TestSuitesAreChosenByName(t *testing.T) {

@@ -3,8 +3,8 @@ package suite
 import (
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/install"
 	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
 )
 
 // Upgrade upgrades the lab's chart with the values that the given one has beside

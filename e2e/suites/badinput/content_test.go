@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -73,7 +73,7 @@ func TestContentOfAVolumeIsNeverFormattedOver(t *testing.T) {
 	suite.Must(t, f.ReleaseDrives(ctx, drives))
 }
 
-// provision makes a claim and returns the device of its slice on the storage
+// provision makes a claim and returns the device of its volume on the storage
 // node.
 func provision(t *testing.T, f *flow.Flow, storage *guestexec.Client, name, class string) string {
 	t.Helper()

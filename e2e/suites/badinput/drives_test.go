@@ -4,23 +4,23 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// stranger is an export that somebody else made on the storage node, and that
+// foreignNQN names an export that somebody else made on the storage node, and that
 // the node itself is connected to: a foreign subsystem for the target, a foreign
 // controller among the local drives for the inventory.
-const stranger = "nqn.2014-08.org.example:stranger"
+const foreignNQN = "nqn.2014-08.org.example:intruder"
 
-const makeStranger = `set -e
-truncate -s 64M /var/tmp/stranger.img
+const createOrphan = `set -e
+truncate -s 64M /var/tmp/foreignNQN.img
 cd /sys/kernel/config/nvmet
 mkdir subsystems/$1; echo 1 >subsystems/$1/attr_allow_any_host
 mkdir subsystems/$1/namespaces/1
-echo /var/tmp/stranger.img >subsystems/$1/namespaces/1/device_path
+echo /var/tmp/foreignNQN.img >subsystems/$1/namespaces/1/device_path
 echo 1 >subsystems/$1/namespaces/1/buffered_io
 echo 1 >subsystems/$1/namespaces/1/enable
 mkdir ports/64000; cd ports/64000
@@ -28,11 +28,11 @@ echo ipv4 >addr_adrfam; echo tcp >addr_trtype; echo $2 >addr_traddr; echo 4499 >
 ln -s ../../subsystems/$1 subsystems/$1
 nvme connect -t tcp -a $2 -s 4499 -n $1`
 
-const removeStranger = `nvme disconnect -n $1
+const removeOrphan = `nvme disconnect -n $1
 cd /sys/kernel/config/nvmet
 rm ports/64000/subsystems/$1; rmdir ports/64000
 rmdir subsystems/$1/namespaces/1 subsystems/$1
-rm /var/tmp/stranger.img`
+rm /var/tmp/foreignNQN.img`
 
 // TestDrivesOfOthersAreNeverTaken shows drives with somebody else's data, one
 // after the other on the same drive, beside a foreign NVMe-oF controller.
@@ -48,7 +48,7 @@ func TestDrivesOfOthersAreNeverTaken(t *testing.T) {
 	suite.Must(t, err)
 	drive := drive{Client: storage, name: device, path: devicePath(t, storage, serial)}
 
-	output(t, storage, "sh", "-c", makeStranger, "sh", stranger, node.Address())
+	output(t, storage, "sh", "-c", createOrphan, "sh", foreignNQN, node.Address())
 
 	suite.Must(t, f.ClaimDrive(ctx, "nowhere", "NOSUCHSERIAL"))
 	message, err := f.WaitDriveClaim(ctx, "nowhere", v1alpha1.ReasonDeviceNotFound)
@@ -91,8 +91,8 @@ func TestDrivesOfOthersAreNeverTaken(t *testing.T) {
 		t.Errorf("%d NVMeDevices, want %d: the foreign controller is none", len(devices.Items), len(layout.Drives()))
 	}
 	// It is as it was, and can be taken down by its owner.
-	output(t, storage, "test", "-d", "/sys/kernel/config/nvmet/subsystems/"+stranger+"/namespaces/1")
-	output(t, storage, "sh", "-e", "-c", removeStranger, "sh", stranger)
+	output(t, storage, "test", "-d", "/sys/kernel/config/nvmet/subsystems/"+foreignNQN+"/namespaces/1")
+	output(t, storage, "sh", "-e", "-c", removeOrphan, "sh", foreignNQN)
 }
 
 // drive is a drive of the storage guest.
@@ -103,7 +103,7 @@ type drive struct {
 }
 
 // change runs a script on the device node, and makes the kernel tell of the
-// drive's controller, so that the agent looks at once.
+// drive's controller, so that the agent checks once.
 func (d drive) change(t *testing.T, script string) {
 	t.Helper()
 	output(t, d.Client, "sh", "-c", script, "sh", d.path)

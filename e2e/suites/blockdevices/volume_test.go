@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/distort-io/distort/e2e/internal/guest"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -25,7 +25,7 @@ func TestTheGuestsClocksRunAsTheHostDoes(t *testing.T) {
 	l := suite.Open(t)
 	for _, node := range layout.Nodes() {
 		host := suite.Guest(t, l, node.Name)
-		// The guest is asked between two looks at the host's clock, however long that takes.
+		// The guest is asked between two scans of the host's clock, however long that takes.
 		read := func() (guests float64, before, after time.Time) {
 			t.Helper()
 			before = time.Now()

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -46,7 +46,7 @@ func TestInitiatorChurn(t *testing.T) {
 		subsystems = append(subsystems, fmt.Sprintf("nqn.2026-02.io.distort:churn-%d=tcp://%s:14430", i+1, node.Address()))
 	}
 	runInGuest(t, suite.Guest(t, l, layout.Consumers()[0]), program{
-		module: "csi", pkg: "./internal/initiator", run: "^TestChurnOnTheRunningKernel$", passes: []string{"TestChurnOnTheRunningKernel"},
+		module: "csi", pkg: "./internal/node/initiator", run: "^TestChurnOnTheRunningKernel$", passes: []string{"TestChurnOnTheRunningKernel"},
 		env: []string{"DISTORT_TEST_CHURN=" + strings.Join(subsystems, " ")},
 	})
 	suite.Must(t, l.Panicked())

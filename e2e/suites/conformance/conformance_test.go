@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -37,13 +37,13 @@ func TestKernelTarget(t *testing.T) {
 	}})
 }
 
-// TestPartitionManager carves a loop device with the kernel and the programs that the
+// TestPartitionManager creates a loop device with the kernel and the programs that the
 // agent has on a storage node.
 func TestPartitionManager(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), storageNode)
 	output(t, guest, "modprobe", "--", "loop")
 	runInGuest(t, guest, program{
-		module: "agent", pkg: "./internal/carve/gpt", run: "^TestHostDevice$", passes: []string{"TestHostDevice"}, env: []string{"DISTORT_TEST_CARVE=loop"},
+		module: "agent", pkg: "./internal/storage/gpt", run: "^TestHostDevice$", passes: []string{"TestHostDevice"}, env: []string{"DISTORT_TEST_CARVE=loop"},
 	})
 }
 
@@ -54,7 +54,7 @@ func TestFilesystems(t *testing.T) {
 		output(t, guest, "modprobe", "--", module)
 	}
 	runInGuest(t, guest, program{
-		module: "csi", pkg: "./internal/filesystem", run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
+		module: "csi", pkg: "./internal/node/filesystem", run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
 		passes: []string{"TestOnTheRunningHost/ext4", "TestOnTheRunningHost/xfs", "TestExt4Size", "TestMkfsTakesEveryAcceptedOption/ext4", "TestMkfsTakesEveryAcceptedOption/xfs"},
 	})
 }
@@ -63,7 +63,7 @@ func TestFilesystems(t *testing.T) {
 func TestReadOnlyLoopDevices(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
 	output(t, guest, "modprobe", "--", "loop")
-	runInGuest(t, guest, program{module: "csi", pkg: "./internal/loop", run: "^TestOnTheRunningHost$", passes: []string{"TestOnTheRunningHost"}})
+	runInGuest(t, guest, program{module: "csi", pkg: "./internal/node/loop", run: "^TestOnTheRunningHost$", passes: []string{"TestOnTheRunningHost"}})
 }
 
 func output(t *testing.T, guest *guestexec.Client, args ...string) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/fenceio"
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/flow/fenceio"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 const (

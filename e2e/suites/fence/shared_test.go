@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 // The host that stays writes through one descriptor, and ends at its first error. Its

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 

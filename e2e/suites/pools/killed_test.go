@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/install"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 

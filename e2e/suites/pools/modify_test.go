@@ -17,10 +17,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/driver"
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/zpool"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/e2e/internal/zpool"
+	"github.com/distort-io/distort/e2e/internal/suite/driver"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 

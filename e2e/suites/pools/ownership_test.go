@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/zpool"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/e2e/internal/zpool"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -40,13 +40,13 @@ func unowned(idle string, change func(*testing.T, *world) (guid string), undo fu
 
 const strange = "stranger"
 
-func importStranger(t *testing.T, w *world) string {
+func importForeign(t *testing.T, w *world) string {
 	guid, err := zpool.Create(t.Context(), w.storage, strange, "256M")
 	suite.Must(t, err)
 	return guid
 }
 
-func removeStranger(t *testing.T, w *world) {
+func removeOrphan(t *testing.T, w *world) {
 	suite.Must(t, zpool.Destroy(t.Context(), w.storage, strange))
 }
 

@@ -10,13 +10,13 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/install"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/zpool"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/e2e/internal/zpool"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -56,7 +56,7 @@ func TestPools(t *testing.T) {
 		{"pods on two nodes read one copy, and none writes", read},
 		{"a zvol grows under its pod", grown},
 		{"a zvol is given another compression under its pod", recompressed},
-		{"a pool that nobody declared stops every change and no I/O", unowned("beside", importStranger, removeStranger)},
+		{"a pool that nobody declared stops every change and no I/O", unowned("beside", importForeign, removeOrphan)},
 		{"a pool that becomes another one stops every change and no I/O", unowned("below", becomeAnother, becomeItself)},
 		{"a source goes before what was made of it", sourceFirst},
 		{"a volume waits for its only snapshot", snapshotKeeps},
@@ -122,7 +122,7 @@ func (w *world) start(t *testing.T, claim, node string) {
 	suite.Must(t, err)
 }
 
-// write fills the file of a pod anew and returns its checksum.
+// write fills the file of a pod again and returns its checksum.
 func (w *world) write(t *testing.T, pod string) string {
 	t.Helper()
 	sum, err := w.WriteFile(t.Context(), pod, file, fileMiB)

@@ -11,14 +11,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const (
-	// portalTimeout is more than an agent's time between two looks at the network.
+	// portalTimeout is more than an agent's time between two scans of the network.
 	portalTimeout = 90 * time.Second
 	// pathTimeout is what a lost path may hold up I/O, and take to come back.
 	pathTimeout = 2 * time.Minute

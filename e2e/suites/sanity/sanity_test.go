@@ -15,10 +15,10 @@ import (
 	"github.com/onsi/ginkgo/v2"
 	"github.com/onsi/ginkgo/v2/types"
 
-	"github.com/distort-io/distort/e2e/internal/driver"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/driver"
 )
 
 const (
@@ -134,7 +134,7 @@ func (d *directories) kind(name string) (sanity.PathKind, error) {
 		return sanity.PathIsNotFound, nil
 	}
 	if err != nil {
-		return "", fmt.Errorf("look at %s: %w", name, err)
+		return "", fmt.Errorf("check %s: %w", name, err)
 	}
 	switch strings.TrimSpace(out) {
 	case "directory":

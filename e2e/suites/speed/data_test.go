@@ -8,8 +8,8 @@ import (
 	"os/exec"
 	"slices"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 

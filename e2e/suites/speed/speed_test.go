@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/figures"
+	"github.com/distort-io/distort/e2e/internal/lab/zpool"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/e2e/internal/zpool"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 

@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/cache"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare/cache"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/command"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -26,17 +26,17 @@ func (w *world) record(t *testing.T) {
 	}
 	ctx, run := t.Context(), command.Runner{}
 	w.recordObjects(t, fixtures(t, "e2e/apiserver"), "distort")
-	w.recordObjects(t, fixtures(t, "modules/csi/internal/volumecontext"), "persistentvolumes")
-	w.recordObjects(t, fixtures(t, "modules/csi/internal/publishcontext"), "volumeattachments")
+	w.recordObjects(t, fixtures(t, "modules/csi/internal/request/volumecontext"), "persistentvolumes")
+	w.recordObjects(t, fixtures(t, "modules/csi/internal/request/publishcontext"), "volumeattachments")
 
-	dir := fixtures(t, "modules/csi/internal/staging")
+	dir := fixtures(t, "modules/csi/internal/node/staging")
 	for _, node := range layout.Consumers() {
 		archive, err := suite.Guest(t, w.lab, node).Output(ctx, "tar", "-C", stagingRecords, "-c", ".")
 		suite.Must(t, err)
 		suite.Must(t, run.Pipe(ctx, strings.NewReader(archive), nil, "tar", "-C", dir, "-x", "--no-overwrite-dir"))
 	}
 
-	dir, scratch := fixtures(t, "modules/agent/internal/carve/gpt"), t.TempDir()
+	dir, scratch := fixtures(t, "modules/agent/internal/storage/gpt"), t.TempDir()
 	w.recordObjects(t, dir, "nvmepartitions")
 	for _, serial := range layout.Drives() {
 		// The copy has a hole wherever the drive has zeros.

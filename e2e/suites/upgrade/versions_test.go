@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/install"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )

@@ -10,11 +10,11 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
-// Two slices lie side by side: the first has no room behind it.
+// Two volumes lie side by side: the first has no space behind it.
 func growthRefused(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	const name, next = "wedged", "wedge"
 	bound := provision(t, f, map[string]string{"transport": "tcp"}, flow.Claim{Name: name, Size: "64Mi"})
@@ -24,7 +24,7 @@ func growthRefused(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	suite.Must(t, err)
 	t.Log(message)
 	want := bound.Partition.Status.AllocatedCapacity
-	suite.Must(t, flow.Eventually(t.Context(), "the slice is what it was", time.Minute, func(ctx context.Context) (string, error) {
+	suite.Must(t, flow.Eventually(t.Context(), "the volume is what it was", time.Minute, func(ctx context.Context) (string, error) {
 		partition, err := f.Partition(ctx, name)
 		if err != nil {
 			return "", err
@@ -38,7 +38,7 @@ func growthRefused(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	remove(t, f, next)
 }
 
-// The slice grows at once, the filesystem when a node mounts it.
+// The volume grows at once, the filesystem when a node mounts it.
 func grownOffline(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	const name, file = "offline", flow.DataDir + "/file"
 	pod := flow.Pod{Name: name, Claim: name, Node: layout.Consumers()[0]}
@@ -52,7 +52,7 @@ func grownOffline(t *testing.T, _ *lab.Lab, f *flow.Flow) {
 	suite.Must(t, f.WaitDetached(t.Context(), name))
 
 	suite.Must(t, f.RequestSize(t.Context(), name, "192Mi"))
-	suite.Must(t, flow.Eventually(t.Context(), "the slice has grown", time.Minute, func(ctx context.Context) (string, error) {
+	suite.Must(t, flow.Eventually(t.Context(), "the volume has grown", time.Minute, func(ctx context.Context) (string, error) {
 		partition, err := f.Partition(ctx, name)
 		if err != nil || partition.Status.AllocatedCapacity >= 192<<20 {
 			return "", err

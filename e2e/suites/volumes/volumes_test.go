@@ -1,5 +1,5 @@
 // Package volumes tests in the lab what a claim may ask for beside the main job:
-// raw devices, several hosts, connection parameters, room to grow. It also tests
+// raw devices, several hosts, connection parameters, expansion. It also tests
 // that volumes in use outlive the driver's processes.
 package volumes
 
@@ -12,10 +12,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab"
-	"github.com/distort-io/distort/e2e/internal/layout"
-	"github.com/distort-io/distort/e2e/internal/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 

@@ -29,7 +29,7 @@ func TestImportRules(t *testing.T) {
 		"csi may import itself":                  {"modules/csi", ours + "modules/csi/internal/app", false},
 		"csi must not import nvmeof":             {"modules/csi", ours + "modules/nvmeof", true},
 		"csi must not import agent":              {"modules/csi", ours + "modules/agent/internal/app", true},
-		"manager must not import csi":            {"modules/manager", ours + "modules/csi/internal/await", true},
+		"manager must not import csi":            {"modules/manager", ours + "modules/csi/internal/controller/await", true},
 		"agent may import nvmeof":                {"modules/agent", ours + "modules/nvmeof/kernel", false},
 		"nvmeof must not import api":             {"modules/nvmeof", ours + "modules/api/identity", true},
 		"nvmeof must not import Kubernetes":      {"modules/nvmeof", "k8s.io/api/core/v1", true},
@@ -37,7 +37,7 @@ func TestImportRules(t *testing.T) {
 		"nvmeof may import the standard lib":     {"modules/nvmeof", "net/netip", false},
 		"api may import apimachinery":            {"modules/api", "k8s.io/apimachinery/pkg/types", false},
 		"api must not import client-go":          {"modules/api", "k8s.io/client-go/rest", true},
-		"nobody may import e2e":                  {"modules/agent", ours + "e2e/internal/guest", true},
+		"nobody may import e2e":                  {"modules/agent", ours + "e2e/internal/lab/guest", true},
 		"a name that only starts alike is other": {"modules/agent", ours + "modules/apiextra", true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 )
 
 // parameterTable is the file by which the CSI driver reads a StorageClass.
-const parameterTable = "modules/csi/internal/parameter/table.yaml"
+const parameterTable = "modules/csi/internal/request/parameter/table.yaml"
 
 const aboutParameters = `
 Names and enumerated values may be written in any letter case, with or without hyphens and underscores;

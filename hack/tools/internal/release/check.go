@@ -141,7 +141,7 @@ func (f facts) checkChart(say func(string, ...any)) {
 // is to come, or a version with its date.
 var section = regexp.MustCompile(`^## \[(Unreleased|[0-9]+\.[0-9]+\.[0-9]+)\](?: (?:- )?(\S+))?$`)
 
-// checkChangelog looks at the newest section: the version that it names is the one
+// checkChangelog checks the newest section: the version that it names is the one
 // that is developed towards.
 func (f facts) checkChangelog(dir string, say func(string, ...any)) error {
 	name := dir + "/CHANGELOG.md"

@@ -44,7 +44,7 @@ func (s State) check() error {
 	return nil
 }
 
-// checkVersions looks at each version by itself.
+// checkVersions checks each version by itself.
 func (f facts) checkVersions(say func(string, ...any)) {
 	for _, dir := range f.trains() {
 		if v := f.versions[dir]; semver.Canonical(v) != v || v == "" {

@@ -39,7 +39,7 @@ func open() (*repo.Tree, git.Repo, error) {
 // needCheckout fails for sources without a repository: they have no tags.
 func needCheckout(ctx context.Context, g git.Repo) error {
 	if !g.IsCheckout(ctx) {
-		return fmt.Errorf("%s is no checkout of git: there are no tags to look at", g.Dir)
+		return fmt.Errorf("%s is no checkout of git: there are no tags to read", g.Dir)
 	}
 	return nil
 }

@@ -3,11 +3,13 @@
 package main
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/onsi/ginkgo/v2"
@@ -20,7 +22,7 @@ import (
 	manifests "k8s.io/kubernetes/test/e2e/testing-manifests"
 )
 
-// outcome is a line of the results; e2e/internal/upstream reads it.
+// outcome is a line of the results; e2e/internal/suite/upstream reads it.
 type outcome struct {
 	Spec   string `json:"spec"`
 	State  string `json:"state"`
@@ -28,11 +30,12 @@ type outcome struct {
 }
 
 // resumed is the reason of a skip that is no outcome.
-const resumed = "an earlier run has its outcome"
+const resumed = "another run has its outcome"
 
 var (
 	results = flag.String("results", "", "file to append outcomes to, as JSON lines")
 	done    = flag.String("done", "", "file with the names of specs to leave out, one on each line")
+	claims  = flag.String("claims", "", "folder in which processes that run side by side claim specs")
 )
 
 // verdict takes the place of a testing.T.
@@ -71,7 +74,7 @@ func resume() error {
 		finished[name] = true
 	}
 	ginkgo.BeforeEach(func() {
-		if finished[ginkgo.CurrentSpecReport().FullText()] {
+		if name := ginkgo.CurrentSpecReport().FullText(); finished[name] || !claim(name) {
 			ginkgo.Skip(resumed)
 		}
 	})
@@ -82,6 +85,15 @@ func resume() error {
 		}
 	})
 	return nil
+}
+
+// claim reports whether this process is the first to get to the spec.
+func claim(spec string) bool {
+	err := os.Mkdir(filepath.Join(*claims, fmt.Sprintf("%x", sha256.Sum256([]byte(spec)))), 0o755)
+	if !errors.Is(err, os.ErrExist) {
+		framework.ExpectNoError(err)
+	}
+	return err == nil
 }
 
 func record(o outcome) error {

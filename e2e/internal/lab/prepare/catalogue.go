@@ -1,0 +1,88 @@
+package prepare
+
+import (
+	"cmp"
+	"path/filepath"
+
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
+)
+
+// Steps that the rest of the lab asks for by name.
+const (
+	StepEtcd           = "etcd"
+	StepKubernetes     = "kubernetes"
+	StepEnvtest        = "envtest"
+	StepContainerd     = "containerd"
+	StepSidecars       = "sidecars"
+	StepHelm           = "helm"
+	StepKernel         = "kernel"
+	StepInitrd         = "initrd"
+	StepAccelerator    = "accelerator"
+	StepRootDisk       = "root-disk"
+	StepLabDisk        = "lab-disk"
+	StepBaseImages     = "base-images"
+	StepImageDisk      = "image-disk"
+	StepBareDisk       = "bare-disk"
+	StepUpgradeDisk    = "upgrade-disk"
+	StepPackages       = "packages"
+	StepProduct        = "product"
+	StepReleased       = "released"
+	StepZFS            = "zfs"
+	StepUpstreamSuite  = "upstream-suite"
+	StepUpstreamImages = "upstream-images"
+	StepFio            = "fio"
+)
+
+// Catalogue returns every step, for that version of Kubernetes or for the default.
+func Catalogue(kubernetes string) ([]Step, error) {
+	steps, err := kubernetesSteps(kubernetes)
+	if err != nil {
+		return nil, err
+	}
+	return append(steps,
+		envtestStep(), sidecars.step(), helm3.asStep(),
+		packagesStep(StepPackages, "host packages", hostPackages), unpackedStep(StepContainerd, "containerd", containerdPrograms...),
+		kernelStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
+		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),
+		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
+		onDemand(releasedStep()),
+		onDemand(imageDiskStep(StepUpgradeDisk, "disk with the released images too", StepBaseImages, StepProduct, StepReleased)),
+		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()),
+		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "prometheus", "promtool")),
+		onDemand(packagesStep("sfdisk", "reader of partition tables", []string{"fdisk"})),
+		onDemand(packagesStep("browser", "headless browser", browserPackages)),
+		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
+		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
+		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
+		onDemand(kindRootStep()), onDemand(kindNodeStep()),
+	), nil
+}
+
+// onDemand returns the step as one that only those make who ask for it.
+func onDemand(step Step) Step {
+	step.OnDemand = true
+	return step
+}
+
+// ImageDisks are the steps of which a cluster has one, for its guests' image store.
+var ImageDisks = []string{StepImageDisk, StepBareDisk, StepUpgradeDisk}
+
+// ClusterSteps are those that a running cluster needs, with one of ImageDisks.
+func ClusterSteps(disk string) []string {
+	return []string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepRootDisk, StepLabDisk, disk}
+}
+
+// GuestFiles names the files that guests boot from.
+func GuestFiles(made Artifacts) guest.Files {
+	var images string
+	for _, disk := range ImageDisks {
+		images = cmp.Or(images, made[disk])
+	}
+	return guest.Files{
+		Kernel:    filepath.Join(made[StepKernel], kernelImage),
+		Initrd:    filepath.Join(made[StepInitrd], initrdFile),
+		RootDisk:  filepath.Join(made[StepRootDisk], rootDisk),
+		LabDisk:   filepath.Join(made[StepLabDisk], labDisk),
+		ImageDisk: filepath.Join(images, imageDisk),
+	}
+}

@@ -1,0 +1,87 @@
+package prepare
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/distort-io/distort/e2e/internal/lab/prepare/cache"
+	"github.com/distort-io/distort/e2e/internal/repo"
+)
+
+// Names in the artifacts of StepProduct and StepReleased, beside the images.
+const (
+	// Explainer is the kubectl plugin; only the checkout's is built.
+	Explainer = "kubectl-distort"
+	// ImageValues are the values of the chart that name the images by digest.
+	ImageValues = "values.yaml"
+	// ReleasedChart is the chart of the released commit.
+	ReleasedChart = "chart"
+)
+
+// productStep builds the images of this checkout as `make images` does.
+func productStep() Step {
+	return Step{
+		Name: StepProduct, Summary: "images of this checkout, and kubectl-distort", Lane: LaneCompile, Keep: 3,
+		Key: func(_ context.Context, w *Workshop) (string, error) {
+			return imageRecipe(w, "product 4").Files(w.Repo, "go.work", "go.work.sum").
+				Tree(filepath.Join(w.Repo, "modules"), "*.go", "go.mod", "go.sum").Sum()
+		},
+		Build: func(ctx context.Context, w *Workshop, dir string) error {
+			if err := buildImages(ctx, w, w.Repo, dir); err != nil {
+				return err
+			}
+			return w.buildProgram(ctx, filepath.Join(dir, Explainer), "./modules/manager/cmd/"+Explainer)
+		},
+	}
+}
+
+// releasedStep builds the images of the last released commit, and keeps its chart.
+func releasedStep() Step {
+	return Step{
+		Name: StepReleased, Summary: "images and chart of the released commit", Lane: LaneCompile, Keep: 2,
+		Key: func(_ context.Context, w *Workshop) (string, error) {
+			commit, err := repo.Released(w.Repo)
+			if err != nil {
+				return "", err
+			}
+			return imageRecipe(w, "released 1").String("commit", commit).Sum()
+		},
+		Build: func(ctx context.Context, w *Workshop, dir string) error {
+			commit, err := repo.Released(w.Repo)
+			if err != nil {
+				return err
+			}
+			source := filepath.Join(dir, "source")
+			defer os.RemoveAll(source)
+			archive := filepath.Join(source, "source.tar")
+			if err := os.Mkdir(source, 0o755); err != nil {
+				return err
+			}
+			if err := w.Run.In(w.Repo).Run(ctx, "git", "archive", "--output", archive, commit); err != nil {
+				return fmt.Errorf("export the released commit (a shallow clone needs `git fetch --unshallow`): %w", err)
+			}
+			if err := w.Run.In(source).Run(ctx, "tar", "--extract", "--file", archive); err != nil {
+				return err
+			}
+			if err := buildImages(ctx, w, source, dir); err != nil {
+				return err
+			}
+			return os.Rename(filepath.Join(source, "charts", "distort"), filepath.Join(dir, ReleasedChart))
+		},
+	}
+}
+
+// imageRecipe starts a key with the code that makes images.
+func imageRecipe(w *Workshop, recipe string) *cache.Key {
+	key := cache.NewKey(recipe)
+	for _, pkg := range []string{"baselayer", "images", "imagescmd"} {
+		key.Tree(filepath.Join(w.Repo, "hack", "tools", "internal", pkg), "*.go")
+	}
+	return key
+}
+
+func buildImages(ctx context.Context, w *Workshop, source, dir string) error {
+	return w.compiler().In(w.Repo).RunOnNetwork(ctx, "go", "run", "-trimpath", "./hack/tools/cmd/images", "--output", dir, "--registry", registry, "--source", source)
+}
