@@ -134,7 +134,7 @@ readinessProbe:
   timeoutSeconds: 5
 {{- end -}}
 
-{{/* The rest of a sidecar's container: its port tells whether its election hangs,
+{{/* The rest of a sidecar's container: its port shows whether its election hangs,
      and serves metrics. */}}
 {{- define "distort.sidecar" -}}
 ports:

@@ -2,7 +2,7 @@
 RBAC cannot say "only your own node", so these policies do. The
 node is that of the pod which the token is bound to; a token that names none is
 refused. `of` is the node that an object belongs to; the object before the change
-is looked at too, so that none can be taken over. What must hold besides is in
+is checked too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
 {{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
