@@ -64,7 +64,7 @@ func (f *Flow) PoolVolume(ctx context.Context, claim string) (*v1alpha1.Volume, 
 		return nil, fmt.Errorf("volume of PersistentVolumeClaim %s: %w", claim, err)
 	}
 	volume := &v1alpha1.Volume{}
-	err := f.client.Get(ctx, client.ObjectKey{Name: volumeName(object)}, volume)
+	err := f.client.Get(ctx, client.ObjectKey{Name: objectName(object)}, volume)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -126,7 +126,7 @@ func (f *Flow) RequestDeletion(ctx context.Context, name string) (gone func(cont
 	}
 	return func(ctx context.Context) error {
 		for _, object := range []client.Object{
-			&v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: volumeName(claim)}},
+			&v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: objectName(claim)}},
 			&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}},
 		} {
 			if err := f.waitGone(ctx, object, poolTimeout); err != nil {

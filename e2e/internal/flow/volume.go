@@ -191,16 +191,16 @@ func (f *Flow) GrowClaim(ctx context.Context, name, size string) error {
 	})
 }
 
-// volumeName is the name of the volume object of a claim: the provisioner names volumes
+// objectName is the name of the volume object of a claim: the provisioner names volumes
 // after the claim's UID.
-func volumeName(claim *corev1.PersistentVolumeClaim) string {
+func objectName(claim *corev1.PersistentVolumeClaim) string {
 	return identity.VolumeName("pvc-" + string(claim.UID))
 }
 
 // PartitionOf returns the NVMePartition of a claim, nil if there is none.
 func (f *Flow) PartitionOf(ctx context.Context, claim *corev1.PersistentVolumeClaim) (*v1alpha1.NVMePartition, error) {
 	partition := &v1alpha1.NVMePartition{}
-	err := f.client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.DefaultNamespace, Name: volumeName(claim)}, partition)
+	err := f.client.Get(ctx, client.ObjectKey{Namespace: v1alpha1.DefaultNamespace, Name: objectName(claim)}, partition)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -255,7 +255,7 @@ func (f *Flow) DeleteClaim(ctx context.Context, name string) error {
 	if err != nil {
 		return fmt.Errorf("delete PersistentVolumeClaim %s: %w", name, err)
 	}
-	slice := volumeName(claim)
+	slice := objectName(claim)
 	volume := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}}
 	partition := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: slice}}
 	zvol := &v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: slice}}

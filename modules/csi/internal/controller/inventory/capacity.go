@@ -31,7 +31,7 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 	if err != nil {
 		return Capacity{}, err
 	}
-	var room Capacity
+	var sum Capacity
 	for n := range nodes.Items {
 		node := &nodes.Items[n]
 		owner, err := i.owner(ctx, node.Name)
@@ -47,18 +47,18 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 		}
 		if want.Kind == v1alpha1.KindVolume {
 			if owner != nil && eligibility.PoolNode(node, owner) == "" {
-				countPools(owner, want, declared, &free)
+				countPools(owner, want, declared, &sum)
 			}
 			continue
 		}
 		if eligibility.Node(node, owner) != "" || eligibility.Backend(eligibility.Backends(node), want.Backend) != "" {
 			continue
 		}
-		if err := i.count(ctx, node.Name, want.Backend, &free); err != nil {
+		if err := i.count(ctx, node.Name, want.Backend, &sum); err != nil {
 			return Capacity{}, err
 		}
 	}
-	return free, nil
+	return sum, nil
 }
 
 // declared counts the StorageNodes that declare each pool: one that several call
@@ -78,7 +78,7 @@ func (i *Inventory) declared(ctx context.Context) (map[v1alpha1.PoolGUID]int, er
 }
 
 // count adds the drives of a node.
-func (i *Inventory) count(ctx context.Context, node string, backend v1alpha1.TargetBackend, free *Capacity) error {
+func (i *Inventory) count(ctx context.Context, node string, backend v1alpha1.TargetBackend, sum *Capacity) error {
 	var drives v1alpha1.NVMeDeviceList
 	if err := i.cached.List(ctx, &drives, client.MatchingFields{indexNode: node}, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list NVMeDevices of node %s: %w", node, err)
@@ -103,8 +103,8 @@ func (i *Inventory) count(ctx context.Context, node string, backend v1alpha1.Tar
 		// distort-manager may know of more that is there.
 		left.Free = min(left.Free, *drive.Status.FreeCapacity)
 		total, largest := left.For(backend)
-		free.Total += total
-		free.Largest = max(free.Largest, largest)
+		sum.Total += total
+		sum.Largest = max(sum.Largest, largest)
 	}
 	return nil
 }

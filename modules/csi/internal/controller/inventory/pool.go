@@ -34,7 +34,7 @@ func (i *Inventory) poolFree(ctx context.Context, node string, guid v1alpha1.Poo
 }
 
 // countPools adds the pools of a node.
-func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map[v1alpha1.PoolGUID]int, free *Capacity) {
+func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map[v1alpha1.PoolGUID]int, sum *Capacity) {
 	if len(owner.Status.Reservations) >= v1alpha1.MaxReservations {
 		return
 	}
@@ -47,8 +47,8 @@ func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map
 			continue
 		}
 		free := largestZvol(eligibility.Unreserved(owner, pool), want.BlockSize)
-		free.Total += free
-		free.Largest = max(free.Largest, free)
+		sum.Total += free
+		sum.Largest = max(sum.Largest, free)
 	}
 }
 
