@@ -7,11 +7,11 @@ import (
 )
 
 // Evidence is what was observed while hosts were fenced. It is complete only
-// when the call that returned it returned no error; Complete tells which.
+// when the call that returned it returned no error; Complete reports which.
 type Evidence struct {
 	NQN   string   `json:"nqn"`
 	Hosts []string `json:"hosts"`
-	// SubsystemAbsent tells that there was no such subsystem, hence nothing
+	// SubsystemAbsent is true if there was no such subsystem, hence nothing
 	// through which a host could write. The other observations are empty then.
 	SubsystemAbsent bool `json:"subsystemAbsent,omitempty"`
 	// Drained has an entry for every namespace of the subsystem, where the fence is

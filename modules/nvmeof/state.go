@@ -10,7 +10,7 @@ type State struct {
 	NQN    string `json:"nqn"`
 	Serial string `json:"serial"`
 	Model  string `json:"model"`
-	// AllowAnyHost tells that the allow-list is not in force. Ensure never
+	// AllowAnyHost is true if the allow-list is not in force. Ensure never
 	// leaves it so.
 	AllowAnyHost bool             `json:"allowAnyHost"`
 	AllowedHosts []string         `json:"allowedHosts"` // sorted
@@ -24,10 +24,10 @@ type State struct {
 // NamespaceState is one namespace as read.
 type NamespaceState struct {
 	Namespace
-	// Enabled tells that hosts see the namespace. A namespace that reads as
+	// Enabled is true if hosts see the namespace. A namespace that reads as
 	// not enabled may still be draining.
 	Enabled bool `json:"enabled"`
-	// Inaccessible tells that the namespace is as Subsystem.Inaccessible asks.
+	// Inaccessible is true if the namespace is as Subsystem.Inaccessible asks.
 	Inaccessible bool `json:"inaccessible,omitempty"`
 }
 

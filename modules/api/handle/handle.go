@@ -48,7 +48,7 @@ func (h Handle) String() string {
 	return strings.Join([]string{tokens[h.Kind], h.Namespace, h.Name, h.UID}, ":")
 }
 
-// Validate tells what is wrong with the handle; its errors are ErrMalformed.
+// Validate reports what is wrong with the handle; its errors are ErrMalformed.
 func (h Handle) Validate() error {
 	if _, known := tokens[h.Kind]; !known {
 		return fmt.Errorf("%w: unknown kind %q", ErrMalformed, h.Kind)

@@ -133,7 +133,7 @@ type Tally struct {
 	// Count is how many they are.
 	// +kubebuilder:validation:Minimum=1
 	Count int32 `json:"count"`
-	// Digest tells the set from any other: the exclusive or of the first eight bytes
+	// Digest distinguishes the set from any other: the exclusive or of the first eight bytes
 	// of the SHA-256 of each partition's UID, in hexadecimal.
 	// +kubebuilder:validation:MaxLength=16
 	Digest string `json:"digest"`

@@ -216,7 +216,7 @@ type NVMePartitionSpec struct {
 	// Filesystem is made once, for accessType mount.
 	// +optional
 	Filesystem FilesystemType `json:"filesystem,omitempty"`
-	// RequestFingerprint tells a retry of the request from another one
+	// RequestFingerprint distinguishes a retry of the request from another one
 	// (handle.Fingerprint).
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	// +kubebuilder:validation:MaxLength=64

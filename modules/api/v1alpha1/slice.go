@@ -29,7 +29,7 @@ type Slice interface {
 	GetAccessType() AccessType
 	// GetFilesystem is the filesystem on the volume, empty for a raw one.
 	GetFilesystem() FilesystemType
-	// GetRequestFingerprint tells a retry of the request from another one.
+	// GetRequestFingerprint distinguishes a retry of the request from another one.
 	GetRequestFingerprint() string
 	// GetSource is what the volume is made of; both are nil for one that began empty.
 	GetSource() VolumeSource

@@ -33,7 +33,7 @@ type SnapshotSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	NodeName string `json:"nodeName"`
-	// RequestFingerprint tells a retry of the request from another one.
+	// RequestFingerprint distinguishes a retry of the request from another one.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	// +kubebuilder:validation:MaxLength=64
 	RequestFingerprint string `json:"requestFingerprint"`

@@ -41,7 +41,7 @@ const (
 	VolumeError          VolumeState = "Error"
 )
 
-// Provenance tells how a volume came to be known.
+// Provenance reports how a volume came to be known.
 // +kubebuilder:validation:Enum=Dynamic;Imported
 type Provenance string
 
@@ -51,7 +51,7 @@ const (
 	ProvenanceImported Provenance = "Imported"
 )
 
-// DeletionPolicy tells what becomes of the data when the object goes.
+// DeletionPolicy reports what becomes of the data when the object goes.
 // +kubebuilder:validation:Enum=Delete;Retain
 type DeletionPolicy string
 
@@ -230,7 +230,7 @@ type VolumeSpec struct {
 	// NFSExport says who may mount a volume of type filesystem.
 	// +optional
 	NFSExport *NFSExport `json:"nfsExport,omitempty"`
-	// Provenance tells how the volume came to be known.
+	// Provenance reports how the volume came to be known.
 	Provenance Provenance `json:"provenance"`
 	// Adopts is what an imported volume stands for.
 	// +optional
@@ -244,12 +244,12 @@ type VolumeSpec struct {
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	Pool string `json:"pool,omitempty"`
-	// DeletionPolicy tells what becomes of the data.
+	// DeletionPolicy reports what becomes of the data.
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy"`
 	// Topology says from where the volume must be reachable.
 	// +optional
 	Topology *TopologyRequirement `json:"topology,omitempty"`
-	// RequestFingerprint tells a retry of the request from another one.
+	// RequestFingerprint distinguishes a retry of the request from another one.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	// +kubebuilder:validation:MaxLength=64
 	// +optional

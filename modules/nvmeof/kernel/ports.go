@@ -66,7 +66,7 @@ func (t *Target) ownUnused(p port) bool {
 	return ok || p.unfinished()
 }
 
-// unfinished tells that a kill came between the writes of the port's address.
+// unfinished is true if a kill came between the writes of the port's address.
 func (p port) unfinished() bool { return p.Address == "" || p.Service == "" }
 
 // listen links the subsystem to the port of the listener, and makes that port

@@ -34,7 +34,7 @@ type effect struct {
 	// done tells from the subsystem as read after an error, nil if there is none,
 	// whether the effect is there all the same.
 	done func(*wire.Subsystem) bool
-	// drains tells that the call waits for I/O in flight.
+	// drains is true if the call waits for I/O in flight.
 	drains bool
 }
 

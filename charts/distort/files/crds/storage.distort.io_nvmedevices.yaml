@@ -338,7 +338,7 @@ spec:
                     type: integer
                   digest:
                     description: |-
-                      Digest tells the set from any other: the exclusive or of the first eight bytes
+                      Digest distinguishes the set from any other: the exclusive or of the first eight bytes
                       of the SHA-256 of each partition's UID, in hexadecimal.
                     maxLength: 16
                     type: string

@@ -163,7 +163,7 @@ spec:
                 type: object
               requestFingerprint:
                 description: |-
-                  RequestFingerprint tells a retry of the request from another one
+                  RequestFingerprint distinguishes a retry of the request from another one
                   (handle.Fingerprint).
                 maxLength: 64
                 pattern: ^[0-9a-f]{64}$

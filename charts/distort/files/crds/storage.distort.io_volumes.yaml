@@ -116,7 +116,7 @@ spec:
                 pattern: ^(on|off|lz4|lzjb|zle|gzip(-[1-9])?|zstd(-([1-9]|1[0-9]))?|zstd-fast(-([1-9]|10|20|30|40|50|60|70|80|90|100|500|1000))?)$
                 type: string
               deletionPolicy:
-                description: DeletionPolicy tells what becomes of the data.
+                description: DeletionPolicy reports what becomes of the data.
                 enum:
                 - Delete
                 - Retain
@@ -199,7 +199,7 @@ spec:
                 pattern: ^[1-9][0-9]{0,19}$
                 type: string
               provenance:
-                description: Provenance tells how the volume came to be known.
+                description: Provenance reports how the volume came to be known.
                 enum:
                 - Dynamic
                 - Imported
@@ -228,8 +228,8 @@ spec:
                 format: int32
                 type: integer
               requestFingerprint:
-                description: RequestFingerprint tells a retry of the request from
-                  another one.
+                description: RequestFingerprint distinguishes a retry of the request
+                  from another one.
                 maxLength: 64
                 pattern: ^[0-9a-f]{64}$
                 type: string

@@ -60,8 +60,8 @@ spec:
                 minLength: 1
                 type: string
               requestFingerprint:
-                description: RequestFingerprint tells a retry of the request from
-                  another one.
+                description: RequestFingerprint distinguishes a retry of the request
+                  from another one.
                 maxLength: 64
                 pattern: ^[0-9a-f]{64}$
                 type: string

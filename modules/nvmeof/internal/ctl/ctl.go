@@ -27,7 +27,7 @@ const (
 type Config struct {
 	// Target returns the target that the command line names.
 	Target func(Where) nvmeof.Target
-	// Devices tells what is known about local block devices.
+	// Devices reports what is known about local block devices.
 	Devices Devices
 	// Out takes results, Err takes messages.
 	Out, Err io.Writer
@@ -80,7 +80,7 @@ type app struct {
 	Config
 	where   Where
 	timeout time.Duration
-	// ran tells that a command began, so that errors are no longer about flags.
+	// ran is true if a command began, so that errors are no longer about flags.
 	ran bool
 }
 

@@ -16,7 +16,7 @@ func (a *app) listCommand() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "Show all subsystems of this host, whoever made them",
+		Short: "Show all subsystems of this host, whoever created them",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if output != "table" && output != "json" {

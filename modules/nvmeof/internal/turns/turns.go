@@ -27,7 +27,7 @@ type Turn struct {
 // Step is one thing that a holder does.
 type Step struct {
 	What string
-	// Drain tells that the step waits for a device.
+	// Drain is true if the step waits for a device.
 	Drain bool
 }
 

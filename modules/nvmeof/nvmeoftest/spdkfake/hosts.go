@@ -17,7 +17,7 @@ type Host struct {
 	id       uint16
 	queues   int // with the admin queue
 	listener wireAddress
-	// leaving tells that it is being disconnected: it gets no answers, but what it
+	// leaving is true if it is being disconnected: it gets no answers, but what it
 	// has in flight still reaches the medium.
 	leaving, ended bool
 	inFlight       []*command

@@ -45,14 +45,14 @@ type Volume struct {
 	Name      string
 	StoreUUID string
 	SizeBytes uint64
-	// Thin tells that space is taken when it is written. The origin of a snapshot
+	// Thin is true if space is taken when it is written. The origin of a snapshot
 	// is thin from then on.
 	Thin     bool
 	Snapshot bool
 	// Origin is the name of the snapshot that a clone is based on. The origin of a
 	// snapshot is itself a clone of it.
 	Origin string
-	// Claimed tells that the volume is exported or otherwise open.
+	// Claimed is true if the volume is exported or otherwise open.
 	Claimed bool
 	Limits  Limits
 }

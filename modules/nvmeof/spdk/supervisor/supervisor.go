@@ -60,7 +60,7 @@ func (c *Config) alone(ctx context.Context) error {
 	return fmt.Errorf("%w: a target that this process did not start answers on %s, on cores %v", nvmeof.ErrBusy, c.Socket, slices.Sorted(maps.Keys(running)))
 }
 
-// once runs one process, from its start to its end, and reaps it. up tells that it
+// once runs one process, from its start to its end, and reaps it. up is true if it
 // was ready.
 func (c *Config) once(ctx context.Context) (up bool, err error) {
 	target := exec.Command(c.Program, c.args()...)

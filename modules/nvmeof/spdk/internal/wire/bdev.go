@@ -17,7 +17,7 @@ type Bdev struct {
 	UUID      string   `json:"uuid"`
 	BlockSize uint64   `json:"block_size"`
 	NumBlocks uint64   `json:"num_blocks"`
-	// Claimed tells that something has it: an export, an lvstore.
+	// Claimed is true if something has it: an export, an lvstore.
 	Claimed bool   `json:"claimed"`
 	Limits  Limits `json:"assigned_rate_limits"`
 	Driver  struct {
