@@ -98,8 +98,8 @@ func (r *Reconciler) delete(ctx context.Context, s *v1alpha1.Snapshot) error {
 		return storage.Mark(storage.ErrDependants, fmt.Errorf("waits for volumes that are restored from it: %s", strings.Join(names, ", ")))
 	}
 	source, err := r.sourceOf(ctx, s)
-	if source == nil || !backend.Of(source).Snapshots {
-		return err
+	if source == nil || s.Status.BackendGUID == "" && !backend.Of(source).Snapshots {
+		return err // it was never taken
 	}
 	driver, err := r.snapshotter(source)
 	if err != nil {

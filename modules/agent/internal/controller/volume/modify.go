@@ -34,9 +34,8 @@ func (r *Reconciler) modify(ctx context.Context, s *scope) *reconcileutil.Failur
 		r.Tracer.Did(telemetry.Work{Name: "modify", Object: s.volume, Phase: tracing.Begin, Late: s.volume.IsCarved(), Began: began, Err: err, Place: s.tracedPlace()})
 	}
 	// The status lags if the spec has changed, even if an agent that crashed has already applied the
-	// change. A first record of attributes that the device was created with is no modification.
-	recorded := s.volume.GetActualAttributes()
-	lags := recorded != wanted && (drifted || recorded != v1alpha1.Attributes{})
+	// change. Attributes that a new device was created with are no modification.
+	lags := s.volume.GetActualAttributes() != wanted && (drifted || s.volume.IsCarved())
 	if err == nil && !lags && !meta.IsStatusConditionFalse(s.volume.GetConditions(), v1alpha1.ConditionModified) {
 		return nil
 	}

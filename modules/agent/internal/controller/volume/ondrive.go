@@ -40,6 +40,8 @@ func (*onDrive) provisionRules() []reconcileutil.Rule {
 		{Is: storage.ErrUnsupported, Reason: v1alpha1.ReasonBackendUnsupported, Retry: reconcileutil.Terminal},
 		{Is: storage.ErrMissing, Condition: v1alpha1.ConditionClaimAuthorized, Reason: v1alpha1.ReasonDeviceMissing, Retry: reconcileutil.Poll},
 		{Is: storage.ErrUnavailable, Condition: v1alpha1.ConditionClaimAuthorized, Reason: v1alpha1.ReasonDeviceMissing, Retry: reconcileutil.Poll},
+		{Is: storage.ErrConflict, Retry: reconcileutil.Terminal},
+		{Is: storage.ErrInvalid, Retry: reconcileutil.Terminal},
 		{Is: storage.ErrNoSpace, Reason: v1alpha1.ReasonNoSpace, Retry: reconcileutil.Terminal},
 		{Is: storage.ErrForeign, Reason: v1alpha1.ReasonDriveRefused, Retry: reconcileutil.Terminal},
 		{Is: storage.ErrDamaged, Reason: v1alpha1.ReasonDriveRefused, Retry: reconcileutil.Terminal},

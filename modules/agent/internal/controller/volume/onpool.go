@@ -50,6 +50,9 @@ func (*onPool) provisionRules() []reconcileutil.Rule {
 		{Is: storage.ErrMissing, Reason: v1alpha1.ReasonPoolUnavailable, Retry: reconcileutil.Poll},
 		{Is: storage.ErrNotOwned, Reason: v1alpha1.ReasonPoolNotOwned, Retry: reconcileutil.Poll},
 		{Is: storage.ErrUnavailable, Reason: v1alpha1.ReasonPoolUnavailable, Retry: reconcileutil.Poll},
+		{Is: storage.ErrKeyMissing, Reason: v1alpha1.ReasonKeyMissing, Retry: reconcileutil.Poll},
+		{Is: storage.ErrKeyRefused, Reason: v1alpha1.ReasonKeyRefused, Retry: reconcileutil.Poll},
+		{Is: storage.ErrInvalid, Retry: reconcileutil.Terminal},
 		// Space in a pool becomes free without an event.
 		{Is: storage.ErrNoSpace, Reason: v1alpha1.ReasonNoSpace, Retry: reconcileutil.Poll},
 		{Is: storage.ErrForeign, Reason: v1alpha1.ReasonDatasetRefused, Retry: reconcileutil.Terminal},

@@ -20,14 +20,10 @@ import (
 
 var provisionRules = []reconcileutil.Rule{
 	{Is: storage.ErrZeroing, Reason: v1alpha1.ReasonZeroing, Retry: reconcileutil.Resume},
-	{Is: storage.ErrKeyMissing, Reason: v1alpha1.ReasonKeyMissing, Retry: reconcileutil.Poll},
-	{Is: storage.ErrKeyRefused, Reason: v1alpha1.ReasonKeyRefused, Retry: reconcileutil.Poll},
 	{Is: storage.ErrLost, Reason: v1alpha1.ReasonDataLoss, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceGone, Reason: v1alpha1.ReasonSourceGone, Retry: reconcileutil.Terminal},
 	// Usually the cache is only a moment behind.
 	{Is: objects.ErrSourceNotReady, Reason: v1alpha1.ReasonSourceNotReady, Retry: reconcileutil.Backoff},
-	{Is: storage.ErrConflict, Retry: reconcileutil.Terminal},
-	{Is: storage.ErrInvalid, Retry: reconcileutil.Terminal},
 }
 
 var exportRules = []reconcileutil.Rule{

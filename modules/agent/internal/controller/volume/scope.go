@@ -18,7 +18,7 @@ type kind interface {
 	validate(v v1alpha1.Slice) error
 	// authorize is the phase that checks whether the volume may use its drive or pool.
 	authorize(ctx context.Context, s *scope) *reconcileutil.Failure
-	// provisionRules and expandRules classify the errors of drivers, before the common rules do.
+	// provisionRules and expandRules classify the errors of drivers that no common rule matches.
 	provisionRules() []reconcileutil.Rule
 	expandRules() []reconcileutil.Rule
 	// expanded runs between an expansion and the status patch that reports it.
