@@ -61,7 +61,7 @@ func run(m *testing.M) (code int, err error) {
 	config.QPS = -1
 	server.config, server.crds = config, env.CRDs
 	if server.client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
-		return 1, fmt.Errorf("make a client: %w", err)
+		return 1, fmt.Errorf("create a client: %w", err)
 	}
 	return m.Run(), nil
 }

@@ -80,7 +80,7 @@ func run(m *testing.M) (code int, err error) {
 		return 1, err
 	}
 	if here.admin, err = client.New(here.config, client.Options{Scheme: scheme()}); err != nil {
-		return 1, fmt.Errorf("make a client: %w", err)
+		return 1, fmt.Errorf("create a client: %w", err)
 	}
 	return m.Run(), nil
 }

@@ -59,7 +59,7 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 	s.bind("data", id)
 
 	for output, want := range map[string]string{
-		"text": `CreateVolume.*manager +place.*agent +carve.*agent +export +firstDevice is in use.*CreateVolume +links to.*attach to consumer-1.*PublishVolume.*agent +grant`,
+		"text": `CreateVolume.*manager +place.*agent +carve.*agent +export +device is in use.*CreateVolume +links to.*attach to consumer-1.*PublishVolume.*agent +grant`,
 		"html": `^<!doctype html>.*class="failed".*>place <.*>carve <.*>again<.*>grant <`,
 	} {
 		var got string

@@ -42,8 +42,8 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The target of {{ $labels.instance }} has what no object asks for.
-          description: It is left alone. Condition TargetAudited of the RDMAStorageNode names it.
+          summary: The target of {{ $labels.instance }} has orphans, which no object asks for.
+          description: They are left alone. Condition TargetAudited of the RDMAStorageNode names them.
       - alert: DistortPathsDown
         expr: sum by (instance, transport) (distort_csi_initiator_paths{state!="live"}) > 0
         for: 2m

@@ -80,7 +80,7 @@ tests:
               summary: Exports of a are changed by somebody else.
               description: The agent has set them right 7 times within an hour; its log says what differed.
 
-  - name: a target has what no object asks for, for a while
+  - name: a target has orphans, which no object asks for, for a while
     interval: 1m
     input_series:
       - {series: 'distort_agent_strangers{instance="a"}', values: '1x20'}
@@ -92,8 +92,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a}
             exp_annotations:
-              summary: The target of a has what no object asks for.
-              description: It is left alone. Condition TargetAudited of the RDMAStorageNode names it.
+              summary: The target of a has orphans, which no object asks for.
+              description: They are left alone. Condition TargetAudited of the RDMAStorageNode names them.
 
   - name: paths are down
     interval: 1m

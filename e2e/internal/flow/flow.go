@@ -51,7 +51,7 @@ func New(config *rest.Config, lab Lab, namespace string) (*Flow, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{corev1.AddToScheme, appsv1.AddToScheme, storagev1.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(scheme); err != nil {
-			return nil, fmt.Errorf("make a client: %w", err)
+			return nil, fmt.Errorf("create a client: %w", err)
 		}
 	}
 	// The client library would print a stack trace for want of a logger; what it
@@ -59,11 +59,11 @@ func New(config *rest.Config, lab Lab, namespace string) (*Flow, error) {
 	ctrllog.SetLogger(logr.Discard())
 	direct, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	set, err := kubernetes.NewForConfig(config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return &Flow{Namespace: namespace, config: config, client: direct, set: set, lab: lab}, nil
 }

@@ -101,7 +101,7 @@ func createObject(ctx context.Context, api client.Client, object *unstructured.U
 		return nil // they let replicas elect a leader, and there is only one
 	}
 	if err := api.Create(ctx, object); client.IgnoreAlreadyExists(err) != nil {
-		return fmt.Errorf("make %s %s: %w", object.GetKind(), object.GetName(), err)
+		return fmt.Errorf("create %s %s: %w", object.GetKind(), object.GetName(), err)
 	}
 	if object.GetKind() != "CustomResourceDefinition" {
 		return nil

@@ -13,14 +13,14 @@ import (
 // foreignNQN names an export that somebody else made on the storage node, and that
 // the node itself is connected to: a foreign subsystem for the target, a foreign
 // controller among the local drives for the inventory.
-const foreignNQN = "nqn.2014-08.org.example:intruder"
+const foreignNQN = "nqn.2014-08.org.example:foreign"
 
-const createOrphan = `set -e
-truncate -s 64M /var/tmp/foreignNQN.img
+const createForeignExport = `set -e
+truncate -s 64M /var/tmp/foreign.img
 cd /sys/kernel/config/nvmet
 mkdir subsystems/$1; echo 1 >subsystems/$1/attr_allow_any_host
 mkdir subsystems/$1/namespaces/1
-echo /var/tmp/foreignNQN.img >subsystems/$1/namespaces/1/device_path
+echo /var/tmp/foreign.img >subsystems/$1/namespaces/1/device_path
 echo 1 >subsystems/$1/namespaces/1/buffered_io
 echo 1 >subsystems/$1/namespaces/1/enable
 mkdir ports/64000; cd ports/64000
@@ -28,11 +28,11 @@ echo ipv4 >addr_adrfam; echo tcp >addr_trtype; echo $2 >addr_traddr; echo 4499 >
 ln -s ../../subsystems/$1 subsystems/$1
 nvme connect -t tcp -a $2 -s 4499 -n $1`
 
-const removeOrphan = `nvme disconnect -n $1
+const removeForeignExport = `nvme disconnect -n $1
 cd /sys/kernel/config/nvmet
 rm ports/64000/subsystems/$1; rmdir ports/64000
 rmdir subsystems/$1/namespaces/1 subsystems/$1
-rm /var/tmp/foreignNQN.img`
+rm /var/tmp/foreign.img`
 
 // TestDrivesOfOthersAreNeverTaken shows drives with somebody else's data, one
 // after the other on the same drive, beside a foreign NVMe-oF controller.
@@ -48,7 +48,7 @@ func TestDrivesOfOthersAreNeverTaken(t *testing.T) {
 	suite.Must(t, err)
 	drive := drive{Client: storage, name: device, path: devicePath(t, storage, serial)}
 
-	output(t, storage, "sh", "-c", createOrphan, "sh", foreignNQN, node.Address())
+	output(t, storage, "sh", "-c", createForeignExport, "sh", foreignNQN, node.Address())
 
 	suite.Must(t, f.ClaimDrive(ctx, "nowhere", "NOSUCHSERIAL"))
 	message, err := f.WaitDriveClaim(ctx, "nowhere", v1alpha1.ReasonDeviceNotFound)
@@ -92,7 +92,7 @@ func TestDrivesOfOthersAreNeverTaken(t *testing.T) {
 	}
 	// It is as it was, and can be taken down by its owner.
 	output(t, storage, "test", "-d", "/sys/kernel/config/nvmet/subsystems/"+foreignNQN+"/namespaces/1")
-	output(t, storage, "sh", "-e", "-c", removeOrphan, "sh", foreignNQN)
+	output(t, storage, "sh", "-e", "-c", removeForeignExport, "sh", foreignNQN)
 }
 
 // drive is a drive of the storage guest.

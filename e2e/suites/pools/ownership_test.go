@@ -46,7 +46,7 @@ func importForeign(t *testing.T, w *world) string {
 	return guid
 }
 
-func removeOrphan(t *testing.T, w *world) {
+func removeForeign(t *testing.T, w *world) {
 	suite.Must(t, zpool.Destroy(t.Context(), w.storage, strange))
 }
 

@@ -56,7 +56,7 @@ func TestPools(t *testing.T) {
 		{"pods on two nodes read one copy, and none writes", read},
 		{"a zvol grows under its pod", grown},
 		{"a zvol is given another compression under its pod", recompressed},
-		{"a pool that nobody declared stops every change and no I/O", unowned("beside", importForeign, removeOrphan)},
+		{"a pool that nobody declared stops every change and no I/O", unowned("beside", importForeign, removeForeign)},
 		{"a pool that becomes another one stops every change and no I/O", unowned("below", becomeAnother, becomeItself)},
 		{"a source goes before what was made of it", sourceFirst},
 		{"a volume waits for its only snapshot", snapshotKeeps},

@@ -109,7 +109,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
-			return nil, fmt.Errorf("make the scheme: %w", err)
+			return nil, fmt.Errorf("create the scheme: %w", err)
 		}
 	}
 	skipNames := true // several agents share a process in tests
@@ -122,7 +122,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 		PprofBindAddress:       o.PprofBindAddress,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("make the manager: %w", err)
+		return nil, fmt.Errorf("create the manager: %w", err)
 	}
 	gate, uevents := volume.NewGate(), report.NewUevents()
 	node, err := NewBackends(host, o, mgr.GetClient(), mgr.GetAPIReader())
@@ -215,7 +215,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 	return check, nil
 }
 
-// addReports adds what tells the cluster of this node.
+// addReports adds the reporters of this node.
 func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *volume.Gate, uevents *report.Uevents, check *export.Check) error {
 	var spdk func(context.Context) metav1.Condition
 	if host.SPDK != nil {

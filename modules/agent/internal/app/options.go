@@ -188,7 +188,7 @@ func refuseUnused(flags *pflag.FlagSet, o Options) error {
 // minInterval keeps the periodic looks from becoming a load of their own.
 const minInterval = time.Second
 
-// Validate tells what is wrong with the options.
+// Validate reports what is wrong with the options.
 func (o Options) Validate() error {
 	var errs []error
 	refuse := func(format string, args ...any) { errs = append(errs, fmt.Errorf(format, args...)) }

@@ -48,7 +48,7 @@ func openSPDK(o Options, kernel spdkdrive.Kernel, logger logr.Logger) (*SPDK, er
 	}
 	// Only root may speak with the target.
 	if err := os.MkdirAll(filepath.Dir(o.SPDK.Socket), 0o700); err != nil {
-		return nil, fmt.Errorf("make the folder of SPDK's socket: %w", err)
+		return nil, fmt.Errorf("create the folder of SPDK's socket: %w", err)
 	}
 	// A target that would not fit is no end of the agent, which serves the kernel's
 	// volumes too: condition SPDKReady says it.
@@ -143,4 +143,4 @@ func (s *SPDK) answers(ctx context.Context) (bool, error) {
 	return err == nil, nil
 }
 
-var errManagedOnly = errors.New("needs --spdk-target: the agent does not start a target that somebody else runs")
+var errManagedOnly = errors.New("needs --spdk-target: the agent does not start an external target")

@@ -97,7 +97,7 @@ func isNamespaceOne(dir string) bool {
 	return err == nil && n == 1
 }
 
-// hidden tells the node of one path, which cannot be opened, from a device.
+// hidden distinguishes the node of one path, which cannot be opened, from a device.
 func hidden(dir string) bool {
 	n, err := readInt(dir, "hidden")
 	return err == nil && n != 0

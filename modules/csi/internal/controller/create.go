@@ -60,7 +60,7 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1al
 	}
 	sub := f.volumes.Subscribe(f.key(want.ObjectName))
 	defer sub.Close()
-	p, err := s.intend(ctx, sub, f, wanted)
+	p, err := s.getOrCreate(ctx, sub, f, wanted)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1al
 	return ready, nil
 }
 
-// summary is what people tell volumes of one name apart by.
+// summary is what distinguishes two requests of one name in a message.
 func summary(v v1alpha1.Slice) string {
 	return fmt.Sprintf("%d bytes %s %s %s over %s", v.GetSize(), v.GetAccessMode(), v.GetAccessType(), v.GetFilesystem(), v.GetTransport())
 }
@@ -108,9 +108,9 @@ func (s *Server) nameIsFree(ctx context.Context, wanted *family, name string) er
 	return nil
 }
 
-// intend returns the object of the wanted one's name, made now or before. It is
+// getOrCreate returns the object of the wanted one's name, made now or before. It is
 // durable before anything else happens, so that whoever asks again finds it.
-func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], f *family, wanted v1alpha1.Slice) (v1alpha1.Slice, error) {
+func (s *Server) getOrCreate(ctx context.Context, sub *await.Subscription[v1alpha1.Slice], f *family, wanted v1alpha1.Slice) (v1alpha1.Slice, error) {
 	key := f.key(wanted.GetName())
 	for {
 		p, cached := f.empty(), true
@@ -125,12 +125,12 @@ func (s *Server) intend(ctx context.Context, sub *await.Subscription[v1alpha1.Sl
 				// The cache is behind, or another replica was faster.
 				p, cached = f.empty(), false
 				if err = s.live.Get(ctx, key, p); apierrors.IsNotFound(err) {
-					return nil, refusef(errBusy, "%s %s is being made and removed", f.kind, name(key))
+					return nil, refusef(errBusy, "%s %s is being created and deleted", f.kind, name(key))
 				}
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("make %s %s: %w", f.kind, name(key), err)
+			return nil, fmt.Errorf("create %s %s: %w", f.kind, name(key), err)
 		}
 		if !v1alpha1.Deleting(p) {
 			return p, nil

@@ -62,7 +62,7 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 		err = want.Access.Suits(p)
 	}
 	if err == nil && p.GetAccessMode() == v1alpha1.ReadOnlyMany {
-		err = refusef(request.ErrInvalid, "access mode %s: every node only reads, and none could grow the filesystem", p.GetAccessMode())
+		err = refusef(request.ErrInvalid, "access mode %s: every node only reads, and none could expand the filesystem", p.GetAccessMode())
 	}
 	for err == nil {
 		if err := expandable(p, want.Limit); err != nil {
@@ -97,7 +97,7 @@ func expandable(p v1alpha1.Slice, limit int64) error {
 	case p.IsImported():
 		return refusef(errState, "the volume was imported, and keeps its size")
 	case allocated == 0:
-		return refusef(errNotYet, "the volume is not made yet: %s", progress(p))
+		return refusef(errNotYet, "the volume is not created yet: %s", progress(p))
 	case limit > 0 && allocated > limit:
 		return refusef(request.ErrOutOfRange, "the volume has %d bytes, more than limit_bytes %d", allocated, limit)
 	}

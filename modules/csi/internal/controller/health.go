@@ -12,7 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// ControllerGetVolumeHealth tells what is wrong with a volume, as its storage
+// ControllerGetVolumeHealth reports what is wrong with a volume, as its storage
 // node sees it.
 func (s *Server) ControllerGetVolumeHealth(ctx context.Context, r *csi.ControllerGetVolumeHealthRequest) (*csi.ControllerGetVolumeHealthResponse, error) {
 	p, err := s.volumeOf(ctx, r.GetVolumeId())

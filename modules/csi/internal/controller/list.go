@@ -111,7 +111,7 @@ func position(p v1alpha1.Slice) request.Position {
 	return request.Position{Created: p.GetCreationTimestamp().Unix(), Name: p.GetName()}
 }
 
-// describe tells what a volume is and which nodes have, get or lose access.
+// describe reports what a volume is and which nodes have, get or lose access.
 func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Volume, nodes []string, err error) {
 	domain, err := s.inventory.Domain(ctx, p.GetTargetNode())
 	if err != nil {

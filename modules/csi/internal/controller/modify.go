@@ -71,7 +71,7 @@ func modifiable(p v1alpha1.Slice) error {
 		return refusef(errState, "the volume is being deleted")
 	}
 	if p.IsImported() {
-		return refusef(errState, "the volume was imported: its properties are those of whoever made it")
+		return refusef(errState, "the volume was imported: its properties are those of whoever created it")
 	}
 	return nil
 }

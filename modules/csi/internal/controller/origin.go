@@ -13,7 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
-// Origin tells which trace a call belongs to, as far as the cache knows. A call
+// Origin reports which trace a call belongs to, as far as the cache knows. A call
 // that is repeated joins the trace of the first one, which the object carries.
 func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
 	switch r := call.(type) {

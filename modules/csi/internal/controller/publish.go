@@ -126,12 +126,12 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 			if err = s.client.Create(ctx, a); apierrors.IsAlreadyExists(err) {
 				a, cached = newAttachment(), false
 				if err = s.live.Get(ctx, key, a); apierrors.IsNotFound(err) {
-					return nil, refusef(errBusy, "NVMeVolumeAttachment %s is being made and removed", key)
+					return nil, refusef(errBusy, "NVMeVolumeAttachment %s is being created and deleted", key)
 				}
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("make NVMeVolumeAttachment %s: %w", key, err)
+			return nil, fmt.Errorf("create NVMeVolumeAttachment %s: %w", key, err)
 		}
 		switch {
 		case a.Spec.VolumeRef.UID != p.GetUID():

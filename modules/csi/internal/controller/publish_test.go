@@ -128,9 +128,9 @@ func TestPublishRefusesAUseThatTheVolumeWasNotMadeFor(t *testing.T) {
 		capability *csi.VolumeCapability
 		says       string
 	}{
-		"block":                {sharedBlockCapability(), "the volume was made for"},
-		"xfs":                  {xfs, "the volume was made for"},
-		"readers":              {readers, "the volume was made for ReadWriteOnce"},
+		"block":                {sharedBlockCapability(), "the volume was created for"},
+		"xfs":                  {xfs, "the volume was created for"},
+		"readers":              {readers, "the volume was created for ReadWriteOnce"},
 		"writers of one mount": {writers, "a filesystem has one writer"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -87,9 +87,9 @@ func TestManyNodesReadACopyOnceItsJournalIsReplayed(t *testing.T) {
 	wantAttachments(shared(nodeA), shared(nodeB))
 
 	_, err = h.publish(h.within(enough), id, nodeA, mountCapability())
-	wantError(t, err, codes.InvalidArgument, "the volume was made for ReadOnlyMany")
+	wantError(t, err, codes.InvalidArgument, "the volume was created for ReadOnlyMany")
 	_, err = h.expand(h.within(enough), id, large, 0, nil)
-	wantError(t, err, codes.InvalidArgument, "none could grow the filesystem")
+	wantError(t, err, codes.InvalidArgument, "none could expand the filesystem")
 }
 
 // A raw copy has no journal that a first node would have to replay.

@@ -95,7 +95,7 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 			case v1alpha1.Deleting(source):
 				return nil, refusef(errState, "source_volume_id: %s %s is being deleted", want.Source.Kind, source.GetName())
 			case !source.IsCarved():
-				return nil, refusef(errNotYet, "source_volume_id: %s %s is not made yet", want.Source.Kind, source.GetName())
+				return nil, refusef(errNotYet, "source_volume_id: %s %s is not created yet", want.Source.Kind, source.GetName())
 			}
 			o = &v1alpha1.Snapshot{
 				ObjectMeta: metav1.ObjectMeta{Name: want.ObjectName, Finalizers: []string{v1alpha1.SliceFinalizer}},
@@ -106,12 +106,12 @@ func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1
 			if err = s.client.Create(ctx, o); apierrors.IsAlreadyExists(err) {
 				o, cached = newSnapshot(), false
 				if err = s.live.Get(ctx, key, o); apierrors.IsNotFound(err) {
-					return nil, refusef(errBusy, "Snapshot %s is being made and removed", key.Name)
+					return nil, refusef(errBusy, "Snapshot %s is being created and deleted", key.Name)
 				}
 			}
 		}
 		if err != nil {
-			return nil, fmt.Errorf("make Snapshot %s: %w", key.Name, err)
+			return nil, fmt.Errorf("create Snapshot %s: %w", key.Name, err)
 		}
 		if !v1alpha1.Deleting(o) {
 			return o, nil

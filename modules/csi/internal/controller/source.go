@@ -35,7 +35,7 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	case c.pooled != nil && unlike(c.pooled, *want) != nil:
 		err = unlike(c.pooled, *want)
 	case c.filesystem == nil && want.Access.Filesystem != "" && want.Access.Mode == v1alpha1.ReadOnlyMany:
-		err = refusef(errState, "the source has no filesystem yet, and no node could make one in a volume of access mode %s", want.Access.Mode)
+		err = refusef(errState, "the source has no filesystem yet, and no node could create one in a volume of access mode %s", want.Access.Mode)
 	case c.filesystem == nil:
 		err = want.Inherit("")
 	default:
@@ -51,11 +51,11 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 func unlike(source *v1alpha1.Volume, want request.CreateVolume) error {
 	switch has := source.Spec; {
 	case (has.NFSExport == nil) != (want.OnPool.NFSExport == nil):
-		return refusef(request.ErrInvalid, "parameter %s %q: what is made of a source is of its type, %s", request.ParameterTransport, want.Transport, has.Type)
+		return refusef(request.ErrInvalid, "parameter %s %q: a copy has the type of its source, %s", request.ParameterTransport, want.Transport, has.Type)
 	case (has.Encryption == nil) != (want.OnPool.Encryption == nil):
-		return refusef(request.ErrInvalid, "parameter %s: what is made of a source has its key, and only one of the two names a key", request.ParameterEncryptionSecret)
+		return refusef(request.ErrInvalid, "parameter %s: a copy has the key of its source, and only one of the two names a key", request.ParameterEncryptionSecret)
 	case want.BlockSize != 0 && has.VolBlockSize != 0 && want.BlockSize != has.VolBlockSize:
-		return refusef(request.ErrInvalid, "parameter %s %d: what is made of a source has its block size, %d", request.ParameterBlockSize, want.BlockSize, has.VolBlockSize)
+		return refusef(request.ErrInvalid, "parameter %s %d: a copy has the block size of its source, %d", request.ParameterBlockSize, want.BlockSize, has.VolBlockSize)
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 	case v.IsImported():
 		return content{}, refusef(errState, "%s %s was imported, and has no clones", h.Kind, h.Name)
 	case !v.IsCarved():
-		return content{}, refusef(errNotYet, "%s %s is not made yet", h.Kind, h.Name)
+		return content{}, refusef(errNotYet, "%s %s is not created yet", h.Kind, h.Name)
 	}
 	c := content{backend: backend.Of(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
 	c.pooled, _ = v.(*v1alpha1.Volume)

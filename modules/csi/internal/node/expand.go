@@ -80,7 +80,7 @@ func (s *Server) expand(ctx context.Context, r expandRequest) (int64, error) {
 		return 0, err
 	}
 	if !found {
-		return 0, refusef(codes.FailedPrecondition, "the filesystem of volume %s is mounted read-only and cannot grow: %s", r.id, p.mount)
+		return 0, refusef(codes.FailedPrecondition, "the filesystem of volume %s is mounted read-only and cannot be expanded: %s", r.id, p.mount)
 	}
 	if _, err := s.filesystems.Grow(ctx, m, device.Size); err != nil {
 		return 0, err

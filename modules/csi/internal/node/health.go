@@ -15,7 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
-// NodeGetVolumeHealth tells what is wrong with a volume on this node. It reads
+// NodeGetVolumeHealth reports what is wrong with a volume on this node. It reads
 // sysfs and the mount table, asks a filesystem that should be well, and cannot
 // hang on a device that is not.
 func (s *Server) NodeGetVolumeHealth(ctx context.Context, req *csi.NodeGetVolumeHealthRequest) (*csi.NodeGetVolumeHealthResponse, error) {
@@ -47,7 +47,7 @@ func (s *Server) NodeGetVolumeHealth(ctx context.Context, req *csi.NodeGetVolume
 	return &csi.NodeGetVolumeHealthResponse{VolumeHealth: &csi.VolumeHealth{VolumeId: v.id, HealthStatuses: entries}}, nil
 }
 
-// askFilesystem tells what a filesystem says of itself.
+// askFilesystem reports what a filesystem says of itself.
 func (s *Server) askFilesystem(ctx context.Context, m filesystem.Mount) []*csi.VolumeHealth_VolumeHealthEntry {
 	if _, err := s.usage(ctx, m.Path); err != nil {
 		return []*csi.VolumeHealth_VolumeHealthEntry{finding(csi.VolumeHealthErrorType_INACCESSIBLE, "FilesystemFailed", err.Error())}

@@ -24,7 +24,7 @@ func (s *Server) PathStates() (map[metrics.Path]int, error) {
 	return count, nil
 }
 
-// NodeGetStorageHealth tells what is wrong with this node's connections to
+// NodeGetStorageHealth reports what is wrong with this node's connections to
 // storage, of all volumes together.
 func (s *Server) NodeGetStorageHealth(context.Context, *csi.NodeGetStorageHealthRequest) (*csi.NodeGetStorageHealthResponse, error) {
 	paths, err := s.initiator.Paths(identity.IsHostNQN)

@@ -139,7 +139,7 @@ func parseFilesystem(name string) (v1alpha1.FilesystemType, error) {
 	}
 }
 
-// Suits tells why a volume that was made for one way of use cannot be used in
+// Suits reports why a volume that was made for one way of use cannot be used in
 // another; its errors are ErrInvalid.
 func (a Access) Suits(volume v1alpha1.Slice) error {
 	made := Access{Type: volume.GetAccessType(), Mode: volume.GetAccessMode(), Filesystem: volume.GetFilesystem()}
@@ -147,11 +147,11 @@ func (a Access) Suits(volume v1alpha1.Slice) error {
 	case err != nil:
 		return err
 	case a.Type != made.Type:
-		return invalidf("access type %s: the volume was made for %s", a.Type, made.Type)
+		return invalidf("access type %s: the volume was created for %s", a.Type, made.Type)
 	case a.Filesystem != "" && a.Filesystem != made.Filesystem:
-		return invalidf("filesystem %s: the volume was made for %s", a.Filesystem, made.Filesystem)
+		return invalidf("filesystem %s: the volume was created for %s", a.Filesystem, made.Filesystem)
 	case SingleNode(a.Mode) != SingleNode(made.Mode), !SingleNode(a.Mode) && a.Mode != made.Mode:
-		return invalidf("access mode %s: the volume was made for %s", a.Mode, made.Mode)
+		return invalidf("access mode %s: the volume was created for %s", a.Mode, made.Mode)
 	}
 	return nil
 }

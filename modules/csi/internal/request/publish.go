@@ -83,7 +83,7 @@ func ParseValidate(r *csi.ValidateVolumeCapabilitiesRequest, namespace string) (
 	return Validate{Volume: volume}, nil
 }
 
-// Confirm tells why a volume made for one use does not have the capabilities,
+// Confirm reports why a volume made for one use does not have the capabilities,
 // context and parameters that a ValidateVolumeCapabilitiesRequest names.
 func (Validate) Confirm(r *csi.ValidateVolumeCapabilitiesRequest, defaults Defaults, suits func(Access) error) error {
 	access, err := parseCapabilities(r.GetVolumeCapabilities())

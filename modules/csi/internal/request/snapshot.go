@@ -44,7 +44,7 @@ func ParseCreateSnapshot(r *csi.CreateSnapshotRequest, namespace string) (Create
 	return CreateSnapshot{Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Source: source}, err
 }
 
-// Suits tells why there can be no snapshot of a volume; the error is ErrInvalid.
+// Suits reports why there can be no snapshot of a volume; the error is ErrInvalid.
 func (CreateSnapshot) Suits(volume v1alpha1.Slice) error {
 	if b := backend.Of(volume); !b.Snapshots {
 		return invalidf("source_volume_id: volumes of %s %q are %ss of a drive, which have no snapshots", ParameterTargetBackend, b.Class, b.Noun)

@@ -14,7 +14,7 @@ const maxDomains = 64
 
 var domainPattern = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`)
 
-// ValidateDomain tells what is wrong with a network domain, which has the
+// ValidateDomain reports what is wrong with a network domain, which has the
 // grammar of label values.
 func ValidateDomain(s string) error {
 	if !domainPattern.MatchString(s) {

@@ -67,7 +67,7 @@ func Listen(ctx context.Context, path string, private bool) (net.Listener, error
 
 func privateDir(dir string) error {
 	if err := os.MkdirAll(dir, dirMode); err != nil {
-		return fmt.Errorf("make directory of socket: %w", err)
+		return fmt.Errorf("create directory of socket: %w", err)
 	}
 	info, err := os.Stat(dir)
 	if err != nil {

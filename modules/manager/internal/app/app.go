@@ -110,7 +110,7 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
-			return nil, fmt.Errorf("make the scheme: %w", err)
+			return nil, fmt.Errorf("create the scheme: %w", err)
 		}
 	}
 	skipNames := true // several managers share a process in tests
@@ -139,7 +139,7 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 		RetryPeriod:                   ptr.To(o.LeaseDuration / 7),
 	})
 	if err != nil {
-		return nil, fmt.Errorf("make the manager: %w", err)
+		return nil, fmt.Errorf("create the manager: %w", err)
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
 		return nil, fmt.Errorf("add liveness probe: %w", err)

@@ -80,7 +80,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 // minLeaseDuration leaves a leader time for more than one renewal.
 const minLeaseDuration = 3 * time.Second
 
-// Validate tells what is wrong with the options.
+// Validate reports what is wrong with the options.
 func (o Options) Validate() error {
 	var errs []error
 	if problems := validation.IsDNS1123Label(o.Namespace); len(problems) > 0 {

@@ -51,7 +51,7 @@ func prepare(env *envtest.Environment, config *rest.Config) (err error) {
 		}
 	}
 	if server.client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
-		return fmt.Errorf("make a client: %w", err)
+		return fmt.Errorf("create a client: %w", err)
 	}
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace}}
 	if err := server.client.Create(context.Background(), ns); err != nil {

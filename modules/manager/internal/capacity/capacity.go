@@ -33,7 +33,7 @@ const workers = 4
 // StorageNode whose space changed.
 type Request struct{ Device, Node, Owner string }
 
-// Ledger tells what to write. placement.Ledger implements it.
+// Ledger reports what to write. placement.Ledger implements it.
 type Ledger interface {
 	// Plan for the status of a device; false when there is no such device.
 	Plan(device string) (placement.Plan, bool)

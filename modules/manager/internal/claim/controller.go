@@ -33,7 +33,7 @@ const serialField = "spec.serialNumber"
 // Request is a serial number: all devices and claims that have it.
 type Request struct{ Serial string }
 
-// Ledger tells which partitions are on a drive. placement.Ledger implements it.
+// Ledger reports which partitions are on a drive. placement.Ledger implements it.
 type Ledger interface {
 	// CloseClaim keeps new partitions away from the claim's drive from now on.
 	CloseClaim(claim *v1alpha1.NVMeDeviceClaim)
@@ -180,7 +180,7 @@ func (r *Reconciler) bind(ctx context.Context, s *scene) error {
 				return err
 			}
 		}
-		if err := r.tell(ctx, claim, v); err != nil {
+		if err := r.updateStatus(ctx, claim, v); err != nil {
 			return err
 		}
 	}
@@ -227,8 +227,8 @@ func sameOwner(a, b *v1alpha1.ObjectReference) bool {
 	return a == b || a != nil && b != nil && *a == *b
 }
 
-// tell writes the claim's status when it changed, and the event with it.
-func (r *Reconciler) tell(ctx context.Context, claim *v1alpha1.NVMeDeviceClaim, v verdict) error {
+// updateStatus writes the claim's status when it changed, and the event with it.
+func (r *Reconciler) updateStatus(ctx context.Context, claim *v1alpha1.NVMeDeviceClaim, v verdict) error {
 	base := claim.DeepCopy()
 	claim.Status = statusOf(claim, v)
 	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionBound)

@@ -128,7 +128,7 @@ func keep(claim *v1alpha1.NVMeDeviceClaim, owned, devices []*v1alpha1.NVMeDevice
 	return v
 }
 
-// rank tells which of several devices a claim keeps: one with partitions, else
+// rank reports which of several devices a claim keeps: one with partitions, else
 // one that is there.
 func rank(device *v1alpha1.NVMeDevice, holders []placement.Holder) int {
 	switch {

@@ -31,7 +31,7 @@ func (r *Reconciler) release(ctx context.Context, s *scene) error {
 					v.device = device
 				}
 			}
-			if err := r.tell(ctx, claim, v); err != nil {
+			if err := r.updateStatus(ctx, claim, v); err != nil {
 				return err
 			}
 			continue
@@ -72,7 +72,7 @@ func (r *Reconciler) close(claim *v1alpha1.NVMeDeviceClaim) []client.ObjectKey {
 	return left
 }
 
-// free clears the owner of a device. It tells false when the device still
+// free clears the owner of a device. It returns false when the device still
 // reserves space, for a partition that is gone or that this process has not seen
 // yet: the next write of its reservations brings another call. The optimistic lock
 // refuses a release when a reservation is made meanwhile.

@@ -115,7 +115,7 @@ func (s *Snapshot) admission(a *v1alpha1.NVMeVolumeAttachment) *Finding {
 }
 
 // attached is the finding on a VolumeAttachment that Kubernetes has not marked
-// attached, nil when it has or when nothing tells. Its name follows from the
+// attached, nil when it has or when that is unknown. Its name follows from the
 // volume.
 func (s *Snapshot) attached(pod *corev1.Pod) *Finding {
 	if s.unreadable(KindVolumeAttachment) || s.Volume == nil && s.Slice() == nil {

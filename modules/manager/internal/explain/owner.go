@@ -85,7 +85,7 @@ func (s *Snapshot) podOf(o Owner) *corev1.Pod {
 }
 
 // notRunning is evidence that a component of DISTORT cannot do its part, nil
-// when it can or when nothing tells.
+// when it can or when that is unknown.
 func (s *Snapshot) notRunning(o Owner) *Evidence {
 	if !o.ours() || o.perNode() && o.Node == "" || s.unreadable(KindComponent) {
 		return nil

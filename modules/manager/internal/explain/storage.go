@@ -104,7 +104,7 @@ func judgeStorage(s *Snapshot) Finding {
 		f := passed("%s on %s", resource.NewQuantity(p.GetActualSize(), resource.BinarySI), s.medium())
 		// A volume that cannot grow works as before.
 		if e := falseCondition(object, p.GetConditions(), v1alpha1.ConditionResized); e != nil {
-			f.Note = fmt.Sprintf("cannot grow: %s: %s", e.Reason, e.Message)
+			f.Note = fmt.Sprintf("cannot expand: %s: %s", e.Reason, e.Message)
 			if e.Reason == v1alpha1.ReasonZeroing {
 				f.Note = "is being expanded: " + e.Message
 			}
@@ -149,7 +149,7 @@ func (s *Snapshot) poolNotReady() *Evidence {
 }
 
 // agentDead is the finding when the storage node's agent is gone or has just
-// come back, nil when it is well or when nothing tells. The manager's word counts
+// come back, nil when it is healthy or when that is unknown. The manager's word counts
 // before the Lease, whose time is by the clock of another host.
 func (s *Snapshot) agentDead() *Finding {
 	node := s.targetNode()

@@ -85,7 +85,7 @@ type Finding struct {
 	Reason string `json:"reason,omitempty"`
 	// Message is one line for people.
 	Message string `json:"message,omitempty"`
-	// Since is when it became so; absent when nothing tells.
+	// Since is when it became so; absent when that is unknown.
 	Since *time.Time `json:"since,omitempty"`
 	// Owner must do something next.
 	Owner *Owner `json:"owner,omitempty"`

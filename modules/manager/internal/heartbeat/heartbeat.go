@@ -1,4 +1,4 @@
-// Package heartbeat tells until when a storage node counts as alive, from the
+// Package heartbeat reports until when a storage node counts as alive, from the
 // Leases that distort-agent renews.
 package heartbeat
 

@@ -65,7 +65,7 @@ func writeBundle(ctx context.Context, stdout io.Writer, file string, b bundle.Op
 	}
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return bundle.Manifest{}, fmt.Errorf("make the archive: %w", err)
+		return bundle.Manifest{}, fmt.Errorf("create the archive: %w", err)
 	}
 	manifest, err := bundle.Write(ctx, f, b)
 	if err = errors.Join(err, f.Close()); err != nil {

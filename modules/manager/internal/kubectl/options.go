@@ -61,12 +61,12 @@ func (o *options) connect() (*session, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{kubescheme.AddToScheme, v1alpha1.AddToScheme} {
 		if err := add(scheme); err != nil {
-			return nil, fmt.Errorf("make the scheme: %w", err)
+			return nil, fmt.Errorf("create the scheme: %w", err)
 		}
 	}
 	reader, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return &session{
 		gatherer:  &gather.Gatherer{Reader: reader, Namespace: o.driverNamespace, Now: time.Now},
@@ -78,7 +78,7 @@ func (o *options) connect() (*session, error) {
 func (s *session) clientset() (kubernetes.Interface, error) {
 	set, err := kubernetes.NewForConfig(s.config)
 	if err != nil {
-		return nil, fmt.Errorf("make a client: %w", err)
+		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return set, nil
 }

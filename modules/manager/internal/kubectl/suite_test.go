@@ -49,7 +49,7 @@ func prepare(env *envtest.Environment, config *rest.Config) (err error) {
 		}
 	}
 	if server.client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
-		return fmt.Errorf("make a client: %w", err)
+		return fmt.Errorf("create a client: %w", err)
 	}
 	if server.viewer, err = user(env, "viewer", []rbacv1.PolicyRule{
 		{APIGroups: []string{v1alpha1.GroupVersion.Group, "storage.k8s.io", "coordination.k8s.io", "policy"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}},

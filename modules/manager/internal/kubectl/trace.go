@@ -176,7 +176,7 @@ func (p *printer) history(h history, again bool) {
 		}
 	}
 	if len(h.Phases) == 0 {
-		p.printf("\n  no trace: none was made when the volume was (value otel of the chart)\n")
+		p.printf("\n  no trace: none was recorded when the volume was created (value otel of the chart)\n")
 	}
 	p.unreadable(h.Unreadable)
 }

@@ -41,7 +41,7 @@ func TestTraceWithoutJaegerIsTheTimeline(t *testing.T) {
 	ns := namespaceOf(t)
 	v := newVolume(t, ns, "data")
 	term := open(t, server.viewer)
-	term.run(t, "trace", "data", "-n", ns).ended(t, 0, "created", "Exported=True", "no trace: none was made when the volume was")
+	term.run(t, "trace", "data", "-n", ns).ended(t, 0, "created", "Exported=True", "no trace: none was recorded when the volume was created")
 	traced(t, v)
 	r := term.run(t, "trace", "pvc/data", "-n", ns)
 	r.ended(t, 0, "pvc "+ns+"/data", "PersistentVolumeClaim data", "AccessReady=True", "Exported: Slice was exported (3 times)",

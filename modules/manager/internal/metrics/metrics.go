@@ -1,4 +1,4 @@
-// Package metrics is what distort-manager tells Prometheus. Every metric begins
+// Package metrics has the Prometheus metrics of distort-manager. Every metric begins
 // with distort_manager_ and is in base units. What the reconcilers do is counted
 // by controller-runtime (controller_runtime_reconcile_total).
 package metrics

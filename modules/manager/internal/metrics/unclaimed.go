@@ -19,7 +19,7 @@ import (
 const unclaimedAfter = 15 * time.Minute
 
 var unclaimed = prometheus.NewDesc("distort_manager_volumes_without_persistent_volume",
-	"Volumes that take space, that nobody deletes and that no PersistentVolume speaks of for a quarter of an hour.", nil, nil)
+	"Orphans: volumes that take space, are not being deleted, and have had no PersistentVolume for a quarter of an hour.", nil, nil)
 
 // countUnclaimed counts the volumes whose claim went away while they were made, or
 // whose provisioner ended before it made the PersistentVolume.

@@ -52,7 +52,7 @@ func (c *Change) empty() bool {
 		len(c.Owners) == 0 && len(c.ReserveOwners) == 0 && len(c.DecideVolumes) == 0
 }
 
-// difference tells what matters between two states of a node.
+// difference reports what matters between two states of a node.
 func difference(before, after *Node) Change {
 	var change Change
 	known := map[string]*Drive{}
@@ -75,7 +75,7 @@ func difference(before, after *Node) Change {
 	return change
 }
 
-// driveDifference tells what matters between two states of a drive of the node; old
+// driveDifference reports what matters between two states of a drive of the node; old
 // is nil when there was none.
 func driveDifference(node *Node, nodeChanged bool, old, drive *Drive) Change {
 	var change Change
@@ -87,7 +87,7 @@ func driveDifference(node *Node, nodeChanged bool, old, drive *Drive) Change {
 	return change
 }
 
-// poolDifference tells what matters of a node's pools.
+// poolDifference reports what matters of a node's pools.
 func poolDifference(before, after *Node, nodeChanged bool) Change {
 	nodeChanged = nodeChanged || before.PoolRefusal != after.PoolRefusal
 	change := Change{Reasons: before.PoolRefusal != after.PoolRefusal || !slices.Equal(before.Pools, after.Pools)}

@@ -23,7 +23,7 @@ type Attempt struct {
 	Refusal string
 }
 
-// Place tells what to do with an unplaced partition. One that no drive reserves
+// Place reports what to do with an unplaced partition. One that no drive reserves
 // for gets a decision, which counts from then on in this process and is told as
 // Change.Reserve; once its reservation is made, the partition is told as
 // Change.Decide, and Place returns the placement. The snapshot is the one that the

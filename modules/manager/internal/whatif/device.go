@@ -44,7 +44,7 @@ func (p *Plan) release(d *v1alpha1.NVMeDevice, volumes []v1alpha1.Slice) {
 	case ref == nil && len(volumes) == 0:
 		p.Notes = append(p.Notes, fmt.Sprintf("%s is not claimed: nothing keeps it", d.Name))
 	case ref != nil && len(volumes) == 0:
-		p.Notes = append(p.Notes, fmt.Sprintf("delete NVMeDeviceClaim %s/%s first: it goes at once", ref.Namespace, ref.Name))
+		p.Notes = append(p.Notes, fmt.Sprintf("delete NVMeDeviceClaim %s/%s first: nothing delays that", ref.Namespace, ref.Name))
 	case ref != nil:
 		names := make([]string, 0, len(volumes))
 		for _, v := range volumes {

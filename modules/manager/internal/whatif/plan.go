@@ -121,7 +121,7 @@ func podsOn(pods []*corev1.Pod, node string) []*corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return p.Spec.NodeName != node })
 }
 
-// silent tells since when a node's agent is not heard of; false when it is
+// silent reports since when a node's agent is not heard of; false when it is
 // alive, or when its Lease cannot be read.
 func silent(i *gather.Inventory, now time.Time, node string) (time.Time, bool) {
 	for j := range i.Leases {

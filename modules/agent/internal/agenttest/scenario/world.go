@@ -47,7 +47,7 @@ type World struct {
 	Node *agenttest.Node
 	API  client.Client
 	made int // objects that got a UID
-	// restarts tells that it is SPDK that ends in a flow, and not the agent.
+	// restarts is true if it is SPDK that ends in a flow, and not the agent.
 	Restarts bool
 }
 

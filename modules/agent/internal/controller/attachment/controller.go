@@ -86,7 +86,7 @@ func (r *Reconciler) write(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 }
 
 // volumeOf returns the volume that the attachment refers to; nil when it does not
-// exist in that life any more.
+// exist with that UID any more.
 func (r *Reconciler) volumeOf(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) (v1alpha1.Slice, error) {
 	ref := a.Spec.VolumeRef
 	s := v1alpha1.NewSlice(ref.Kind)

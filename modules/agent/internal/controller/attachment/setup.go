@@ -52,8 +52,8 @@ func (r *Reconciler) only(chosen func(client.Object) bool) reconcile.Func {
 }
 
 // attachmentChanged leaves out our own status patches. A deletion raises the
-// generation. What distort-manager says of a silent agent is taken back by the
-// agent's next word.
+// generation. When distort-manager has marked an attachment as waiting for a silent
+// agent, the agent corrects that.
 func attachmentChanged() predicate.Predicate {
 	return predicate.Or(
 		predicate.GenerationChangedPredicate{},

@@ -25,7 +25,7 @@ type observation struct {
 	found    media.Finding
 	timeouts int // probes in a row that timed out since found was seen
 	audit    *driveAudit
-	// spdk tells that the drive is SPDK's, though the kernel may have it now.
+	// spdk is true if the drive is SPDK's, though the kernel may have it now.
 	spdk bool
 }
 

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 )
 
-// Uevents tells of drives and RDMA devices that come and go, as the kernel reports
+// Uevents reports drives and RDMA devices that come and go, as the kernel reports
 // them (netlink, NETLINK_KOBJECT_UEVENT). Events may get lost; the periodic scan
 // finds what they would have said.
 type Uevents struct {

@@ -55,7 +55,7 @@ func differences(want, live []entry) []string {
 	var out []string
 	surplus, missing := compare(want, live)
 	for _, e := range surplus {
-		out = append(out, "exported to "+e.client+" as nobody asked")
+		out = append(out, "exported to "+e.client+", which no attachment asks for")
 	}
 	for _, e := range missing {
 		out = append(out, "not exported to "+e.client)

@@ -160,7 +160,7 @@ func (m *Manager) hide(ctx context.Context, d inventory.Drive, e entry) error {
 			return fmt.Errorf("drive %q: partition %s: %w: %w", d.Serial, e.UUID, storage.ErrBusy, err)
 		}
 	}
-	return fmt.Errorf("drive %q: partition %s: %w: the kernel does not let it go, somebody has it open or exports it: %w",
+	return fmt.Errorf("drive %q: partition %s: %w: the kernel does not release it, because it is open or exported: %w",
 		d.Serial, e.UUID, storage.ErrBusy, orMismatch(tried))
 }
 

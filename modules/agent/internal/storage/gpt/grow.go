@@ -45,7 +45,7 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kep
 func chooseBehind(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, kept func(context.Context) ([]drive.Spec, error)) (span, error) {
 	e, ok := l.byUUID(s.UUID)
 	if !ok || !e.ours() {
-		return span{}, fmt.Errorf("drive %q: %w: grow partition %s: the table has no volume of that UUID", d.Serial, storage.ErrInvalid, s.UUID)
+		return span{}, fmt.Errorf("drive %q: %w: expand partition %s: the table has no volume of that UUID", d.Serial, storage.ErrInvalid, s.UUID)
 	}
 	if e.Size >= s.SizeBytes {
 		return span{}, nil
@@ -70,7 +70,7 @@ func spaceBehind(d inventory.Drive, t table, parts []inventory.Partition, e entr
 		free[i].start += min(behind, size-e.Size)
 	}
 	full := func(why string) error {
-		return fmt.Errorf("drive %q: %w to grow partition %s from %d to %d bytes: %d bytes are free behind it%s",
+		return fmt.Errorf("drive %q: %w to expand partition %s from %d to %d bytes: %d bytes are free behind it%s",
 			d.Serial, storage.ErrNoSpace, e.UUID, e.Size, size, behind, why)
 	}
 	if size-e.Size > behind {

@@ -36,11 +36,11 @@ type Partitioner interface {
 	// those of them that exist already do not count.
 	Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kept func(context.Context) ([]drive.Spec, error)) (drive.Volume, error)
 	// Contents says what the drive's table holds, without waiting for a change that
-	// is under way. A drive of which it is known that it is blank is listed as Init
+	// is under way. A drive that is known to be blank is listed as Init
 	// would leave it.
 	Contents(ctx context.Context, d inventory.Drive, blank bool) (drive.Contents, error)
-	// Changes counts the changes of a drive by this process: one that is equal to an
-	// earlier one says that a Contents made since would not be another one.
+	// Changes counts the changes of a drive by this process: while the count stays
+	// the same, so does Contents.
 	Changes(serial string) uint64
 	// Delete makes sure that no volume with the UUID exists, on the drive and in
 	// the kernel, and that its region reads zero. A volume that is open, mounted or

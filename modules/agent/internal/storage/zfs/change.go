@@ -14,7 +14,7 @@ import (
 func (m *Manager) Create(ctx context.Context, p Pool, s Spec) (Volume, error) {
 	v, err := onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.create(ctx, p, s) })
 	if err != nil {
-		return Volume{}, fmt.Errorf("make %s on pool %s: %w", s, p, err)
+		return Volume{}, fmt.Errorf("create %s on pool %s: %w", s, p, err)
 	}
 	return v, nil
 }
@@ -124,7 +124,7 @@ func (m *Manager) Grow(ctx context.Context, p Pool, s Spec) (Volume, error) {
 		return m.sized(ctx, p, s)
 	})
 	if err != nil {
-		return Volume{}, fmt.Errorf("grow %s on pool %s: %w", s, p, err)
+		return Volume{}, fmt.Errorf("expand %s on pool %s: %w", s, p, err)
 	}
 	return v, nil
 }

@@ -75,10 +75,10 @@ type Volume struct {
 	// SizeBytes of a filesystem is what it may hold and has reserved.
 	SizeBytes int64
 	BlockSize int64
-	// Sparse tells that a zvol has reserved less than its size.
+	// Sparse is true if a zvol has reserved less than its size.
 	Sparse bool
 	// EncryptionRoot is the dataset whose key opens it, "" when it is not encrypted;
-	// Locked tells that this key is not loaded.
+	// Locked is true if this key is not loaded.
 	EncryptionRoot string
 	Locked         bool
 	// Compression is the property of that name, as ZFS prints it.

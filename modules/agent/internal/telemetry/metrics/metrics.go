@@ -1,4 +1,4 @@
-// Package metrics is what distort-agent tells Prometheus. Every metric begins with
+// Package metrics has the Prometheus metrics of distort-agent. Every metric begins with
 // distort_agent_ and is in base units. What the reconcilers do is counted by
 // controller-runtime (controller_runtime_reconcile_total).
 package metrics

@@ -15,12 +15,12 @@ const (
 // MakeDir makes the directory of a mount whose parent exists. What is mounted
 // there already is left alone and not read.
 func (h *Host) MakeDir(path string) error {
-	return h.make(path, fs.FileMode.IsDir, "directory", func() error { return os.Mkdir(path, dirMode) })
+	return h.ensure(path, fs.FileMode.IsDir, "directory", func() error { return os.Mkdir(path, dirMode) })
 }
 
 // MakeFile makes the file on which a device node is mounted.
 func (h *Host) MakeFile(path string) error {
-	return h.make(path, fs.FileMode.IsRegular, "regular file", func() error {
+	return h.ensure(path, fs.FileMode.IsRegular, "regular file", func() error {
 		f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, fileMode)
 		if err != nil {
 			return err
@@ -29,7 +29,7 @@ func (h *Host) MakeFile(path string) error {
 	})
 }
 
-func (h *Host) make(path string, fits func(fs.FileMode) bool, kind string, create func() error) error {
+func (h *Host) ensure(path string, fits func(fs.FileMode) bool, kind string, create func() error) error {
 	if mounted, err := h.MountsAt(path); err != nil || len(mounted) > 0 {
 		return err
 	}

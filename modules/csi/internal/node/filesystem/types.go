@@ -15,7 +15,7 @@ const (
 	XFS  Type = "xfs"
 )
 
-// What callers tell apart.
+// Errors that callers branch on.
 var (
 	// ErrInvalid: an argument breaks a rule; nothing was done.
 	ErrInvalid = errors.New("invalid filesystem argument")

@@ -62,7 +62,7 @@ type Filesystems interface {
 	Format(ctx context.Context, f filesystem.Format) error
 }
 
-// What callers tell apart.
+// Errors that callers branch on.
 var (
 	// ErrRefused: formatting, or using what is there, could destroy or hand out
 	// somebody's data.

@@ -10,7 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/api/errortext"
 )
 
-// What callers tell apart.
+// Errors that callers branch on.
 var (
 	// ErrRefused: the target answered and does not let this host in, or does
 	// not have the subsystem. The kernel has one errno for both.

@@ -32,7 +32,7 @@ type cachedPortal struct {
 	portal Portal
 }
 
-// objectID tells a controller from an earlier one of the same name. sysfs never reuses an
+// objectID distinguishes a controller from an earlier one of the same name. sysfs never reuses an
 // inode number; the time of birth covers the filesystems of tests, which do.
 type objectID struct {
 	inode uint64

@@ -23,7 +23,7 @@ var (
 
 const zeroUUID = "00000000-0000-0000-0000-000000000000"
 
-// ValidateNQN tells what is wrong with an NQN; its errors are ErrInvalid.
+// ValidateNQN reports what is wrong with an NQN; its errors are ErrInvalid.
 func ValidateNQN(nqn string) error {
 	if len(nqn) > maxNQN {
 		return fmt.Errorf("%w: NQN of %d bytes, at most %d", ErrInvalid, len(nqn), maxNQN)
@@ -34,7 +34,7 @@ func ValidateNQN(nqn string) error {
 	return nil
 }
 
-// Validate tells what is wrong with the portal; its errors are ErrInvalid.
+// Validate reports what is wrong with the portal; its errors are ErrInvalid.
 func (p Portal) Validate() error {
 	if p.Transport != TCP && p.Transport != RDMA {
 		return fmt.Errorf("%w: transport %q, want %s or %s", ErrInvalid, p.Transport, TCP, RDMA)
@@ -52,7 +52,7 @@ func (p Portal) Validate() error {
 	return nil
 }
 
-// Validate tells what is wrong with the identity; its errors are ErrInvalid.
+// Validate reports what is wrong with the identity; its errors are ErrInvalid.
 func (i Identity) Validate() error {
 	if err := ValidateNQN(i.NQN); err != nil {
 		return err
@@ -69,7 +69,7 @@ func (i Identity) Validate() error {
 	return nil
 }
 
-// Validate tells what is wrong with the parameters; its errors are ErrInvalid.
+// Validate reports what is wrong with the parameters; its errors are ErrInvalid.
 func (p Params) Validate() error {
 	for _, field := range []struct {
 		name     string
@@ -93,7 +93,7 @@ func (p Params) Validate() error {
 	return nil
 }
 
-// Validate tells what is wrong with the target; its errors are ErrInvalid.
+// Validate reports what is wrong with the target; its errors are ErrInvalid.
 func (t Target) Validate() error {
 	if err := ValidateNQN(t.NQN); err != nil {
 		return err

@@ -96,7 +96,7 @@ var (
 // MaxPortals bounds what one volume can make a node connect to.
 const MaxPortals = 16
 
-// Validate tells what is wrong; its errors are ErrMalformed.
+// Validate reports what is wrong; its errors are ErrMalformed.
 func (c Context) Validate() error {
 	if err := initiator.ValidateNQN(c.HostNQN); err != nil {
 		return fmt.Errorf("%w: host: %w", ErrMalformed, err)

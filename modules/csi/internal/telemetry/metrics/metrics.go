@@ -1,4 +1,4 @@
-// Package metrics is what distort-csi tells Prometheus. Every metric begins with
+// Package metrics has the Prometheus metrics of distort-csi. Every metric begins with
 // distort_csi_ and is in base units.
 package metrics
 

@@ -1,4 +1,4 @@
-// Package media tells what is on a drive before anything is written to it: it is
+// Package media reports what is on a drive before anything is written to it: it is
 // blank, it carries the partition table that DISTORT wrote to exactly this drive,
 // or it is somebody else's and refused. Nothing in here writes or wipes.
 // A drive is blank only when blkid and wipefs both say so, because
@@ -163,9 +163,9 @@ func judge(d inventory.Drive, low lowLevel, sigs []Signature, parts []inventory.
 	return f
 }
 
-// judgeTable tells an intact table of ours from a damaged one. sfdisk and blkid
+// judgeTable distinguishes an intact table of ours from a damaged one. sfdisk and blkid
 // fall back to the backup without a word in their exit code, while the kernel
-// shows no partition: only wipefs tells which copies are there.
+// shows no partition: only wipefs reports which copies are there.
 func judgeTable(d inventory.Drive, sigs []Signature, own string) (Verdict, string) {
 	block := d.BlockBytes
 	if block == 0 {

@@ -148,7 +148,7 @@ func inventoryOf(a drives.Drive, numa int) inventory.Drive {
 	}
 }
 
-// bdev tells a name of Scan's for a drive that SPDK has from a block device of the
+// bdev distinguishes a name of Scan's for a drive that SPDK has from a block device of the
 // kernel's, whose names have no such character.
 var bdev = regexp.MustCompile(`^nvme_`)
 

@@ -196,7 +196,7 @@ func (k *Kernel) Written() []string {
 	return slices.Clone(k.written)
 }
 
-// Resolve tells which volume (by NQN) is behind a device path.
+// Resolve reports which volume (by NQN) is behind a device path.
 func (k *Kernel) Resolve(path string) (nqn string, number initiator.Number, ok bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -59,7 +59,7 @@ func (h *Host) Refresh(d loop.Device) error {
 	return h.around("refresh loop", func() { h.devices[h.index(d.Number)].refreshes++ })
 }
 
-// Refreshes tells how often the device was refreshed.
+// Refreshes reports how often the device was refreshed.
 func (h *Host) Refreshes(d loop.Device) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
