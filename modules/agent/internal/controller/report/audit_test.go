@@ -23,12 +23,12 @@ import (
 // withBackend is a partition on drive B whose volume is recorded.
 func withBackend(name string) *v1alpha1.NVMePartition {
 	p := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: "n", Name: name, UID: types.UID("uid-" + name)}}
-	p.Spec.NodeName, p.Spec.ParentDeviceSerialNumber = node, "B"
+	p.Spec.NodeName, p.Spec.ParentDeviceSerialNumber, p.Spec.TargetBackend = node, "B", v1alpha1.BackendKernel
 	p.Status.Backend = &v1alpha1.BackendIdentity{PartitionUUID: identity.PartitionUUID(string(p.UID))}
 	return p
 }
 
-func spec(p *v1alpha1.NVMePartition) drive.Volume {
+func volumeOf(p *v1alpha1.NVMePartition) drive.Volume {
 	return drive.Volume{UUID: identity.PartitionUUID(string(p.UID)), Name: identity.ExternalID(string(p.UID))}
 }
 
@@ -43,14 +43,14 @@ func TestTableIsComparedWithTheObjectsBothWays(t *testing.T) {
 		reason   string
 		mentions []string
 	}{
-		"they agree":              {drive.Contents{Volumes: []drive.Volume{spec(a), spec(b)}}, metav1.ConditionTrue, v1alpha1.ReasonAuditClean, nil},
-		"one is about to be made": {drive.Contents{Volumes: []drive.Volume{spec(a), spec(b), spec(unrecorded)}}, metav1.ConditionTrue, v1alpha1.ReasonAuditClean, nil},
-		"a volume of nobody": {drive.Contents{Volumes: []drive.Volume{spec(a), spec(b), stranger}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
+		"they agree":              {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b)}}, metav1.ConditionTrue, v1alpha1.ReasonAuditClean, nil},
+		"one is about to be made": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b), volumeOf(unrecorded)}}, metav1.ConditionTrue, v1alpha1.ReasonAuditClean, nil},
+		"a volume of nobody": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b), stranger}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
 			[]string{stranger.UUID, "vol-x", "left alone"}},
-		"an entry of somebody else": {drive.Contents{Volumes: []drive.Volume{spec(a), spec(b)}, Others: []string{"number 9, UUID x"}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
+		"an entry of somebody else": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b)}, Others: []string{"number 9, UUID x"}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
 			[]string{"number 9, UUID x"}},
-		"one is lost": {drive.Contents{Volumes: []drive.Volume{spec(b)}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing, []string{"n/a", spec(a).UUID}},
-		"one is lost and one is too much": {drive.Contents{Volumes: []drive.Volume{spec(b), stranger}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing,
+		"one is lost": {drive.Contents{Volumes: []drive.Volume{volumeOf(b)}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing, []string{"n/a", volumeOf(a).UUID}},
+		"one is lost and one is too much": {drive.Contents{Volumes: []drive.Volume{volumeOf(b), stranger}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing,
 			[]string{"n/a", stranger.UUID}},
 	} {
 		t.Run(name, func(t *testing.T) {
