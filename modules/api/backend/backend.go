@@ -49,7 +49,7 @@ type Backend struct {
 	NeedsPCIe bool
 }
 
-// table lists the default backend of each class first.
+// table lists the default backend of each kind and class first.
 var table = []Backend{
 	{
 		Name: GPT, Noun: "partition", Class: "kernel",
@@ -74,16 +74,16 @@ func All() []Backend { return slices.Clone(table) }
 // Of returns the backend of a volume.
 func Of(v v1alpha1.Slice) Backend {
 	if p, ok := v.(*v1alpha1.NVMePartition); ok {
-		return OnDrive(p.Spec.TargetBackend, p.Spec.VolumeManager)
+		return For(v1alpha1.KindNVMePartition, p.Spec.TargetBackend, p.Spec.VolumeManager)
 	}
-	return find(func(b Backend) bool { return b.Kind == v.GetReference().Kind })
+	return For(v.GetReference().Kind, "", "")
 }
 
-// OnDrive returns the backend of an NVMePartition with this target and volume manager. An empty
-// manager means the target's default.
-func OnDrive(target v1alpha1.TargetBackend, manager v1alpha1.VolumeManager) Backend {
+// For returns the backend of volumes with this kind, target and volume manager. An empty target or
+// manager means the default.
+func For(kind v1alpha1.VolumeKind, target v1alpha1.TargetBackend, manager v1alpha1.VolumeManager) Backend {
 	return find(func(b Backend) bool {
-		return b.Kind == v1alpha1.KindNVMePartition && b.Target == target && b.VolumeManager == cmp.Or(manager, b.VolumeManager)
+		return b.Kind == kind && b.Target == cmp.Or(target, b.Target) && b.VolumeManager == cmp.Or(manager, b.VolumeManager)
 	})
 }
 

@@ -28,9 +28,9 @@ func TestDefaultsAndUnknownBackends(t *testing.T) {
 		want backend.Name
 	}{
 		"kernel without a manager": {backend.ForClass("kernel", ""), backend.GPT},
-		"SPDK without a manager":   {backend.OnDrive(v1alpha1.BackendSPDK, ""), backend.Lvol},
+		"SPDK without a manager":   {backend.For(v1alpha1.KindNVMePartition, v1alpha1.BackendSPDK, ""), backend.Lvol},
 		"a dataset":                {backend.Of(&v1alpha1.Volume{Spec: v1alpha1.VolumeSpec{Type: v1alpha1.VolumeFilesystem}}), backend.ZFS},
-		"an unknown manager":       {backend.OnDrive(v1alpha1.BackendKernel, "raid"), ""},
+		"an unknown manager":       {backend.For(v1alpha1.KindNVMePartition, v1alpha1.BackendKernel, "raid"), ""},
 		"an unknown class":         {backend.ForClass("iscsi", ""), ""},
 	} {
 		if c.got.Name != c.want {

@@ -104,11 +104,11 @@ func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 // Refuses is why a volume of this size in bytes and this backend does not go there.
 func (r *Room) Refuses(target v1alpha1.TargetBackend, size int64) Reason {
 	switch {
-	case r.KernelOnly && backend.OnDrive(target, "").NeedsPCIe:
+	case r.KernelOnly && backend.For(v1alpha1.KindNVMePartition, target, "").NeedsPCIe:
 		return NotPCIe
 	case slices.ContainsFunc(r.Holders, func(b v1alpha1.TargetBackend) bool { return b != target }):
 		return BackendElsewhere
-	case r.Full, r.TableFull && backend.OnDrive(target, "").PartitionTable:
+	case r.Full, r.TableFull && backend.For(v1alpha1.KindNVMePartition, target, "").PartitionTable:
 		return TooManyPartitions
 	case r.Free < size:
 		return NoSpace
