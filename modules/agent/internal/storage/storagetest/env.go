@@ -19,6 +19,8 @@ type Env struct {
 	NewDriver func() storage.Driver
 	// NewVolume returns the object of a volume that is placed there.
 	NewVolume func(name string, size int64) v1alpha1.Slice
+	// Export exports a device, as the reconciler does before it calls a storage.Modifier.
+	Export func(v v1alpha1.Slice, d storage.Device) error
 	// Remove takes the drive or pool away from the node.
 	Remove func()
 	// Attributes are some that a storage.Modifier can set.
@@ -29,13 +31,23 @@ type Env struct {
 // cached are in the agent's cache.
 func OnNode(t *testing.T, node *agenttest.Node, newVolume func(name string, size int64) v1alpha1.Slice, cached ...client.Object) Env {
 	api := objectstest.NewAPI(t, cached...)
-	return Env{NewVolume: newVolume, NewDriver: func() storage.Driver {
-		driver, err := node.Boot(t, api).Drivers.For(newVolume("any", capacity.Unit))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return driver
-	}}
+	return Env{
+		NewVolume: newVolume,
+		NewDriver: func() storage.Driver {
+			driver, err := node.Boot(t, api).Drivers.For(newVolume("any", capacity.Unit))
+			if err != nil {
+				t.Fatal(err)
+			}
+			return driver
+		},
+		Export: func(v v1alpha1.Slice, d storage.Device) error {
+			if err := api.Create(t.Context(), v); err != nil {
+				return err
+			}
+			_, err := node.Boot(t, api).Exporter.Ensure(t.Context(), v, d.Path)
+			return err
+		},
+	}
 }
 
 // OnDrive is OnNode for the partitions of the node's drive.

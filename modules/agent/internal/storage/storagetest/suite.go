@@ -189,6 +189,7 @@ func modify(r *run) {
 	}
 	v := r.NewVolume("a", size)
 	d := r.create(v, nil)
+	r.must("export", r.Export(v.DeepCopyObject().(v1alpha1.Slice), d))
 	v.SetAttributes(r.Attributes)
 	for _, modified := range []bool{false, true} {
 		found, err := r.driver.Find(r.Context(), v)

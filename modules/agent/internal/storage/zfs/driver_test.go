@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
+	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/storage/storagetest"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -16,7 +17,10 @@ func TestDriverConforms(t *testing.T) {
 				node.Pools.Import("tank", agenttest.PoolGUID, 1<<30)
 				e := storagetest.OnNode(t, node, func(name string, size int64) v1alpha1.Slice {
 					v := node.Volume(name, size)
-					v.Spec.Type, v.Spec.Compression = kind, "lz4"
+					v.Spec.Compression = "lz4"
+					if kind == v1alpha1.VolumeFilesystem {
+						return scenario.OverNFS(v)
+					}
 					return v
 				}, node.StorageNode())
 				e.Remove, e.Attributes.Compression = func() { node.Pools.Take("tank") }, "zstd"
