@@ -11,6 +11,9 @@ import (
 // second is a benchmark.
 var notInTurn = []string{"mainflow", "speed"}
 
+// byTest is the suite that is too long for one run of CI: each of its tests has its own turn.
+const byTest = "pools"
+
 // hashDigits of a commit choose its suite.
 const hashDigits = 7
 
@@ -25,6 +28,10 @@ func OfCommit(repo, commit string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(notInTurn, name) })
+	tests, err := testsOf(filepath.Join(repo, "e2e"), byTest)
+	if err != nil {
+		return "", err
+	}
+	names = slices.DeleteFunc(append(names, tests...), func(name string) bool { return name == byTest || slices.Contains(notInTurn, name) })
 	return names[number%uint64(len(names))], nil
 }

@@ -17,7 +17,8 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	Must(t, err)
 	all, err := choose(filepath.Join(root, "e2e"), nil)
 	Must(t, err)
-	chosen := map[string]bool{"mainflow": true, "speed": true}
+	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools")))
+	chosen := map[string]bool{"mainflow": true, "speed": true, "pools": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)
 		name, err := OfCommit(root, short)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
@@ -44,7 +45,8 @@ func ImageDisk(names []string) string {
 func needs(names []string) []string {
 	var needed []string
 	for _, name := range names {
-		needed = append(needed, steps[name]...)
+		folder, _, _ := strings.Cut(name, "/")
+		needed = append(needed, steps[folder]...)
 	}
 	slices.Sort(needed)
 	return slices.Compact(needed)

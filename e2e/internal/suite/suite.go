@@ -9,7 +9,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -24,7 +26,7 @@ const stopDelay = 10 * time.Second
 type Options struct {
 	// Repo is the checkout, Lab the directory of the running lab.
 	Repo, Lab string
-	// Suites are run in this order; all that there are when empty.
+	// Suites are run in this order; all that there are when empty. "pools/TestPools" is one test of a suite.
 	Suites []string
 	// Flags are further ones of go test.
 	Flags []string
@@ -43,7 +45,11 @@ func Run(ctx context.Context, o Options) error {
 	}
 	for i, name := range names {
 		args := append([]string{"test", "-count=1", "-v", "-timeout=60m"}, o.Flags...)
-		cmd := exec.CommandContext(ctx, "go", append(args, "./"+suitesDir+"/"+name)...)
+		folder, test, one := strings.Cut(name, "/")
+		if one {
+			args = append(args, "-run=^"+test+"$")
+		}
+		cmd := exec.CommandContext(ctx, "go", append(args, "./"+suitesDir+"/"+folder)...)
 		cmd.Dir = module
 		cmd.Env = append(os.Environ(), EnvLab+"="+o.Lab)
 		cmd.Stdout, cmd.Stderr = o.Out, o.Err
@@ -72,12 +78,36 @@ func choose(module string, wanted []string) ([]string, error) {
 		}
 	}
 	for _, name := range wanted {
-		if !slices.Contains(names, name) {
-			return nil, fmt.Errorf("no suite %q; there are %v", name, names)
+		folder, _, one := strings.Cut(name, "/")
+		if !slices.Contains(names, folder) {
+			return nil, fmt.Errorf("no suite %q; there are %v", folder, names)
+		}
+		if tests, err := testsOf(module, folder); err != nil {
+			return nil, err
+		} else if one && !slices.Contains(tests, name) {
+			return nil, fmt.Errorf("no test %q; there are %v", name, tests)
 		}
 	}
 	if len(wanted) > 0 {
 		return wanted, nil
 	}
 	return names, nil
+}
+
+var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\)`)
+
+// testsOf lists the tests of a suite as "suite/TestName".
+func testsOf(module, suite string) ([]string, error) {
+	files, err := filepath.Glob(filepath.Join(module, suitesDir, suite, "*_test.go"))
+	var tests []string
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range testFunction.FindAllSubmatch(text, -1) {
+			tests = append(tests, suite+"/"+string(m[1]))
+		}
+	}
+	return tests, err
 }

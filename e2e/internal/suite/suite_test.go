@@ -15,9 +15,11 @@ func TestSuitesAreChosenByName(t *testing.T) {
 	for _, name := range []string{"b", "a"} {
 		Must(t, os.MkdirAll(filepath.Join(module, suitesDir, name), 0o755))
 	}
+	Must(t, os.WriteFile(filepath.Join(module, suitesDir, "a", "a_test.go"), []byte("func TestOne(t *testing.T) {}\n"), 0o644))
 	for _, c := range []struct{ wanted, want []string }{
 		{nil, []string{"a", "b"}},
 		{[]string{"b"}, []string{"b"}},
+		{[]string{"a/TestOne"}, []string{"a/TestOne"}},
 		{[]string{"b", "a"}, []string{"b", "a"}},
 	} {
 		got, err := choose(module, c.wanted)
@@ -28,6 +30,9 @@ func TestSuitesAreChosenByName(t *testing.T) {
 	}
 	if _, err := choose(module, []string{"c"}); err == nil || !strings.Contains(err.Error(), `"c"`) {
 		t.Errorf("an unknown suite: %v", err)
+	}
+	if _, err := choose(module, []string{"a/TestTwo"}); err == nil || !strings.Contains(err.Error(), "a/TestOne") {
+		t.Errorf("an unknown test: %v", err)
 	}
 }
 
