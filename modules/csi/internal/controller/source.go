@@ -25,11 +25,11 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 		return nil
 	}
 	c, err := s.contentOf(ctx, want.Source.Handle)
-	switch {
+	switch wanted := backend.For(want.Kind, want.Backend, want.VolumeManager); {
 	case err != nil:
-	case c.backend != want.Storage():
+	case c.backend != wanted:
 		err = refusef(request.ErrInvalid, "parameter %s %q: a copy stays with its source, which is of %q",
-			request.ParameterTargetBackend, want.Storage().Class, c.backend.Class)
+			request.ParameterTargetBackend, wanted.Class, c.backend.Class)
 	case want.Size < c.size:
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
 	case c.pooled != nil && unlike(c.pooled, *want) != nil:

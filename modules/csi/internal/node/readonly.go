@@ -58,14 +58,14 @@ func (s *Server) followExpansion(r pathRequest, device initiator.Device) {
 		return
 	}
 	defer release()
-	if last, _ := s.loopSizes.Load(r.volume.handle.UID); last == device.Size {
+	if last, _ := s.loopSizes.Load(r.handle.UID); last == device.Size {
 		return
 	}
 	if err := s.refreshLoops(r.volume, device); err != nil {
 		s.log.Error(err, "read-only pods may see an old size", "volume", r.id)
 		return
 	}
-	s.loopSizes.Store(r.volume.handle.UID, device.Size)
+	s.loopSizes.Store(r.handle.UID, device.Size)
 }
 
 // detachUnusedLoops keeps those that a target still shows, even of a device that is gone: their

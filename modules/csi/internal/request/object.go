@@ -5,7 +5,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -60,12 +59,4 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		RequestFingerprint: fingerprint,
 		Topology:           c.Topology,
 	}}, nil
-}
-
-// Storage is the backend that the request selects.
-func (c CreateVolume) Storage() backend.Backend {
-	if c.Kind == v1alpha1.KindNVMePartition {
-		return backend.OnDrive(c.Backend, c.VolumeManager)
-	}
-	return backend.Of(v1alpha1.NewSlice(c.Kind))
 }

@@ -8,6 +8,7 @@ import (
 
 	storagev1 "k8s.io/api/storage/v1"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -22,11 +23,7 @@ func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
 		s.add(Failed, "parameters", check.ParameterError, "parameters cannot be edited: delete the class and create it again, which leaves its volumes alone")
 		return
 	}
-	backend := string(check.Backend)
-	if check.Kind == v1alpha1.KindVolume {
-		backend = "zfs"
-	}
-	what := fmt.Sprintf("%s over %s", backend, check.Transport)
+	what := fmt.Sprintf("%s over %s", cmp.Or(backend.For(check.Kind, check.Backend, "").Class, string(check.Backend)), check.Transport)
 	s.pass("parameters", what)
 	if check.MountOptionError != "" {
 		s.add(Failed, "mount options", check.MountOptionError, "kubectl edit storageclass "+class.Name)

@@ -61,7 +61,7 @@ func (k *onDrive) unassignDrive(ctx context.Context, deleted v1alpha1.Slice) err
 	if err != nil || !assigned(d) {
 		return client.IgnoreNotFound(err)
 	}
-	driver, ok := k.Drivers[backend.OnDrive(v1alpha1.TargetBackend(d.Status.ActiveBackend), "").Name].(drive.Driver)
+	driver, ok := k.Drivers[backend.For(v1alpha1.KindNVMePartition, v1alpha1.TargetBackend(d.Status.ActiveBackend), "").Name].(drive.Driver)
 	if !ok {
 		return nil // an agent that has the backend releases it
 	}
