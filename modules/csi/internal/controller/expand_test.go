@@ -121,7 +121,7 @@ func TestExpandOfWhatIsNotThereOrNotLikeThat(t *testing.T) {
 	_, err = h.expand(h.within(enough), "", large, 0, nil)
 	wantError(t, err, codes.InvalidArgument, "volume_id")
 	_, err = h.expand(h.within(enough), id, large, 0, sharedBlockCapability())
-	wantError(t, err, codes.InvalidArgument, "made for mount")
+	wantError(t, err, codes.InvalidArgument, "created for mount")
 	h.wantSize(small, small)
 }
 

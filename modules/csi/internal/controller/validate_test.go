@@ -10,7 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
-func TestValidateConfirmsWhatTheVolumeWasMadeForAndSaysWhyNot(t *testing.T) {
+func TestValidateConfirmsWhatTheVolumeWasCreatedForAndSaysWhyNot(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
 	for name, c := range map[string]struct {
@@ -18,7 +18,7 @@ func TestValidateConfirmsWhatTheVolumeWasMadeForAndSaysWhyNot(t *testing.T) {
 		says    string
 	}{
 		"its own use":     {&csi.ValidateVolumeCapabilitiesRequest{VolumeCapabilities: []*csi.VolumeCapability{mountCapability()}}, ""},
-		"another use":     {&csi.ValidateVolumeCapabilitiesRequest{VolumeCapabilities: []*csi.VolumeCapability{sharedBlockCapability()}}, "made for mount"},
+		"another use":     {&csi.ValidateVolumeCapabilitiesRequest{VolumeCapabilities: []*csi.VolumeCapability{sharedBlockCapability()}}, "created for mount"},
 		"a bad context":   {&csi.ValidateVolumeCapabilitiesRequest{VolumeCapabilities: []*csi.VolumeCapability{mountCapability()}, VolumeContext: map[string]string{"traddr": "x"}}, "traddr"},
 		"a bad parameter": {&csi.ValidateVolumeCapabilitiesRequest{VolumeCapabilities: []*csi.VolumeCapability{mountCapability()}, Parameters: map[string]string{"transport": "fc"}}, "transport"},
 	} {

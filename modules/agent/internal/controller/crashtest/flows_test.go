@@ -50,6 +50,14 @@ func driveFlows() []flow {
 		},
 		{name: "attach", arrange: scenario.CreateVolume, action: scenario.Attach, check: fine},
 		{
+			name: "attach-without-finalizer", arrange: scenario.CreateVolume, check: fine,
+			action: func(w *scenario.World) {
+				a := w.Node.Attachment(scenario.VolumeOf(w), scenario.Consumer)
+				a.Finalizers = nil
+				w.Create(a)
+			},
+		},
+		{
 			name: "detach", arrange: scenario.Attached, action: scenario.Detach,
 			check: func(w *scenario.World) []string {
 				p := scenario.VolumeOf(w)
