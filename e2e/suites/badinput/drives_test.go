@@ -103,7 +103,7 @@ type drive struct {
 }
 
 // change runs a script on the device node, and makes the kernel tell of the
-// drive's controller, so that the agent checks once.
+// drive's controller, so that the agent scans at once.
 func (d drive) change(t *testing.T, script string) {
 	t.Helper()
 	output(t, d.Client, "sh", "-c", script, "sh", d.path)

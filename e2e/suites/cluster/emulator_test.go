@@ -25,7 +25,7 @@ func TestTheGuestsClocksRunAsTheHostDoes(t *testing.T) {
 	l := suite.Open(t)
 	for _, node := range layout.Nodes() {
 		host := suite.Guest(t, l, node.Name)
-		// The guest is asked between two scans of the host's clock, however long that takes.
+		// The guest is asked between two reads of the host's clock, however long that takes.
 		read := func() (guests float64, before, after time.Time) {
 			t.Helper()
 			before = time.Now()

@@ -37,7 +37,7 @@ func TestKernelTarget(t *testing.T) {
 	}})
 }
 
-// TestPartitionManager creates a loop device with the kernel and the programs that the
+// TestPartitionManager partitions a loop device with the kernel and the programs that the
 // agent has on a storage node.
 func TestPartitionManager(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), storageNode)

@@ -1,4 +1,4 @@
-// Package agenttest has a storage node for tests of what creates and exports: one
+// Package agenttest has a storage node for tests of drivers and exports: one
 // drive (carvetest) and one kernel (nvmeoftest) that know of each other, and agent
 // processes on it that can be killed at any effect.
 package agenttest

@@ -21,7 +21,7 @@ type Sites struct {
 	stacks  map[stack]bool // that were taken down: most come again and again
 }
 
-// stack is as much of one as is checked.
+// stack is the part of a call stack that is compared.
 type stack [64]uintptr
 
 // NewSites returns Sites without any.

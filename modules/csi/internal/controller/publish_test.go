@@ -148,7 +148,7 @@ func TestPublishRefusesAUseThatTheVolumeWasNotMadeFor(t *testing.T) {
 	h.wantRequests()
 }
 
-// TestANodeTakesNoMoreVolumesThanItSaid: what goes makes space, and what is
+// TestANodeTakesNoMoreVolumesThanItSaid: a detach frees a slot, and what is
 // there may be asked for again.
 func TestANodeTakesNoMoreVolumesThanItSaid(t *testing.T) {
 	const node, most = "worker-small", 2

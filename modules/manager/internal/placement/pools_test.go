@@ -290,8 +290,8 @@ type market struct {
 	// The agent: what it has made and not told, and a scan that is under way.
 	used   map[string]int64
 	begun  int64
-	look   *v1alpha1.PoolStatus
-	lookAt string // resourceVersion that the scan began with
+	scan   *v1alpha1.PoolStatus
+	scanAt string // resourceVersion that the scan began with
 }
 
 // contender is a manager without leader election.
@@ -416,14 +416,14 @@ func (m *market) agent() {
 		}
 	case 2: // begin a scan
 		m.begun++
-		m.look, m.lookAt = &v1alpha1.PoolStatus{GUID: poolA, FreeBytes: m.free(), SampleGeneration: m.begun, Ready: true}, m.owner.ResourceVersion
+		m.scan, m.scanAt = &v1alpha1.PoolStatus{GUID: poolA, FreeBytes: m.free(), SampleGeneration: m.begun, Ready: true}, m.owner.ResourceVersion
 	case 3: // publish it
-		if m.look != nil && m.lookAt == m.owner.ResourceVersion {
+		if m.scan != nil && m.scanAt == m.owner.ResourceVersion {
 			o := m.owner.DeepCopy()
-			o.Status.Pools = []v1alpha1.PoolStatus{*m.look}
+			o.Status.Pools = []v1alpha1.PoolStatus{*m.scan}
 			m.storeOwner(o)
 		}
-		m.look = nil
+		m.scan = nil
 	case 4: // destroy a zvol, and let its object go
 		if v := m.pick(m.volumes, placedVolume); v != nil && m.rand.IntN(3) == 0 {
 			delete(m.used, v.Name)

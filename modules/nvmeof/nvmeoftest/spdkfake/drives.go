@@ -41,7 +41,7 @@ func (s *Server) AddDrive(d Drive) {
 	s.drives = append(s.drives, &pcie{d, m})
 }
 
-// Stored reports whether there is a store on the drive, for who checks it without
+// Stored reports whether there is a store on the drive, for callers that check it without
 // SPDK.
 func (s *Server) Stored(address string) bool {
 	s.mu.Lock()

@@ -1,4 +1,4 @@
-// Package gpttest has a drive for tests of VolumeManagers and of what uses
+// Package gpttest has a drive for tests of Partitioners and of what uses
 // them: an in-memory medium, the kernel's view of its partitions, and the four
 // programs that work on both (sfdisk, partx, blkid, wipefs), which behave as the
 // recordings of the real ones say. It also has the conformance suite that every

@@ -36,7 +36,7 @@ type Env struct {
 	Kernel func(t *testing.T) []inventory.Partition
 }
 
-// SpecOf is a volume for the volume with a made-up UID.
+// SpecOf is the spec of a volume with a made-up UID.
 func SpecOf(uid string, units int64) drive.Spec {
 	return drive.Spec{UUID: identity.PartitionUUID(uid), Name: identity.ExternalID(uid), SizeBytes: units * capacity.Unit}
 }

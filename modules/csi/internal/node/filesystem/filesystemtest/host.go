@@ -27,7 +27,7 @@ type Medium struct {
 	Type, UUID string
 	// Size is that of the filesystem in bytes; 0 is the whole device.
 	Size int64
-	// Journal is true if it has to be replayed; Replays counts how often it was.
+	// Journal is true if the journal has to be replayed; Replays counts how often it was.
 	Journal bool
 	Replays int
 	// Damage is what a check finds, empty for nothing.
