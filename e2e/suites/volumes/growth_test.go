@@ -89,7 +89,8 @@ func rawDeviceGrown(t *testing.T, l *lab.Lab, f *flow.Flow) {
 	if write(reader) == nil {
 		t.Error("a pod that asked for a read-only device has written it")
 	}
-	if out, err := f.Exec(t.Context(), reader, "dd", "if="+flow.DevicePath, "iflag=direct", "bs=512", "count=1", "status=none"); err != nil || !strings.HasPrefix(out, name+"\n") {
+	// The loop device has a page cache of its own. busybox reads past it only with a buffer of whole pages.
+	if out, err := f.Exec(t.Context(), reader, "dd", "if="+flow.DevicePath, "iflag=direct", "bs=4096", "count=1", "status=none"); err != nil || !strings.HasPrefix(out, name+"\n") {
 		t.Errorf("the reader sees %q, %v; want what the writer wrote", out, err)
 	}
 	for _, step := range []struct {
