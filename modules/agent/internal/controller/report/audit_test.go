@@ -36,7 +36,7 @@ func TestTableIsComparedWithTheObjectsBothWays(t *testing.T) {
 	a, b := withBackend("a"), withBackend("b")
 	unrecorded := withBackend("c")
 	unrecorded.Status.Backend = nil
-	stranger := drive.Volume{UUID: "aaaaaaaa-0000-4000-8000-000000000001", Name: "vol-x"}
+	orphan := drive.Volume{UUID: "aaaaaaaa-0000-4000-8000-000000000001", Name: "vol-x"}
 	for name, c := range map[string]struct {
 		table    drive.Contents
 		status   metav1.ConditionStatus
@@ -45,13 +45,13 @@ func TestTableIsComparedWithTheObjectsBothWays(t *testing.T) {
 	}{
 		"they agree":              {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b)}}, metav1.ConditionTrue, v1alpha1.ReasonAuditClean, nil},
 		"one is about to be made": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b), volumeOf(unrecorded)}}, metav1.ConditionTrue, v1alpha1.ReasonAuditClean, nil},
-		"a volume of nobody": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b), stranger}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
-			[]string{stranger.UUID, "vol-x", "left alone"}},
+		"a volume of nobody": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b), orphan}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
+			[]string{orphan.UUID, "vol-x", "left alone"}},
 		"an entry of somebody else": {drive.Contents{Volumes: []drive.Volume{volumeOf(a), volumeOf(b)}, Others: []string{"number 9, UUID x"}}, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound,
 			[]string{"number 9, UUID x"}},
 		"one is lost": {drive.Contents{Volumes: []drive.Volume{volumeOf(b)}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing, []string{"n/a", volumeOf(a).UUID}},
-		"one is lost and one is too much": {drive.Contents{Volumes: []drive.Volume{volumeOf(b), stranger}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing,
-			[]string{"n/a", stranger.UUID}},
+		"one is lost and one is too much": {drive.Contents{Volumes: []drive.Volume{volumeOf(b), orphan}}, metav1.ConditionFalse, v1alpha1.ReasonPartsMissing,
+			[]string{"n/a", orphan.UUID}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, a.DeepCopy(), b.DeepCopy(), unrecorded.DeepCopy())

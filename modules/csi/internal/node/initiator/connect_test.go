@@ -10,9 +10,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
-	"golang.org/x/sys/unix"
 )
 
 const (
@@ -265,6 +267,15 @@ func TestConnectExplainsErrnos(t *testing.T) {
 		if !errors.Is(err, want) || !errors.Is(err, errno) || !strings.Contains(err.Error(), portalA.String()) || !strings.Contains(err.Error(), nqn1) {
 			t.Errorf("%v: %v, want %v naming subsystem and portal", errno, err, want)
 		}
+	}
+}
+
+// kubectl distort explain has only this phrase to recognize a connect that failed in an unknown way.
+func TestAnUnknownErrnoIsRecognizableAsAFailedConnect(t *testing.T) {
+	k, i := onKernel(t, exported())
+	k.Fault = func(string) error { return unix.ENOMEM }
+	if err := i.Connect(t.Context(), target(portalA)); err == nil || !strings.Contains(err.Error(), errortext.Connect) {
+		t.Errorf("error %v does not contain %q", err, errortext.Connect)
 	}
 }
 
