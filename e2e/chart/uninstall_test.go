@@ -68,13 +68,7 @@ func TestForcedUninstall(t *testing.T) {
 	if _, err := helm(t.Context(), "upgrade", release, chartDir(), "--set", "uninstallGuard=false"); err != nil {
 		t.Fatal(err)
 	}
-	// The API server hears of the policies' end by watch.
-	if err := await(t.Context(), "nothing is guarded any more", func(ctx context.Context) error {
-		guard := &corev1.ConfigMap{ObjectMeta: meta(client.ObjectKey{Namespace: namespace, Name: "distort-uninstall-guard"})}
-		return here.admin.Delete(ctx, guard, client.DryRunAll)
-	}); err != nil {
-		t.Fatal(err)
-	}
+	// At once, as a script would: the API server enforces a deleted policy for up to a second.
 	if _, err := helm(t.Context(), "uninstall", release); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,9 @@ drive. Nothing has been deleted then, and the release is still deployed: Helm
 deletes what is in a hook's place before it records that it began. (A hook that
 cannot be created would leave a release that can be neither used nor upgraded.)
 
+The API server enforces a deleted policy for up to a second. So without the guard the
+ConfigMap says that it may be deleted, and an uninstall can follow the upgrade at once.
+
 Output that is rendered without a cluster, for kustomize or Argo CD, has no guard: nothing
 would run the hook in time. Data does not depend on it; finalizers keep that.
 */ -}}
@@ -29,6 +32,10 @@ metadata:
     helm.sh/hook: pre-delete
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
   {{- end }}
+{{- if not $guard }}
+data:
+  disabled: "true"
+{{- end }}
 {{- end }}
 {{- if $guard }}
 {{- range $resource, $kind := dict "partitions" "NVMePartition" "volumes" "Volume" "claims" "NVMeDeviceClaim" }}
@@ -53,7 +60,7 @@ spec:
         resources: [configmaps]
         resourceNames: [distort-uninstall-guard]
   validations:
-    - expression: "false"
+    - expression: "has(oldObject.data) && 'disabled' in oldObject.data"
       messageExpression: {{ printf "'%s ' + %sparams.metadata.name + ' exists, and nobody could delete it without DISTORT: delete PersistentVolumeClaims and claims on drives first, or upgrade with uninstallGuard=false'" $kind (ternary "params.metadata.namespace + '/' + " "" $namespaced) | quote }}
       reason: Forbidden
 ---
