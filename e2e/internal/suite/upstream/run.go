@@ -54,6 +54,9 @@ func (r Run) Do(ctx context.Context, out *os.File) error {
 	group.Wait()
 	failures = append(failures, r.process(ctx, out, scratch, "--ginkgo.fail-on-empty"))
 	after, err := Read(r.Results)
+	if err == nil && len(after) == 0 {
+		err = fmt.Errorf("no outcome was written to %s", r.Results)
+	}
 	if err == nil {
 		fmt.Fprintf(out, "\nOutcomes in %s: ", r.Results)
 		after.Summarize(out)

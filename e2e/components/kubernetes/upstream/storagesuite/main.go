@@ -50,13 +50,14 @@ func main() {
 	flag.Parse()
 	testfiles.AddFileSource(manifests.GetE2ETestingManifestsFS())
 	testfiles.AddFileSource(testfiles.RootFileSource{Root: framework.TestContext.RepoRoot})
+	framework.AfterReadingAllFlags(&framework.TestContext)
+	// Not earlier: that call previews the specs, which drops hooks at the top level.
 	if *results != "" {
 		if err := resume(); err != nil {
 			fmt.Fprintln(os.Stderr, "storagesuite:", err)
 			os.Exit(2)
 		}
 	}
-	framework.AfterReadingAllFlags(&framework.TestContext)
 	gomega.RegisterFailHandler(framework.Fail)
 	suite, reporter := framework.CreateGinkgoConfig()
 	if !ginkgo.RunSpecs(verdict{}, "External storage", suite, reporter) {
