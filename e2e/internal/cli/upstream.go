@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -66,7 +67,7 @@ func newUpstream() *cobra.Command {
 				return runUpstream(cmd, run, fresh)
 			}
 			return changeLab(cmd, func(ctx context.Context, out io.Writer, l *lab.Lab) error {
-				if err := furnishForUpstream(ctx, out, l, backend); err != nil {
+				if err := furnishForUpstream(ctx, out, l, root, backend); err != nil {
 					return err
 				}
 				bin, err := linkClients(l)
@@ -109,8 +110,8 @@ func contextOf(kubeconfig string) (string, error) {
 	return "context-" + regexp.MustCompile(`[^\w.-]`).ReplaceAllString(cmp.Or(config.CurrentContext, "none"), "_"), nil
 }
 
-// furnishForUpstream starts the lab unless it runs, and gives it the suite's images and storage.
-func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, backend string) error {
+// furnishForUpstream starts the lab unless it runs, and gives it the suite's images, tools and storage.
+func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, backend string) error {
 	if backend == "spdk" {
 		return errors.New("--backend spdk: the lab has no SPDK target; set KUBECONFIG to a cluster that has one")
 	}
@@ -131,6 +132,9 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, backend 
 	if _, err := l.Push(ctx, prepare.StepUpstreamImages, made); err != nil {
 		return err
 	}
+	if err := installCrictl(ctx, l, root); err != nil {
+		return err
+	}
 	if backend == "kernel" {
 		return claimDrives(ctx, out, l)
 	}
@@ -138,4 +142,21 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, backend 
 		return err
 	}
 	return serveSnapshots(ctx, out, l)
+}
+
+func installCrictl(ctx context.Context, l *lab.Lab, root string) error {
+	script, err := os.ReadFile(filepath.Join(root, "e2e", "upstream", "crictl"))
+	if err != nil {
+		return err
+	}
+	for _, node := range l.Nodes() {
+		guest, err := l.Guest(node.Name)
+		if err == nil {
+			_, err = guest.Pipe(ctx, bytes.NewReader(script), "install", "/dev/stdin", "/usr/bin/crictl")
+		}
+		if err != nil {
+			return fmt.Errorf("install crictl on %s: %w", node.Name, err)
+		}
+	}
+	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -96,7 +97,7 @@ func busyboxImage(ctx context.Context, w *Workshop, reference string, more ...oc
 	}
 	entries := append([]oci.Entry{{Path: "/bin/busybox", Source: busybox}, {Path: "/tmp", Mode: 0o1777}}, more...)
 	for _, applet := range strings.Fields(applets) {
-		if applet != "busybox" {
+		if !slices.ContainsFunc(entries, func(e oci.Entry) bool { return e.Path == "/bin/"+applet }) {
 			entries = append(entries, oci.Entry{Path: "/bin/" + applet, Link: "busybox"})
 		}
 	}

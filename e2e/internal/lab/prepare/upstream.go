@@ -20,12 +20,12 @@ var upstreamSuite = component{
 }
 
 // upstreamImagesStep makes stand-ins for the suite's images, under the names that it asks for.
-// Of nginx and glibc-dns-testing it only runs sh and dd.
+// Of nginx it only runs sh, and of glibc-dns-testing GNU dd.
 func upstreamImagesStep() Step {
 	return Step{
 		Name: StepUpstreamImages, Summary: "images for that suite", Needs: []string{"guest-tree", StepUpstreamSuite},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("upstream-images 1").Files(w.Repo, UpstreamRegistries)
+			key := cache.NewKey("upstream-images 2").Files(w.Repo, UpstreamRegistries)
 			if err := w.AddArtifacts(key, "guest-tree", StepUpstreamSuite); err != nil {
 				return "", err
 			}
@@ -50,8 +50,13 @@ func buildUpstreamImages(ctx context.Context, w *Workshop, dir string) error {
 		switch imageName(reference) {
 		case "agnhost", "pause":
 			more, entrypoint, command = []oci.Entry{{Path: "/agnhost", Source: filepath.Join(programs, "agnhost")}}, []string{"/agnhost"}, []string{"pause"}
-		case "busybox", "nginx", "glibc-dns-testing":
+		case "busybox", "nginx":
 			command = []string{"sh"}
+		case "glibc-dns-testing":
+			command = []string{"sh"}
+			if more, err = gnuDD(w); err != nil {
+				return err
+			}
 		default:
 			continue
 		}
@@ -65,4 +70,15 @@ func buildUpstreamImages(ctx context.Context, w *Workshop, dir string) error {
 		}
 	}
 	return nil
+}
+
+// gnuDD is the guests' dd with its libraries. Busybox's lacks oflag=nocache.
+func gnuDD(w *Workshop) ([]oci.Entry, error) {
+	tree, err := w.Artifact("guest-tree")
+	from := func(path string) string { return filepath.Join(tree, guestTree, "usr", path) }
+	return []oci.Entry{
+		{Path: "/bin/dd", Source: from("bin/dd")},
+		{Path: "/lib/x86_64-linux-gnu/libc.so.6", Source: from("lib/x86_64-linux-gnu/libc.so.6")},
+		{Path: "/lib64/ld-linux-x86-64.so.2", Source: from("lib/x86_64-linux-gnu/ld-linux-x86-64.so.2")},
+	}, err
 }
