@@ -93,7 +93,7 @@ build: ## Build the programs into bin/
 .PHONY: generate
 generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copy of them, and docs/reference
 	cd modules/api && $(BIN)/controller-gen object paths=./v1alpha1/... && \
-	  $(BIN)/controller-gen crd paths=./v1alpha1/... output:crd:dir=config/crd
+	  $(BIN)/controller-gen crd:allowDangerousTypes=true paths=./v1alpha1/... output:crd:dir=config/crd
 	mkdir -p $(CHART)/files/crds
 	rm -f $(CHART)/files/crds/*.yaml
 	cp modules/api/config/crd/*.yaml $(CHART)/files/crds/

@@ -44,6 +44,7 @@ func inventoryRefusals() []refusal {
 		keep("spec.serialNumber", "serialNumber is immutable", claim, func(c *aClaim) { c.Spec.SerialNumber = "OTHER" }),
 		refuse("empty serial number", "spec.serialNumber", "should be at least 1 chars long", claim, func(c *aClaim) { c.Spec.SerialNumber = "" }),
 		refuse("serial number with a trailing space", "spec.serialNumber", "should match", claim, func(c *aClaim) { c.Spec.SerialNumber = "S1 " }),
+		refuse("overcommit ratio below 1", "spec.overcommitRatio", "greater than or equal to 1", claim, func(c *aClaim) { c.Spec.OvercommitRatio = 0.5 }),
 		refuse("serial number of 21 bytes", "spec.serialNumber", "Too long", claim, func(c *aClaim) { c.Spec.SerialNumber = strings.Repeat("S", 21) }),
 
 		keep("spec", "nodeName is immutable", rdmaNode, func(n *aNode) { n.Spec.NodeName = "storage-b" }),
@@ -67,7 +68,9 @@ func partitionRefusals() []refusal {
 	return []refusal{
 		keep("spec.size", sizeRule, partition, func(p *aPartition) { p.Spec.Size = 4 * mib }),
 		keep("spec", "targetBackend is immutable", partition, func(p *aPartition) { p.Spec.TargetBackend = v1alpha1.BackendSPDK }),
-		keep("spec.volumeManager", "Unsupported value", partition, func(p *aPartition) { p.Spec.VolumeManager = "lvm" }),
+		keep("spec", "volumeManager is immutable", partition, func(p *aPartition) { p.Spec.VolumeManager = v1alpha1.VolumeManagerLVM }),
+		refuse("unknown volume manager", "spec.volumeManager", "Unsupported value", partition, func(p *aPartition) { p.Spec.VolumeManager = "btrfs" }),
+		refuse("LVM with SPDK", "spec", "volumeManager lvm and lvm-thin need targetBackend kernel", spdkPartition, func(p *aPartition) { p.Spec.VolumeManager = v1alpha1.VolumeManagerLVMThin }),
 		keep("spec", "transport is immutable", partition, func(p *aPartition) { p.Spec.Transport = v1alpha1.TransportRDMA }),
 		keep("spec", "targetOptions is immutable", spdkPartition, func(p *aPartition) { p.Spec.TargetOptions.SPDKCoreMask = "0x4" }),
 		keep("spec", "targetOptions is immutable", spdkPartition, func(p *aPartition) { p.Spec.TargetOptions = nil }),

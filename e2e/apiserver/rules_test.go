@@ -30,19 +30,8 @@ func rulesOf(kind, field string, schema apiextensionsv1.JSONSchemaProps) []rule 
 	return rules
 }
 
-// volumeManagerRule cannot be broken while the schema knows one volume manager:
-// another value is refused before the rules are asked.
-var volumeManagerRule = rule{"NVMePartition", "spec", "volumeManager is immutable"}
-
-func TestTheOnlyVolumeManagerLeavesNothingToChangeTo(t *testing.T) {
-	schema := crdOf(t, partition()).Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"].Properties["volumeManager"]
-	if len(schema.Enum) != 1 {
-		t.Errorf("volumeManager has %d values: %q needs a refused case, and no exception", len(schema.Enum), volumeManagerRule.message)
-	}
-}
-
 func TestEveryRuleHasARefusedCase(t *testing.T) {
-	tested := map[rule]bool{volumeManagerRule: true}
+	tested := map[rule]bool{}
 	for _, r := range refusals() {
 		field := r.field
 		if start := strings.Index(field, "["); start >= 0 {

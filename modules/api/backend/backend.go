@@ -16,6 +16,10 @@ type Name string
 const (
 	// GPT is partitions of a drive, exported by the kernel target.
 	GPT Name = "gpt"
+	// LVM is linear logical volumes on a drive, exported by the kernel target.
+	LVM Name = "lvm"
+	// LVMThin is logical volumes in a drive's thin pool, exported by the kernel target.
+	LVMThin Name = "lvm-thin"
 	// Lvol is logical volumes of SPDK.
 	Lvol Name = "lvol"
 	// ZFS is zvols and datasets of a pool.
@@ -41,8 +45,14 @@ type Backend struct {
 	// Snapshots is true if its volumes can be snapshotted, restored and cloned.
 	Snapshots bool
 	// SnapshotsHoldVolume is true if snapshots count towards the capacity that their volume takes
-	// of its drive, and the volume's deletion waits for them.
+	// of its drive, and the volume's object stays as long as they do.
 	SnapshotsHoldVolume bool
+	// SnapshotsOutliveDevice is true if such a volume's data is deleted at once all the same.
+	SnapshotsOutliveDevice bool
+	// VolumeGroup is true if its volumes are in an LVM volume group, where free space does not fragment.
+	VolumeGroup bool
+	// Thin is true if its drives can be overcommitted.
+	Thin bool
 	// PartitionTable is true if each volume takes an entry of its drive's partition table.
 	PartitionTable bool
 	// NeedsPCIe is true if it takes over the drive's controller, and cannot use other block devices.
@@ -55,6 +65,16 @@ var table = []Backend{
 		Name: GPT, Noun: "partition", Class: "kernel",
 		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition,
 		PartitionTable: true,
+	},
+	{
+		Name: LVM, Noun: "linear logical volume", Class: "kernel",
+		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerLVM,
+		VolumeGroup: true,
+	},
+	{
+		Name: LVMThin, Noun: "thin logical volume", Class: "kernel",
+		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerLVMThin,
+		VolumeGroup: true, Thin: true, Snapshots: true, SnapshotsHoldVolume: true, SnapshotsOutliveDevice: true,
 	},
 	{
 		Name: Lvol, Noun: "logical volume", Class: "spdk",

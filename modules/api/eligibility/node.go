@@ -57,6 +57,15 @@ func Backend(has []v1alpha1.TargetBackend, want v1alpha1.TargetBackend) Reason {
 	return ""
 }
 
+// VolumeManager is why a node whose spec lists these volume managers cannot serve volumes of
+// the wanted one. Empty means partition.
+func VolumeManager(has []v1alpha1.VolumeManager, want v1alpha1.VolumeManager) Reason {
+	if managerOf(want) != v1alpha1.VolumeManagerPartition && !slices.Contains(has, want) {
+		return NoVolumeManager
+	}
+	return ""
+}
+
 // Transport is why a node with portals of these transports cannot serve volumes of
 // the wanted one.
 func Transport(has []v1alpha1.Transport, want v1alpha1.Transport) Reason {

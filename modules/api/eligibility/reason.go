@@ -36,14 +36,17 @@ const (
 
 // Reasons that depend on what is asked.
 const (
-	NoRDMAPortal      Reason = "no rdma portal"
-	NoTCPPortal       Reason = "no tcp portal"
-	NoNFSPortal       Reason = "no nfs portal"
-	OtherPool         Reason = "pool of another name"
-	NoBackend         Reason = "backend not served"
-	BackendElsewhere  Reason = "held by another backend"
-	TooManyPartitions Reason = "too many partitions"
-	NoSpace           Reason = "insufficient space"
+	NoRDMAPortal       Reason = "no rdma portal"
+	NoTCPPortal        Reason = "no tcp portal"
+	NoNFSPortal        Reason = "no nfs portal"
+	OtherPool          Reason = "pool of another name"
+	NoBackend          Reason = "backend not served"
+	BackendElsewhere   Reason = "held by another backend"
+	NoVolumeManager    Reason = "volume manager not served"
+	OtherVolumeManager Reason = "held by another volume manager"
+	ThinPoolFull       Reason = "thin pool nearly full or failed"
+	TooManyPartitions  Reason = "too many partitions"
+	NoSpace            Reason = "insufficient space"
 	// NotPCIe: SPDK drives PCIe NVMe controllers, and a named block device is none.
 	NotPCIe Reason = "spdk needs a PCIe NVMe drive"
 	// Fragmented: the space is there, but perhaps not in one piece.

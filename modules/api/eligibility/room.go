@@ -4,84 +4,31 @@ import (
 	"math"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Share is what one partition takes of its drive.
-type Share struct {
-	Backend v1alpha1.TargetBackend
-	// Size in bytes that is taken, and how much of it is not allocated yet.
-	Size, Uncarved int64
-}
-
-// ShareOf reads what a partition takes of the drive that it is placed on, with its
-// snapshots.
-func ShareOf(p *v1alpha1.NVMePartition) Share {
-	size := Rounded(max(p.Spec.Size, p.Status.AllocatedCapacity))
-	return Share{Backend: p.Spec.TargetBackend, Size: capacity.Sum(size, p.Status.SnapshotCapacity), Uncarved: size - min(size, p.Status.AllocatedCapacity)}
-}
-
-// ReservedShare is what a partition will take that a drive is only reserved for.
-func ReservedShare(r *v1alpha1.Reservation) Share {
-	return Share{Backend: r.TargetBackend, Size: r.Size, Uncarved: r.Size}
-}
-
-// Rounded is the size in bytes that a partition takes. One that cannot be
-// rounded takes everything, so that a mistake never looks like free space.
-func Rounded(bytes int64) int64 {
-	size, err := capacity.RoundUp(bytes)
-	if err != nil {
-		return math.MaxInt64
-	}
-	return size
-}
-
-// Load is the sum of the shares of a drive; see LoadOf.
-type Load struct {
-	// Used and Uncarved are in bytes.
-	Used, Uncarved int64
-	Partitions     int
-	// Holders are the backends that have or will have partitions on the drive, in
-	// order.
-	Holders []v1alpha1.TargetBackend
-}
-
-// LoadOf is the load of a drive without partitions: only the backend that holds it.
-func LoadOf(device *v1alpha1.NVMeDevice) Load {
-	var l Load
-	if b := device.Status.ActiveBackend; b != "" && b != v1alpha1.ActiveBackendNone {
-		l.hold(v1alpha1.TargetBackend(b))
-	}
-	return l
-}
-
-// Add counts one more share.
-func (l *Load) Add(s Share) {
-	l.Used, l.Uncarved = capacity.Sum(l.Used, s.Size), capacity.Sum(l.Uncarved, s.Uncarved)
-	l.Partitions++
-	l.hold(s.Backend)
-}
-
-func (l *Load) hold(b v1alpha1.TargetBackend) {
-	if at, held := slices.BinarySearch(l.Holders, b); !held {
-		l.Holders = slices.Insert(l.Holders, at, b)
-	}
-}
-
 // Room is what is left of a drive.
 type Room struct {
 	// Holders are the backends that have or will have partitions on the drive.
 	Holders []v1alpha1.TargetBackend
-	// Free is the space left in bytes.
+	// VolumeManagers are the same for volume managers.
+	VolumeManagers []v1alpha1.VolumeManager
+	// Free is the space left in bytes, for the drive's volume manager if it has one.
 	Free int64
+	// LinearFree and ThinFree are Free for the volume managers lvm and lvm-thin.
+	LinearFree, ThinFree int64
+	// ThinPoolFull is true when condition ThinPoolHealthy is false.
+	ThinPoolFull bool
 	// Contiguous is how much of it in bytes is certain to be in one piece, once
 	// everything that is placed but not allocated yet has taken its part.
 	Contiguous int64
 	// Full is true when the drive holds as many partitions as it can.
 	Full bool
-	// TableFull is true when its partition table does, which limits backend kernel only.
+	// TableFull is true when its partition table does, which limits GPT partitions only.
 	TableFull bool
 	// KernelOnly is true for a named block device, which SPDK cannot serve.
 	KernelOnly bool
@@ -89,9 +36,18 @@ type Room struct {
 
 // RoomOf is what this load leaves of a drive.
 func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
+	left := func(m v1alpha1.VolumeManager) int64 { return max(0, Capacity(device, m)-load.Used) }
 	room := Room{
-		Holders: load.Holders, Free: max(0, device.Spec.TotalCapacity-load.Used), Contiguous: math.MaxInt64,
+		Holders: load.Holders, VolumeManagers: load.VolumeManagers, Contiguous: math.MaxInt64,
+		Free: left(v1alpha1.VolumeManagerPartition), LinearFree: left(v1alpha1.VolumeManagerLVM), ThinFree: left(v1alpha1.VolumeManagerLVMThin),
 		Full: load.Partitions >= v1alpha1.MaxReservations, KernelOnly: device.Spec.BlockDevicePath != "",
+		ThinPoolFull: meta.IsStatusConditionFalse(device.Status.Conditions, v1alpha1.ConditionThinPoolHealthy),
+	}
+	if room.ThinPoolFull {
+		room.ThinFree = 0
+	}
+	if len(load.VolumeManagers) == 1 {
+		room.Free = room.freeFor(load.VolumeManagers[0])
 	}
 	limit := device.Status.PartitionLimit
 	room.TableFull = limit != nil && load.Partitions >= int(*limit)
@@ -101,30 +57,91 @@ func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 	return room
 }
 
-// Refuses is why a volume of this size in bytes and this backend does not go there.
+// Capacity is the size in bytes that the volumes and snapshots of a volume manager may have
+// together on a drive.
+func Capacity(device *v1alpha1.NVMeDevice, m v1alpha1.VolumeManager) int64 {
+	b := backend.For(v1alpha1.KindNVMePartition, "", m)
+	if !b.VolumeGroup {
+		return device.Spec.TotalCapacity
+	}
+	size := capacity.LVM(device.Spec.TotalCapacity)
+	if g := device.Status.VolumeGroup; g != nil {
+		size = min(size, g.Capacity)
+	}
+	if b.Thin {
+		return capacity.Overcommitted(size, device.Status.OvercommitRatio)
+	}
+	return size
+}
+
+// Fits reports whether a drive can hold the whole load.
+func Fits(device *v1alpha1.NVMeDevice, load Load) bool {
+	if len(load.Holders) != 1 || len(load.VolumeManagers) != 1 || load.Partitions > v1alpha1.MaxReservations {
+		return false
+	}
+	m, largest := load.VolumeManagers[0], device.Status.LargestFreeExtent
+	return load.Used <= Capacity(device, m) && (largest == 0 || load.Uncarved <= largest || backend.For(v1alpha1.KindNVMePartition, "", m).VolumeGroup)
+}
+
+func (r *Room) freeFor(m v1alpha1.VolumeManager) int64 {
+	switch m {
+	case v1alpha1.VolumeManagerLVM:
+		return r.LinearFree
+	case v1alpha1.VolumeManagerLVMThin:
+		return r.ThinFree
+	default:
+		return r.Free
+	}
+}
+
+// Refuses is RefusesBackend for a target's default volume manager.
 func (r *Room) Refuses(target v1alpha1.TargetBackend, size int64) Reason {
+	return r.RefusesBackend(new(defaultOf(target)), size)
+}
+
+func defaultOf(target v1alpha1.TargetBackend) backend.Backend {
+	b := backend.For(v1alpha1.KindNVMePartition, target, "")
+	b.Target = target
+	return b
+}
+
+// RefusesBackend is why a volume of this size in bytes and this backend does not go there.
+func (r *Room) RefusesBackend(b *backend.Backend, size int64) Reason {
 	switch {
-	case r.KernelOnly && backend.For(v1alpha1.KindNVMePartition, target, "").NeedsPCIe:
+	case r.KernelOnly && b.NeedsPCIe:
 		return NotPCIe
-	case slices.ContainsFunc(r.Holders, func(b v1alpha1.TargetBackend) bool { return b != target }):
+	case slices.ContainsFunc(r.Holders, func(t v1alpha1.TargetBackend) bool { return t != b.Target }):
 		return BackendElsewhere
-	case r.Full, r.TableFull && backend.For(v1alpha1.KindNVMePartition, target, "").PartitionTable:
+	case slices.ContainsFunc(r.VolumeManagers, func(m v1alpha1.VolumeManager) bool { return m != managerOf(b.VolumeManager) }):
+		return OtherVolumeManager
+	case r.Full, r.TableFull && b.PartitionTable:
 		return TooManyPartitions
-	case r.Free < size:
+	case r.ThinPoolFull && b.Thin:
+		return ThinPoolFull
+	case r.freeFor(b.VolumeManager) < size:
 		return NoSpace
-	case r.Contiguous < size:
+	case r.Contiguous < size && !b.VolumeGroup:
 		return Fragmented
 	}
 	return ""
 }
 
-// For is the space in bytes that volumes of this backend can fill, and the size of
-// the largest one that is not refused.
+// For is ForBackend for a target's default volume manager.
 func (r *Room) For(target v1alpha1.TargetBackend) (total, largest int64) {
-	if r.Refuses(target, 0) != "" {
+	return r.ForBackend(new(defaultOf(target)))
+}
+
+// ForBackend is the space in bytes that volumes of this backend can fill, and the size of
+// the largest one that is not refused.
+func (r *Room) ForBackend(b *backend.Backend) (total, largest int64) {
+	if r.RefusesBackend(b, 0) != "" {
 		return 0, 0
 	}
-	return whole(r.Free), whole(min(r.Free, r.Contiguous))
+	total = whole(r.freeFor(b.VolumeManager))
+	if b.VolumeGroup {
+		return total, total
+	}
+	return total, min(total, whole(r.Contiguous))
 }
 
 // whole is the part of a space in bytes that volumes can fill.

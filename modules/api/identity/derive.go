@@ -19,6 +19,7 @@ const (
 	purposePartition  purpose = "partition-uuid"
 	purposeFilesystem purpose = "filesystem-uuid"
 	purposeDisk       purpose = "disk-guid"
+	purposeGroup      purpose = "volume-group"
 	purposeDevice     purpose = "device-name"
 	purposeVolumeName purpose = "volume-name"
 	purposeAttachment purpose = "attachment-name"

@@ -84,6 +84,16 @@ func FilesystemUUID(uid string) string { return uuid(purposeFilesystem, uid) }
 // with this serial number: a table with another GUID is somebody else's.
 func DiskGUID(serial string) string { return uuid(purposeDisk, serial) }
 
+// VolumeGroupPrefix starts the names of DISTORT's LVM volume groups.
+const VolumeGroupPrefix = "distort_"
+
+// VolumeGroup is the name of the volume group on the drive with this serial number.
+func VolumeGroup(serial string) string { return VolumeGroupPrefix + hex32(purposeGroup, serial)[:16] }
+
+// PhysicalVolumeUUID is the UUID, without dashes, that DISTORT gives the drive with this serial
+// number as a physical volume of LVM: one with another UUID is somebody else's.
+func PhysicalVolumeUUID(serial string) string { return hex32(purposeGroup, serial) }
+
 // ExportRoot is the directory of a storage node in which datasets are mounted.
 const ExportRoot = "/var/lib/distort/nfs"
 

@@ -17,4 +17,6 @@ type ClassCheck struct {
 	Kind      VolumeKind    `json:"kind,omitempty"`
 	Backend   TargetBackend `json:"backend,omitempty"`
 	Transport Transport     `json:"transport,omitempty"`
+	// VolumeManager is absent for partitions and for volumes of pools.
+	VolumeManager VolumeManager `json:"volumeManager,omitempty"`
 }

@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -55,3 +56,10 @@ func Retained(o metav1.Object) bool {
 // Deleting reports whether the object's deletion is to be carried out. Programs ask this
 // instead of looking at the deletion timestamp.
 func Deleting(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil && !Retained(o) }
+
+// OnlySnapshotsRemain reports whether the volume was deleted, and its object only stays for its
+// snapshots; see ReasonSnapshotsRemain.
+func OnlySnapshotsRemain(v Slice) bool {
+	c := meta.FindStatusCondition(v.GetConditions(), ConditionExported)
+	return c != nil && c.Reason == ReasonSnapshotsRemain
+}

@@ -49,7 +49,7 @@ const (
 	ConditionMediaUsable = "MediaUsable"
 	// ReasonBlank: neither blkid nor wipefs finds a signature.
 	ReasonBlank = "Blank"
-	// ReasonOwnLabel: the drive has the partition table that DISTORT wrote.
+	// ReasonOwnLabel: the drive has the partition table or the volume group that DISTORT wrote.
 	ReasonOwnLabel = "OwnLabel"
 	// ReasonForeignSignature: somebody else's data; the message names it.
 	ReasonForeignSignature = "ForeignSignature"
@@ -61,7 +61,7 @@ const (
 
 // Condition Audited of an NVMeDevice: what its partition table holds is what
 // the NVMePartitions on the drive say. Only drives that are blank or have
-// DISTORT's partition table have it. Written by distort-agent.
+// DISTORT's partition table or volume group have it. Written by distort-agent.
 const (
 	ConditionAudited = "Audited"
 	// ReasonAuditClean: table and objects agree.
@@ -126,6 +126,9 @@ type Reservation struct {
 	Size int64 `json:"size"`
 	// TargetBackend of the partition: a drive has partitions of one backend.
 	TargetBackend TargetBackend `json:"targetBackend"`
+	// VolumeManager of the partition; absent means partition.
+	// +optional
+	VolumeManager VolumeManager `json:"volumeManager,omitempty"`
 }
 
 // Tally stands for a set of partitions, in the same few bytes however many they are.
@@ -148,6 +151,11 @@ type NVMeDeviceStatus struct {
 	// ClaimRef is the claim that owns the drive. Written by distort-manager.
 	// +optional
 	ClaimRef *ObjectReference `json:"claimRef,omitempty"`
+	// OvercommitRatio is that of the claim. Written by distort-manager.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	// +optional
+	OvercommitRatio float64 `json:"overcommitRatio,omitempty"`
 	// FreeCapacity is what placement can still give in bytes. Written by
 	// distort-manager.
 	// +kubebuilder:validation:Minimum=0
@@ -183,11 +191,15 @@ type NVMeDeviceStatus struct {
 	// +optional
 	PartitionLimit *int32 `json:"partitionLimit,omitempty"`
 
+	// VolumeGroup is DISTORT's LVM volume group, if the drive has one. Written by distort-agent.
+	// +optional
+	VolumeGroup *VolumeGroupStatus `json:"volumeGroup,omitempty"`
+
 	// ActiveBackend is the backend that has partitions on the drive. Written by
 	// distort-agent.
 	// +optional
 	ActiveBackend ActiveBackend `json:"activeBackend,omitempty"`
-	// Conditions are HardwareAvailable, MediaUsable and Audited. Written by
+	// Conditions are HardwareAvailable, MediaUsable, Audited and ThinPoolHealthy. Written by
 	// distort-agent.
 	// +listType=map
 	// +listMapKey=type
@@ -213,6 +225,7 @@ func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s
 // +kubebuilder:printcolumn:name="Backend",type=string,JSONPath=`.status.activeBackend`
 // +kubebuilder:printcolumn:name="Total",type=integer,JSONPath=`.spec.totalCapacity`
 // +kubebuilder:printcolumn:name="Free",type=integer,JSONPath=`.status.freeCapacity`
+// +kubebuilder:printcolumn:name="Thin%",type=integer,JSONPath=`.status.volumeGroup.thinPool.dataPercent`,priority=1
 // +kubebuilder:printcolumn:name="Media",type=string,JSONPath=`.status.conditions[?(@.type=="MediaUsable")].reason`,priority=1
 // +kubebuilder:printcolumn:name="Model",type=string,JSONPath=`.spec.model`,priority=1
 // +kubebuilder:printcolumn:name="PCI",type=string,JSONPath=`.spec.pciAddress`,priority=1

@@ -41,6 +41,13 @@ type NVMeDeviceClaimSpec struct {
 	// +kubebuilder:validation:Pattern=`^[!-~]([ -~]*[!-~])?$`
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="serialNumber is immutable"
 	SerialNumber string `json:"serialNumber"`
+	// OvercommitRatio is how many times its size the drive's thin pool may promise to
+	// volumes and snapshots of volume manager lvm-thin, such as 1.5. Absent means 1, with
+	// which the pool cannot run out of space. It may change at any time.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	// +optional
+	OvercommitRatio float64 `json:"overcommitRatio,omitempty"`
 }
 
 // NVMeDeviceClaimStatus is written by distort-manager.

@@ -18,12 +18,20 @@ const (
 )
 
 // VolumeManager is what creates volumes on a drive. With targetBackend it selects the storage driver.
-// +kubebuilder:validation:Enum=partition
+// A drive has one volume manager until its last volume is gone.
+// +kubebuilder:validation:Enum=partition;lvm;lvm-thin
 type VolumeManager string
 
-// VolumeManagerPartition creates a GPT partition with the kernel backend and a
-// logical volume with SPDK.
-const VolumeManagerPartition VolumeManager = "partition"
+// Volume managers.
+const (
+	// VolumeManagerPartition creates a GPT partition with the kernel backend and a
+	// logical volume with SPDK.
+	VolumeManagerPartition VolumeManager = "partition"
+	// VolumeManagerLVM creates a linear logical volume of LVM.
+	VolumeManagerLVM VolumeManager = "lvm"
+	// VolumeManagerLVMThin creates a logical volume in the drive's LVM thin pool.
+	VolumeManagerLVMThin VolumeManager = "lvm-thin"
+)
 
 // Condition Placed of an NVMePartition: node, drive and claim are chosen.
 // False is written by distort-manager, True by distort-agent with the rest of
@@ -90,6 +98,9 @@ const (
 	// hosts are connected to its export, whom no attachment admits; the message
 	// names them.
 	ReasonHostsConnected = "HostsConnected"
+	// ReasonSnapshotsRemain: the volume was deleted. Its object stays until its snapshots
+	// are deleted too, and keeps the drive and the capacity for them.
+	ReasonSnapshotsRemain = "SnapshotsRemain"
 )
 
 // Condition Resized of an NVMePartition: the backing volume has the size that spec asks
@@ -187,6 +198,7 @@ type VolumeSource struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.targetOptions) || !has(self.targetOptions.spdkCoreMask) || self.targetBackend == 'spdk'",message="targetOptions.spdkCoreMask needs targetBackend spdk"
 // +kubebuilder:validation:XValidation:rule="!has(self.targetOptions) || !has(self.targetOptions.thin) || self.targetBackend == 'spdk'",message="targetOptions.thin needs targetBackend spdk"
 // +kubebuilder:validation:XValidation:rule="!has(self.rateLimits) || self.targetBackend == 'spdk'",message="rateLimits needs targetBackend spdk"
+// +kubebuilder:validation:XValidation:rule="self.volumeManager == 'partition' || self.targetBackend == 'kernel'",message="volumeManager lvm and lvm-thin need targetBackend kernel"
 type NVMePartitionSpec struct {
 	// Size in bytes, a multiple of 4 MiB. It may grow; a growth that was not
 	// possible is withdrawn by setting it back, at most to
@@ -250,12 +262,12 @@ type BackendIdentity struct {
 	// PartitionUUID is the unique GUID of the GPT partition (kernel backend).
 	// +optional
 	PartitionUUID string `json:"partitionUUID,omitempty"`
-	// LvstoreName and LvstoreUUID are the logical volume store (SPDK backend).
+	// LvstoreName and LvstoreUUID are SPDK's logical volume store, or LVM's volume group.
 	// +optional
 	LvstoreName string `json:"lvstoreName,omitempty"`
 	// +optional
 	LvstoreUUID string `json:"lvstoreUUID,omitempty"`
-	// LvolName and LvolUUID are the logical volume (SPDK backend).
+	// LvolName and LvolUUID are the logical volume of SPDK or LVM.
 	// +optional
 	LvolName string `json:"lvolName,omitempty"`
 	// +optional
@@ -278,8 +290,8 @@ type NVMePartitionStatus struct {
 	// +optional
 	AllocatedCapacity int64 `json:"allocatedCapacity,omitempty"`
 
-	// LogicalBlockSize is the size in bytes of the blocks that hosts address on a GPT
-	// partition. It lets attached hosts wait while the drive is missing.
+	// LogicalBlockSize is the size in bytes of the blocks that hosts address with backend
+	// kernel. It lets attached hosts wait while the drive is missing.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	LogicalBlockSize int64 `json:"logicalBlockSize,omitempty"`

@@ -126,6 +126,11 @@ type RDMAStorageNodeSpec struct {
 	// +listType=set
 	// +optional
 	TargetBackends []TargetBackend `json:"targetBackends,omitempty"`
+	// VolumeManagers are those that the node has beside partition, which every node has.
+	// +kubebuilder:validation:MaxItems=8
+	// +listType=set
+	// +optional
+	VolumeManagers []VolumeManager `json:"volumeManagers,omitempty"`
 }
 
 // RDMAStorageNodeStatus is written by distort-agent, but for FreeCapacity and

@@ -53,7 +53,7 @@ type SnapshotStatus struct {
 	// BackendName is the exact snapshot, such as pool/dataset@name, where it was taken.
 	// +optional
 	BackendName string `json:"backendName,omitempty"`
-	// BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or SPDK's UUID.
+	// BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or the UUID in SPDK or LVM.
 	// Deletion goes by it.
 	// +kubebuilder:validation:MaxLength=36
 	// +optional

@@ -38,6 +38,10 @@ spec:
     - jsonPath: .status.freeCapacity
       name: Free
       type: integer
+    - jsonPath: .status.volumeGroup.thinPool.dataPercent
+      name: Thin%
+      priority: 1
+      type: integer
     - jsonPath: .status.conditions[?(@.type=="MediaUsable")].reason
       name: Media
       priority: 1
@@ -180,7 +184,7 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  Conditions are HardwareAvailable, MediaUsable and Audited. Written by
+                  Conditions are HardwareAvailable, MediaUsable, Audited and ThinPoolHealthy. Written by
                   distort-agent.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -257,6 +261,11 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              overcommitRatio:
+                description: OvercommitRatio is that of the claim. Written by distort-manager.
+                maximum: 1000
+                minimum: 1
+                type: number
               partitionLimit:
                 description: |-
                   PartitionLimit is how many NVMePartitions of backend kernel the drive's partition
@@ -306,6 +315,13 @@ spec:
                       maxLength: 36
                       minLength: 1
                       type: string
+                    volumeManager:
+                      description: VolumeManager of the partition; absent means partition.
+                      enum:
+                      - partition
+                      - lvm
+                      - lvm-thin
+                      type: string
                   required:
                   - name
                   - namespace
@@ -345,6 +361,51 @@ spec:
                 required:
                 - count
                 - digest
+                type: object
+              volumeGroup:
+                description: VolumeGroup is DISTORT's LVM volume group, if the drive
+                  has one. Written by distort-agent.
+                properties:
+                  capacity:
+                    description: Capacity in bytes of the group, or of its thin pool.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  orphanedCapacity:
+                    description: |-
+                      OrphanedCapacity is the size in bytes of logical volumes that no object owns. It
+                      counts as used.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  thinPool:
+                    description: ThinPool is absent without an active thin pool.
+                    properties:
+                      dataPercent:
+                        description: DataPercent of the pool's blocks hold data.
+                        format: int32
+                        minimum: 0
+                        type: integer
+                      metadataPercent:
+                        description: MetadataPercent of its metadata is in use.
+                        format: int32
+                        minimum: 0
+                        type: integer
+                    required:
+                    - dataPercent
+                    - metadataPercent
+                    type: object
+                  volumeManager:
+                    description: VolumeManager is the one whose volumes the group
+                      holds.
+                    enum:
+                    - partition
+                    - lvm
+                    - lvm-thin
+                    type: string
+                required:
+                - capacity
+                - volumeManager
                 type: object
             type: object
             x-kubernetes-validations:

@@ -112,7 +112,7 @@ spec:
             properties:
               backendGUID:
                 description: |-
-                  BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or SPDK's UUID.
+                  BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or the UUID in SPDK or LVM.
                   Deletion goes by it.
                 maxLength: 36
                 type: string

@@ -62,6 +62,14 @@ spec:
           spec:
             description: NVMeDeviceClaimSpec says which drive DISTORT may use.
             properties:
+              overcommitRatio:
+                description: |-
+                  OvercommitRatio is how many times its size the drive's thin pool may promise to
+                  volumes and snapshots of volume manager lvm-thin, such as 1.5. Absent means 1, with
+                  which the pool cannot run out of space. It may change at any time.
+                maximum: 1000
+                minimum: 1
+                type: number
               serialNumber:
                 description: SerialNumber is the exact serial number of the drive.
                 maxLength: 20

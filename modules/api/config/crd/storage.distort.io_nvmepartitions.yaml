@@ -296,6 +296,8 @@ spec:
                 description: VolumeManager creates the backing volume.
                 enum:
                 - partition
+                - lvm
+                - lvm-thin
                 type: string
             required:
             - accessMode
@@ -352,6 +354,8 @@ spec:
                 self.targetBackend == ''spdk'''
             - message: rateLimits needs targetBackend spdk
               rule: '!has(self.rateLimits) || self.targetBackend == ''spdk'''
+            - message: volumeManager lvm and lvm-thin need targetBackend kernel
+              rule: self.volumeManager == 'partition' || self.targetBackend == 'kernel'
           status:
             description: |-
               NVMePartitionStatus is written by distort-agent, but for condition
@@ -366,14 +370,14 @@ spec:
                 description: Backend identifies the backing volume.
                 properties:
                   lvolName:
-                    description: LvolName and LvolUUID are the logical volume (SPDK
-                      backend).
+                    description: LvolName and LvolUUID are the logical volume of SPDK
+                      or LVM.
                     type: string
                   lvolUUID:
                     type: string
                   lvstoreName:
-                    description: LvstoreName and LvstoreUUID are the logical volume
-                      store (SPDK backend).
+                    description: LvstoreName and LvstoreUUID are SPDK's logical volume
+                      store, or LVM's volume group.
                     type: string
                   lvstoreUUID:
                     type: string
@@ -484,8 +488,8 @@ spec:
                 type: object
               logicalBlockSize:
                 description: |-
-                  LogicalBlockSize is the size in bytes of the blocks that hosts address on a GPT
-                  partition. It lets attached hosts wait while the drive is missing.
+                  LogicalBlockSize is the size in bytes of the blocks that hosts address with backend
+                  kernel. It lets attached hosts wait while the drive is missing.
                 format: int64
                 minimum: 0
                 type: integer

@@ -140,6 +140,21 @@ spec:
                 maxItems: 8
                 type: array
                 x-kubernetes-list-type: set
+              volumeManagers:
+                description: VolumeManagers are those that the node has beside partition,
+                  which every node has.
+                items:
+                  description: |-
+                    VolumeManager is what creates volumes on a drive. With targetBackend it selects the storage driver.
+                    A drive has one volume manager until its last volume is gone.
+                  enum:
+                  - partition
+                  - lvm
+                  - lvm-thin
+                  type: string
+                maxItems: 8
+                type: array
+                x-kubernetes-list-type: set
             required:
             - nodeName
             type: object
