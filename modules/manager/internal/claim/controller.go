@@ -170,13 +170,13 @@ func (r *Reconciler) bind(ctx context.Context, s *scene) error {
 		}
 		v := judge(claim, s.devices, s.owners(), r.Ledger.Holders(claim.Spec.SerialNumber))
 		for _, device := range v.leaves {
-			if err := r.assign(ctx, device, nil); err != nil {
+			if err := r.assign(ctx, nil, device, nil); err != nil {
 				return err
 			}
 		}
 		if v.device != nil && !owns(claim, v.device) {
 			ref := &v1alpha1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID}
-			if err := r.assign(ctx, v.device, ref); err != nil {
+			if err := r.assign(ctx, s.claims, v.device, ref); err != nil {
 				return err
 			}
 		}
@@ -202,19 +202,24 @@ func (r *Reconciler) hold(ctx context.Context, claim *v1alpha1.NVMeDeviceClaim) 
 // describe brings the state of every device up to date.
 func (r *Reconciler) describe(ctx context.Context, s *scene) error {
 	for _, device := range s.devices {
-		if err := r.assign(ctx, device, device.Status.ClaimRef); err != nil {
+		if err := r.assign(ctx, s.claims, device, device.Status.ClaimRef); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// assign sets or clears the owner of a device, and the state that follows.
-func (r *Reconciler) assign(ctx context.Context, device *v1alpha1.NVMeDevice, owner *v1alpha1.ObjectReference) error {
+// assign sets or clears the owner of a device, and the state and overcommit ratio that follow.
+func (r *Reconciler) assign(ctx context.Context, claims []*v1alpha1.NVMeDeviceClaim, device *v1alpha1.NVMeDevice, owner *v1alpha1.ObjectReference) error {
 	base := device.DeepCopy()
-	device.Status.ClaimRef = owner
+	device.Status.ClaimRef, device.Status.OvercommitRatio = owner, 0
 	device.Status.State = stateOf(device)
-	if base.Status.State == device.Status.State && sameOwner(base.Status.ClaimRef, owner) {
+	for _, claim := range claims {
+		if owns(claim, device) {
+			device.Status.OvercommitRatio = claim.Spec.OvercommitRatio
+		}
+	}
+	if base.Status.State == device.Status.State && base.Status.OvercommitRatio == device.Status.OvercommitRatio && sameOwner(base.Status.ClaimRef, owner) {
 		return nil
 	}
 	if err := r.patchStatus(ctx, device, base); err != nil {

@@ -80,7 +80,7 @@ func (r *Reconciler) free(ctx context.Context, device *v1alpha1.NVMeDevice) (boo
 	if device.Status.Occupied() {
 		return false, nil
 	}
-	return true, r.assign(ctx, device, nil)
+	return true, r.assign(ctx, nil, device, nil)
 }
 
 // remaining says which partitions a deleted claim waits for.

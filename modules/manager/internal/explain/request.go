@@ -125,6 +125,9 @@ func judgeClaimless(s *Snapshot) Finding {
 		owner = Owner{Component: Agent, Node: p.GetTargetNode()}
 	}
 	object := NameOf(p)
+	if v1alpha1.OnlySnapshotsRemain(p) {
+		return Finding{State: Unused, Reason: v1alpha1.ReasonSnapshotsRemain, Message: "the volume was deleted; its object stays until its snapshots are deleted"}
+	}
 	if v1alpha1.Deleting(p) {
 		if f := s.agentDead(); f != nil {
 			return *f

@@ -1,6 +1,8 @@
 package kubectl
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/distort-io/distort/modules/manager/internal/overview"
@@ -73,7 +75,11 @@ func driveRow(name string, d overview.Drive) []cell {
 	if d.Path != "" {
 		name += " (" + d.Path + ")"
 	}
-	r := row(name, state(d.State, d.Cordoned), d.Claim, strings.TrimSuffix(d.Backend, "none"), d.Space)
+	backend := cmp.Or(string(d.VolumeManager), strings.TrimSuffix(d.Backend, "none"))
+	if d.ThinPool != nil {
+		backend += fmt.Sprintf(" (%d%% used)", d.ThinPool.DataPercent)
+	}
+	r := row(name, state(d.State, d.Cordoned), d.Claim, backend, d.Space)
 	if d.Claim == "" {
 		return r[:5]
 	}

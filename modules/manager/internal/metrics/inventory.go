@@ -37,7 +37,7 @@ func Inventory(cache client.Reader) { inventory.cache.Store(&cache) }
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed} {
+	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy} {
 		to <- desc
 	}
 }
@@ -72,6 +72,7 @@ func collect(ctx context.Context, cache client.Reader, gauge func(*prometheus.De
 			return err
 		}
 	}
+	collectThinPools(devices.Items, gauge)
 	for i := range nodes.Items {
 		ready := 0.0
 		if meta.IsStatusConditionTrue(nodes.Items[i].Status.Conditions, v1alpha1.ConditionReady) {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -67,6 +68,10 @@ type Drive struct {
 	Cordoned bool     `json:"cordoned,omitempty"`
 	Volumes  []Volume `json:"volumes,omitempty"`
 	Space
+	// VolumeManager is absent without LVM. The total of a thin pool is what it may promise.
+	VolumeManager   v1alpha1.VolumeManager  `json:"volumeManager,omitempty"`
+	OvercommitRatio float64                 `json:"overcommitRatio,omitempty"`
+	ThinPool        *v1alpha1.ThinPoolUsage `json:"thinPool,omitempty"`
 }
 
 // Pool is a ZFS pool of a node.
@@ -195,6 +200,10 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 	if ref := device.Status.ClaimRef; ref != nil {
 		d.Claim = ref.Namespace + "/" + ref.Name
 		d.Free = max(d.Total-d.Reserved, 0)
+		if g := device.Status.VolumeGroup; g != nil {
+			d.VolumeManager, d.ThinPool, d.OvercommitRatio = g.VolumeManager, g.ThinPool, device.Status.OvercommitRatio
+			d.Total, d.Free = eligibility.Capacity(device, g.VolumeManager), ptr.Deref(device.Status.FreeCapacity, 0)
+		}
 		if largest := device.Status.LargestFreeExtent; largest > 0 || device.Status.PartitionLimit != nil {
 			d.Largest = &largest
 		}

@@ -60,7 +60,8 @@ func difference(before, after *Node) Change {
 		known[before.Drives[i].Device] = &before.Drives[i]
 	}
 	nodeChanged := before.Refusal != after.Refusal || before.Domain != after.Domain ||
-		!slices.Equal(before.Transports, after.Transports) || !slices.Equal(before.Backends, after.Backends) || before.Name != after.Name
+		!slices.Equal(before.Transports, after.Transports) || !slices.Equal(before.Backends, after.Backends) ||
+		!slices.Equal(before.VolumeManagers, after.VolumeManagers) || before.Name != after.Name
 	for i := range after.Drives {
 		drive := &after.Drives[i]
 		change.merge(driveDifference(after, nodeChanged, known[drive.Device], drive))
@@ -82,7 +83,8 @@ func driveDifference(node *Node, nodeChanged bool, old, drive *Drive) Change {
 	if old == nil || old.Free != drive.Free || old.Claim != drive.Claim {
 		change.Devices, change.Nodes = []string{drive.Device}, []string{node.Name}
 	}
-	change.Reasons = old == nil || old.Refusal != drive.Refusal || old.Free != drive.Free || old.Contiguous != drive.Contiguous || !slices.Equal(old.Holders, drive.Holders)
+	change.Reasons = old == nil || old.Refusal != drive.Refusal || old.Free != drive.Free || old.Contiguous != drive.Contiguous ||
+		!slices.Equal(old.Holders, drive.Holders) || !slices.Equal(old.VolumeManagers, drive.VolumeManagers) || old.ThinPoolFull != drive.ThinPoolFull
 	change.Room = node.Refusal == "" && drive.Refusal == "" && (nodeChanged || old == nil || drive.hasMoreSpaceThan(old))
 	return change
 }
@@ -106,7 +108,9 @@ func poolDifference(before, after *Node, nodeChanged bool) Change {
 // hasMoreSpaceThan reports whether the drive may hold something that it refused before.
 func (d *Drive) hasMoreSpaceThan(old *Drive) bool {
 	left := func(b v1alpha1.TargetBackend) bool { return !slices.Contains(d.Holders, b) }
-	return old.Refusal != "" || d.Free > old.Free || d.Contiguous > old.Contiguous || old.Full && !d.Full || old.TableFull && !d.TableFull || slices.ContainsFunc(old.Holders, left)
+	gone := func(m v1alpha1.VolumeManager) bool { return !slices.Contains(d.VolumeManagers, m) }
+	return old.Refusal != "" || d.Free > old.Free || d.ThinFree > old.ThinFree || d.Contiguous > old.Contiguous || old.Full && !d.Full || old.TableFull && !d.TableFull ||
+		slices.ContainsFunc(old.Holders, left) || slices.ContainsFunc(old.VolumeManagers, gone)
 }
 
 // Subscribe calls f, which must not block, after each change until the returned

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -51,6 +52,8 @@ type Node struct {
 	Transports []v1alpha1.Transport
 	// Backends that serve volumes on the drives.
 	Backends []v1alpha1.TargetBackend
+	// VolumeManagers that it has beside partition.
+	VolumeManagers []v1alpha1.VolumeManager
 	// Drives in order of their names.
 	Drives []Drive
 	// Ceiling is ceilingOf(Drives); whoever changes those updates it.
@@ -72,15 +75,22 @@ type Request struct {
 	PoolName string
 	// Size in bytes that is taken: of a drive a multiple of capacity.Unit, of a pool
 	// capacity.Zvol.
-	Size      int64
-	Backend   v1alpha1.TargetBackend
-	Transport v1alpha1.Transport
-	Topology  v1alpha1.TopologyRequirement
+	Size    int64
+	Backend v1alpha1.TargetBackend
+	// VolumeManager is empty for partition.
+	VolumeManager v1alpha1.VolumeManager
+	Transport     v1alpha1.Transport
+	Topology      v1alpha1.TopologyRequirement
 	// Source, when set, is the drive that holds what the volume is a copy of; a
 	// copy stays there.
 	Source *DriveID
 	// SourcePool is the same for pools.
 	SourcePool *PoolID
+}
+
+// row is the backend of a volume on a drive.
+func (r Request) row() backend.Backend {
+	return backend.For(v1alpha1.KindNVMePartition, r.Backend, r.VolumeManager)
 }
 
 // DriveID names a drive: a serial number alone is not unique until proved so.
@@ -136,7 +146,7 @@ func (r rank) betterThan(other rank) bool {
 // why.
 func Decide(now time.Time, request Request, nodes []*Node) (chosen Placement, found bool) {
 	var best rank
-	first := mostFree(nodes)
+	first, row := mostFree(nodes), request.row()
 	for n := range nodes {
 		node := nodes[(first+n)%len(nodes)]
 		preference := slices.Index(request.Topology.Preferred, node.Domain)
@@ -165,7 +175,7 @@ func Decide(now time.Time, request Request, nodes []*Node) (chosen Placement, fo
 		}
 		for i := range node.Drives {
 			drive := &node.Drives[i]
-			if drive.refuses(node.Name, refused, request) != "" {
+			if drive.refuses(node.Name, refused, request, &row) != "" {
 				continue
 			}
 			near := slices.Contains(drive.Near, request.Transport)
@@ -185,7 +195,7 @@ func Explain(now time.Time, request Request, nodes []*Node) []Rejection {
 	for _, node := range nodes {
 		candidates += len(node.Drives) + len(node.Pools)
 	}
-	rejected := make([]Rejection, 0, candidates)
+	rejected, row := make([]Rejection, 0, candidates), request.row()
 	for _, node := range nodes {
 		refused := node.refuses(now, request)
 		if request.Pool {
@@ -197,7 +207,7 @@ func Explain(now time.Time, request Request, nodes []*Node) []Rejection {
 			continue
 		}
 		for i := range node.Drives {
-			if reason := node.Drives[i].refuses(node.Name, refused, request); reason != "" {
+			if reason := node.Drives[i].refuses(node.Name, refused, request, &row); reason != "" {
 				rejected = append(rejected, Rejection{node.Name, node.Drives[i].Device, reason})
 			}
 		}
@@ -223,6 +233,8 @@ func (n *Node) refuses(now time.Time, request Request) Reason {
 		return OutsideTopology
 	case !request.Pool && eligibility.Backend(n.Backends, request.Backend) != "":
 		return eligibility.NoBackend
+	case eligibility.VolumeManager(n.VolumeManagers, request.VolumeManager) != "":
+		return eligibility.NoVolumeManager
 	}
 	return eligibility.Transport(n.Transports, request.Transport)
 }
@@ -248,7 +260,7 @@ func (p *Pool) refuses(node string, nodeRefusal Reason, request Request) Reason 
 
 // refuses is why the drive cannot hold the volume. What is wrong with the drive
 // itself is said before what is wrong with its node.
-func (d *Drive) refuses(node string, nodeRefusal Reason, request Request) Reason {
+func (d *Drive) refuses(node string, nodeRefusal Reason, request Request, row *backend.Backend) Reason {
 	switch {
 	case d.Refusal != "":
 		return d.Refusal
@@ -257,5 +269,5 @@ func (d *Drive) refuses(node string, nodeRefusal Reason, request Request) Reason
 	case request.Source != nil && *request.Source != DriveID{node, d.Serial}:
 		return NotTheSource
 	}
-	return d.Refuses(request.Backend, request.Size)
+	return d.RefusesBackend(row, request.Size)
 }

@@ -149,7 +149,7 @@ func (l *Ledger) rebuild(name string) Change {
 		l.describePools(node, object, owner)
 	}
 	if object != nil {
-		node.Transports, node.Backends = eligibility.Transports(object, owner), eligibility.Backends(object)
+		node.Transports, node.Backends, node.VolumeManagers = eligibility.Transports(object, owner), eligibility.Backends(object), object.Spec.VolumeManagers
 	}
 	node.AliveUntil, _ = l.beats.Deadline(name)
 	for _, device := range l.byNode.names(name) {

@@ -389,6 +389,7 @@ func TestSnapshotsTakeSpaceOfTheirDrive(t *testing.T) {
 func TestWhatIsCachedOfAPartitionIsEnoughToAccountForIt(t *testing.T) {
 	p := aPartition("p", unit)
 	p = placed(p, mustPlace(t, newLedger(fixed, 9*unit), p), "2")
+	p.Spec.VolumeManager = v1alpha1.VolumeManagerLVMThin
 	p.Status = v1alpha1.NVMePartitionStatus{NQN: "nqn", AllocatedCapacity: 2 * unit, SnapshotCapacity: 4 * unit, Conditions: []metav1.Condition{
 		{Type: v1alpha1.ConditionProvisioned, Status: metav1.ConditionTrue}, {Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue},
 	}}

@@ -45,7 +45,7 @@ func (l *Ledger) Place(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot) A
 				delete(l.waiting, p.UID)
 				l.decide(&decision{device: placement.Device, assignment: assignment{
 					partition: v1alpha1.ObjectReference{Namespace: p.Namespace, Name: p.Name, UID: p.UID}, claim: placement.Claim.UID,
-					Share: eligibility.Share{Backend: request.Backend, Size: request.Size, Uncarved: request.Size},
+					Share: eligibility.Share{Backend: request.Backend, VolumeManager: request.VolumeManager, Size: request.Size, Uncarved: request.Size},
 				}})
 				change := l.rebuildDrive(l.devices[placement.Device])
 				change.Reserve = append(change.Reserve, placement.Device)
@@ -77,7 +77,7 @@ func (l *Ledger) reserved(p *v1alpha1.NVMePartition, device *v1alpha1.NVMeDevice
 
 // request is what a partition asks for, or why it cannot be had.
 func (l *Ledger) request(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot) (Request, string) {
-	request := Request{Size: eligibility.Rounded(p.Spec.Size), Backend: p.Spec.TargetBackend, Transport: p.Spec.Transport}
+	request := Request{Size: eligibility.Rounded(p.Spec.Size), Backend: p.Spec.TargetBackend, VolumeManager: eligibility.ShareOf(p).VolumeManager, Transport: p.Spec.Transport}
 	if p.Spec.Topology != nil {
 		request.Topology = *p.Spec.Topology
 	}

@@ -65,7 +65,7 @@ func (l *Ledger) Plan(device string) (Plan, bool) {
 			placed.add(uid)
 			return
 		}
-		plan.Reservations = append(plan.Reservations, v1alpha1.Reservation{ObjectReference: a.partition, Size: a.Size, TargetBackend: a.Backend})
+		plan.Reservations = append(plan.Reservations, v1alpha1.Reservation{ObjectReference: a.partition, Size: a.Size, TargetBackend: a.Backend, VolumeManager: a.VolumeManager})
 	})
 	slices.SortFunc(plan.Reservations, func(a, b v1alpha1.Reservation) int { return cmp.Compare(a.UID, b.UID) })
 	plan.Tally = placed.sum()

@@ -4,6 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -113,9 +114,7 @@ func (l *Ledger) recheck(device *v1alpha1.NVMeDevice) Change {
 	if len(decided) == 0 {
 		return Change{}
 	}
-	load, largest := l.load(device), device.Status.LargestFreeExtent
-	stands := load.Used <= device.Spec.TotalCapacity && load.Partitions <= v1alpha1.MaxReservations &&
-		len(load.Holders) == 1 && (largest == 0 || load.Uncarved <= largest)
+	stands := eligibility.Fits(device, l.load(device))
 	for _, d := range decided {
 		stands = stands && device.Status.ClaimRef != nil && device.Status.ClaimRef.UID == d.claim
 	}

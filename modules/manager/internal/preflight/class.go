@@ -24,6 +24,9 @@ func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
 		return
 	}
 	what := fmt.Sprintf("%s over %s", cmp.Or(backend.For(check.Kind, check.Backend, "").Class, string(check.Backend)), check.Transport)
+	if check.VolumeManager != "" {
+		what = fmt.Sprintf("%s with %s", what, check.VolumeManager)
+	}
 	s.pass("parameters", what)
 	if check.MountOptionError != "" {
 		s.add(Failed, "mount options", check.MountOptionError, "kubectl edit storageclass "+class.Name)
@@ -51,7 +54,7 @@ func (c *Cluster) serves(target *v1alpha1.RDMAStorageNode, check v1alpha1.ClassC
 	if check.Kind == v1alpha1.KindVolume {
 		return owner != nil && len(owner.Spec.AuthoritativePoolGUIDs) > 0
 	}
-	return slices.Contains(eligibility.Backends(target), check.Backend)
+	return slices.Contains(eligibility.Backends(target), check.Backend) && eligibility.VolumeManager(target.Spec.VolumeManagers, check.VolumeManager) == ""
 }
 
 // needs says what a storage node must have for the class.
@@ -62,6 +65,9 @@ func needs(check v1alpha1.ClassCheck) string {
 	}
 	if check.Backend == v1alpha1.BackendSPDK {
 		all = append(all, "set the chart's spdk.mode")
+	}
+	if check.VolumeManager != "" {
+		all = append(all, "install the kernel modules dm-mod and dm-thin-pool on a storage node")
 	}
 	switch check.Transport {
 	case v1alpha1.TransportNFS:

@@ -36,7 +36,7 @@ func Partition(o any) (any, error) {
 			Namespace: p.Namespace, Name: p.Name, UID: p.UID, ResourceVersion: p.ResourceVersion, CreationTimestamp: p.CreationTimestamp,
 		},
 		Spec: v1alpha1.NVMePartitionSpec{
-			Size: p.Spec.Size, TargetBackend: p.Spec.TargetBackend, AccessMode: p.Spec.AccessMode,
+			Size: p.Spec.Size, TargetBackend: p.Spec.TargetBackend, VolumeManager: p.Spec.VolumeManager, AccessMode: p.Spec.AccessMode,
 			NodeName: p.Spec.NodeName, ParentDeviceSerialNumber: p.Spec.ParentDeviceSerialNumber, ClaimRef: p.Spec.ClaimRef,
 		},
 		Status: v1alpha1.NVMePartitionStatus{
