@@ -17,8 +17,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-// DeleteVolume deletes the volume's object and waits until it, in this life, is
-// gone: that is distort-agent's word that capacity and export are.
+// DeleteVolume deletes the volume's object and waits until distort-agent has deleted export and
+// data: the object is gone then, or stays only for its snapshots.
 func (s *Server) DeleteVolume(ctx context.Context, r *csi.DeleteVolumeRequest) (*csi.DeleteVolumeResponse, error) {
 	h, err := request.ParseVolumeID(r.GetVolumeId(), s.namespace)
 	if errors.Is(err, request.ErrNoVolume) {
@@ -67,6 +67,9 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	_, err = sub.Until(ctx, func(o await.Observation[v1alpha1.Slice]) (bool, error) {
 		if o.Found {
 			latest = o.Object
+			if latest.GetUID() == p.GetUID() && v1alpha1.OnlySnapshotsRemain(latest) {
+				return true, nil
+			}
 			c := meta.FindStatusCondition(latest.GetConditions(), v1alpha1.ConditionExported)
 			if latest.GetUID() == p.GetUID() && c != nil && (c.Reason == v1alpha1.ReasonHostsConnected || c.Reason == v1alpha1.ReasonHasDependants) {
 				return false, refusef(errState, "%s", describe(c))

@@ -76,7 +76,7 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 	if err != nil {
 		return nil, err
 	}
-	if p == nil {
+	if p == nil || v1alpha1.OnlySnapshotsRemain(p) {
 		return nil, refusef(errNotFound, "volume %s does not exist", h)
 	}
 	return p, nil

@@ -50,9 +50,9 @@ func TestCopiesOfLogicalVolumesStayWithTheirBackend(t *testing.T) {
 		t.Errorf("sources: %+v", got)
 	}
 	for says, r := range map[string]*csi.CreateVolumeRequest{
-		`is of "spdk"`:   createRequest("pvc-1", pool, fromSnapshot(s.GetSnapshotId())),
-		`is of "zfs"`:    createRequest("pvc-1", onSPDK, fromVolume(h.created("zvol", pool))),
-		`is of "kernel"`: createRequest("pvc-1", onSPDK, fromVolume(h.created("partition"))),
+		`which has target-backend "spdk"`:   createRequest("pvc-1", pool, fromSnapshot(s.GetSnapshotId())),
+		`which has target-backend "zfs"`:    createRequest("pvc-1", onSPDK, fromVolume(h.created("zvol", pool))),
+		`which has target-backend "kernel"`: createRequest("pvc-1", onSPDK, fromVolume(h.created("partition"))),
 	} {
 		_, err := h.CreateVolume(h.within(enough), r)
 		wantError(t, err, codes.InvalidArgument, "target-backend", says)

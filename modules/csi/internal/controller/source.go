@@ -28,8 +28,7 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	switch wanted := backend.For(want.Kind, want.Backend, want.VolumeManager); {
 	case err != nil:
 	case c.backend != wanted:
-		err = refusef(request.ErrInvalid, "parameter %s %q: a copy stays with its source, which is of %q",
-			request.ParameterTargetBackend, wanted.Class, c.backend.Class)
+		err = refusef(request.ErrInvalid, "the class has %s: a copy stays with its source, which has %s", request.Selector(wanted), request.Selector(c.backend))
 	case want.Size < c.size:
 		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
 	case c.pooled != nil && unlike(c.pooled, *want) != nil:

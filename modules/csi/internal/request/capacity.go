@@ -14,6 +14,8 @@ type Capacity struct {
 	Kind      v1alpha1.VolumeKind
 	Backend   v1alpha1.TargetBackend
 	Transport v1alpha1.Transport
+	// VolumeManager is that of volumes on drives.
+	VolumeManager v1alpha1.VolumeManager
 	// BlockSize in bytes of the volumes of a pool; 0 means the default.
 	BlockSize int32
 	// Pool is the name of the pools that count; empty means any.
@@ -42,7 +44,7 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 			return Capacity{}, err
 		}
 	}
-	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name}
+	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name}
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
 		domains, err := parseDomains("accessible", []*csi.Topology{t}, d.TopologyKey)
 		if err != nil {

@@ -31,6 +31,9 @@ func CheckClass(all map[string]string, mountOptions []string, d Defaults) v1alph
 		return v1alpha1.ClassCheck{ParameterError: err.Error()}
 	}
 	check := v1alpha1.ClassCheck{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport}
+	if p.backend.VolumeGroup {
+		check.VolumeManager = p.backend.VolumeManager
+	}
 	if err := checkMountFlags(access.Filesystem, [][]string{mountOptions}); err != nil {
 		check.MountOptionError = err.Error()
 	}

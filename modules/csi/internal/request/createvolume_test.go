@@ -169,7 +169,7 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		}, []string{"spdk-core-mask", `"0x3"`, "one target for each node"}},
 		"an unknown transport":              {parameter("transport", "fc"), []string{"transport", `"fc"`, `want "rdma", "tcp" or "nfs"`}},
 		"nfs with another backend":          {both("transport", "nfs", "target-backend", "kernel"), []string{`"nfs"`, `needs target-backend "zfs"`}},
-		"an unknown volume manager":         {parameter("volume-manager", "lvm"), []string{"volume-manager", `"lvm"`, `want "partition"`}},
+		"an unknown volume manager":         {parameter("volume-manager", "btrfs"), []string{"volume-manager", `"btrfs"`, `want "partition"`}},
 		"a parameter of zfs":                {parameter("compression", "lz4"), []string{"compression", `target-backend "zfs"`}},
 		"a parameter of spdk":               {both("spdk-core-mask", "0x3", "target-backend", "kernel"), []string{"spdk-core-mask", `target-backend "spdk"`}},
 		"a connection out of range":         {parameter("queue-size", "8"), []string{"queue-size 8", "16 to 1024"}},

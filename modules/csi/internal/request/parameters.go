@@ -2,6 +2,7 @@ package request
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math/big"
 	"slices"
@@ -100,6 +101,8 @@ func impliedBackend(values map[string]string) string {
 		return backendZFS
 	case values[ParameterSPDKCoreMask] != "", values[ParameterVolumeManager] == managerLvol:
 		return backendSPDK
+	case backend.For(v1alpha1.KindNVMePartition, "", v1alpha1.VolumeManager(values[ParameterVolumeManager])).VolumeGroup:
+		return string(v1alpha1.BackendKernel)
 	}
 	return ""
 }
@@ -122,6 +125,25 @@ func (p *parameters) setBackend(values map[string]string, d Defaults) error {
 	}
 	needed := classesWhere(func(b backend.Backend) bool { return b.VolumeManager == manager || string(b.Name) == string(manager) })
 	return invalidf("parameter %s %q: needs %s %s, not %q", ParameterVolumeManager, manager, ParameterTargetBackend, needed, class)
+}
+
+// Selector spells the parameter by which a class selects the backend, for a message.
+func Selector(b backend.Backend) string {
+	if b.VolumeGroup {
+		return fmt.Sprintf("%s %q", ParameterVolumeManager, b.VolumeManager)
+	}
+	return fmt.Sprintf("%s %q", ParameterTargetBackend, b.Class)
+}
+
+// withSnapshots lists the selectors of the backends that have snapshots.
+func withSnapshots() string {
+	var selectors []string
+	for _, b := range backend.All() {
+		if b.Snapshots {
+			selectors = append(selectors, Selector(b))
+		}
+	}
+	return strings.Join(selectors, ", ")
 }
 
 // classesWhere lists the values of target-backend that have such a backend, for a message.

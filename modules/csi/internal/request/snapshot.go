@@ -47,7 +47,7 @@ func ParseCreateSnapshot(r *csi.CreateSnapshotRequest, namespace string) (Create
 // Suits reports why there can be no snapshot of a volume; the error is ErrInvalid.
 func (CreateSnapshot) Suits(volume v1alpha1.Slice) error {
 	if b := backend.Of(volume); !b.Snapshots {
-		return invalidf("source_volume_id: volumes of %s %q are %ss of a drive, which have no snapshots", ParameterTargetBackend, b.Class, b.Noun)
+		return invalidf("source_volume_id: volumes of %s are %ss of a drive, which have no snapshots; these have them: %s", Selector(b), b.Noun, withSnapshots())
 	}
 	return nil
 }
@@ -120,8 +120,7 @@ func parseSource(content *csi.VolumeContentSource, b backend.Backend, namespace 
 	case content == nil:
 		return nil, nil
 	case !b.Snapshots:
-		return nil, invalidf("volume_content_source: %ss of a drive can be neither restored nor cloned; volumes of %s %s can",
-			b.Noun, ParameterTargetBackend, classesWhere(func(b backend.Backend) bool { return b.Snapshots }))
+		return nil, invalidf("volume_content_source: %ss of a drive can be neither restored nor cloned; these can: %s", b.Noun, withSnapshots())
 	}
 	var h handle.Handle
 	var err error

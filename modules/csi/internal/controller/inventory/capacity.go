@@ -7,6 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -51,10 +53,11 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 			}
 			continue
 		}
-		if eligibility.Node(node, owner) != "" || eligibility.Backend(eligibility.Backends(node), want.Backend) != "" {
+		if eligibility.Node(node, owner) != "" || eligibility.Backend(eligibility.Backends(node), want.Backend) != "" ||
+			eligibility.VolumeManager(node.Spec.VolumeManagers, want.VolumeManager) != "" {
 			continue
 		}
-		if err := i.count(ctx, node.Name, want.Backend, &sum); err != nil {
+		if err := i.count(ctx, node.Name, backend.For(want.Kind, want.Backend, want.VolumeManager), &sum); err != nil {
 			return Capacity{}, err
 		}
 	}
@@ -78,7 +81,7 @@ func (i *Inventory) declared(ctx context.Context) (map[v1alpha1.PoolGUID]int, er
 }
 
 // count adds the drives of a node.
-func (i *Inventory) count(ctx context.Context, node string, backend v1alpha1.TargetBackend, sum *Capacity) error {
+func (i *Inventory) count(ctx context.Context, node string, b backend.Backend, sum *Capacity) error {
 	var drives v1alpha1.NVMeDeviceList
 	if err := i.cached.List(ctx, &drives, client.MatchingFields{indexNode: node}, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list NVMeDevices of node %s: %w", node, err)
@@ -100,9 +103,11 @@ func (i *Inventory) count(ctx context.Context, node string, backend v1alpha1.Tar
 			return err
 		}
 		left := eligibility.RoomOf(drive, load)
-		// distort-manager may know of more that is there.
-		left.Free = min(left.Free, *drive.Status.FreeCapacity)
-		total, largest := left.For(backend)
+		total, largest := left.ForBackend(&b)
+		if known := *drive.Status.FreeCapacity / capacity.Unit * capacity.Unit; *drive.Status.FreeCapacity < left.Free {
+			// distort-manager knows of more that is there.
+			total, largest = min(total, known), min(largest, known)
+		}
 		sum.Total += total
 		sum.Largest = max(sum.Largest, largest)
 	}

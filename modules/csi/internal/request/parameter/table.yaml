@@ -4,14 +4,17 @@
   type: enum
   values: [[kernel, nvmet], [spdk], [zfs]]
   text: >-
-    What the volume is: a partition, a logical volume of SPDK, or a zvol or dataset. Without it,
+    What the volume is: a partition or a logical volume of LVM, a logical volume of SPDK, or a zvol or dataset. Without it,
     `pool`, `type` and `transport: nfs` mean `zfs`; `spdk-core-mask` and `volume-manager: lvol` mean `spdk`;
-    the default is `kernel`.
+    `volume-manager: lvm` and `lvm-thin` mean `kernel`; the default is `kernel`.
 - name: volume-manager
   type: enum
-  values: [[partition], [lvol]]
+  values: [[partition], [lvm, lvm-linear], [lvm-thin, lvmthin, lvm_thin, thin-lvm], [lvol]]
   backends: [kernel, spdk]
-  text: How a drive is divided, which follows from the backend. `lvol` needs `spdk`, where both values mean logical volumes.
+  text: >-
+    How a drive is divided. With `kernel`: `partition`, the default; `lvm`, whose volumes can always expand; or
+    `lvm-thin`, which adds snapshots and clones. See [LVM](../operations/lvm.md). With `spdk`, `partition` and `lvol`
+    both mean its logical volumes.
 - name: transport
   type: enum
   values: [[rdma, nvme-rdma], [tcp, nvme-tcp], [nfs, nfs4]]
