@@ -19,7 +19,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvm/lvmtest"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs/zfstest"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest/spdkfake"
@@ -33,6 +35,9 @@ type Node struct {
 	Serial string
 	Kernel *nvmeoftest.Kernel
 	Drive  *gpttest.Drive
+	// LVM is that of the drive. VolumeManager is the one of the node's partitions.
+	LVM           *lvmtest.Host
+	VolumeManager v1alpha1.VolumeManager
 	// Pools are the node's ZFS, without any pool at first.
 	Pools *zfstest.Host
 	// NFS is its nfsd.
@@ -51,7 +56,7 @@ type Node struct {
 	address   string // of the drive's slot
 	// devices are the partitions that nvmet knows as devices, by path.
 	devices map[string]inventory.DevNum
-	// zvols are those that nvmet knows as devices: their GUIDs by path.
+	// zvols are the zvols and logical volumes that nvmet knows as devices: their IDs by path.
 	zvols map[string]string
 	uses  map[string]string
 	// standby are the geometries of the placeholders, by name.
@@ -73,6 +78,7 @@ func NewNode(name, serial string, size int64) *Node {
 			{Fabric: inventory.FabricTCP, Address: netip.MustParseAddr("10.0.0.1"), Interface: "eth0", NUMANode: -1},
 		},
 	}
+	n.LVM, n.VolumeManager = lvmtest.NewHost(n.Drive), v1alpha1.VolumeManagerPartition
 	n.Drive.Runner().Observe(func() { n.Sites.note() })
 	n.Pools.Runner().Observe(func() { n.Sites.note() })
 	n.NFS = nfstest.NewNode(n.Pools.SetMounted)
@@ -92,6 +98,7 @@ func (n *Node) Reboot() {
 		n.Drive.Unexport(p.Number)
 	}
 	n.Drive.Reread()
+	n.LVM.Reboot()
 	n.Pools.Reboot()
 	n.NFS.Reboot()
 	n.mu.Lock()
@@ -183,7 +190,7 @@ func (n *Node) Portals(context.Context) inventory.PortalScan {
 	return inventory.PortalScan{Complete: true, Portals: slices.Clone(n.portals)}
 }
 
-// VolumeIDs are the UUIDs of the volumes on the drive, sorted and in lower case.
+// VolumeIDs are the UUIDs of the volumes on the drive, sorted.
 func (n *Node) VolumeIDs() []string {
 	var out []string
 	if n.SPDK != nil {
@@ -195,6 +202,9 @@ func (n *Node) VolumeIDs() []string {
 	}
 	for _, e := range n.Drive.Entries() {
 		out = append(out, strings.ToLower(e.UUID))
+	}
+	for _, v := range n.LVM.Volumes() {
+		out = append(out, v.UUID)
 	}
 	slices.Sort(out)
 	return out
@@ -252,14 +262,23 @@ func (n *Node) couple() {
 			n.Drive.Unexport(p.Number)
 		}
 	}
-	for _, z := range n.Pools.Zvols() {
-		if n.zvols[z.Path] != z.GUID {
-			n.zvols[z.Path] = z.GUID
-			n.Kernel.AddDevice(z.Path)
+	offer := func(path, id string, size int64) {
+		if n.zvols[path] != id {
+			n.zvols[path] = id
+			n.Kernel.AddDevice(path)
 		}
-		n.Kernel.Resize(z.Path, z.SizeBytes)
+		n.Kernel.Resize(path, size)
+	}
+	for _, z := range n.Pools.Zvols() {
+		offer(z.Path, z.GUID, z.SizeBytes)
+	}
+	for _, v := range n.LVM.Volumes() {
+		if v.Path != "" {
+			offer(v.Path, v.UUID, v.SizeBytes)
+		}
 	}
 	n.Pools.SetOpen(exported)
+	n.LVM.SetOpen(exported)
 }
 
 // manager is the drive's VolumeManager for one process.
@@ -322,6 +341,9 @@ func (n *Node) Dump() []string {
 		if n.SPDK.Stored(n.address) {
 			out = append(out, "store")
 		}
+	}
+	if n.LVM.Labelled() {
+		out = append(out, "physical volume")
 	}
 	entries := n.Drive.Entries()
 	for _, number := range slices.Sorted(maps.Keys(entries)) {

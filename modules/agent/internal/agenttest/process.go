@@ -15,10 +15,13 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/command/commandtest"
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest"
@@ -55,9 +58,10 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	t.Helper()
 	p := &Process{writes: map[string]int{}, node: n, sites: n.Sites}
 	p.Target = kernel.New(&configfs{FS: n.Kernel, process: p}, kernel.WithDebugFS(n.Kernel.Debug()))
-	p.Manager = &manager{Partitioner: n.Drive.Manager(t), node: n, process: p}
+	tables := n.Drive.Manager(t)
+	p.Manager = &manager{Partitioner: tables, node: n, process: p}
 	pools, err := zfs.New(zfs.Config{
-		Runner: &programs{node: n, process: p}, Devices: n.Pools, Blocks: n.Pools,
+		Runner: &programs{node: n, process: p, runner: n.Pools.Runner()}, Devices: n.Pools, Blocks: n.Pools,
 		Wait: func(ctx context.Context, _ time.Duration) error { return ctx.Err() },
 	})
 	if err != nil {
@@ -65,6 +69,13 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	}
 	p.ZFS = pools
 	host := app.Host{Hardware: n, Media: prober{p}, Manager: p.Manager, ZFS: pools, Target: p.Target, NFS: nfs.New(n.NFS)}
+	host.LVM, err = lvm.New(lvm.Config{
+		Runner: &programs{node: n, process: p, runner: n.Drive.Runner()}, Mapper: n.LVM, Prober: prober{p}, Tables: tables, Blocks: n.Drive,
+		LockDir: "/tmp", Step: gpttest.Step,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	if n.SPDK != nil {
 		host.SPDK = &app.SPDK{Client: n.dial(), Bus: pci.New(n.Sysfs), Kernel: n}
 	}
@@ -108,10 +119,11 @@ func (n *Node) Revive() {
 	}
 }
 
-// programs runs the programs of the node's ZFS for one process.
+// programs runs the programs of the node's ZFS or LVM for one process.
 type programs struct {
 	node    *Node
 	process *Process
+	runner  *commandtest.Runner
 }
 
 func (r *programs) Run(ctx context.Context, c command.Cmd) (command.Result, error) {
@@ -119,8 +131,8 @@ func (r *programs) Run(ctx context.Context, c command.Cmd) (command.Result, erro
 		return command.Result{}, ErrDead
 	}
 	r.node.couple()
-	result, err := r.node.Pools.Runner().Run(ctx, c)
-	if r.node.Pools.Runner().Killed() {
+	result, err := r.runner.Run(ctx, c)
+	if r.runner.Killed() {
 		r.process.Kill()
 	}
 	r.node.couple()
@@ -138,7 +150,7 @@ func (p *Process) Kill() {
 func (p *Process) Dead() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if n := p.node; n.NFS.Killed() || n.SPDK != nil && (n.SPDK.Killed() || n.Sysfs.Killed()) {
+	if n := p.node; n.NFS.Killed() || n.Drive.Runner().Killed() || n.SPDK != nil && (n.SPDK.Killed() || n.Sysfs.Killed()) {
 		p.dead = true
 	}
 	return p.dead

@@ -102,6 +102,9 @@ func (n *Node) VolumeSizes() map[string]int64 {
 	for _, p := range n.Drive.Entries() {
 		out[strings.ToLower(p.UUID)] = p.Size * n.Drive.Inventory().BlockBytes
 	}
+	for _, v := range n.LVM.Volumes() {
+		out[v.UUID] = v.SizeBytes
+	}
 	return out
 }
 

@@ -221,7 +221,12 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 	if host.SPDK != nil {
 		spdk = host.SPDK.condition
 	}
+	var managers func() []v1alpha1.VolumeManager
+	if host.LVM != nil {
+		managers = host.LVM.Managers
+	}
 	reporter, err := report.New(report.Config{
+		VolumeManagers: managers, Recorder: mgr.GetEventRecorder(component),
 		SPDK: spdk, Client: mgr.GetClient(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
 		Tables: drive.DriversIn(node.Drivers), Orphans: check.Orphans, Unseen: check.Unseen, Ready: gate.IsOpen,
 		TCPPort: o.TCPPort, RDMAPort: o.RDMAPort, Delay: reconcileutil.Jittered(o.ScanInterval),

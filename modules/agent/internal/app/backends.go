@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvol"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
@@ -40,6 +41,9 @@ func NewBackends(host Host, o Options, cache, secrets client.Reader) (Backends, 
 		b.Drivers[backend.Lvol] = lvol.NewDriver(cache, drives)
 	}
 	b.Drivers[backend.GPT] = gpt.NewDriver(cache, b.Hardware, host.Manager)
+	if host.LVM != nil {
+		b.Drivers[backend.LVM], b.Drivers[backend.LVMThin] = lvm.NewDriver(cache, b.Hardware, host.LVM), lvm.NewThin(cache, b.Hardware, host.LVM)
+	}
 	b.Drivers[backend.ZFS] = &zfs.Driver{Owner: zfs.Owner{Client: cache, NodeName: o.NodeName, ZFS: host.ZFS}, Secrets: secrets, Namespace: o.Namespace}
 
 	b.Portals = export.NewHostPortals(b.Hardware, o.TCPPort, o.RDMAPort)

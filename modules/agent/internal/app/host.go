@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 
 	"github.com/go-logr/logr"
@@ -16,10 +17,12 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
 	"github.com/distort-io/distort/modules/agent/internal/host/udev"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
@@ -40,7 +43,8 @@ type Host struct {
 	Target   export.KernelTarget
 	// Placeholders stand in for missing devices.
 	Placeholders export.Placeholders
-	// SPDK and NFS are nil on a node without them.
+	// LVM, SPDK and NFS are nil on a node without them.
+	LVM  *lvm.Host
 	SPDK *SPDK
 	NFS  *nfs.Server
 }
@@ -80,6 +84,14 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	}
 	host := Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
 	host.Placeholders = placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
+	if _, err := exec.LookPath("lvm"); err != nil {
+		logger.Info("volume managers lvm and lvm-thin are not available", "reason", err.Error())
+	} else if host.LVM, err = lvm.New(lvm.Config{
+		Runner: run, Mapper: &devmapper.Host{Sys: o.SysfsRoot, Dev: o.DevRoot}, Prober: prober, Tables: manager, Blocks: blockdev.Host{},
+		LockDir: filepath.Join(os.TempDir(), "distort-lvm"),
+	}); err != nil {
+		return Host{}, err
+	}
 	if err := checkKernel(ctx, o, target); err != nil && (o.NFS || withSPDK != nil) {
 		logger.Error(err, "volumes of the kernel target cannot be exported")
 	} else if err != nil {

@@ -85,7 +85,7 @@ type SPDKOptions struct {
 
 // modules are the kernel modules of the targets.
 func (o Options) modules() []string {
-	all := []string{"nvmet", "nvmet-tcp", "nvmet-rdma", "loop"}
+	all := []string{"nvmet", "nvmet-tcp", "nvmet-rdma", "loop", "dm-mod", "dm-thin-pool"}
 	if o.SPDK.Socket != "" {
 		all = append(all, pci.VFIO, pci.UIO)
 	}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/api/identity"
 )
 
 // UseKind is a way in which the host itself uses a block device.
@@ -38,7 +40,7 @@ func (u Use) String() string {
 
 // Uses says what the host does with the block device of this kernel name and
 // with its partitions, by mounts, swap areas and holders. An export through
-// nvmet is not a use in this sense; nothing in the kernel tells of it.
+// nvmet is not a use in this sense, and neither are DISTORT's logical volumes on a drive.
 func (r *Reader) Uses(device string) ([]Use, error) {
 	names, err := r.family(device)
 	if err != nil {
@@ -182,8 +184,20 @@ func (r *Reader) holders(of []member) ([]Use, error) {
 			return nil, fmt.Errorf("read holders of %s: %w", d.name, err)
 		}
 		for _, e := range entries {
-			out = append(out, Use{d.name, UsedByHolder, "by " + e.Name()})
+			if !r.ownLogicalVolume(d.name, e.Name()) {
+				out = append(out, Use{d.name, UsedByHolder, "by " + e.Name()})
+			}
 		}
 	}
 	return out, nil
+}
+
+// ownLogicalVolume reports whether the holder of a drive is a logical volume of DISTORT's. Inside
+// a volume, a tenant can make one with such a name.
+func (r *Reader) ownLogicalVolume(device, holder string) bool {
+	if _, err := os.Stat(r.sys("block", device)); err != nil || strings.HasPrefix(device, "dm-") || strings.HasPrefix(device, "zd") {
+		return false
+	}
+	name, err := os.ReadFile(r.sys("block", holder, "dm", "name"))
+	return err == nil && strings.HasPrefix(string(name), identity.VolumeGroupPrefix)
 }

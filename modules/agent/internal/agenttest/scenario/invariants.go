@@ -62,8 +62,8 @@ func (w *World) Leaks() []string {
 	}
 	parts, err := w.Node.Partitions(w.Node.Drive.Inventory().Name)
 	w.Must(err)
-	if w.Node.SPDK == nil && len(parts) != len(w.Node.VolumeIDs()) {
-		out = append(out, fmt.Sprintf("the kernel knows %d partitions of %d", len(parts), len(w.Node.VolumeIDs())))
+	if w.Node.SPDK == nil && len(parts) != len(w.Node.Drive.Entries()) {
+		out = append(out, fmt.Sprintf("the kernel knows %d partitions of %d", len(parts), len(w.Node.Drive.Entries())))
 	}
 	for _, s := range w.States() {
 		if !exports[s.NQN] {
@@ -106,6 +106,7 @@ func (w *World) Unfinished() []string {
 		p := &partitions[i]
 		s, _ := w.State(p)
 		switch size := sizes[drive.ID(p)]; {
+		case v1alpha1.OnlySnapshotsRemain(p) && size == 0 && p.Status.SnapshotCapacity > 0:
 		case !p.DeletionTimestamp.IsZero():
 			say("%s is still being deleted: %s", p.Name, Message(p.Status.Conditions, v1alpha1.ConditionExported))
 		case p.Status.State != v1alpha1.PartitionExported || Condition(p.Status.Conditions, v1alpha1.ConditionExported) != "True/Exported":

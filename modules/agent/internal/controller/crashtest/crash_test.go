@@ -10,6 +10,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest/spdkfake"
 )
 
@@ -54,6 +55,8 @@ func nodeKinds() []nodeKind {
 	return []nodeKind{
 		{"kernel", func(t *testing.T) *scenario.World { return scenario.NewWorld(t) }, killers,
 			slices.Concat(driveFlows(), poolFlows(), datasetFlows(), keyFlows(), importFlows(), []flow{inventoryFlow()})},
+		{"lvm", func(t *testing.T) *scenario.World { return scenario.NewLVMWorld(t, v1alpha1.VolumeManagerLVM) }, lvmKillers, lvmFlows()},
+		{"lvm-thin", func(t *testing.T) *scenario.World { return scenario.NewLVMWorld(t, v1alpha1.VolumeManagerLVMThin) }, lvmKillers, append(lvmFlows(), thinFlows()...)},
 		{"spdk", func(t *testing.T) *scenario.World {
 			return scenario.NewWorldOn(t, agenttest.NewSPDKNode(t, scenario.NodeName, scenario.Serial, scenario.DriveSize))
 		}, spdkKillers, append(driveFlows(), lvolFlows()...)},

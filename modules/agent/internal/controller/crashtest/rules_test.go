@@ -113,7 +113,8 @@ func effectSites(t *testing.T) []string {
 		"agent/internal/controller/volume": api, "agent/internal/controller/attachment": api, "agent/internal/controller/report": api,
 		"agent/internal/controller/pool": api, "agent/internal/controller/snapshot": api, "agent/internal/storage/zfs": pools,
 		"agent/internal/storage/gpt": drive, "agent/internal/storage/drive/media": drive, "agent/internal/host/pci": {{On: "b", Method: "write"}},
-		"nvmeof/kernel": configfs, "agent/internal/export/nfs": nfsd,
+		"agent/internal/storage/lvm": {{On: "s", Method: "change"}, {On: "open", Method: "Zero"}},
+		"nvmeof/kernel":              configfs, "agent/internal/export/nfs": nfsd,
 	} {
 		dir, err := exec.Command("go", "list", "-f", "{{.Dir}}", modules+pkg).Output()
 		if err != nil {

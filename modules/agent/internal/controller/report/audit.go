@@ -2,6 +2,7 @@ package report
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -30,12 +31,14 @@ type driveAudit struct {
 	largestFree int64
 	// partitionLimit is nil for a drive without a partition table.
 	partitionLimit *int32
+	// group is nil for a drive without a volume group.
+	group *groupAudit
 }
 
 // auditDrive adds what the table of a usable drive holds. When it cannot be read now,
 // what was seen last stays.
-func (r *Reporter) auditDrive(ctx context.Context, s *observation) {
-	usable := s.found.Verdict == media.Blank || s.found.Verdict == media.Distort
+func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha1.NVMeDevice) {
+	usable := s.found.Verdict == media.Blank || s.found.Verdict.Ours()
 	if !s.single() || !usable {
 		return
 	}
@@ -45,10 +48,20 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation) {
 	if ok {
 		s.audit = &last
 	}
-	if ok && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
+	// A thin pool fills without a change by this agent.
+	thin := last.group != nil && last.group.Manager == v1alpha1.VolumeManagerLVMThin
+	if ok && !thin && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
 		return
 	}
 	found, err := r.compareDrive(ctx, s)
+	if err != nil && p.changes != changes && !errors.Is(err, context.DeadlineExceeded) {
+		// This agent may have given the drive another layout since the probe.
+		delete(r.probes, d.Serial)
+		if r.inspect(ctx, s, have); r.probes[d.Serial].changes != p.changes {
+			r.auditDrive(ctx, s, have)
+		}
+		return
+	}
 	if err != nil {
 		log.FromContext(ctx).Info("table of the drive could not be compared with the partitions", "serial", d.Serial, "reason", err.Error())
 		return
@@ -65,7 +78,9 @@ func (r *Reporter) compareDrive(ctx context.Context, s *observation) (driveAudit
 	if err != nil {
 		return driveAudit{}, err
 	}
-	table, err := r.Tables.List(ctx, s.drives[0], s.found.Verdict == media.Blank)
+	bounded, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	table, err := r.Tables.List(bounded, s.drives[0], s.found.Verdict)
 	if err != nil {
 		return driveAudit{}, err
 	}
@@ -73,8 +88,11 @@ func (r *Reporter) compareDrive(ctx context.Context, s *observation) (driveAudit
 	if err != nil {
 		return driveAudit{}, err
 	}
-	orphans, missing := compare(table, before, after)
+	orphans, missing, orphaned := compare(table, before, after)
 	found := driveAudit{condition: reconcileutil.AuditCondition(v1alpha1.ConditionAudited, orphans, missing), largestFree: table.LargestFree}
+	if table.Group != nil {
+		found.group = auditGroup(table, orphaned)
+	}
 	if table.Entries > 0 {
 		found.partitionLimit = new(int32(table.Entries - len(orphans)))
 	}
@@ -83,7 +101,7 @@ func (r *Reporter) compareDrive(ctx context.Context, s *observation) (driveAudit
 
 // part is something that an object asks for on a drive.
 type part struct {
-	// uuid is its identity on the drive; until SPDK's is recorded it goes by one of names.
+	// uuid is its identity on the drive; until that of SPDK or LVM is recorded it goes by one of names.
 	uuid  string
 	names []string
 	// due is how it is called when it has to be there; empty while it is made or deleted.
@@ -138,7 +156,7 @@ func partOfSnapshot(s *v1alpha1.Snapshot) part {
 }
 
 // compare is the audit of one table. It is pure.
-func compare(table drive.Contents, before, after map[types.UID]part) (orphans, missing []string) {
+func compare(table drive.Contents, before, after map[types.UID]part) (orphans, missing []string, orphanedBytes int64) {
 	known := map[string]bool{}
 	for _, objects := range []map[types.UID]part{before, after} {
 		for _, p := range objects {
@@ -153,6 +171,7 @@ func compare(table drive.Contents, before, after map[types.UID]part) (orphans, m
 		there[v.UUID] = true
 		if !known[v.UUID] && (v.StoreUUID == "" || !known[v.Name]) {
 			orphans = append(orphans, fmt.Sprintf("%s %s (%s)", kindOf(v), v.UUID, v.Name))
+			orphanedBytes += v.SizeBytes
 		}
 	}
 	for _, o := range table.Others {
@@ -165,7 +184,7 @@ func compare(table drive.Contents, before, after map[types.UID]part) (orphans, m
 	}
 	slices.Sort(orphans)
 	slices.Sort(missing)
-	return orphans, missing
+	return orphans, missing, orphanedBytes
 }
 
 func kindOf(v drive.Volume) string {

@@ -41,7 +41,7 @@ func (r *Reporter) reportDrives(ctx, scanCtx context.Context, scan inventory.Sca
 	for _, serial := range slices.Sorted(maps.Keys(seen)) {
 		s := seen[serial]
 		r.inspect(scanCtx, s, objects[serial])
-		r.auditDrive(scanCtx, s)
+		r.auditDrive(scanCtx, s, objects[serial])
 		if err := r.reportDrive(ctx, s, objects[serial]); err != nil {
 			errs = append(errs, err)
 		}
@@ -116,6 +116,7 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, v.condition) || changed ||
 			want.Status.LargestFreeExtent != v.largestFree || !ptr.Equal(want.Status.PartitionLimit, v.partitionLimit)
 		want.Status.LargestFreeExtent, want.Status.PartitionLimit = v.largestFree, v.partitionLimit
+		changed = r.setVolumeGroup(want, v.group) || changed
 	}
 	if !changed {
 		return nil
@@ -123,6 +124,7 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 	if err := r.Client.Status().Patch(ctx, want, client.MergeFrom(have)); err != nil {
 		return fmt.Errorf("update status of NVMeDevice %s of drive %q: %w", have.Name, s.serial, err)
 	}
+	r.recordThinPool(have, want)
 	if line := describe(want.Status.Conditions); line != describe(have.Status.Conditions) {
 		log.FromContext(ctx).Info("drive changed", "device", want.Name, "serial", s.serial, "conditions", line)
 	}

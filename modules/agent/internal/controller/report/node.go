@@ -31,7 +31,7 @@ func (r *Reporter) reportNode(ctx, scanCtx context.Context, scan inventory.Scan,
 		have = &v1alpha1.RDMAStorageNode{
 			ObjectMeta: metav1.ObjectMeta{Name: r.NodeName},
 			Spec: v1alpha1.RDMAStorageNodeSpec{
-				NodeName: r.NodeName, Portals: r.portals(portals, nil), TargetBackends: served(spdk),
+				NodeName: r.NodeName, Portals: r.portals(portals, nil), TargetBackends: served(spdk), VolumeManagers: r.VolumeManagers(),
 			},
 		}
 		if err := r.Client.Create(ctx, have); err != nil {
@@ -41,7 +41,7 @@ func (r *Reporter) reportNode(ctx, scanCtx context.Context, scan inventory.Scan,
 		return fmt.Errorf("read RDMAStorageNode %s: %w", r.NodeName, err)
 	default:
 		want := have.DeepCopy()
-		want.Spec.Portals, want.Spec.TargetBackends = r.portals(portals, have.Spec.Portals), served(spdk)
+		want.Spec.Portals, want.Spec.TargetBackends, want.Spec.VolumeManagers = r.portals(portals, have.Spec.Portals), served(spdk), r.VolumeManagers()
 		if !equality.Semantic.DeepEqual(have.Spec, want.Spec) {
 			if err := r.Client.Patch(ctx, want, client.MergeFrom(have)); err != nil {
 				return fmt.Errorf("update portals of RDMAStorageNode %s: %w", r.NodeName, err)

@@ -116,7 +116,7 @@ func (s *observation) media() (metav1.Condition, bool) {
 		c.Reason, c.Message = v1alpha1.ReasonInUse, s.uses[0].String()
 	case s.found.Verdict == media.Blank:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonBlank, s.found.Message+slowness(s.timeouts)
-	case s.found.Verdict == media.Distort:
+	case s.found.Verdict.Ours():
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonOwnLabel, s.found.Message+slowness(s.timeouts)
 	case s.found.Verdict == media.Blobstore && s.spdk:
 		c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonOwnLabel, s.found.Message+", and is SPDK's"

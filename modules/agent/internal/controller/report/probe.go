@@ -33,7 +33,7 @@ func (p probe) fresh(d inventory.Drive, now time.Time, changes uint64) bool {
 		return false
 	}
 	period := mediaPause
-	if p.found.Verdict == media.Distort && p.timeouts == 0 {
+	if p.found.Verdict.Ours() && p.timeouts == 0 {
 		period = mediaPeriod
 	}
 	return now.Sub(p.at) < period
@@ -48,7 +48,7 @@ func (p probe) next(d inventory.Drive, found media.Finding, have *v1alpha1.NVMeD
 		return fresh
 	}
 	switch {
-	case p.drive == d && (p.found.Verdict == media.Blank || p.found.Verdict == media.Distort):
+	case p.drive == d && (p.found.Verdict == media.Blank || p.found.Verdict.Ours()):
 		return probe{drive: d, found: p.found, at: now, timeouts: p.timeouts + 1}
 	case p.drive == inventory.Drive{}:
 		// The first probe of this process: its predecessor's verdict is in the object.
@@ -71,6 +71,9 @@ func recorded(d inventory.Drive, have *v1alpha1.NVMeDevice) (media.Finding, bool
 	message, _, _ := strings.Cut(c.Message, slow)
 	switch c.Reason {
 	case v1alpha1.ReasonOwnLabel:
+		if have.Status.VolumeGroup != nil {
+			return media.Finding{Verdict: media.VolumeGroup, Message: message}, true
+		}
 		return media.Finding{Verdict: media.Distort, Message: message}, true
 	case v1alpha1.ReasonBlank:
 		return media.Finding{Verdict: media.Blank, Message: message}, true

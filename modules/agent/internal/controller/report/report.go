@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -58,11 +59,11 @@ type Prober interface {
 
 // Lister lists what drives hold; drive.Drivers implements it.
 type Lister interface {
-	List(ctx context.Context, d inventory.Drive, blank bool) (drive.Contents, error)
+	List(ctx context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error)
 	Changes(serial string) uint64
 }
 
-// Config is what a Reporter needs. All fields but SPDK, Delay and Now are
+// Config is what a Reporter needs. All fields but SPDK, VolumeManagers, Recorder, Delay and Now are
 // required.
 type Config struct {
 	// Client reads from a cache that holds this node's objects and has
@@ -80,6 +81,10 @@ type Config struct {
 	Unseen func() string
 	// SPDK is condition SPDKReady; nil on a node without SPDK.
 	SPDK func(context.Context) metav1.Condition
+	// VolumeManagers are those that the node has beside partition; nil on a node without LVM.
+	VolumeManagers func() []v1alpha1.VolumeManager
+	// Recorder gets the events of thin pools.
+	Recorder events.EventRecorder
 	// Ready reports whether every volume of the node was reconciled since the agent
 	// started (volume.Gate).
 	Ready func() bool
@@ -111,6 +116,9 @@ func New(c Config) (*Reporter, error) {
 	}
 	if c.Delay == nil {
 		c.Delay = reconcileutil.Jittered(ScanPeriod)
+	}
+	if c.VolumeManagers == nil {
+		c.VolumeManagers = func() []v1alpha1.VolumeManager { return nil }
 	}
 	if c.Now == nil {
 		c.Now = time.Now

@@ -62,9 +62,9 @@ func (w *world) Probe(_ context.Context, d inventory.Drive) media.Finding {
 }
 
 func (w *world) Changes(string) uint64 { return w.changes }
-func (w *world) List(_ context.Context, d inventory.Drive, blank bool) (drive.Contents, error) {
+func (w *world) List(_ context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error) {
 	w.listed = append(w.listed, d.Serial)
-	if blank {
+	if found == media.Blank {
 		return drive.Contents{LargestFree: d.SizeBytes}, w.listErr
 	}
 	return w.tables[d.Serial], w.listErr

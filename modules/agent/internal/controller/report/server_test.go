@@ -62,7 +62,7 @@ func (h *host) Probe(context.Context, inventory.Drive) media.Finding {
 
 func (h *host) Changes(string) uint64 { return 0 }
 
-func (h *host) List(_ context.Context, d inventory.Drive, _ bool) (drive.Contents, error) {
+func (h *host) List(_ context.Context, d inventory.Drive, _ media.Verdict) (drive.Contents, error) {
 	return drive.Contents{LargestFree: d.SizeBytes}, nil
 }
 

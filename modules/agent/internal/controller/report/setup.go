@@ -48,14 +48,15 @@ func nodeChanged() predicate.Predicate {
 	}}
 }
 
-// deviceChanged lets through a claim that comes or goes, and what somebody else
-// did to the object.
+// deviceChanged lets through a claim that comes or goes, what somebody else did to the object,
+// and what a volume group's status depends on.
 func deviceChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false }, // ours
 		UpdateFunc: func(e event.UpdateEvent) bool {
 			a, b := e.ObjectOld.(*v1alpha1.NVMeDevice), e.ObjectNew.(*v1alpha1.NVMeDevice)
-			return !equality.Semantic.DeepEqual(a.Status.ClaimRef, b.Status.ClaimRef) || a.Generation != b.Generation
+			return !equality.Semantic.DeepEqual(a.Status.ClaimRef, b.Status.ClaimRef) || a.Generation != b.Generation ||
+				b.Status.VolumeGroup != nil && (a.Status.ActiveBackend != b.Status.ActiveBackend || a.Status.OvercommitRatio != b.Status.OvercommitRatio)
 		},
 	}
 }

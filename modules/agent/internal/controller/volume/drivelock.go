@@ -61,17 +61,24 @@ func (k *onDrive) unassignDrive(ctx context.Context, deleted v1alpha1.Slice) err
 	if err != nil || !assigned(d) {
 		return client.IgnoreNotFound(err)
 	}
-	driver, ok := k.Drivers[backend.For(v1alpha1.KindNVMePartition, v1alpha1.TargetBackend(d.Status.ActiveBackend), "").Name].(drive.Driver)
-	if !ok {
-		return nil // an agent that has the backend releases it
-	}
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
-	switch released, err := driver.Release(ctx, d.Spec.SerialNumber); {
-	case err != nil:
-		return fmt.Errorf("release drive %s: %w", d.Name, err)
-	case !released:
-		return nil
+	for _, b := range backend.All() {
+		if b.Kind != v1alpha1.KindNVMePartition || v1alpha1.ActiveBackend(b.Target) != d.Status.ActiveBackend {
+			continue
+		}
+		driver, ok := k.Drivers[b.Name].(drive.Driver)
+		if !ok && b.VolumeGroup {
+			continue
+		} else if !ok {
+			return nil // an agent that has the target releases it
+		}
+		switch released, err := driver.Release(ctx, d.Spec.SerialNumber); {
+		case err != nil:
+			return fmt.Errorf("release drive %s: %w", d.Name, err)
+		case !released:
+			return nil
+		}
 	}
 	return k.setActiveBackend(ctx, d, v1alpha1.ActiveBackendNone)
 }

@@ -18,7 +18,9 @@ func deviceChanged() predicate.Predicate {
 	viewOf := func(d *v1alpha1.NVMeDevice) view {
 		v := view{claim: d.Status.ClaimRef, backend: d.Status.ActiveBackend, conditions: map[string]string{}}
 		for _, c := range d.Status.Conditions {
-			v.conditions[c.Type] = string(c.Status) + "/" + c.Reason
+			if c.Type != v1alpha1.ConditionThinPoolHealthy {
+				v.conditions[c.Type] = string(c.Status) + "/" + c.Reason
+			}
 		}
 		return v
 	}

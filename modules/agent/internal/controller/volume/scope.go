@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
@@ -68,6 +69,13 @@ func (s *scope) firstFailure() *reconcileutil.Failure {
 		}
 	}
 	return first
+}
+
+func (s *scope) snapshotNames() (names []string) {
+	for i := range s.snapshots {
+		names = append(names, s.snapshots[i].Name)
+	}
+	return slices.Sorted(slices.Values(names))
 }
 
 // wasExported reports whether the status has ever recorded an export.

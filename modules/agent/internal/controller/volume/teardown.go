@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -22,6 +23,7 @@ import (
 
 var deleteRules = []reconcileutil.Rule{
 	{Is: storage.ErrZeroing, Retry: reconcileutil.Resume},
+	{Is: errSnapshotsRemain, Reason: v1alpha1.ReasonSnapshotsRemain, Retry: reconcileutil.OnEvent},
 	{Is: storage.ErrDependants, Reason: v1alpha1.ReasonHasDependants, Retry: reconcileutil.Poll},
 	{Is: storage.ErrBlocked, Retry: reconcileutil.Poll},
 	{Is: storage.ErrMissing, Retry: reconcileutil.Poll},
@@ -31,7 +33,10 @@ var deleteRules = []reconcileutil.Rule{
 	{Is: errAttached, Retry: reconcileutil.OnEvent},
 }
 
-var errAttached = errors.New("waits for attachments")
+var (
+	errAttached        = errors.New("waits for attachments")
+	errSnapshotsRemain = errors.New("the volume was deleted, and its object stays for its snapshots")
+)
 
 // teardown undoes the phases in reverse. Each step verifies that its part is gone before the next
 // one begins. Nil means that the finalizer may be removed.
@@ -40,11 +45,13 @@ func (r *Reconciler) teardown(ctx context.Context, s *scope) *reconcileutil.Fail
 	if err == nil && r.supported(ctx, s) != nil && !s.volume.IsCarved() {
 		return nil // it was refused before anything was touched
 	}
-	if err == nil {
-		err = r.traced(ctx, s, "unexport", r.unexport)
+	if err == nil && !v1alpha1.OnlySnapshotsRemain(s.volume) {
+		if err = r.traced(ctx, s, "unexport", r.unexport); err == nil {
+			err = r.traced(ctx, s, "uncarve", r.deleteDevice)
+		}
 	}
 	if err == nil {
-		err = r.traced(ctx, s, "uncarve", r.deleteDevice)
+		err = r.checkNoSnapshotRemains(ctx, s)
 	}
 	return reconcileutil.Classify(err, v1alpha1.ConditionExported, v1alpha1.ReasonDeleting, deleteRules...)
 }
@@ -120,8 +127,8 @@ func (r *Reconciler) checkNoDependants(ctx context.Context, s *scope, driver sto
 		return f.Err
 	}
 	names, err := objects.Awaiting(ctx, r.Client, s.volume.GetUID())
-	for i := range s.snapshots {
-		names = append(names, s.snapshots[i].Name)
+	if !backend.Of(s.volume).SnapshotsOutliveDevice {
+		names = append(names, s.snapshotNames()...)
 	}
 	if err != nil || len(names) == 0 {
 		return err
@@ -132,4 +139,18 @@ func (r *Reconciler) checkNoDependants(ctx context.Context, s *scope, driver sto
 		log.FromContext(ctx).Info("the volume is not available to its snapshots and copies", "reason", err.Error())
 	}
 	return storage.Mark(storage.ErrDependants, fmt.Errorf("waits for its snapshots, and for volumes that are copied from it: %s", strings.Join(names, ", ")))
+}
+
+// checkNoSnapshotRemains keeps the object of a deleted volume as long as it has snapshots.
+func (r *Reconciler) checkNoSnapshotRemains(ctx context.Context, s *scope) error {
+	if !backend.Of(s.volume).SnapshotsOutliveDevice {
+		return nil
+	}
+	if f := r.countSnapshots(ctx, s); f != nil {
+		return f.Err
+	}
+	if len(s.snapshots) > 0 {
+		return fmt.Errorf("%w: %s", errSnapshotsRemain, strings.Join(s.snapshotNames(), ", "))
+	}
+	return nil
 }

@@ -4,30 +4,40 @@ package udev
 
 import (
 	"bytes"
-	_ "embed"
+	"embed"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 )
 
-// FileName sorts after 60-persistent-storage.rules, which probes the content of devices, and
-// before the rules of md, btrfs, bcache and LVM, which act on it.
-const FileName = "61-distort.rules"
-
-//go:embed 61-distort.rules
-var rules []byte
+// Each file says why it sorts where it does.
+//
+//go:embed *.rules
+var rules embed.FS
 
 // Install writes the rules into a rules directory of the host, unless they are there. The
 // directory must survive a reboot, because udev sees the volumes before the agent starts.
 // udev notices the file by itself.
 func Install(dir string) error {
-	path := filepath.Join(dir, FileName)
-	if have, err := os.ReadFile(path); err == nil && bytes.Equal(have, rules) {
+	files, err := rules.ReadDir(".")
+	for _, file := range files {
+		err = errors.Join(err, install(dir, file.Name()))
+	}
+	return err
+}
+
+func install(dir, name string) error {
+	text, err := rules.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(dir, name)
+	if have, err := os.ReadFile(path); err == nil && bytes.Equal(have, text) {
 		return nil
 	}
 	aside := path + ".new" // udev reads only *.rules
-	err := writeDurably(aside)
+	err = writeDurably(aside, text)
 	if err == nil {
 		err = os.Rename(aside, path)
 	}
@@ -40,12 +50,12 @@ func Install(dir string) error {
 	return nil
 }
 
-func writeDurably(path string) error {
+func writeDurably(path string, text []byte) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC|os.O_SYNC, 0o644)
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(rules)
+	_, err = f.Write(text)
 	return errors.Join(err, f.Close())
 }
 

@@ -12,10 +12,25 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 )
 
 // ErrMissing: no working drive has the serial number.
 var ErrMissing = storage.Mark(storage.ErrMissing, errors.New("drive is not available"))
+
+// OfKernel returns the drive with this serial number if it works and the kernel has it, or ErrMissing.
+func OfKernel(scan inventory.Scan, serial string) (inventory.Drive, error) {
+	d, err := scan.Find(serial)
+	switch {
+	case err != nil:
+		return d, fmt.Errorf("%w: %w", ErrMissing, err)
+	case d.State != inventory.StateLive:
+		return d, fmt.Errorf("%w: serial %q: its controller %s is %q, not %q", ErrMissing, serial, d.Controller, d.State, inventory.StateLive)
+	case d.Bdev != "":
+		return d, fmt.Errorf("%w: SPDK has the drive with serial %q (bdev %s)", ErrMissing, d.Serial, d.Bdev)
+	}
+	return d, nil
+}
 
 // Driver is a storage.Driver for NVMePartitions.
 type Driver interface {
@@ -28,10 +43,9 @@ type Driver interface {
 	// Invalidate makes Find read the drive again instead of trusting its cache.
 	Invalidate(serial string)
 	// Manages reports whether this is the driver that can list the drive now.
-	Manages(d inventory.Drive) bool
-	// List returns what the drive holds, without waiting for a change in progress. blank says that
-	// the drive is known to be blank.
-	List(ctx context.Context, d inventory.Drive, blank bool) (Contents, error)
+	Manages(d inventory.Drive, found media.Verdict) bool
+	// List returns what the drive holds, without waiting for a change in progress.
+	List(ctx context.Context, d inventory.Drive, found media.Verdict) (Contents, error)
 	// Changes counts this process's changes of the drive. While it stays the same, so does List.
 	Changes(serial string) uint64
 }
@@ -51,12 +65,12 @@ func DriversIn(r storage.Registry) Drivers {
 }
 
 // List is Driver.List of the driver that manages the drive.
-func (all Drivers) List(ctx context.Context, d inventory.Drive, blank bool) (Contents, error) {
-	i := slices.IndexFunc(all, func(driver Driver) bool { return driver.Manages(d) })
+func (all Drivers) List(ctx context.Context, d inventory.Drive, found media.Verdict) (Contents, error) {
+	i := slices.IndexFunc(all, func(driver Driver) bool { return driver.Manages(d, found) })
 	if i < 0 {
 		return Contents{}, fmt.Errorf("the layout of drive %q is %w", d.Serial, storage.ErrUnsupported)
 	}
-	return all[i].List(ctx, d, blank)
+	return all[i].List(ctx, d, found)
 }
 
 // Changes sums Driver.Changes.

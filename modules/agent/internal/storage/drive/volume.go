@@ -5,6 +5,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Spec is a volume that should exist on a drive.
@@ -19,7 +20,7 @@ type Spec struct {
 
 // Volume is a partition or logical volume that exists on a drive.
 type Volume struct {
-	UUID       string // lower case
+	UUID       string
 	Name       string
 	Number     int // of the partition; changes when a volume is deleted and recreated
 	StartBytes int64
@@ -44,6 +45,26 @@ type Contents struct {
 	LargestFree int64
 	// Entries is how many volumes and others the table can hold; 0 where there is no table.
 	Entries int
+	// Group is set if the drive has a volume group.
+	Group *Group
+}
+
+// Group is a volume group of LVM.
+type Group struct {
+	Manager v1alpha1.VolumeManager
+	// CapacityBytes is the size of the group, or of its thin pool.
+	CapacityBytes int64
+	// Pool is nil without an active thin pool.
+	Pool *ThinPool
+}
+
+// ThinPool is the state of a thin pool.
+type ThinPool struct {
+	v1alpha1.ThinPoolUsage
+	// Full is true if writes fail for lack of data space.
+	Full bool
+	// Fault is what else LVM finds wrong; empty if nothing.
+	Fault string
 }
 
 // NoSpaceError says what was asked for and what there is, all in bytes.

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 )
 
 // The clean map lies between the primary table and the first usable block, where no
@@ -28,7 +29,7 @@ const (
 // cleanMap is what is known about zeros on a drive.
 type cleanMap struct {
 	// clean are free regions that were zeroed and not handed out since.
-	clean spans
+	clean extent.Set
 	// zeroed are the UUIDs of the partitions that were clean when they were created.
 	zeroed []string
 }
@@ -41,7 +42,7 @@ type cleanMapJSON struct {
 func (c cleanMap) encode() ([]byte, error) {
 	doc := cleanMapJSON{Zeroed: c.zeroed}
 	for _, s := range c.clean[:min(len(c.clean), maxCleanSpans)] {
-		doc.Clean = append(doc.Clean, [2]int64{s.start, s.end})
+		doc.Clean = append(doc.Clean, [2]int64{s.Start, s.End})
 	}
 	text, err := json.Marshal(doc)
 	if err != nil {
@@ -63,7 +64,7 @@ func decodeCleanMap(block []byte) cleanMap {
 	}
 	c := cleanMap{zeroed: doc.Zeroed}
 	for _, s := range doc.Clean {
-		c.clean = c.clean.plus(span{s[0], s[1]})
+		c.clean = c.clean.Plus(extent.Of(s[0], s[1]))
 	}
 	return c
 }
@@ -73,7 +74,7 @@ func decodeCleanMap(block []byte) cleanMap {
 func (c cleanMap) of(t table) cleanMap {
 	out := cleanMap{clean: c.clean}
 	for _, e := range t.entries {
-		out.clean = out.clean.minus(e.span())
+		out.clean = out.clean.Minus(e.span())
 		if slices.Contains(c.zeroed, e.UUID) {
 			out.zeroed = append(out.zeroed, e.UUID)
 		}

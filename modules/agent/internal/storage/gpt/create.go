@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 )
 
 // Create implements Partitioner.
@@ -24,8 +25,8 @@ func (m *Manager) Create(ctx context.Context, d inventory.Drive, s drive.Spec) (
 	var v drive.Volume
 	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
 		v, err = w.allocate(ctx, allocation{
-			choose: func(l layout) (span, error) { return chooseNew(d, l, s) },
-			commit: func(l layout, region span) (entry, error) { return m.add(ctx, d, l, s, region) },
+			choose: func(l layout) (extent.Range, error) { return chooseNew(d, l, s) },
+			commit: func(l layout, region extent.Range) (entry, error) { return m.add(ctx, d, l, s, region) },
 		})
 		return err
 	})
@@ -37,24 +38,24 @@ func (m *Manager) Create(ctx context.Context, d inventory.Drive, s drive.Spec) (
 
 // chooseNew returns the region of a new partition: the one that is being zeroed for it, or
 // else the first gap that holds it.
-func chooseNew(d inventory.Drive, l layout, s drive.Spec) (span, error) {
+func chooseNew(d inventory.Drive, l layout, s drive.Spec) (extent.Range, error) {
 	if e, exists := l.byUUID(s.UUID); exists {
 		if !e.ours() || e.Size != s.SizeBytes {
-			return span{}, fmt.Errorf("drive %q: partition %s: %w: it has %d bytes and type %s, wanted %d bytes and type %s",
+			return extent.Range{}, fmt.Errorf("drive %q: partition %s: %w: it has %d bytes and type %s, wanted %d bytes and type %s",
 				d.Serial, s.UUID, storage.ErrConflict, e.Size, e.Type, s.SizeBytes, TypeGUID)
 		}
-		return span{}, nil
+		return extent.Range{}, nil
 	}
 	start, _, err := place(d, l.table, l.taken, s.SizeBytes)
-	if begun := l.reserved[s.UUID]; begun.size() == s.SizeBytes && spans(gaps(l.table, l.taken)).within(begun).size() == begun.size() {
-		start = begun.start
+	if begun := l.reserved[s.UUID]; begun.Size() == s.SizeBytes && extent.Set(gaps(l.table, l.taken)).Within(begun).Size() == begun.Size() {
+		start = begun.Start
 	}
-	return span{start, start + s.SizeBytes}, err
+	return extent.Of(start, start+s.SizeBytes), err
 }
 
 // add makes the entry of a new partition, if there is none yet, and reads it back.
-func (m *Manager) add(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, region span) (entry, error) {
-	t, start := l.table, region.start
+func (m *Manager) add(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, region extent.Range) (entry, error) {
+	t, start := l.table, region.Start
 	if e, exists := t.byUUID(s.UUID); exists {
 		return e, nil
 	}

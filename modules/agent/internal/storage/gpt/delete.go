@@ -12,6 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 )
 
 // errMismatch: nothing failed, and still the state is not the wanted one.
@@ -53,11 +54,11 @@ func (w *work) delete(ctx context.Context) error {
 		return err
 	}
 	// All of it, whatever it reads like: the next volume is another user's.
-	zeroed, err := w.zero(ctx, spans{e.span()})
+	zeroed, err := w.zero(ctx, extent.Set{e.span()})
 	if err != nil {
 		return err
 	}
-	left := e.Size - zeroed.size()
+	left := e.Size - zeroed.Size()
 	if err := w.locked(ctx, func() error { return w.free(ctx, e, left) }); err != nil || left == 0 {
 		return err
 	}
@@ -68,7 +69,7 @@ func (w *work) delete(ctx context.Context) error {
 // there is none.
 func (w *work) withdraw(ctx context.Context) (entry, error) {
 	t, err := w.readProbed(ctx, w.drive)
-	if errors.Is(err, ErrNotInitialised) {
+	if errors.Is(err, ErrNotInitialised) || errors.Is(err, errVolumeGroup) {
 		return entry{}, nil
 	}
 	if err != nil {
@@ -77,7 +78,7 @@ func (w *work) withdraw(ctx context.Context) (entry, error) {
 	e, ok := t.byUUID(w.uuid)
 	switch {
 	case !ok:
-		return entry{}, w.recordClean(t, span{})
+		return entry{}, w.recordClean(t, extent.Range{})
 	case !e.ours():
 		return entry{}, fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", w.drive.Serial, w.uuid, storage.ErrForeign, e.Type, TypeGUID)
 	}
@@ -98,7 +99,7 @@ func (w *work) free(ctx context.Context, e entry, left int64) error {
 		if t, _, err = w.resize(ctx, d, t, e, left); err != nil {
 			return err
 		}
-		return w.recordClean(t, span{e.Start + left, e.end()})
+		return w.recordClean(t, extent.Of(e.Start+left, e.end()))
 	}
 	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--quiet", "--delete", "--", d.Path, strconv.Itoa(e.Number))
 	if _, err := w.run.Run(ctx, cmd); err != nil {
@@ -117,14 +118,14 @@ func (w *work) free(ctx context.Context, e entry, left int64) error {
 
 // recordClean adds a region to the clean map. A drive without partitions may be given back
 // and used by others, so its map keeps only what is being zeroed for a volume.
-func (w *work) recordClean(t table, region span) error {
+func (w *work) recordClean(t table, region extent.Range) error {
 	stored, err := w.readMap(w.drive, t)
 	if err != nil {
 		return err
 	}
-	known := cleanMap{stored.clean.plus(region), stored.zeroed}.of(t)
+	known := cleanMap{stored.clean.Plus(region), stored.zeroed}.of(t)
 	if len(t.entries) == 0 {
-		known.clean = known.clean.within(slices.Collect(maps.Values(w.reserved.on(w.drive.Serial)))...)
+		known.clean = known.clean.Within(slices.Collect(maps.Values(w.reserved.on(w.drive.Serial)))...)
 	}
 	return w.writeMap(t, stored, known)
 }
@@ -171,7 +172,7 @@ func (m *Manager) checkTail(ctx context.Context, d inventory.Drive, e entry, p i
 	if p.SizeBytes <= e.Size {
 		return nil // equal, or its growth was cut off
 	}
-	blank, err := m.seemsBlank(ctx, d, span{e.end(), e.Start + p.SizeBytes})
+	blank, err := m.seemsBlank(ctx, d, extent.Of(e.end(), e.Start+p.SizeBytes))
 	if err != nil {
 		return err
 	}

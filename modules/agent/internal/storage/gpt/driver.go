@@ -12,6 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -33,20 +34,7 @@ func NewDriver(cache client.Reader, drives inventory.Drives, tables Partitioner)
 
 // Drive implements drive.Driver.
 func (g *Driver) Drive(ctx context.Context, serial string) (inventory.Drive, error) {
-	return usableDrive(g.drives.Scan(ctx), serial)
-}
-
-func usableDrive(scan inventory.Scan, serial string) (inventory.Drive, error) {
-	d, err := scan.Find(serial)
-	switch {
-	case err != nil:
-		return d, fmt.Errorf("%w: %w", drive.ErrMissing, err)
-	case d.State != inventory.StateLive:
-		return d, fmt.Errorf("%w: serial %q: its controller %s is %q, not %q", drive.ErrMissing, serial, d.Controller, d.State, inventory.StateLive)
-	case d.Bdev != "":
-		return d, fmt.Errorf("%w: SPDK has the drive with serial %q (bdev %s)", drive.ErrMissing, d.Serial, d.Bdev)
-	}
-	return d, nil
+	return drive.OfKernel(g.drives.Scan(ctx), serial)
 }
 
 // Find implements storage.Driver.
@@ -165,7 +153,7 @@ func (g *Driver) Delete(ctx context.Context, v v1alpha1.Slice) error {
 func (g *Driver) Scan(ctx context.Context) storage.Lookup {
 	scan, parts := g.drives.Scan(ctx), map[string][]inventory.Partition{}
 	return func(v v1alpha1.Slice) (string, error) {
-		d, err := usableDrive(scan, drive.Serial(v))
+		d, err := drive.OfKernel(scan, drive.Serial(v))
 		if err != nil {
 			return "", err
 		}
@@ -193,11 +181,13 @@ func (*Driver) Release(context.Context, string) (bool, error) { return true, nil
 func (g *Driver) Invalidate(serial string) { g.known.invalidate(serial) }
 
 // Manages implements drive.Driver.
-func (*Driver) Manages(d inventory.Drive) bool { return d.Bdev == "" }
+func (*Driver) Manages(d inventory.Drive, found media.Verdict) bool {
+	return d.Bdev == "" && found != media.VolumeGroup
+}
 
 // List implements drive.Driver.
-func (g *Driver) List(ctx context.Context, d inventory.Drive, blank bool) (drive.Contents, error) {
-	return g.tables.Contents(ctx, d, blank)
+func (g *Driver) List(ctx context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error) {
+	return g.tables.Contents(ctx, d, found == media.Blank)
 }
 
 // Changes implements drive.Driver.

@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 )
 
 // Grow implements Partitioner.
@@ -25,9 +26,9 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kep
 		// The table gets the new size first, and then the kernel, which takes it for an open
 		// partition too. A run that was killed in between is finished by the next call.
 		v, err = w.allocate(ctx, allocation{
-			choose: func(l layout) (span, error) { return chooseBehind(ctx, d, l, s, kept) },
-			commit: func(l layout, region span) (e entry, err error) {
-				if e, _ = l.byUUID(s.UUID); region.size() > 0 {
+			choose: func(l layout) (extent.Range, error) { return chooseBehind(ctx, d, l, s, kept) },
+			commit: func(l layout, region extent.Range) (e entry, err error) {
+				if e, _ = l.byUUID(s.UUID); region.Size() > 0 {
 					_, e, err = m.resize(ctx, d, l.table, e, s.SizeBytes)
 				}
 				return e, err
@@ -42,32 +43,32 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kep
 }
 
 // chooseBehind returns the region by which the partition grows.
-func chooseBehind(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, kept func(context.Context) ([]drive.Spec, error)) (span, error) {
+func chooseBehind(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, kept func(context.Context) ([]drive.Spec, error)) (extent.Range, error) {
 	e, ok := l.byUUID(s.UUID)
 	if !ok || !e.ours() {
-		return span{}, fmt.Errorf("drive %q: %w: expand partition %s: the table has no volume of that UUID", d.Serial, storage.ErrInvalid, s.UUID)
+		return extent.Range{}, fmt.Errorf("drive %q: %w: expand partition %s: the table has no volume of that UUID", d.Serial, storage.ErrInvalid, s.UUID)
 	}
 	if e.Size >= s.SizeBytes {
-		return span{}, nil
+		return extent.Range{}, nil
 	}
 	placed, err := kept(ctx)
 	if err != nil {
-		return span{}, fmt.Errorf("drive %q: %w", d.Serial, err)
+		return extent.Range{}, fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
 	// Those that are being zeroed have their region already.
-	placed = slices.DeleteFunc(slices.Clone(placed), func(p drive.Spec) bool { return l.reserved[p.UUID] != span{} })
-	return span{e.end(), e.Start + s.SizeBytes}, spaceBehind(d, l.table, l.taken, e, s.SizeBytes, placed)
+	placed = slices.DeleteFunc(slices.Clone(placed), func(p drive.Spec) bool { return l.reserved[p.UUID] != extent.Range{} })
+	return extent.Of(e.end(), e.Start+s.SizeBytes), spaceBehind(d, l.table, l.taken, e, s.SizeBytes, placed)
 }
 
 // spaceBehind reports whether the partition can have that size, and what stays free
 // is still enough for the pending volumes.
 func spaceBehind(d inventory.Drive, t table, parts []inventory.Partition, e entry, size int64, reserved []drive.Spec) error {
 	free := gaps(t, parts)
-	i := slices.IndexFunc(free, func(g span) bool { return g.start == e.end() })
+	i := slices.IndexFunc(free, func(g extent.Range) bool { return g.Start == e.end() })
 	behind := int64(0)
 	if i >= 0 {
-		behind = free[i].size()
-		free[i].start += min(behind, size-e.Size)
+		behind = free[i].Size()
+		free[i].Start += min(behind, size-e.Size)
 	}
 	full := func(why string) error {
 		return fmt.Errorf("drive %q: %w to expand partition %s from %d to %d bytes: %d bytes are free behind it%s",

@@ -178,6 +178,8 @@ func (w *work) init(ctx context.Context) error {
 	return nil
 }
 
+var errVolumeGroup = storage.Mark(storage.ErrBusy, errors.New("it has DISTORT's volume group, and keeps that layout until its last logical volume is gone"))
+
 // refusal is the error for a drive that must not be changed.
 func refusal(d inventory.Drive, f media.Finding) error {
 	switch f.Verdict {
@@ -185,6 +187,8 @@ func refusal(d inventory.Drive, f media.Finding) error {
 		return fmt.Errorf("drive %q: %w", d.Serial, ErrNotInitialised)
 	case media.Foreign, media.Blobstore:
 		return fmt.Errorf("drive %q: %w: %s", d.Serial, storage.ErrForeign, f.Message)
+	case media.VolumeGroup:
+		return fmt.Errorf("drive %q: %w", d.Serial, errVolumeGroup)
 	case media.Unreadable:
 		return fmt.Errorf("drive %q: %w", d.Serial, f.Err)
 	default:

@@ -3,6 +3,7 @@ package gpt
 import (
 	"testing"
 
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 	"github.com/distort-io/distort/modules/api/capacity"
 )
 
@@ -24,10 +25,10 @@ func TestHoldsAllInWhateverOrder(t *testing.T) {
 		"small ones cannot spoil both":                  {free: []int64{8, 8}, sizes: []int64{7, 2}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var free []span
+			var free []extent.Range
 			at := int64(0)
 			for _, g := range c.free {
-				free = append(free, span{at, at + g*u})
+				free = append(free, extent.Of(at, at+g*u))
 				at += (g + 1) * u
 			}
 			var sizes []int64
@@ -76,7 +77,7 @@ func TestHoldsAllIsNeverTooHopeful(t *testing.T) {
 				sizes, inUnits = append(sizes, s*u), append(inUnits, s)
 			}
 		}
-		spans := []span{{0, free[0] * u}, {10 * u, (10 + free[1]) * u}}
+		spans := []extent.Range{extent.Of(0, free[0]*u), extent.Of(10*u, (10+free[1])*u)}
 		if !holdsAll(spans, sizes) {
 			continue
 		}

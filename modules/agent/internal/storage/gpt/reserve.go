@@ -3,6 +3,8 @@ package gpt
 import (
 	"sync"
 	"time"
+
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 )
 
 // reservationLife is how long a region stays reserved between two calls that zero it. A
@@ -20,41 +22,41 @@ type reservations struct {
 type volumeKey struct{ serial, uuid string }
 
 type reservation struct {
-	span
+	extent.Range
 	// expires is zero while a call is zeroing the region.
 	expires time.Time
 }
 
 // on returns the regions that are reserved on a drive, by the UUID of their volume.
-func (r *reservations) on(serial string) map[string]span {
+func (r *reservations) on(serial string) map[string]extent.Range {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	out := map[string]span{}
+	out := map[string]extent.Range{}
 	for key, held := range r.all {
 		switch {
 		case !held.expires.IsZero() && time.Now().After(held.expires):
 			delete(r.all, key)
 		case key.serial == serial:
-			out[key.uuid] = held.span
+			out[key.uuid] = held.Range
 		}
 	}
 	return out
 }
 
-func (r *reservations) hold(serial, uuid string, region span) {
+func (r *reservations) hold(serial, uuid string, region extent.Range) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.all == nil {
 		r.all = map[volumeKey]reservation{}
 	}
-	r.all[volumeKey{serial, uuid}] = reservation{span: region}
+	r.all[volumeKey{serial, uuid}] = reservation{Range: region}
 }
 
 func (r *reservations) pause(serial, uuid string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if held, ok := r.all[volumeKey{serial, uuid}]; ok {
-		r.all[volumeKey{serial, uuid}] = reservation{held.span, time.Now().Add(reservationLife)}
+		r.all[volumeKey{serial, uuid}] = reservation{held.Range, time.Now().Add(reservationLife)}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/api/identity"
 )
@@ -36,7 +37,7 @@ type entry struct {
 
 func (e entry) end() int64 { return e.Start + e.Size }
 
-func (e entry) span() span { return span{e.Start, e.end()} }
+func (e entry) span() extent.Range { return extent.Of(e.Start, e.end()) }
 
 func (e entry) ours() bool { return e.Type == TypeGUID }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 	"github.com/distort-io/distort/modules/api/capacity"
 )
 
@@ -77,26 +78,26 @@ func (w *work) close() error {
 
 // zero zeroes the regions from their end, a step at a time, until all is done or the call's
 // time is up, and returns what it has zeroed: at least one step.
-func (w *work) zero(ctx context.Context, dirty spans) (spans, error) {
+func (w *work) zero(ctx context.Context, dirty extent.Set) (extent.Set, error) {
 	open, err := w.writer()
 	if err != nil {
 		return nil, err
 	}
-	var done spans
+	var done extent.Set
 	for began := time.Now(); len(dirty) > 0 && (done == nil || time.Since(began) < w.patience); {
 		last := dirty[len(dirty)-1]
-		next := span{max(last.start, last.end-w.step), last.end}
-		if err := open.Zero(ctx, next.start, next.size()); err != nil {
+		next := extent.Of(max(last.Start, last.End-w.step), last.End)
+		if err := open.Zero(ctx, next.Start, next.Size()); err != nil {
 			return nil, fmt.Errorf("drive %q: zero the region of partition %s: %w", w.drive.Serial, w.uuid, err)
 		}
-		done, dirty = done.plus(next), dirty.minus(next)
+		done, dirty = done.Plus(next), dirty.Minus(next)
 	}
 	for _, s := range done {
 		switch blank, err := w.seemsBlank(ctx, w.drive, s); {
 		case err != nil:
 			return nil, err
 		case !blank:
-			return nil, fmt.Errorf("drive %q: %w: %d bytes at %d were zeroed and do not read zero", w.drive.Serial, storage.ErrDamaged, s.size(), s.start)
+			return nil, fmt.Errorf("drive %q: %w: %d bytes at %d were zeroed and do not read zero", w.drive.Serial, storage.ErrDamaged, s.Size(), s.Start)
 		}
 	}
 	return done, nil
@@ -104,14 +105,14 @@ func (w *work) zero(ctx context.Context, dirty spans) (spans, error) {
 
 // seemsBlank samples head, middle and tail of a region. That never proves it clean; it
 // catches a drive that ignores commands, and most writes behind the agent's back.
-func (m *Manager) seemsBlank(ctx context.Context, d inventory.Drive, region span) (bool, error) {
-	n := min(capacity.Unit, region.size())
-	var samples spans
-	for _, at := range []int64{region.start, region.start + alignDown((region.size()-n)/2), region.end - n} {
-		samples = samples.plus(span{at, at + n})
+func (m *Manager) seemsBlank(ctx context.Context, d inventory.Drive, region extent.Range) (bool, error) {
+	n := min(capacity.Unit, region.Size())
+	var samples extent.Set
+	for _, at := range []int64{region.Start, region.Start + alignDown((region.Size()-n)/2), region.End - n} {
+		samples = samples.Plus(extent.Of(at, at+n))
 	}
 	for _, s := range samples {
-		switch zero, err := m.blocks.IsZero(ctx, d.Path, s.start, s.size()); {
+		switch zero, err := m.blocks.IsZero(ctx, d.Path, s.Start, s.Size()); {
 		case err != nil:
 			return false, fmt.Errorf("drive %q: %w", d.Serial, err)
 		case !zero:

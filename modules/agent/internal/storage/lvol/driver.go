@@ -275,10 +275,10 @@ func (l *Driver) Release(ctx context.Context, serial string) (bool, error) {
 func (*Driver) Invalidate(string) {}
 
 // Manages implements drive.Driver.
-func (*Driver) Manages(d inventory.Drive) bool { return d.Bdev != "" }
+func (*Driver) Manages(d inventory.Drive, _ media.Verdict) bool { return d.Bdev != "" }
 
 // List implements drive.Driver.
-func (l *Driver) List(ctx context.Context, d inventory.Drive, _ bool) (drive.Contents, error) {
+func (l *Driver) List(ctx context.Context, d inventory.Drive, _ media.Verdict) (drive.Contents, error) {
 	return l.host.Contents(ctx, d)
 }
 

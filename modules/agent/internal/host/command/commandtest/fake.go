@@ -40,6 +40,13 @@ func New(programs map[string]Program) *Runner {
 	return &Runner{programs: programs}
 }
 
+// Add gives the Runner one more program.
+func (r *Runner) Add(name string, program Program) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.programs[name] = program
+}
+
 // KillBefore makes call number n from now (0 is the next one) and all later ones
 // fail with ErrKilled without any effect.
 func (r *Runner) KillBefore(n int) { r.kill(n, false) }

@@ -1,5 +1,5 @@
 // Package media reports what is on a drive before anything is written to it: it is
-// blank, it carries the partition table that DISTORT wrote to exactly this drive,
+// blank, it carries the partition table or LVM label that DISTORT wrote to exactly this drive,
 // or it is somebody else's and refused. Nothing in here writes or wipes.
 // A drive is blank only when blkid and wipefs both say so, because
 // a table of which only the backup is left looks empty to blkid.
@@ -24,6 +24,8 @@ type Verdict string
 const (
 	Blank   Verdict = "Blank"
 	Distort Verdict = "Distort"
+	// VolumeGroup: the drive is the physical volume of LVM that DISTORT made of exactly this drive.
+	VolumeGroup Verdict = "VolumeGroup"
 	// Damaged: DISTORT's table, of which a copy is broken, or a drive that is blank
 	// although the kernel shows partitions. An administrator must check it.
 	Damaged Verdict = "Damaged"
@@ -35,6 +37,9 @@ const (
 	// Unreadable: the tools could not tell.
 	Unreadable Verdict = "Unreadable"
 )
+
+// Ours reports whether DISTORT has written the drive's layout, and that is intact.
+func (v Verdict) Ours() bool { return v == Distort || v == VolumeGroup }
 
 // Signature is something a tool recognised on the drive.
 type Signature struct {
@@ -117,6 +122,9 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	head, err := p.blocks.Read(d.Path, 0, headBytes)
 	if err != nil {
 		return unreadable(err)
+	}
+	if HasOwnLabel(head, d) {
+		return judgeGroup(d, sigs)
 	}
 	if guid, ok := tableGUID(head, d); strings.EqualFold(low.ptUUID, identity.DiskGUID(d.Serial)) || ok && guid == identity.DiskGUID(d.Serial) {
 		// blkid does not say where it finds something, and wipefs does.

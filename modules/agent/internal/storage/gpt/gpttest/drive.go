@@ -210,6 +210,7 @@ func (e writer) Zero(_ context.Context, offset, length int64) error {
 		return err
 	}
 	d.punch(offset, offset+length)
+	d.zeroTable(offset, offset+length)
 	return done()
 }
 

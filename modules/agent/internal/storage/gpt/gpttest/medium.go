@@ -67,3 +67,17 @@ func (d *Drive) recognised() bool {
 // lastUsable is the last block before the backup of the table: 32 blocks of
 // entries (16 KiB) and one header.
 func (d *Drive) lastUsable() int64 { return d.size/d.block - 2 - 16384/d.block }
+
+// zeroTable removes the copies of a GPT that lie in a zeroed region.
+func (d *Drive) zeroTable(start, end int64) {
+	if end == d.size {
+		d.backup = false
+	}
+	if start == 0 {
+		d.primary, d.pmbr = false, false
+		clear(d.blocks)
+	}
+	if d.label == "gpt" && !d.primary && !d.backup && !d.pmbr {
+		d.label, d.id = "", ""
+	}
+}

@@ -1,0 +1,104 @@
+// Package devmapper reads the kernel's device-mapper devices from sysfs, without starting a program.
+package devmapper
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// Device is an active mapping.
+type Device struct {
+	// Path is its node, such as /dev/dm-3.
+	Path string
+	// UUID is "LVM-" and the UUIDs of group and volume for a logical volume.
+	UUID      string
+	SizeBytes int64
+	// Suspended is true while its I/O is held back.
+	Suspended bool
+	// Below are the kernel names of the devices that it maps to.
+	Below []string
+}
+
+// Host is the device mapper of a node. It is safe for concurrent use.
+type Host struct {
+	// Sys and Dev are where sysfs and devtmpfs are mounted.
+	Sys, Dev string
+
+	mu sync.Mutex
+	// nodes has the kernel name that each mapping had when it was last seen.
+	nodes map[string]string
+}
+
+// Lookup returns the mapping with this name; false if there is none.
+func (h *Host) Lookup(name string) (Device, bool, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if node, known := h.nodes[name]; known {
+		if d, found, err := h.read(node, name); found || err != nil {
+			return d, found, err
+		}
+	}
+	files, err := filepath.Glob(filepath.Join(h.Sys, "block", "dm-*"))
+	if err != nil {
+		return Device{}, false, err
+	}
+	h.nodes = map[string]string{}
+	for _, dir := range files {
+		if text, err := os.ReadFile(filepath.Join(dir, "dm", "name")); err == nil { // else it was just removed
+			h.nodes[strings.TrimSpace(string(text))] = filepath.Base(dir)
+		}
+	}
+	if node, known := h.nodes[name]; known {
+		return h.read(node, name)
+	}
+	return Device{}, false, nil
+}
+
+func (h *Host) read(node, name string) (Device, bool, error) {
+	dir := filepath.Join(h.Sys, "block", node)
+	var errs []error
+	attribute := func(path string) string {
+		text, err := os.ReadFile(filepath.Join(dir, path))
+		errs = append(errs, err)
+		return strings.TrimSpace(string(text))
+	}
+	d := Device{Path: filepath.Join(h.Dev, node), UUID: attribute("dm/uuid"), Suspended: attribute("dm/suspended") == "1"}
+	sectors, bad := strconv.ParseInt(attribute("size"), 10, 64)
+	below, err := os.ReadDir(filepath.Join(dir, "slaves"))
+	// The name comes last: it shows that the kernel has not given the node to another mapping.
+	same := attribute("dm/name") == name
+	switch err := errors.Join(append(errs, bad, err)...); {
+	case errors.Is(err, fs.ErrNotExist), err == nil && !same:
+		return Device{}, false, nil
+	case err != nil:
+		return Device{}, false, fmt.Errorf("read device-mapper device %s: %w", name, err)
+	}
+	d.SizeBytes = sectors * 512
+	for _, entry := range below {
+		d.Below = append(d.Below, entry.Name())
+	}
+	return d, true, nil
+}
+
+// Holds reports whether a mapping is on the block device with this kernel name. Nothing else can
+// mount or claim the device then.
+func (h *Host) Holds(device string) bool {
+	holders, _ := filepath.Glob(filepath.Join(h.Sys, "block", device, "holders", "dm-*")) // the pattern is valid
+	return len(holders) > 0
+}
+
+// Loaded reports whether the kernel has a module, such as dm_thin_pool.
+func (h *Host) Loaded(module string) bool {
+	_, err := os.Stat(filepath.Join(h.Sys, "module", module))
+	return err == nil
+}
+
+// RemoveLinks removes the folder of a volume group's links. LVM refuses to create a group
+// while it exists, and leaves it when somebody else has deactivated the volumes.
+func (h *Host) RemoveLinks(group string) error { return os.RemoveAll(filepath.Join(h.Dev, group)) }

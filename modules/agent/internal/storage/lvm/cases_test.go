@@ -1,0 +1,174 @@
+package lvm_test
+
+import (
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// cases are what LVM must do beyond storagetest.
+var cases = []struct {
+	name string
+	run  func(*env)
+}{
+	{"scattered space is used and reads zero", scatteredSpace},
+	{"an open volume is neither erased nor deleted", openVolume},
+	{"what a killed lvm left suspended is resumed", suspended},
+	{"a drive changes its layout only when it is empty", layouts},
+	{"a foreign physical volume is left alone", foreignDrive},
+	{"a snapshot outlives its source and a reboot", snapshotOutlives},
+	{"a pool promises what its ratio allows", overcommit},
+}
+
+func scatteredSpace(e *env) {
+	all := capacity.LVM(capacity.Allocatable(driveSize))
+	a, b, c := e.volume(linear, "a", 16*mib), e.volume(linear, "b", 16*mib), e.volume(linear, "c", 16*mib)
+	for _, p := range []*v1alpha1.NVMePartition{a, b, c} {
+		if d := e.create(p, nil); e.dirty(d) != 0 {
+			e.Fatalf("%s shows old data", p.Name)
+		}
+	}
+	e.write(e.find(a))
+	e.write(e.find(b))
+	e.must(e.of(a).Delete(e.Context(), a))
+	e.restart()
+	b.Spec.Size = all - c.Spec.Size
+	size, err := e.of(b).Expand(e.Context(), b)
+	e.must(err)
+	if dirty := e.dirty(e.find(b)); size != b.Spec.Size || dirty != 16*mib {
+		e.Errorf("expanded to %d of %d bytes, of which %d are not zero; 16 MiB were written", size, b.Spec.Size, dirty)
+	}
+	if e.dirty(e.find(c)) != 0 {
+		e.Error("the neighbour has changed")
+	}
+}
+
+func openVolume(e *env) {
+	p := e.volume(linear, "a", 16*mib)
+	d := e.create(p, nil)
+	e.write(d)
+	closeIt := e.open(d)
+	err := e.of(p).Delete(e.Context(), p)
+	closeIt()
+	if dirty := e.dirty(e.find(p)); err == nil || dirty != 16*mib {
+		e.Errorf("Delete: %v; %d bytes are left", err, dirty)
+	}
+}
+
+func suspended(e *env) {
+	p := e.volume(thin, "a", 16*mib)
+	d := e.create(p, nil)
+	for _, name := range []string{d.Name, "pool"} {
+		e.suspend(name)
+		e.restart()
+		if _, err := e.of(p).Scan(e.Context())(p); err == nil {
+			e.Errorf("Scan misses that %s is suspended", name)
+		}
+		e.write(e.find(p))
+	}
+}
+
+func layouts(e *env) {
+	partition := drive.SpecOf(e.node.Partition("partition", 16*mib))
+	e.must(e.tables.Init(e.Context(), e.drive))
+	_, err := e.tables.Create(e.Context(), e.drive, partition)
+	e.must(err)
+	a, b := e.volume(linear, "a", 16*mib), e.volume(thin, "b", 16*mib)
+	_, err = e.of(a).Create(e.Context(), a, nil)
+	e.want(err, storage.ErrBusy)
+	e.must(e.of(a).Delete(e.Context(), a))
+	e.must(e.tables.Delete(e.Context(), e.drive, partition.UUID))
+
+	e.create(a, nil)
+	e.want(e.tables.Init(e.Context(), e.drive), storage.ErrBusy)
+	e.must(e.tables.Delete(e.Context(), e.drive, partition.UUID))
+	_, err = e.of(b).Create(e.Context(), b, nil)
+	e.want(err, storage.ErrBusy)
+	if released, err := e.of(a).Release(e.Context(), serial); released || err != nil {
+		e.Fatalf("Release with a volume = %t, %v", released, err)
+	}
+	e.must(e.of(a).Delete(e.Context(), a))
+
+	e.write(e.create(b, nil))
+	e.must(e.of(b).Delete(e.Context(), b))
+	if released, err := e.of(b).Release(e.Context(), serial); !released || err != nil || e.verdict() != media.Blank {
+		e.Errorf("Release = %t, %v; the drive is %s", released, err, e.verdict())
+	}
+}
+
+func foreignDrive(e *env) {
+	e.foreign()
+	p := e.volume(thin, "a", 16*mib)
+	_, err := e.of(p).Create(e.Context(), p, nil)
+	e.want(err, storage.ErrForeign)
+	e.want(e.of(p).Delete(e.Context(), p), storage.ErrForeign)
+	if _, err := e.of(p).Release(e.Context(), serial); err != nil || e.verdict() != media.Foreign || e.of(p).Changes(serial) != 0 {
+		e.Errorf("Release: %v; the drive is %s after %d changes", err, e.verdict(), e.of(p).Changes(serial))
+	}
+}
+
+func (e *env) snapshot(name string, of *v1alpha1.NVMePartition) (*v1alpha1.Snapshot, error) {
+	s := e.node.Snapshot(name, of)
+	taken, err := e.of(of).(storage.Snapshotter).CreateSnapshot(e.Context(), of, s)
+	if s.Status.BackendGUID = taken.ID; err == nil && taken.CreatedAt.Year() < 2026 {
+		return nil, fmt.Errorf("snapshot %s was taken at %s", name, taken.CreatedAt)
+	}
+	return s, err
+}
+
+func snapshotOutlives(e *env) {
+	source, empty, restored := e.volume(thin, "a", 16*mib), e.volume(thin, "b", 16*mib), e.volume(thin, "c", 32*mib)
+	e.write(e.create(source, nil))
+	s, err := e.snapshot("s", source)
+	e.must(err)
+	e.must(e.of(source).Delete(e.Context(), source))
+	e.reboot()
+	e.restart()
+	if c, err := e.of(source).List(e.Context(), e.drive, media.VolumeGroup); err != nil || len(c.Volumes) != 1 || c.Group.Pool != nil {
+		e.Fatalf("List of an inactive pool = %+v, %v", c, err)
+	}
+	if d := e.create(restored, &objects.Source{Snapshot: s}); d.SizeBytes != 32*mib || e.dirty(d) < 16*mib {
+		e.Errorf("restored %+v lacks the data", d)
+	}
+	e.create(empty, nil)
+	e.reboot()
+	if e.dirty(e.find(empty)) != 0 || e.dirty(e.find(restored)) < 16*mib {
+		e.Error("after a reboot the volumes have other data")
+	}
+}
+
+func overcommit(e *env) {
+	all := capacity.LVM(capacity.Allocatable(driveSize))
+	p := e.volume(thin, "a", all)
+	e.create(p, nil)
+	_, err := e.snapshot("s1", p)
+	e.want(err, storage.ErrNoSpace)
+
+	e.changeDevice(func(s *v1alpha1.NVMeDeviceStatus) { s.OvercommitRatio = 3.5 })
+	_, err = e.snapshot("s1", p)
+	e.must(err)
+	placed := e.volume(thin, "placed", all)
+	e.must(e.api.Create(e.Context(), placed))
+	_, err = e.snapshot("s2", p)
+	e.want(err, storage.ErrNoSpace)
+
+	p.Spec.Size += 4 * mib
+	e.changeDevice(func(s *v1alpha1.NVMeDeviceStatus) {
+		s.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionThinPoolHealthy, Status: metav1.ConditionFalse}}
+	})
+	_, err = e.of(p).Expand(e.Context(), p)
+	e.want(err, storage.ErrNoSpace)
+
+	c, err := e.of(p).List(e.Context(), e.drive, media.VolumeGroup)
+	e.must(err)
+	if g := c.Group; len(c.Volumes) != 2 || g.Manager != thin || g.CapacityBytes != all || g.Pool.MetadataPercent == 0 || g.Pool.Full || g.Pool.Fault != "" {
+		e.Errorf("List = %+v, group %+v, pool %+v", c, g, g.Pool)
+	}
+}

@@ -1,0 +1,212 @@
+// Package lvmtest has LVM and the device mapper for one fake drive. The program lvm behaves as the
+// recordings of the real one in testdata say; a test of package lvm replays them.
+package lvmtest
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
+)
+
+// Volume is a logical volume.
+type Volume struct {
+	Name, UUID string
+	SizeBytes  int64
+	// Path is empty while it is not active.
+	Path string
+	// Writes are what Host.Write has put into it, or into what it is a copy of.
+	Writes []string
+
+	// extents are in bytes from the start of the drive; a thin volume has none.
+	extents         extent.Set
+	skip, suspended bool
+}
+
+// Host is the fake. It is safe for concurrent use.
+type Host struct {
+	drive *gpttest.Drive
+
+	mu sync.Mutex
+	// extents of the physical volume; empty without one.
+	extents        extent.Range
+	group, groupID string
+	tags           []string
+	volumes        map[string]*Volume
+	hidden         extent.Set // the pool's parts
+	poolSuspended  bool
+	dataPercent    int
+	open           map[string]bool
+	uuids          int
+}
+
+// NewHost adds the program lvm to those of the drive.
+func NewHost(drive *gpttest.Drive) *Host {
+	h := &Host{drive: drive, volumes: map[string]*Volume{}, open: map[string]bool{}}
+	drive.Runner().Add("lvm", h.lvm)
+	return h
+}
+
+const poolName = "pool"
+
+func (h *Host) mappingName(volume string) string {
+	return h.group + "-" + strings.ReplaceAll(volume, "-", "--")
+}
+
+// Lookup implements lvm.Mapper.
+func (h *Host) Lookup(name string) (devmapper.Device, bool, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	drive := []string{h.drive.Inventory().Name}
+	if pool := h.volumes[poolName]; pool != nil && pool.Path != "" {
+		switch strings.TrimPrefix(name, h.mappingName(poolName)) {
+		case "-tpool":
+			return devmapper.Device{Suspended: h.poolSuspended}, true, nil
+		case "_tdata", "_tmeta":
+			return devmapper.Device{Below: drive}, true, nil
+		}
+	}
+	for _, v := range h.volumes {
+		if v.Path != "" && h.mappingName(v.Name) == name {
+			d := devmapper.Device{Path: v.Path, UUID: "LVM-" + h.groupID + v.UUID, SizeBytes: v.SizeBytes, Suspended: v.suspended}
+			if len(v.extents) > 0 {
+				d.Below = drive
+			}
+			return d, true, nil
+		}
+	}
+	return devmapper.Device{}, false, nil
+}
+
+// Holds implements lvm.Mapper.
+func (h *Host) Holds(string) bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return slices.ContainsFunc(h.sorted(), func(v *Volume) bool { return v.Path != "" })
+}
+
+// Loaded implements lvm.Mapper.
+func (*Host) Loaded(string) bool { return true }
+
+// RemoveLinks implements lvm.Mapper.
+func (*Host) RemoveLinks(string) error { return nil }
+
+func (h *Host) sorted() []*Volume {
+	return slices.SortedFunc(maps.Values(h.volumes), func(a, b *Volume) int { return strings.Compare(a.Name, b.Name) })
+}
+
+// Volumes are all logical volumes but the pool, by name.
+func (h *Host) Volumes() []Volume {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	var out []Volume
+	for _, v := range h.sorted() {
+		if v.Name != poolName {
+			out = append(out, *v)
+		}
+	}
+	return out
+}
+
+// Labelled reports whether the drive is a physical volume.
+func (h *Host) Labelled() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.extents.Size() > 0
+}
+
+// with changes the logical volume with this name, which must exist.
+func (h *Host) with(name string, change func(*Volume)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	change(h.volumes[name])
+}
+
+// Write fills a volume, as a host does.
+func (h *Host) Write(name, data string) {
+	h.with(name, func(v *Volume) {
+		v.Writes = append(slices.Clone(v.Writes), data)
+		for _, r := range v.extents {
+			h.drive.Write(r.Start, r.Size())
+		}
+	})
+}
+
+// Dirty is the number of bytes of a volume that may not read zero.
+func (h *Host) Dirty(name string) (bytes int64) {
+	h.with(name, func(v *Volume) {
+		if len(v.extents) == 0 && len(v.Writes) > 0 {
+			bytes = v.SizeBytes
+		}
+		for _, r := range v.extents {
+			bytes += h.drive.Dirty(r.Start, r.Size())
+		}
+	})
+	return bytes
+}
+
+// Suspend holds back the I/O of a volume or of the pool, as lvm leaves it when it is killed.
+func (h *Host) Suspend(name string) {
+	h.with(name, func(v *Volume) {
+		if name == poolName {
+			h.poolSuspended = true
+		} else {
+			v.suspended = true
+		}
+	})
+}
+
+// SetOpen says which devices somebody has open, by path.
+func (h *Host) SetOpen(paths map[string]bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.open = paths
+}
+
+// Fill sets how much of the thin pool's data space is in use.
+func (h *Host) Fill(percent int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.dataPercent = percent
+}
+
+// Reboot deactivates everything.
+func (h *Host) Reboot() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.open, h.poolSuspended = nil, false
+	for _, v := range h.volumes {
+		v.Path, v.suspended = "", false
+	}
+}
+
+// activate gives the volume the lowest free node, after the pool that it needs.
+func (h *Host) activate(v *Volume) {
+	if pool := h.volumes[poolName]; pool != nil && v != pool {
+		h.activate(pool)
+	}
+	for minor := 0; v.Path == ""; minor++ {
+		path := fmt.Sprintf("/dev/dm-%d", minor)
+		if !slices.ContainsFunc(h.sorted(), func(o *Volume) bool { return o.Path == path }) {
+			v.Path = path
+		}
+	}
+}
+
+func (h *Host) deactivate(v *Volume) error {
+	if h.open[v.Path] {
+		return fmt.Errorf("  Logical volume %s/%s in use", h.group, v.Name)
+	}
+	v.Path, v.suspended = "", false
+	return nil
+}
+
+func (h *Host) newUUID() string {
+	h.uuids++
+	return fmt.Sprintf("Fake%028d", h.uuids)
+}

@@ -1,0 +1,95 @@
+package lvm
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Thin is the storage driver of volume manager lvm-thin. Volumes, snapshots and copies share blocks
+// of the pool, and none depends on another.
+type Thin struct{ Driver }
+
+var (
+	_ drive.Driver        = (*Thin)(nil)
+	_ storage.Snapshotter = (*Thin)(nil)
+)
+
+// NewThin returns the driver of thin volumes. The cache has objects.Indexes.
+func NewThin(cache client.Reader, drives inventory.Drives, host *Host) *Thin {
+	return &Thin{Driver{cache: cache, drives: drives, host: host, thin: true}}
+}
+
+// Create implements storage.Driver.
+func (t *Thin) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Source) (storage.Device, error) {
+	return t.create(ctx, v, v1alpha1.VolumeManagerLVMThin, func(ctx context.Context, s *session, m *metadata) (int64, error) {
+		if err := t.checkCapacity(ctx, m, v, v.GetSize(), 0); err != nil {
+			return 0, err
+		}
+		args := append(identify(nameOf(v), v), "--type", "thin", "--yes")
+		if from == nil {
+			return v.GetSize(), s.change(ctx, "lvcreate", append(args, "--thinpool", poolName, "--virtualsize", bytesArg(v.GetSize()), "--", s.group)...)
+		}
+		source, ok := m.find(sourceID(from), "")
+		if !ok {
+			return 0, fmt.Errorf("%w: drive %q has no logical volume %s", objects.ErrSourceGone, s.drive.Serial, sourceID(from))
+		}
+		err := s.change(ctx, "lvcreate", append(args, "--permission", "rw", "--setactivationskip", "n", "--", s.group+"/"+source.name)...)
+		if err == nil && source.size < v.GetSize() {
+			return v.GetSize(), s.extend(ctx, nameOf(v), v.GetSize())
+		}
+		return source.size, err
+	})
+}
+
+func sourceID(from *objects.Source) string {
+	if from.Volume != nil {
+		return idOf(from.Volume)
+	}
+	return from.Snapshot.Status.BackendGUID
+}
+
+// CreateSnapshot implements storage.Snapshotter. A snapshot is read-only and never active.
+func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alpha1.Snapshot) (storage.Snapshot, error) {
+	s, err := t.open(ctx, source)
+	if err != nil {
+		return storage.Snapshot{}, err
+	}
+	name := identity.SnapshotID(string(o.UID))
+	taken, err := locked(ctx, s, func(ctx context.Context) (volume, error) {
+		m, of, err := s.existing(ctx, idOf(source), nameOf(source), objects.ErrSourceGone)
+		if err != nil {
+			return volume{}, err
+		}
+		if taken, ok := m.find("", name); ok {
+			return taken, nil
+		}
+		if err := t.checkGrowth(ctx, m, source, of.size); err != nil {
+			return volume{}, fmt.Errorf("reserve capacity for what may be overwritten: %w", err)
+		}
+		args := append(identify(name, o), "--type", "thin", "--yes", "--permission", "r", "--setactivationskip", "y", "--", s.group+"/"+of.name)
+		if err := s.change(ctx, "lvcreate", args...); err != nil {
+			return volume{}, err
+		}
+		_, taken, err := s.existing(ctx, "", name, storage.ErrDamaged)
+		return taken, err
+	})
+	if err != nil {
+		return storage.Snapshot{}, err
+	}
+	return storage.Snapshot{ID: taken.uuid, Name: s.group + "/" + name, SizeBytes: taken.size, CreatedAt: time.Unix(taken.created, 0)}, nil
+}
+
+// DeleteSnapshot implements storage.Snapshotter.
+func (t *Thin) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alpha1.Snapshot) error {
+	return t.remove(ctx, source, o.Status.BackendGUID, identity.SnapshotID(string(o.UID)))
+}
