@@ -45,9 +45,9 @@ func TestInitiatorChurn(t *testing.T) {
 	for i := range 8 {
 		subsystems = append(subsystems, fmt.Sprintf("nqn.2026-02.io.distort:churn-%d=tcp://%s:14430", i+1, node.Address()))
 	}
-	runInGuest(t, suite.Guest(t, l, layout.Consumers()[0]), program{
-		module: "csi", pkg: "./internal/node/initiator", run: "^TestChurnOnTheRunningKernel$", passes: []string{"TestChurnOnTheRunningKernel"},
-		env: []string{"DISTORT_TEST_CHURN=" + strings.Join(subsystems, " ")},
+	suite.RunInGuest(t, suite.Guest(t, l, layout.Consumers()[0]), suite.Program{
+		Module: "csi", Package: "./internal/node/initiator", Run: "^TestChurnOnTheRunningKernel$", Passes: []string{"TestChurnOnTheRunningKernel"},
+		Env: []string{"DISTORT_TEST_CHURN=" + strings.Join(subsystems, " ")},
 	})
 	suite.Must(t, l.Panicked())
 }

@@ -4,6 +4,7 @@
 package conformance
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -28,7 +29,7 @@ func TestKernelTarget(t *testing.T) {
 	output(t, guest, "modprobe", "--", "brd", "rd_nr=2", "rd_size=65536")
 	output(t, guest, "ip", "-6", "addr", "add", ownIPv6+"/128", "dev", "lo")
 	t.Cleanup(func() { cleanUp(t, guest, "ip", "-6", "addr", "del", ownIPv6+"/128", "dev", "lo") })
-	runInGuest(t, guest, program{module: "nvmeof", pkg: "./kernel", run: "^TestRealKernelConforms$", passes: []string{"TestRealKernelConforms"}, env: []string{
+	suite.RunInGuest(t, guest, suite.Program{Module: "nvmeof", Package: "./kernel", Run: "^TestRealKernelConforms$", Passes: []string{"TestRealKernelConforms"}, Env: []string{
 		"NVMEOF_CONFORMANCE_ROOT=/sys/kernel/config/nvmet",
 		"NVMEOF_CONFORMANCE_DEVICES=/dev/ram0,/dev/ram1",
 		"NVMEOF_CONFORMANCE_LISTENERS=" + strings.Join([]string{
@@ -42,8 +43,8 @@ func TestKernelTarget(t *testing.T) {
 func TestPartitionManager(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), storageNode)
 	output(t, guest, "modprobe", "--", "loop")
-	runInGuest(t, guest, program{
-		module: "agent", pkg: "./internal/storage/gpt", run: "^TestHostDevice$", passes: []string{"TestHostDevice"}, env: []string{"DISTORT_TEST_CARVE=loop"},
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "agent", Package: "./internal/storage/gpt", Run: "^TestHostDevice$", Passes: []string{"TestHostDevice"}, Env: []string{"DISTORT_TEST_CARVE=loop"},
 	})
 }
 
@@ -53,9 +54,9 @@ func TestFilesystems(t *testing.T) {
 	for _, module := range []string{"loop", "ext4", "xfs"} {
 		output(t, guest, "modprobe", "--", module)
 	}
-	runInGuest(t, guest, program{
-		module: "csi", pkg: "./internal/node/filesystem", run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
-		passes: []string{"TestOnTheRunningHost/ext4", "TestOnTheRunningHost/xfs", "TestExt4Size", "TestMkfsTakesEveryAcceptedOption/ext4", "TestMkfsTakesEveryAcceptedOption/xfs"},
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "csi", Package: "./internal/node/filesystem", Run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
+		Passes: []string{"TestOnTheRunningHost/ext4", "TestOnTheRunningHost/xfs", "TestExt4Size", "TestMkfsTakesEveryAcceptedOption/ext4", "TestMkfsTakesEveryAcceptedOption/xfs"},
 	})
 }
 
@@ -63,11 +64,18 @@ func TestFilesystems(t *testing.T) {
 func TestReadOnlyLoopDevices(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
 	output(t, guest, "modprobe", "--", "loop")
-	runInGuest(t, guest, program{module: "csi", pkg: "./internal/node/loop", run: "^TestOnTheRunningHost$", passes: []string{"TestOnTheRunningHost"}})
+	suite.RunInGuest(t, guest, suite.Program{Module: "csi", Package: "./internal/node/loop", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}})
 }
 
 func output(t *testing.T, guest *guestexec.Client, args ...string) {
 	t.Helper()
 	_, err := guest.Output(t.Context(), args...)
 	suite.Must(t, err)
+}
+
+// cleanUp runs a command when the test has ended.
+func cleanUp(t *testing.T, guest *guestexec.Client, args ...string) {
+	if _, err := guest.Output(context.WithoutCancel(t.Context()), args...); err != nil {
+		t.Error(err)
+	}
 }

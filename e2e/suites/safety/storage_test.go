@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -19,88 +19,81 @@ import (
 func TestARebootWithTenantsLabelsAndLateHardware(t *testing.T) {
 	w, ctx := open(t), t.Context()
 	early, late := layout.Drives()[0], layout.Drives()[1]
-	w.claim(late)
-	onLateDrive := w.provision("late-drive", "tcp", "ext4", "64Mi")
-	w.claim(early)
+	w.Claim(late)
+	onLateDrive := w.Provision("late-drive", "tcp", "ext4", "64Mi")
+	w.Claim(early)
 	w.cordon(late, `"true"`)
 
 	// The first volume of a drive begins at 4 MiB.
-	w.on(storage, "echo earlier-owner | dd of="+drivePath(early)+" bs=1M seek=20 conv=fsync,notrunc 2>/dev/null")
-	luks, lvm, md := w.provision("luks", "tcp", "", "64Mi"), w.provision("lvm", "tcp", "", "32Mi"), w.provision("md", "tcp", "", "32Mi")
-	if got := w.on(storage, "dd if="+luks.device()+` bs=1M iflag=direct 2>/dev/null | tr -d '\000' | wc -c`); got != "0" {
+	w.On(storage, "echo earlier-owner | dd of="+world.DrivePath(early)+" bs=1M seek=20 conv=fsync,notrunc 2>/dev/null")
+	luks, lvm, md := w.Provision("luks", "tcp", "", "64Mi"), w.Provision("lvm", "tcp", "", "32Mi"), w.Provision("md", "tcp", "", "32Mi")
+	if got := w.On(storage, "dd if="+luks.Device()+` bs=1M iflag=direct 2>/dev/null | tr -d '\000' | wc -c`); got != "0" {
 		t.Errorf("a new volume has %s bytes that are not zero", got)
 	}
-	ready := w.provision("ready", "tcp", "ext4", "64Mi")
-	onLateLink := []*volume{w.provision("late-link-1", "rdma", "ext4", "64Mi"), w.provision("late-link-2", "rdma", "ext4", "64Mi")}
-	inUse := slices.Concat([]*volume{ready, onLateDrive}, onLateLink)
+	ready := w.Provision("ready", "tcp", "ext4", "64Mi")
+	onLateLink := []*world.Volume{w.Provision("late-link-1", "rdma", "ext4", "64Mi"), w.Provision("late-link-2", "rdma", "ext4", "64Mi")}
+	inUse := slices.Concat([]*world.Volume{ready, onLateDrive}, onLateLink)
 	for i, v := range inUse {
-		w.must(w.CreatePod(ctx, v.pod(v.name, layout.Consumers()[i%2])))
+		w.Must(w.CreatePod(ctx, v.Pod(v.Name, layout.Consumers()[i%2])))
 	}
 	// Labels as tenants write them, made in files so that the node has never used them. udev
 	// would assemble the array from such a file.
-	w.on(storage, fmt.Sprintf(`cd /run; printf 'SKUL\272\276\000\002' | dd of=%s conv=fsync 2>/dev/null
+	w.On(storage, fmt.Sprintf(`cd /run; printf 'SKUL\272\276\000\002' | dd of=%s conv=fsync 2>/dev/null
 udevadm control --stop-exec-queue; truncate -s 32M label; loop=$(losetup -f --show label)
 export DM_DISABLE_UDEV=1 MDADM_NO_UDEV=1; vgcreate -q tenant $loop; lvcreate -q -an -Zn -L 8M -n data tenant; dd if=$loop of=%s bs=1M count=2 conv=fsync 2>/dev/null; wipefs -aq $loop
 mdadm --create /dev/md9 -q --run --level=1 --raid-devices=1 --force $loop; mdadm -q --stop /dev/md9
-dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; wipefs -aq $loop; losetup -d $loop; rm label; udevadm control --start-exec-queue`, luks.device(), lvm.device(), md.device()))
+dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; wipefs -aq $loop; losetup -d $loop; rm label; udevadm control --start-exec-queue`, luks.Device(), lvm.Device(), md.Device()))
 	for i, v := range inUse {
-		w.must(w.WaitRunning(ctx, v.name, layout.Consumers()[i%2], patience))
-		w.keepWriting(v)
+		w.Must(w.WaitRunning(ctx, v.Name, layout.Consumers()[i%2], patience))
+		w.KeepWriting(v)
 	}
 
-	w.must(w.lab.PowerOff(ctx, storage))
-	w.must(w.lab.PowerOn(ctx, storage))
-	w.on(storage, "rdma link delete rxe0")
-	w.must(w.lab.Unplug(storage, late))
-	w.mustWriteOn(ready)
-	w.until("the host of the late drive waits", nodeB, "cat /sys/class/nvme/*/nvme*/ana_state | grep -c inaccessible || true", "1")
-	waiting := w.written(onLateDrive)
-	w.mustWriteOn(ready)
-	if now := w.written(onLateDrive); now != waiting {
+	w.Must(w.Lab.PowerOff(ctx, storage))
+	w.Must(w.Lab.PowerOn(ctx, storage))
+	w.On(storage, "rdma link delete rxe0")
+	w.Must(w.Lab.Unplug(storage, late))
+	w.MustWriteOn(ready)
+	w.Until("the host of the late drive waits", nodeB, "cat /sys/class/nvme/*/nvme*/ana_state | grep -c inaccessible || true", "1")
+	waiting := w.Written(onLateDrive)
+	w.MustWriteOn(ready)
+	if now := w.Written(onLateDrive); now != waiting {
 		t.Errorf("%d writes were acknowledged without the drive", now-waiting)
 	}
 
-	w.on(storage, "rdma link add rxe0 type rxe netdev eth0")
-	w.must(w.lab.Plug(storage, late))
+	w.On(storage, "rdma link add rxe0 type rxe netdev eth0")
+	w.Must(w.Lab.Plug(storage, late))
 	for _, v := range inUse {
-		w.mustWriteOn(v)
+		w.MustWriteOn(v)
 	}
-	w.until("the placeholder is gone", storage, "losetup -a | grep -c distort-standby || true", "0")
+	w.Until("the placeholder is gone", storage, "losetup -a | grep -c distort-standby || true", "0")
 
 	device, err := w.DeviceName(ctx, early)
-	w.must(err)
+	w.Must(err)
 	_, err = w.WaitDevice(ctx, device, v1alpha1.ConditionMediaUsable, v1alpha1.ReasonOwnLabel)
-	w.must(err)
-	for v, label := range map[*volume]string{lvm: "LVM2_member", md: "linux_raid_member"} {
-		if got := w.on(storage, "blkid -p -o value -s TYPE "+v.device()); got != label {
-			t.Errorf("%s holds %q, want %s", v.name, got, label)
+	w.Must(err)
+	for v, label := range map[*world.Volume]string{lvm: "LVM2_member", md: "linux_raid_member"} {
+		if got := w.On(storage, "blkid -p -o value -s TYPE "+v.Device()); got != label {
+			t.Errorf("%s holds %q, want %s", v.Name, got, label)
 		}
-		if seen := w.on(storage, "udevadm info -q property "+v.device()); strings.Contains(seen, label) || strings.Contains(seen, "LVM_VG_NAME") {
-			t.Errorf("udev has read the label in %s:\n%s", v.name, seen)
+		if seen := w.On(storage, "udevadm info -q property "+v.Device()); strings.Contains(seen, label) || strings.Contains(seen, "LVM_VG_NAME") {
+			t.Errorf("udev has read the label in %s:\n%s", v.Name, seen)
 		}
 	}
-	if active := w.on(storage, "ls /sys/block | grep -E '^(md|dm-)' || true"); active != "" {
+	if active := w.On(storage, "ls /sys/block | grep -E '^(md|dm-)' || true"); active != "" {
 		t.Errorf("the storage node has activated %s", active)
 	}
 	for _, v := range inUse {
-		if got := w.in(v.name, `awk '$1 != NR-1 {print "line " NR " is " $1; exit}' `+flow.DataDir+"/log"); got != "" {
-			t.Errorf("%s: %s", v.name, got)
-		}
+		w.MustHaveEveryWrite(v)
 	}
 	w.cordon(late, "null")
-	w.finish(append(inUse, luks, lvm, md)...)
-}
-
-// drivePath is a shell expression for the device of a drive.
-func drivePath(serial string) string {
-	return "/dev/$(lsblk -dno NAME,SERIAL | awk '$2 == \"" + serial + "\" {print $1}')"
+	w.Finish(append(inUse, luks, lvm, md)...)
 }
 
 // cordon sets the annotation that keeps new volumes off a drive to a JSON value.
-func (w *world) cordon(serial, value string) {
-	w.t.Helper()
-	name, err := w.DeviceName(w.t.Context(), serial)
-	w.must(err)
+func (w safety) cordon(serial, value string) {
+	w.T.Helper()
+	name, err := w.DeviceName(w.T.Context(), serial)
+	w.Must(err)
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.CordonedAnnotation, value)
-	w.must(w.Client().Patch(w.t.Context(), &v1alpha1.NVMeDevice{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.RawPatch(client.Merge.Type(), patch)))
+	w.Must(w.Client().Patch(w.T.Context(), &v1alpha1.NVMeDevice{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.RawPatch(client.Merge.Type(), patch)))
 }

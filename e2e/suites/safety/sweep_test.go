@@ -16,18 +16,19 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/install"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 	w, ctx := open(t), t.Context()
 	drive := layout.Drives()[0]
-	w.claim(drive)
-	v := w.provision("swept", "tcp", "ext4", "64Mi")
-	w.start(nodeA, v)
-	w.keepWriting(v)
+	w.Claim(drive)
+	v := w.Provision("swept", "tcp", "ext4", "64Mi")
+	w.Start(nodeA, v)
+	w.KeepWriting(v)
 	var attachments v1alpha1.NVMeVolumeAttachmentList
-	w.must(w.Client().List(ctx, &attachments))
+	w.Must(w.Client().List(ctx, &attachments))
 	attachment := &attachments.Items[0]
 
 	t.Log("the CRDs of volumes and attachments are deleted under the running programs")
@@ -37,30 +38,30 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 		definition.SetAPIVersion("apiextensions.k8s.io/v1")
 		definition.SetKind("CustomResourceDefinition")
 		definition.SetName(plural + "." + v1alpha1.GroupVersion.Group)
-		w.must(w.Client().Delete(ctx, definition))
+		w.Must(w.Client().Delete(ctx, definition))
 		definitions = append(definitions, definition)
 	}
-	w.must(flow.Eventually(ctx, "both objects say that they are retained", patience, func(ctx context.Context) (string, error) {
-		for _, o := range []client.Object{v.partition, attachment} {
+	w.Must(flow.Eventually(ctx, "both objects say that they are retained", patience, func(ctx context.Context) (string, error) {
+		for _, o := range []client.Object{v.Partition, attachment} {
 			if err := w.Client().Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 				return "", err
 			}
 		}
-		for _, conditions := range [][]metav1.Condition{v.partition.Status.Conditions, attachment.Status.Conditions} {
+		for _, conditions := range [][]metav1.Condition{v.Partition.Status.Conditions, attachment.Status.Conditions} {
 			if !meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionRetained) {
 				return fmt.Sprint(conditions), nil
 			}
 		}
 		return "", nil
 	}))
-	w.mustWriteOn(v)
+	w.MustWriteOn(v)
 
 	t.Log("the chart is uninstalled, and its namespace deleted")
-	suite.Upgrade(t, w.lab, install.Chart{Values: []string{"uninstallGuard=false"}})
-	w.must(w.lab.Uninstall(ctx))
+	suite.Upgrade(t, w.Lab, install.Chart{Values: []string{"uninstallGuard=false"}})
+	w.Must(w.Lab.Uninstall(ctx))
 	system := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultNamespace}}
-	w.must(w.Client().Delete(ctx, system))
-	w.must(flow.Eventually(ctx, "the namespace waits for finalizers", patience, func(ctx context.Context) (string, error) {
+	w.Must(w.Client().Delete(ctx, system))
+	w.Must(flow.Eventually(ctx, "the namespace waits for finalizers", patience, func(ctx context.Context) (string, error) {
 		err := w.Client().Get(ctx, client.ObjectKeyFromObject(system), system)
 		for _, c := range system.Status.Conditions {
 			if c.Type == corev1.NamespaceFinalizersRemaining && c.Status == corev1.ConditionTrue {
@@ -69,14 +70,14 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 		}
 		return fmt.Sprint(system.Status.Conditions), err
 	}))
-	w.mustWriteOn(v)
+	w.MustWriteOn(v)
 
 	t.Log("finalizers are taken away, and DISTORT is installed again")
 	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: system.Name, Name: flow.DriveClaimName(drive)}}
-	for _, o := range []client.Object{attachment, v.partition, claim} {
-		w.must(w.Client().Patch(ctx, o, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"finalizers":null}}`))))
+	for _, o := range []client.Object{attachment, v.Partition, claim} {
+		w.Must(w.Client().Patch(ctx, o, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"finalizers":null}}`))))
 	}
-	w.must(flow.Eventually(ctx, "namespace and CRDs are gone", patience, func(ctx context.Context) (string, error) {
+	w.Must(flow.Eventually(ctx, "namespace and CRDs are gone", patience, func(ctx context.Context) (string, error) {
 		for _, o := range append(definitions, system) {
 			if err := w.Client().Get(ctx, client.ObjectKeyFromObject(o), o); !apierrors.IsNotFound(err) {
 				return o.GetName() + " is there", err
@@ -84,13 +85,13 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 		}
 		return "", nil
 	}))
-	suite.Upgrade(t, w.lab, install.Chart{})
-	w.mustWriteOn(v)
+	suite.Upgrade(t, w.Lab, install.Chart{})
+	w.MustWriteOn(v)
 
 	// Export and partition are orphans now, which DISTORT never removes.
-	w.must(w.DeletePod(ctx, v.name))
+	w.Must(w.DeletePod(ctx, v.Name))
 	w.waitAttached(nodeA, 0)
-	w.on(storage, `cd /sys/kernel/config/nvmet; rm ports/*/subsystems/* subsystems/*/allowed_hosts/*; rmdir subsystems/*/namespaces/1 subsystems/* hosts/* ports/*
-udevadm settle; sfdisk -q --delete `+drivePath(drive))
-	w.finish(v)
+	w.On(storage, `cd /sys/kernel/config/nvmet; rm ports/*/subsystems/* subsystems/*/allowed_hosts/*; rmdir subsystems/*/namespaces/1 subsystems/* hosts/* ports/*
+udevadm settle; sfdisk -q --delete `+world.DrivePath(drive))
+	w.Finish(v)
 }

@@ -1,0 +1,201 @@
+// Package world has the steps of suites that keep I/O running on volumes of drives while they break
+// something. A step that fails ends the test.
+package world
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Patience bounds a wait that may include the boot of a guest and the start of its pods.
+const Patience = 8 * time.Minute
+
+// World is the lab as one test uses it.
+type World struct {
+	*flow.Flow
+	T   *testing.T
+	Lab *lab.Lab
+	// drives are those that the test has claimed.
+	drives []string
+}
+
+// Open returns the running lab, with a namespace for the test.
+func Open(t *testing.T, namespace string) *World {
+	l := suite.Open(t)
+	return &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l}
+}
+
+// Must ends the test at an error.
+func (w *World) Must(err error) {
+	w.T.Helper()
+	suite.Must(w.T, err)
+}
+
+// Claim claims drives, which Finish releases.
+func (w *World) Claim(drives ...string) {
+	w.T.Helper()
+	w.Must(w.ClaimDrives(w.T.Context(), drives))
+	w.drives = append(w.drives, drives...)
+}
+
+// Finish removes the volumes and proves that nothing is left.
+func (w *World) Finish(volumes ...*Volume) {
+	w.T.Helper()
+	if w.T.Failed() {
+		return // what is left helps to see why
+	}
+	ctx := w.T.Context()
+	for _, v := range volumes {
+		w.Must(w.DeletePod(ctx, v.Name))
+	}
+	for _, v := range volumes {
+		w.Must(w.DeleteClaim(ctx, v.Claim))
+		w.Must(w.DeleteClass(ctx, w.Namespace+"-"+v.Claim))
+	}
+	w.Must(w.ReleaseDrives(ctx, w.drives))
+	_, err := w.NothingLeft(ctx)
+	w.Must(err)
+}
+
+// On runs a script on a node.
+func (w *World) On(node, script string) string {
+	w.T.Helper()
+	out, err := suite.Guest(w.T, w.Lab, node).Output(w.T.Context(), "sh", "-ec", script)
+	w.Must(err)
+	return strings.TrimSpace(out)
+}
+
+// In runs a script in a pod.
+func (w *World) In(pod, script string) string {
+	w.T.Helper()
+	out, err := w.Exec(w.T.Context(), pod, "sh", "-ec", script)
+	w.Must(err)
+	return strings.TrimSpace(out)
+}
+
+// Until waits for a script on a node to print this.
+func (w *World) Until(what, node, script, want string) {
+	w.T.Helper()
+	w.Must(flow.Eventually(w.T.Context(), what, Patience, func(context.Context) (string, error) {
+		if got := w.On(node, script); got != want {
+			return fmt.Sprintf("%s printed %q", node, got), nil
+		}
+		return "", nil
+	}))
+}
+
+// Volume is a claim, and the name of its pod.
+type Volume struct {
+	Claim, Name string
+	Block       bool
+	Partition   *v1alpha1.NVMePartition
+}
+
+// Provision creates a partition; without a filesystem a raw one.
+func (w *World) Provision(name, transport, filesystem, size string) *Volume {
+	w.T.Helper()
+	parameters := map[string]string{"transport": transport}
+	if filesystem != "" {
+		parameters["csi.storage.k8s.io/fstype"] = filesystem
+	}
+	return w.Bound(w.Request(flow.Claim{Name: name, Size: size, Block: filesystem == ""}, parameters))
+}
+
+// Request creates a claim with a class of its own, without waiting.
+func (w *World) Request(claim flow.Claim, parameters map[string]string) *Volume {
+	w.T.Helper()
+	claim.Class = w.Namespace + "-" + claim.Name
+	w.Must(w.CreateClass(w.T.Context(), flow.Class{Name: claim.Class, Parameters: parameters}))
+	w.Must(w.CreateClaim(w.T.Context(), claim))
+	return &Volume{Claim: claim.Name, Name: claim.Name, Block: claim.Block}
+}
+
+// Bound waits until a requested volume exists.
+func (w *World) Bound(v *Volume) *Volume {
+	w.T.Helper()
+	bound, err := w.WaitBound(w.T.Context(), v.Claim, time.Now())
+	w.Must(err)
+	v.Partition = bound.Partition
+	return v
+}
+
+// Device is the volume's partition or logical volume on the storage node.
+func (v *Volume) Device() string {
+	if b := v.Partition.Status.Backend; b.PartitionUUID == "" {
+		return "/dev/" + b.LvstoreName + "/" + b.LvolName
+	}
+	return "/dev/disk/by-partuuid/" + v.Partition.Status.Backend.PartitionUUID
+}
+
+// Pod is one with this name that uses the volume on a node.
+func (v *Volume) Pod(name, node string) flow.Pod {
+	return flow.Pod{Name: name, Image: prepare.WorkloadImage, Claim: v.Claim, Node: node, Block: v.Block}
+}
+
+// Start runs a pod for each volume.
+func (w *World) Start(node string, volumes ...*Volume) {
+	w.T.Helper()
+	for _, v := range volumes {
+		w.Must(w.CreatePod(w.T.Context(), v.Pod(v.Name, node)))
+	}
+	for _, v := range volumes {
+		w.Must(w.WaitRunning(w.T.Context(), v.Name, node, Patience))
+	}
+}
+
+// KeepWriting writes through one descriptor, forces each write to the device, and stops at the
+// first error.
+func (w *World) KeepWriting(v *Volume) {
+	w.T.Helper()
+	w.In(v.Name, `echo 0 >/tmp/done; (exec 3>>`+flow.DataDir+`/log; i=0
+while echo $i | dd conv=fsync,notrunc >&3 2>/tmp/dd; do i=$((i+1)); echo $i >/tmp/next; mv /tmp/next /tmp/done; sleep 1; done
+mv /tmp/dd /tmp/failed) >/dev/null 2>&1 &`)
+	w.MustWriteOn(v)
+}
+
+// Written counts the writes so far. The error of a write ends the test.
+func (w *World) Written(v *Volume) int {
+	w.T.Helper()
+	text := w.In(v.Name, "cat /tmp/failed 2>/dev/null || cat /tmp/done")
+	count, err := strconv.Atoi(text)
+	if err != nil {
+		w.T.Fatalf("a write to %s failed: %s", v.Name, text)
+	}
+	return count
+}
+
+// MustWriteOn waits for a write that began after the call.
+// Must ends the test at an error.
+func (w *World) MustWriteOn(v *Volume) {
+	w.T.Helper()
+	before := w.Written(v)
+	w.Must(flow.Eventually(w.T.Context(), v.Name+" goes on writing", Patience, func(context.Context) (string, error) {
+		if now := w.Written(v); now < before+2 {
+			return fmt.Sprintf("%d writes, %d before", now, before), nil
+		}
+		return "", nil
+	}))
+}
+
+// MustHaveEveryWrite checks the file that KeepWriting has written for gaps.
+func (w *World) MustHaveEveryWrite(v *Volume) {
+	w.T.Helper()
+	if got := w.In(v.Name, `awk '$1 != NR-1 {print "line " NR " is " $1; exit}' `+flow.DataDir+"/log"); got != "" {
+		w.T.Errorf("%s: %s", v.Name, got)
+	}
+}
+
+// DrivePath is a shell expression for the device of a drive.
+func DrivePath(serial string) string {
+	return "/dev/$(lsblk -dno NAME,SERIAL | awk '$2 == \"" + serial + "\" {print $1}')"
+}
