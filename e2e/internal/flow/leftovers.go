@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -115,6 +116,7 @@ func (f *Flow) leftOnStorage(ctx context.Context) (string, []string, error) {
 		for what, args := range map[string][]string{
 			"nvmet subsystem":              {"find", subsystemsDir, "-mindepth", "1", "-maxdepth", "1"},
 			"subsystem linked to a port":   {"find", portsDir, "-mindepth", "3", "-maxdepth", "3", "-path", "*/subsystems/*"},
+			"logical volume":               {"find", "/sys/block", "-maxdepth", "1", "-name", "dm-*", "-exec", "grep", "-s", "^" + identity.VolumeGroupPrefix, "{}/dm/name", ";"},
 			"GPT partition":                {"find", "/sys/block", "-mindepth", "2", "-maxdepth", "2", "-path", "*/nvme*/nvme*p*"},
 			"kernel's view of a partition": {"find", "/sys/class/block", "-name", "nvme*n*p*"},
 		} {
@@ -134,7 +136,7 @@ func (f *Flow) leftOnStorage(ctx context.Context) (string, []string, error) {
 			found = append(found, node.Name+": "+line)
 		}
 	}
-	return "storage nodes: no nvmet subsystem, no port in use, no partition", found, nil
+	return "storage nodes: no nvmet subsystem, no port in use, no partition, no logical volume", found, nil
 }
 
 // leftOnConsumers lists controllers and mounts of remote volumes.

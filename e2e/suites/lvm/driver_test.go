@@ -1,0 +1,22 @@
+// Package lvm tests the volume managers lvm and lvm-thin with the real LVM and kernel.
+package lvm
+
+import (
+	"testing"
+
+	"github.com/distort-io/distort/e2e/internal/suite"
+)
+
+const storage = "storage"
+
+// TestDrivers runs the suites of the agent's drivers on a loop device.
+func TestDrivers(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), storage)
+	_, err := guest.Output(t.Context(), "modprobe", "--all", "loop", "dm-thin-pool")
+	suite.Must(t, err)
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "agent", Package: "./internal/storage/lvm", Env: []string{"DISTORT_TEST_LVM=4096"},
+		// Linear volumes have no snapshots, and neither kind has attributes.
+		Run: "^TestOnTheRunningHost$", Skip: "TestOnTheRunningHost/^lvm$/outlives|TestOnTheRunningHost/lvm/Modify", Passes: []string{"TestOnTheRunningHost/lvm-thin", "TestOnTheRunningHost/cases"},
+	})
+}

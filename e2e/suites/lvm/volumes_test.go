@@ -1,0 +1,163 @@
+package lvm
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+const file = flow.DataDir + "/file"
+
+var (
+	nodeA, nodeB           = layout.Consumers()[0], layout.Consumers()[1]
+	linearDrive, thinDrive = layout.Drives()[0], layout.Drives()[1]
+
+	linear = map[string]string{"transport": "tcp", "volume-manager": "lvm"}
+	thin   = map[string]string{"transport": "tcp", "volume-manager": "lvm-thin"}
+)
+
+// TestVolumes is one story, so that its parts share a reboot of the storage node.
+func TestVolumes(t *testing.T) {
+	w, ctx := world.Open(t, "e2e-lvm"), t.Context()
+	w.Must(w.Lab.ServeSnapshots(ctx))
+	suite.Upgrade(t, w.Lab, install.Chart{Values: []string{"snapshots.enabled=true"}})
+
+	t.Log("each volume manager takes a drive of its own")
+	w.Claim(linearDrive)
+	first := w.Bound(w.Request(flow.Claim{Name: "first", Size: "100Mi"}, linear))
+	tenant := w.Request(flow.Claim{Name: "tenant", Size: "64Mi", Block: true}, linear)
+	source := w.Request(flow.Claim{Name: "source", Size: "100Mi"}, thin)
+	waitRefused(w, eligibility.OtherVolumeManager)
+	w.Bound(tenant)
+	w.Claim(thinDrive)
+	w.Start(nodeA, first)
+	w.Start(nodeB, w.Bound(source))
+	w.KeepWriting(first)
+	w.KeepWriting(source)
+
+	t.Log("volumes expand in use, one past its neighbour, and a snapshot is taken under I/O")
+	sum, err := w.WriteFile(ctx, source.Name, file, 4)
+	w.Must(err)
+	_, err = w.TakeSnapshot(ctx, "before", "distort", source.Claim)
+	w.Must(err)
+	_, err = w.WriteFile(ctx, source.Name, file, 4)
+	w.Must(err)
+	for _, v := range []*world.Volume{first, source} {
+		w.Must(w.RequestSize(ctx, v.Claim, "200Mi"))
+	}
+	for _, v := range []*world.Volume{first, source} {
+		w.Must(w.GrowClaim(ctx, v.Claim, "200Mi"))
+	}
+
+	t.Log("a tenant holds a copy of the drive's own volume group, and the storage node loses power")
+	w.On(storage, "dd if="+world.DrivePath(linearDrive)+" of="+tenant.Device()+" bs=1M count=8 iflag=direct conv=fsync 2>/dev/null")
+	w.Must(w.Lab.PowerOff(ctx, storage))
+	w.Must(w.Lab.PowerOn(ctx, storage))
+	for _, v := range []*world.Volume{first, source} {
+		w.MustWriteOn(v)
+		w.Must(w.DropCaches(ctx, map[*world.Volume]string{first: nodeA, source: nodeB}[v]))
+		w.MustHaveEveryWrite(v)
+	}
+	if seen := w.On(storage, "udevadm settle; udevadm info -q property /sys/dev/block/$(stat -Lc %Hr:%Lr "+tenant.Device()+")"); strings.Contains(seen, "ID_FS_") {
+		t.Errorf("udev has read the tenant's volume:\n%s", seen)
+	}
+	if out := w.On(storage, "lvremove --yes "+tenant.Device()+" 2>&1 || true"); !strings.Contains(out, "system ID") {
+		t.Errorf("the host's lvremove: %s", out)
+	}
+
+	t.Log("the snapshot outlives its source, and is restored into a larger volume")
+	w.Must(w.DeletePod(ctx, source.Name))
+	w.Must(w.Client().Delete(ctx, claimOf(w, source)))
+	w.Until("the source is deleted", storage, "ls "+source.Device()+" 2>/dev/null || true", "")
+	restored := w.Bound(w.Request(flow.Claim{Name: "restored", Size: "160Mi", From: flow.FromSnapshot("before")}, thin))
+	w.Start(nodeA, restored)
+	if got, err := w.Checksum(ctx, restored.Name, file); err != nil || got != sum {
+		t.Errorf("restored checksum %s, %v; the snapshot had %s", got, err, sum)
+	}
+	w.Must(w.DeleteSnapshot(ctx, "before"))
+	w.Must(w.DeleteClass(ctx, w.Namespace+"-"+source.Claim))
+
+	huge, late := fillThePool(w, restored, sum)
+	w.Finish(first, tenant, restored, huge, late)
+	for _, drive := range []string{linearDrive, thinDrive} {
+		if left := w.On(storage, "wipefs "+world.DrivePath(drive)); left != "" {
+			t.Errorf("drive %s is not blank:\n%s", drive, left)
+		}
+	}
+	suite.Upgrade(t, w.Lab, install.Chart{})
+}
+
+// fillThePool overcommits the thin drive, fills it, and frees it again by a discard.
+func fillThePool(w *world.World, bystander *world.Volume, sum string) (huge, late *world.Volume) {
+	t, ctx := w.T, w.T.Context()
+	t.Log("an overcommitted pool runs full")
+	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(thinDrive)}}
+	w.Must(w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300.5}}`))))
+	huge = w.Bound(w.Request(flow.Claim{Name: "huge", Size: "1Ti", Block: true}, thin))
+	w.Start(nodeB, huge)
+	write := func(mib int) string {
+		return w.In(huge.Name, fmt.Sprintf("dd if=/dev/urandom of=%s bs=64k seek=%d count=1 oflag=direct conv=fsync 2>&1 || true", flow.DevicePath, mib*16))
+	}
+	read := func() string {
+		return w.In(huge.Name, "dd if="+flow.DevicePath+" bs=64k count=1 iflag=direct 2>/dev/null | sha256sum")
+	}
+	write(0)
+	acknowledged := read()
+	// From the storage node, which is faster than the fabric.
+	w.On(storage, "! dd if=/dev/zero of="+huge.Device()+" bs=16M seek=1 count=300 oflag=direct 2>/dev/null")
+	device, err := w.DeviceName(ctx, thinDrive)
+	w.Must(err)
+	_, err = w.WaitDevice(ctx, device, v1alpha1.ConditionThinPoolHealthy, v1alpha1.ReasonThinPoolFull)
+	w.Must(err)
+	if out := write(1 << 19); !strings.Contains(out, "No space left on device") {
+		t.Errorf("a write that needs a new block: %s", out)
+	}
+	w.Must(w.DropCaches(ctx, nodeA))
+	if got, err := w.Checksum(ctx, bystander.Name, file); err != nil || got != sum || read() != acknowledged {
+		t.Errorf("acknowledged data has changed in a full pool: %v", err)
+	}
+	late = w.Request(flow.Claim{Name: "late", Size: "64Mi"}, thin)
+	waitRefused(w, eligibility.ThinPoolFull)
+
+	t.Log("a discard over the fabric gives the space back")
+	w.In(huge.Name, fmt.Sprintf("blkdiscard -o %d -l %d %s", 16<<20, 5<<30, flow.DevicePath))
+	_, err = w.WaitDevice(ctx, device, v1alpha1.ConditionThinPoolHealthy, v1alpha1.ReasonThinPoolHasSpace)
+	w.Must(err)
+	if out := write(1 << 19); !strings.Contains(out, "1+0 records out") || strings.Contains(out, "dd:") || read() != acknowledged {
+		t.Errorf("after the discard: %s", out)
+	}
+	return huge, w.Bound(late)
+}
+
+func claimOf(w *world.World, v *world.Volume) client.Object {
+	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: v.Claim}}
+}
+
+// waitRefused waits until a volume is not placed for this reason.
+func waitRefused(w *world.World, reason eligibility.Reason) {
+	w.T.Helper()
+	w.Must(flow.Eventually(w.T.Context(), "a volume is refused: "+string(reason), world.Patience, func(ctx context.Context) (string, error) {
+		var all v1alpha1.NVMePartitionList
+		err := w.Client().List(ctx, &all)
+		for _, p := range all.Items {
+			if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionPlaced); c != nil && strings.Contains(c.Message, string(reason)) {
+				return "", nil
+			}
+		}
+		return "none is", err
+	}))
+}
