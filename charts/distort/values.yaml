@@ -295,6 +295,24 @@ storageClasses:
     mountOptions: []
     parameters:
       transport: rdma
+  # Logical volumes of LVM, which can always expand.
+  - name: distort-lvm-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm
+      transport: tcp
+  # Thin ones, with snapshots and clones.
+  - name: distort-lvm-thin-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm-thin
+      transport: tcp
   # Needs a StorageNode that declares pools.
   - name: distort-zfs-tcp
     default: false
@@ -305,7 +323,7 @@ storageClasses:
       target-backend: zfs
       transport: tcp
 
-# VolumeSnapshots of volumes of pools and of SPDK. The cluster needs the CRDs and the
+# VolumeSnapshots of volumes of lvm-thin, ZFS and SPDK. The cluster needs the CRDs and the
 # snapshot-controller of external-snapshotter, which are not part of this chart.
 snapshots:
   # Run csi-snapshotter beside the CSI controller.

@@ -89,6 +89,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Storage node {{ $labels.node }} has {{ $value | humanizePercentage }} of its claimed drives left.
+      - alert: DistortThinPoolUnhealthy
+        expr: distort_manager_thin_pools_unhealthy > 0
+        labels: {severity: critical}
+        annotations:
+          summary: A thin pool of {{ $labels.node }} is nearly full, full or failed.
+          description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice says what to do.
       - alert: DistortReconcilesFail
         expr: sum by (controller) (rate(controller_runtime_reconcile_total{result="error", controller=~"partition|access|placement|claim|capacity|nodehealth"}[15m])) > 0.1
         for: 15m

@@ -230,3 +230,17 @@ tests:
             exp_annotations:
               summary: No PersistentVolume speaks of 2 volumes.
               description: They take space that nobody uses. kubectl distort explain --all names them; delete those that are not wanted.
+
+  - name: a thin pool fills
+    interval: 1m
+    input_series:
+      - {series: 'distort_manager_thin_pools_unhealthy{node="s1"}', values: '0 0 1 1'}
+    alert_rule_test:
+      - {alertname: DistortThinPoolUnhealthy, eval_time: 1m, exp_alerts: []}
+      - alertname: DistortThinPoolUnhealthy
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, node: s1}
+            exp_annotations:
+              summary: A thin pool of s1 is nearly full, full or failed.
+              description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice says what to do.
