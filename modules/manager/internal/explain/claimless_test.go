@@ -52,6 +52,14 @@ func TestExplainVolumesWithoutClaim(t *testing.T) {
 			},
 			want{explain.Broken, explain.Claim, "NoProgress", "agent on node storage-a (pod distort-agent-1)", time.Hour, "partition is in use", ""},
 		},
+		"deleted but for its snapshots": {
+			func(s *explain.Snapshot) {
+				deleted := ago(time.Hour)
+				s.Partition.DeletionTimestamp = &deleted
+				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionExported, metav1.ConditionFalse, v1alpha1.ReasonSnapshotsRemain, "snap-1", time.Hour))
+			},
+			want{state: explain.OK, says: "stays until its snapshots are deleted"},
+		},
 		"left behind": {
 			func(s *explain.Snapshot) { s.Volume = nil },
 			want{explain.Broken, explain.Claim, "NoProgress", "csi controller (pod distort-csi-controller-1)", time.Hour, "has no PersistentVolume and no claim", ""},

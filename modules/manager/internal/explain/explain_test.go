@@ -141,6 +141,12 @@ func TestExplainNamesTheFirstBrokenBoundary(t *testing.T) {
 			},
 			want{explain.Broken, explain.Storage, v1alpha1.ReasonNotFound, "agent on node storage-a (pod distort-agent-1)", time.Minute, "not seen", ""},
 		},
+		"thin pool full": {
+			func(s *explain.Snapshot) {
+				set(&s.Device.Status.Conditions, condition(v1alpha1.ConditionThinPoolHealthy, metav1.ConditionFalse, v1alpha1.ReasonThinPoolFull, "is full", time.Minute))
+			},
+			want{explain.Broken, explain.Storage, v1alpha1.ReasonThinPoolFull, "agent on node storage-a (pod distort-agent-1)", time.Minute, "is full", ""},
+		},
 		"drive of another claim": {
 			func(s *explain.Snapshot) {
 				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionClaimAuthorized, metav1.ConditionFalse, v1alpha1.ReasonClaimMismatch, "belongs to claim x", time.Minute))

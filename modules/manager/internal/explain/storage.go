@@ -90,6 +90,10 @@ func judgeStorage(s *Snapshot) Finding {
 		if e := falseCondition(name(KindDevice, "", d.Name), d.Status.Conditions, v1alpha1.ConditionHardwareAvailable); e != nil {
 			return brokenBy(owner, e)
 		}
+		// The volumes of a pool that is only nearly full still work.
+		if e := falseCondition(name(KindDevice, "", d.Name), d.Status.Conditions, v1alpha1.ConditionThinPoolHealthy); e != nil && e.Reason != v1alpha1.ReasonThinPoolNearlyFull {
+			return brokenBy(owner, e)
+		}
 	}
 	if e := s.poolNotReady(); e != nil {
 		return brokenBy(owner, e)

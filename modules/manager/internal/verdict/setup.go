@@ -51,7 +51,8 @@ func (r *Reconciler) unhealthy(ctx context.Context, o client.Object) []v1alpha1.
 			return []v1alpha1.VolumeReference{o.Spec.VolumeRef}
 		}
 	case *v1alpha1.NVMeDevice:
-		return r.onNodeUnless(ctx, o.Spec.NodeName, o.Status.Conditions, v1alpha1.ConditionHardwareAvailable)
+		return append(r.onNodeUnless(ctx, o.Spec.NodeName, o.Status.Conditions, v1alpha1.ConditionHardwareAvailable),
+			r.onNodeUnless(ctx, o.Spec.NodeName, o.Status.Conditions, v1alpha1.ConditionThinPoolHealthy)...)
 	case *v1alpha1.RDMAStorageNode:
 		return r.onNodeUnless(ctx, o.Name, o.Status.Conditions, v1alpha1.ConditionReady)
 	case *v1alpha1.StorageNode:

@@ -18,6 +18,9 @@ func UpgradeAgent(i *gather.Inventory, now time.Time, node string) (*Plan, error
 	}
 	p := plan(i, "upgrade-agent", node)
 	for _, v := range stored(i, node, "") {
+		if v1alpha1.OnlySnapshotsRemain(v) {
+			continue
+		}
 		outage := "none: the kernel serves it without the agent"
 		if v.GetTargetBackend() == v1alpha1.BackendSPDK {
 			outage = "I/O waits while the SPDK target starts again"
