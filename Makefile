@@ -54,7 +54,7 @@ e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some
 	$(BIN)/lab e2e $(if $(SUITES),--suites=$(SUITES))
 
 .PHONY: e2e-upstream
-e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
+e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
 	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$${FOCUS:-}" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(FRESH),--fresh)
 
 .PHONY: lab-up lab-down lab-status

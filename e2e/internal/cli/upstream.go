@@ -23,7 +23,7 @@ import (
 )
 
 // backends are the folders of e2e/upstream.
-var backends = []string{"kernel", "spdk", "zfs", "nfs"}
+var backends = []string{"kernel", "lvm-thin", "spdk", "zfs", "nfs"}
 
 func newUpstream() *cobra.Command {
 	var backend, focus string
@@ -135,10 +135,15 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	if err := installCrictl(ctx, l, root); err != nil {
 		return err
 	}
-	if backend == "kernel" {
+	switch backend {
+	case "kernel":
 		return claimDrives(ctx, out, l)
+	case "lvm-thin":
+		err = claimDrives(ctx, out, l)
+	default:
+		err = declarePool(ctx, out, l, "storage")
 	}
-	if err := declarePool(ctx, out, l, "storage"); err != nil {
+	if err != nil {
 		return err
 	}
 	return serveSnapshots(ctx, out, l)
