@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/install"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite/upstream"
@@ -24,6 +25,9 @@ import (
 
 // backends are the folders of e2e/upstream.
 var backends = []string{"kernel", "lvm-thin", "spdk", "zfs", "nfs"}
+
+// fewVolumes is a node's limit that the lab's drives can fill, as one spec does.
+const fewVolumes = "csiNode.maxVolumes=16"
 
 func newUpstream() *cobra.Command {
 	var backend, focus string
@@ -137,13 +141,19 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	}
 	switch backend {
 	case "kernel":
-		return claimDrives(ctx, out, l)
+		if err := claimDrives(ctx, out, l); err != nil {
+			return err
+		}
+		return upgradeProduct(ctx, out, l, install.Chart{Values: []string{fewVolumes}})
 	case "lvm-thin":
 		err = claimDrives(ctx, out, l)
 	default:
 		err = declarePool(ctx, out, l, "storage")
 	}
 	if err != nil {
+		return err
+	}
+	if err := l.KeepValues(install.Chart{Values: []string{fewVolumes}}); err != nil {
 		return err
 	}
 	return serveSnapshots(ctx, out, l)
