@@ -16,7 +16,7 @@ var (
 	controllerName = regexp.MustCompile(`^nvme[0-9]{1,6}$`)
 	headName       = regexp.MustCompile(`^nvme[0-9]{1,6}n[0-9]{1,6}$`)
 	pathName       = regexp.MustCompile(`^nvme[0-9]{1,6}c[0-9]{1,6}n[0-9]{1,6}$`)
-	blockName      = regexp.MustCompile(`^[a-z][a-z0-9]{0,30}$`)
+	blockName      = regexp.MustCompile(`^([a-z][a-z0-9]{0,30}|dm-[0-9]{1,7})$`)
 	pciAddress     = regexp.MustCompile(`^[0-9a-f]{4,8}:[0-9a-f]{2}:[0-9a-f]{2}\.[0-7]$`)
 )
 

@@ -109,3 +109,21 @@ func TestUsesFailsWhenItCannotTell(t *testing.T) {
 		t.Error("uses of a device that is not there: no error")
 	}
 }
+
+func TestOwnLogicalVolumesUseADriveButNotAVolume(t *testing.T) {
+	roots := unpack(t, "target-nvmet-full")
+	for node, holds := range map[string]string{"dm-0": "nvme0n1", "dm-1": "dm-0"} {
+		for _, dir := range []string{node + "/dm", holds + "/holders/" + node} {
+			if err := os.MkdirAll(roots.Sys+"/block/"+dir, 0o755); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write(t, roots.Sys+"/block/"+node+"/dev", "253:"+node[3:]+"\n")
+		write(t, roots.Sys+"/block/"+node+"/dm/name", "distort_0123456789abcdef-vol--1\n")
+	}
+	for device, want := range map[string]int{"nvme0n1": 0, "dm-0": 1, "dm-1": 0} {
+		if uses, err := newReader(t, roots).Uses(device); err != nil || len(uses) != want {
+			t.Errorf("%s: %v, %v; want %d uses", device, uses, err, want)
+		}
+	}
+}

@@ -10,11 +10,11 @@ import (
 	"github.com/distort-io/distort/modules/api/capacity"
 )
 
-// Row is a line of a report of lvm, and Report its tables by name.
-type (
-	Row    map[string]string
-	Report map[string][]Row
-)
+// Row is a line of a report of lvm.
+type Row map[string]string
+
+// Report has the tables of a report by name.
+type Report map[string][]Row
 
 func printed(reports ...Report) (string, error) {
 	text, err := json.Marshal(map[string][]Report{"report": reports})
