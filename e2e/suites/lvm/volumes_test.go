@@ -1,13 +1,11 @@
 package lvm
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -41,7 +39,7 @@ func TestVolumes(t *testing.T) {
 	first := w.Bound(w.Request(flow.Claim{Name: "first", Size: "100Mi"}, linear))
 	tenant := w.Request(flow.Claim{Name: "tenant", Size: "64Mi", Block: true}, linear)
 	source := w.Request(flow.Claim{Name: "source", Size: "100Mi"}, thin)
-	waitRefused(w, eligibility.OtherVolumeManager)
+	waitRefused(w, source, eligibility.OtherVolumeManager)
 	w.Bound(tenant)
 	w.Claim(thinDrive)
 	w.Start(nodeA, first)
@@ -131,7 +129,7 @@ func fillThePool(w *world.World, bystander *world.Volume, sum string) (huge, lat
 		t.Errorf("acknowledged data has changed in a full pool: %v", err)
 	}
 	late = w.Request(flow.Claim{Name: "late", Size: "64Mi"}, thin)
-	waitRefused(w, eligibility.ThinPoolFull)
+	waitRefused(w, late, eligibility.ThinPoolFull)
 
 	t.Log("a discard over the fabric gives the space back")
 	w.In(huge.Name, fmt.Sprintf("blkdiscard -o %d -l %d %s", 16<<20, 5<<30, flow.DevicePath))
@@ -147,17 +145,9 @@ func claimOf(w *world.World, v *world.Volume) client.Object {
 	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: v.Claim}}
 }
 
-// waitRefused waits until a volume is not placed for this reason.
-func waitRefused(w *world.World, reason eligibility.Reason) {
+// waitRefused waits until the claim says that it is not placed for this reason.
+func waitRefused(w *world.World, v *world.Volume, reason eligibility.Reason) {
 	w.T.Helper()
-	w.Must(flow.Eventually(w.T.Context(), "a volume is refused: "+string(reason), world.Patience, func(ctx context.Context) (string, error) {
-		var all v1alpha1.NVMePartitionList
-		err := w.Client().List(ctx, &all)
-		for _, p := range all.Items {
-			if c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionPlaced); c != nil && strings.Contains(c.Message, string(reason)) {
-				return "", nil
-			}
-		}
-		return "none is", err
-	}))
+	_, err := w.WaitEvent(w.T.Context(), "PersistentVolumeClaim", v.Claim, "ProvisioningFailed", string(reason))
+	w.Must(err)
 }
