@@ -56,6 +56,7 @@ func TestExplainVolumesWithoutClaim(t *testing.T) {
 			func(s *explain.Snapshot) {
 				deleted := ago(time.Hour)
 				s.Partition.DeletionTimestamp = &deleted
+				s.Unreadable = []explain.Unreadable{{Kind: explain.KindClaim}} // as for the manager
 				set(&s.Partition.Status.Conditions, condition(v1alpha1.ConditionExported, metav1.ConditionFalse, v1alpha1.ReasonSnapshotsRemain, "snap-1", time.Hour))
 			},
 			want{state: explain.OK, says: "stays until its snapshots are deleted"},

@@ -25,6 +25,8 @@ func judgeClaim(s *Snapshot) Finding {
 		return judgeBound(s)
 	case c != nil:
 		return judgePending(s)
+	case s.Slice() != nil && v1alpha1.OnlySnapshotsRemain(s.Slice()):
+		return Finding{State: Unused, Reason: v1alpha1.ReasonSnapshotsRemain, Message: "the volume was deleted; its object stays until its snapshots are deleted"}
 	case s.unreadable(KindClaim):
 		return unknown(KindClaim)
 	case s.Slice() != nil:
@@ -125,9 +127,6 @@ func judgeClaimless(s *Snapshot) Finding {
 		owner = Owner{Component: Agent, Node: p.GetTargetNode()}
 	}
 	object := NameOf(p)
-	if v1alpha1.OnlySnapshotsRemain(p) {
-		return Finding{State: Unused, Reason: v1alpha1.ReasonSnapshotsRemain, Message: "the volume was deleted; its object stays until its snapshots are deleted"}
-	}
 	if v1alpha1.Deleting(p) {
 		if f := s.agentDead(); f != nil {
 			return *f

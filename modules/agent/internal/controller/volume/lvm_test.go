@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/metrics"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -20,6 +21,10 @@ func TestADeletedThinVolumeLeavesOnlyItsSnapshots(t *testing.T) {
 	}
 	if d := audited(a); scenario.Condition(d.Status.Conditions, v1alpha1.ConditionAudited) != "True/Clean" {
 		t.Errorf("conditions of the drive: %+v", d.Status.Conditions)
+	}
+	metrics.Node(metrics.Source{Cache: w.API, Orphans: func() ([]string, bool) { return nil, false }, Sessions: func() map[string]int { return nil }})
+	if missing, counted := gathered(w)["distort_agent_exports false"]; missing != 0 || !counted {
+		t.Errorf("%v exports count as missing, which fires an alert", missing)
 	}
 	w.Delete(scenario.LvolSnapshot(w))
 	a.MustSettle()

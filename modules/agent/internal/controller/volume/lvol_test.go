@@ -190,6 +190,16 @@ func TestSessionsAndTrafficAreToldOfEachVolume(t *testing.T) {
 		Cache: w.API, Orphans: func() ([]string, bool) { return nil, false }, Sessions: func() map[string]int { return found.Sessions },
 		Traffic: w.Node.Lvols().Stats,
 	})
+	got := gathered(w)
+	for key, want := range map[string]float64{"distort_agent_volume_sessions": 1, "distort_agent_lvol_operations_total write": 2} {
+		if n := got[key+" "+scenario.VolumeOf(w).Name]; n != want {
+			t.Errorf("%s is %v, want %v", key, n, want)
+		}
+	}
+}
+
+// gathered are the metrics by name and label values.
+func gathered(w *scenario.World) map[string]float64 {
 	families, err := ctrlmetrics.Registry.Gather()
 	w.Must(err)
 	got := map[string]float64{}
@@ -202,9 +212,5 @@ func TestSessionsAndTrafficAreToldOfEachVolume(t *testing.T) {
 			got[key] = m.GetCounter().GetValue() + m.GetGauge().GetValue()
 		}
 	}
-	for key, want := range map[string]float64{"distort_agent_volume_sessions": 1, "distort_agent_lvol_operations_total write": 2} {
-		if n := got[key+" "+scenario.VolumeOf(w).Name]; n != want {
-			t.Errorf("%s is %v, want %v", key, n, want)
-		}
-	}
+	return got
 }

@@ -89,7 +89,9 @@ func (s *Source) collect(ctx context.Context, gauge func(*prometheus.Desc, float
 	}
 	exported, admitted := counts{}, counts{}
 	for i := range partitions.Items {
-		exported.count(meta.IsStatusConditionTrue(partitions.Items[i].Status.Conditions, v1alpha1.ConditionExported))
+		if p := &partitions.Items[i]; !v1alpha1.OnlySnapshotsRemain(p) {
+			exported.count(meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionExported))
+		}
 	}
 	for i := range volumes.Items {
 		exported.count(meta.IsStatusConditionTrue(volumes.Items[i].Status.Conditions, v1alpha1.ConditionExported))
