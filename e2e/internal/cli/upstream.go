@@ -167,7 +167,7 @@ func installCrictl(ctx context.Context, l *lab.Lab, root string) error {
 	for _, node := range l.Nodes() {
 		guest, err := l.Guest(node.Name)
 		if err == nil {
-			_, err = guest.Pipe(ctx, bytes.NewReader(script), "install", "/dev/stdin", "/usr/bin/crictl")
+			_, err = guest.Pipe(ctx, bytes.NewReader(script), "sh", "-ec", "cat >/usr/bin/crictl; chmod 755 /usr/bin/crictl")
 		}
 		if err != nil {
 			return fmt.Errorf("install crictl on %s: %w", node.Name, err)
