@@ -1,10 +1,13 @@
 package lvm_test
 
 import (
+	"context"
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/command/commandtest"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -22,6 +25,7 @@ var cases = []struct {
 	{"an open volume is neither erased nor deleted", openVolume},
 	{"what a killed lvm left suspended is resumed", suspended},
 	{"a drive changes its layout only when it is empty", layouts},
+	{"an unfinished group is replaced", unfinished},
 	{"a foreign physical volume is left alone", foreignDrive},
 	{"a snapshot outlives its source and a reboot", snapshotOutlives},
 	{"a pool promises what its ratio allows", overcommit},
@@ -100,6 +104,34 @@ func layouts(e *env) {
 	e.must(e.of(b).Delete(e.Context(), b))
 	if released, err := e.of(b).Release(e.Context(), serial); !released || err != nil || e.verdict() != media.Blank {
 		e.Errorf("Release = %t, %v; the drive is %s", released, err, e.verdict())
+	}
+}
+
+// failing refuses one command of lvm, as if the agent had died before it.
+type failing struct {
+	command.Runner
+	name string
+}
+
+func (f failing) Run(ctx context.Context, c command.Cmd) (command.Result, error) {
+	if c.Args[0] == f.name {
+		return command.Result{}, commandtest.ErrKilled
+	}
+	return f.Runner.Run(ctx, c)
+}
+
+func unfinished(e *env) {
+	p, runner := e.volume(thin, "a", 16*mib), e.config.Runner
+	for _, name := range []string{"vgcreate", "vgchange"} {
+		e.config.Runner = failing{runner, name}
+		e.restart()
+		_, err := e.of(p).Create(e.Context(), p, nil)
+		e.want(err, commandtest.ErrKilled)
+	}
+	e.config.Runner = runner
+	e.restart()
+	if d := e.create(p, nil); e.dirty(d) != 0 {
+		e.Error("the volume shows old data")
 	}
 }
 
