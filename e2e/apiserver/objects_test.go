@@ -158,6 +158,7 @@ func completeObjects() []client.Object {
 	d.Status = v1alpha1.NVMeDeviceStatus{
 		State: v1alpha1.DeviceClaimed, ClaimRef: &v1alpha1.ObjectReference{Namespace: "default", Name: "claim", UID: uidA},
 		FreeCapacity: ptr.To(64 * mib), ActiveBackend: v1alpha1.ActiveBackendKernel, Conditions: condition(v1alpha1.ConditionMediaUsable),
+		VolumeGroup: &v1alpha1.VolumeGroupStatus{VolumeManager: v1alpha1.VolumeManagerLVMThin, ThinPool: &v1alpha1.ThinPoolUsage{DataPercent: 12}},
 	}
 	c := claim()
 	c.Status = v1alpha1.NVMeDeviceClaimStatus{Active: true, MatchedDevice: "storage-a-1", NodeName: "storage-a", Conditions: condition(v1alpha1.ConditionBound)}
