@@ -25,7 +25,7 @@ func upstreamImagesStep() Step {
 	return Step{
 		Name: StepUpstreamImages, Summary: "images for that suite", Needs: []string{"guest-tree", StepUpstreamSuite},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("upstream-images 2").Files(w.Repo, UpstreamRegistries)
+			key := cache.NewKey("upstream-images 3").Files(w.Repo, UpstreamRegistries)
 			if err := w.AddArtifacts(key, "guest-tree", StepUpstreamSuite); err != nil {
 				return "", err
 			}
@@ -72,12 +72,14 @@ func buildUpstreamImages(ctx context.Context, w *Workshop, dir string) error {
 	return nil
 }
 
-// gnuDD is the guests' dd with its libraries. Busybox's lacks oflag=nocache.
+// gnuDD is the guests' dd and shell with their libraries. Busybox's dd lacks oflag=nocache, and its
+// shell prefers that one to any other.
 func gnuDD(w *Workshop) ([]oci.Entry, error) {
 	tree, err := w.Artifact("guest-tree")
 	from := func(path string) string { return filepath.Join(tree, guestTree, "usr", path) }
 	return []oci.Entry{
 		{Path: "/bin/dd", Source: from("bin/dd")},
+		{Path: "/bin/sh", Source: from("bin/dash")},
 		{Path: "/lib/x86_64-linux-gnu/libc.so.6", Source: from("lib/x86_64-linux-gnu/libc.so.6")},
 		{Path: "/lib64/ld-linux-x86-64.so.2", Source: from("lib/x86_64-linux-gnu/ld-linux-x86-64.so.2")},
 	}, err
