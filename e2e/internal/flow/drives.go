@@ -146,3 +146,17 @@ func (f *Flow) DeviceName(ctx context.Context, serial string) (string, error) {
 	}
 	return "", fmt.Errorf("no NVMeDevice has serial number %s", serial)
 }
+
+// Cordon keeps new volumes off a drive, or lets them on again.
+func (f *Flow) Cordon(ctx context.Context, serial string, on bool) error {
+	name, err := f.DeviceName(ctx, serial)
+	if err != nil {
+		return err
+	}
+	value := "null"
+	if on {
+		value = `"true"`
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.CordonedAnnotation, value)
+	return f.client.Patch(ctx, &v1alpha1.NVMeDevice{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.RawPatch(client.Merge.Type(), patch))
+}

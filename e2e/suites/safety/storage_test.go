@@ -6,9 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -22,7 +19,7 @@ func TestARebootWithTenantsLabelsAndLateHardware(t *testing.T) {
 	w.Claim(late)
 	onLateDrive := w.Provision("late-drive", "tcp", "ext4", "64Mi")
 	w.Claim(early)
-	w.cordon(late, `"true"`)
+	w.Must(w.Cordon(ctx, late, true))
 
 	// The first volume of a drive begins at 4 MiB.
 	w.On(storage, "echo earlier-owner | dd of="+world.DrivePath(early)+" bs=1M seek=20 conv=fsync,notrunc 2>/dev/null")
@@ -85,15 +82,6 @@ dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; wipefs -aq $loop; losetu
 	for _, v := range inUse {
 		w.MustHaveEveryWrite(v)
 	}
-	w.cordon(late, "null")
+	w.Must(w.Cordon(ctx, late, false))
 	w.Finish(append(inUse, luks, lvm, md)...)
-}
-
-// cordon sets the annotation that keeps new volumes off a drive to a JSON value.
-func (w safety) cordon(serial, value string) {
-	w.T.Helper()
-	name, err := w.DeviceName(w.T.Context(), serial)
-	w.Must(err)
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.CordonedAnnotation, value)
-	w.Must(w.Client().Patch(w.T.Context(), &v1alpha1.NVMeDevice{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.RawPatch(client.Merge.Type(), patch)))
 }

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -29,6 +30,7 @@ type kind struct {
 
 func (k kind) class() string { return namespace + "-" + k.name }
 
+// kinds begin with one kind of partition for each drive.
 var kinds = []kind{
 	{name: "ext4", parameters: map[string]string{"transport": "tcp", "csi.storage.k8s.io/fstype": "ext4"}},
 	{name: "xfs", parameters: map[string]string{"transport": "rdma", "csi.storage.k8s.io/fstype": "xfs"}},
@@ -60,8 +62,20 @@ func newSet(name, from, to string) set {
 	return s
 }
 
+// create puts each partition of the set on a drive of its own, so that the space behind it is free.
+// Placement alone skips a drive that is unusable for a moment.
 func (w *world) create(t *testing.T, s set) {
-	together(t, s, func(ctx context.Context, v *volume) error { return w.provision(ctx, v, nil) })
+	ctx, drives := t.Context(), layout.Drives()
+	for i, v := range s[:len(drives)] {
+		for j, drive := range drives {
+			suite.Must(t, w.Cordon(ctx, drive, j != i))
+		}
+		suite.Must(t, w.provision(ctx, v, nil))
+	}
+	for _, drive := range drives {
+		suite.Must(t, w.Cordon(ctx, drive, false))
+	}
+	together(t, s[len(drives):], func(ctx context.Context, v *volume) error { return w.provision(ctx, v, nil) })
 }
 
 func (w *world) provision(ctx context.Context, v *volume, from *corev1.TypedLocalObjectReference) error {
