@@ -44,6 +44,8 @@ type Backend struct {
 
 	// Snapshots is true if its volumes can be snapshotted, restored and cloned.
 	Snapshots bool
+	// GroupSnapshots is true if several volumes of one pool can be snapshotted at one instant.
+	GroupSnapshots bool
 	// SnapshotsHoldVolume is true if snapshots count towards the capacity that their volume takes
 	// of its drive, and the volume's object stays as long as they do.
 	SnapshotsHoldVolume bool
@@ -84,7 +86,7 @@ var table = []Backend{
 	{
 		Name: ZFS, Noun: "ZFS volume", Class: "zfs",
 		Kind: v1alpha1.KindVolume, Target: v1alpha1.BackendKernel,
-		Snapshots: true,
+		Snapshots: true, GroupSnapshots: true,
 	},
 }
 

@@ -19,8 +19,3 @@ func LVM(allocatable int64) int64 {
 	lacking := max(0, lvmMargins+2*ThinMetadata(allocatable)-allocatable/99)
 	return max(0, allocatable-lacking) / Unit * Unit
 }
-
-// Overcommitted is what a thin pool of this size may promise in bytes. A ratio below 1 means 1.
-func Overcommitted(size int64, ratio float64) int64 {
-	return int64(float64(size/Unit)*max(1, ratio)) * Unit
-}

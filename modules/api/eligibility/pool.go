@@ -36,3 +36,11 @@ func Unreserved(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus) int64 {
 	}
 	return free
 }
+
+// Overcommit is how many bytes of a volume one free byte of the pool is good for.
+func Overcommit(pool *v1alpha1.PoolStatus, thin bool) float64 {
+	if !thin || pool.Thin == nil {
+		return 1
+	}
+	return pool.Thin.OvercommitRatio
+}

@@ -21,12 +21,14 @@ const (
 	NVMePartition Kind = "NVMePartition"
 	Volume        Kind = "Volume"
 	Snapshot      Kind = "Snapshot"
+	// SnapshotGroup has no object of its own: its name and UID are in spec.group of its Snapshots.
+	SnapshotGroup Kind = "SnapshotGroup"
 )
 
 // ErrMalformed: the text is not a handle.
 var ErrMalformed = errors.New("malformed handle")
 
-var tokens = map[Kind]string{NVMePartition: "partition", Volume: "volume", Snapshot: "snapshot"}
+var tokens = map[Kind]string{NVMePartition: "partition", Volume: "volume", Snapshot: "snapshot", SnapshotGroup: "group"}
 
 var (
 	namePattern = regexp.MustCompile(`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`)

@@ -24,6 +24,7 @@ const (
 	purposeVolumeName purpose = "volume-name"
 	purposeAttachment purpose = "attachment-name"
 	purposeSnapshot   purpose = "snapshot-id"
+	purposeGroupName  purpose = "snapshot-group-name"
 	purposeImport     purpose = "import-name"
 	purposeLongID     purpose = "long-id-serial"
 	purposeLoop       purpose = "loop-serial"

@@ -32,6 +32,12 @@ func VolumeName(requestName string) string {
 	return "csi-" + hex32(purposeVolumeName, requestName)
 }
 
+// SnapshotGroupName is the name of the group snapshot with this CSI request name. Its Snapshots
+// are named by it and their number.
+func SnapshotGroupName(requestName string) string {
+	return "group-" + hex32(purposeGroupName, requestName)
+}
+
 // ImportedVolumeName is the name of the Volume that stands for a dataset of a pool.
 // Because it depends on these alone, the API server itself refuses a second one.
 func ImportedVolumeName(poolGUID, dataset string) string {

@@ -18,6 +18,8 @@ const (
 	ReasonSnapshotFailed = "SnapshotFailed"
 	// ReasonSourceGone (terminal): the source is gone or is another volume now.
 	ReasonSourceGone = "SourceGone"
+	// ReasonGroupBroken (terminal): another snapshot of the group was deleted or taken alone.
+	ReasonGroupBroken = "GroupBroken"
 	// ReasonHasDependants: the snapshot is being deleted and waits for the volumes
 	// that the message names; also of condition Exported of a volume, which waits for
 	// snapshots or copies.
@@ -37,6 +39,25 @@ type SnapshotSpec struct {
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	// +kubebuilder:validation:MaxLength=64
 	RequestFingerprint string `json:"requestFingerprint"`
+	// Group is set if the snapshot is taken at the same instant as others.
+	// +optional
+	Group *SnapshotGroup `json:"group,omitempty"`
+}
+
+// SnapshotGroup is the same in all Snapshots of a group snapshot. They are taken together, once
+// all of them exist.
+type SnapshotGroup struct {
+	// Name is derived from the name in the request.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	Name string `json:"name"`
+	// ID is a random UUID, which a later group of the same name does not have.
+	// +kubebuilder:validation:Pattern=`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`
+	// +kubebuilder:validation:MaxLength=36
+	ID string `json:"id"`
+	// Size is the number of its Snapshots.
+	// +kubebuilder:validation:Minimum=1
+	Size int32 `json:"size"`
 }
 
 // SnapshotStatus is written by distort-agent.
@@ -62,6 +83,10 @@ type SnapshotStatus struct {
 	// is on the drive of its source.
 	// +optional
 	PoolGUID PoolGUID `json:"poolGUID,omitempty"`
+	// Atomic is true if it was taken together with the rest of its group. An agent that knows
+	// no groups takes it alone.
+	// +optional
+	Atomic bool `json:"atomic,omitempty"`
 	// Filesystem is the format record of the source when the snapshot was taken; a
 	// volume that is restored begins with it.
 	// +optional

@@ -72,6 +72,12 @@ type StorageNodeSpec struct {
 	Enabled *bool `json:"enabled,omitempty"`
 	// NetworkDomain is the network that the node's endpoints are on.
 	NetworkDomain DomainName `json:"networkDomain"`
+	// OvercommitRatio is how many times their space each pool may promise to thin volumes,
+	// such as 1.5. Absent means 1. It may change at any time.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	// +optional
+	OvercommitRatio float64 `json:"overcommitRatio,omitempty"`
 }
 
 // Endpoint is an address of a storage node.
@@ -95,7 +101,7 @@ type PoolStatus struct {
 	// Name is the pool's name now.
 	// +kubebuilder:validation:MaxLength=255
 	Name string `json:"name"`
-	// FreeBytes is the sampled free space.
+	// FreeBytes is the sampled free space, less what thin volumes still count for.
 	// +kubebuilder:validation:Minimum=0
 	FreeBytes int64 `json:"freeBytes"`
 	// SampleGeneration only grows; a volume whose accountedGeneration it has
@@ -108,6 +114,23 @@ type PoolStatus struct {
 	// Ready is true when volumes can be placed on the pool.
 	// +optional
 	Ready bool `json:"ready,omitempty"`
+	// Thin is absent for a pool without thin volumes and overcommit.
+	// +optional
+	Thin *PoolThinStatus `json:"thin,omitempty"`
+}
+
+// PoolThinStatus is what a sample of a pool says about its thin volumes.
+type PoolThinStatus struct {
+	// OvercommitRatio is the one that freeBytes was computed with.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=1000
+	OvercommitRatio float64 `json:"overcommitRatio"`
+	// DataPercent of the space that thin volumes can reach is used by them, rounded down.
+	// +kubebuilder:validation:Minimum=0
+	DataPercent int32 `json:"dataPercent"`
+	// NearlyFull pools take no new volume, snapshot or expansion.
+	// +optional
+	NearlyFull bool `json:"nearlyFull,omitempty"`
 }
 
 // PoolReservation is the space on a pool that a volume has, or is about to get, and
@@ -124,7 +147,8 @@ type PoolReservation struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=36
 	UID types.UID `json:"uid"`
-	// Size in bytes that is taken of the pool (capacity.Zvol).
+	// Size in bytes that is taken of the pool (capacity.Zvol, and capacity.ThinShare of that for
+	// a thin volume).
 	// +kubebuilder:validation:Minimum=1
 	Size int64 `json:"size"`
 }
@@ -162,7 +186,7 @@ type StorageNodeStatus struct {
 	// +listMapKey=uid
 	// +optional
 	Reservations []PoolReservation `json:"reservations,omitempty"`
-	// Conditions are Ready, Audited and ZFSCompatible.
+	// Conditions are Ready, Audited, ZFSCompatible and ThinPoolHealthy.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

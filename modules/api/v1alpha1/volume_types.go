@@ -172,6 +172,7 @@ type Adoption struct {
 // +kubebuilder:validation:XValidation:rule="has(self.volBlockSize) == has(oldSelf.volBlockSize) && (!has(self.volBlockSize) || self.volBlockSize == oldSelf.volBlockSize)",message="volBlockSize is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.recordSize) == has(oldSelf.recordSize) && (!has(self.recordSize) || self.recordSize == oldSelf.recordSize)",message="recordSize is immutable"
 // +kubebuilder:validation:XValidation:rule="self.type == 'filesystem' || !has(self.recordSize)",message="recordSize needs type filesystem"
+// +kubebuilder:validation:XValidation:rule="(has(self.thin) && self.thin) == (has(oldSelf.thin) && oldSelf.thin)",message="thin is immutable"
 // +kubebuilder:validation:XValidation:rule="self.provenance == oldSelf.provenance",message="provenance is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.sourceSnapshot) == has(oldSelf.sourceSnapshot) && (!has(self.sourceSnapshot) || self.sourceSnapshot == oldSelf.sourceSnapshot)",message="sourceSnapshot is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.sourceVolume) == has(oldSelf.sourceVolume) && (!has(self.sourceVolume) || self.sourceVolume == oldSelf.sourceVolume)",message="sourceVolume is immutable"
@@ -215,6 +216,10 @@ type VolumeSpec struct {
 	// +kubebuilder:validation:Enum=512;1024;2048;4096;8192;16384;32768;65536;131072;262144;524288;1048576;2097152;4194304;8388608;16777216
 	// +optional
 	RecordSize int32 `json:"recordSize,omitempty"`
+	// Thin volumes reserve no space in ZFS. They count against their pool by the
+	// overcommitRatio of its StorageNode.
+	// +optional
+	Thin bool `json:"thin,omitempty"`
 	// Compression is the ZFS property of that name; absent leaves it to the pool. It may
 	// change, and then holds for what is written from then on.
 	// +kubebuilder:validation:Pattern=`^(on|off|lz4|lzjb|zle|gzip(-[1-9])?|zstd(-([1-9]|1[0-9]))?|zstd-fast(-([1-9]|10|20|30|40|50|60|70|80|90|100|500|1000))?)$`

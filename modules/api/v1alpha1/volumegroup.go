@@ -5,7 +5,8 @@ package v1alpha1
 const ThinPoolThresholdPercent = 80
 
 // Condition ThinPoolHealthy of an NVMeDevice: its thin pool can take more. Only drives with an
-// active thin pool have it. Written by distort-agent.
+// active thin pool have it. A StorageNode has it for ZFS pools with thin volumes or overcommit.
+// Written by distort-agent.
 const (
 	ConditionThinPoolHealthy = "ThinPoolHealthy"
 	// ReasonThinPoolHasSpace: the pool is below the threshold, or is not overcommitted.

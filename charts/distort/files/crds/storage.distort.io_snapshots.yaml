@@ -54,6 +54,31 @@ spec:
           spec:
             description: SnapshotSpec is written by distort-csi and never changes.
             properties:
+              group:
+                description: Group is set if the snapshot is taken at the same instant
+                  as others.
+                properties:
+                  id:
+                    description: ID is a random UUID, which a later group of the same
+                      name does not have.
+                    maxLength: 36
+                    pattern: ^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$
+                    type: string
+                  name:
+                    description: Name is derived from the name in the request.
+                    maxLength: 63
+                    minLength: 1
+                    type: string
+                  size:
+                    description: Size is the number of its Snapshots.
+                    format: int32
+                    minimum: 1
+                    type: integer
+                required:
+                - id
+                - name
+                - size
+                type: object
               nodeName:
                 description: NodeName is the storage node that has the source.
                 maxLength: 253
@@ -110,6 +135,11 @@ spec:
           status:
             description: SnapshotStatus is written by distort-agent.
             properties:
+              atomic:
+                description: |-
+                  Atomic is true if it was taken together with the rest of its group. An agent that knows
+                  no groups takes it alone.
+                type: boolean
               backendGUID:
                 description: |-
                   BackendGUID is what the backend knows the snapshot by: ZFS's GUID, or the UUID in SPDK or LVM.

@@ -82,6 +82,13 @@ spec:
                 minLength: 1
                 pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                 type: string
+              overcommitRatio:
+                description: |-
+                  OvercommitRatio is how many times their space each pool may promise to thin volumes,
+                  such as 1.5. Absent means 1. It may change at any time.
+                maximum: 1000
+                minimum: 1
+                type: number
             required:
             - networkDomain
             type: object
@@ -96,7 +103,7 @@ spec:
             description: StorageNodeStatus is written by distort-agent, but for Reservations.
             properties:
               conditions:
-                description: Conditions are Ready, Audited and ZFSCompatible.
+                description: Conditions are Ready, Audited, ZFSCompatible and ThinPoolHealthy.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -206,7 +213,8 @@ spec:
                       format: date-time
                       type: string
                     freeBytes:
-                      description: FreeBytes is the sampled free space.
+                      description: FreeBytes is the sampled free space, less what
+                        thin volumes still count for.
                       format: int64
                       minimum: 0
                       type: integer
@@ -231,6 +239,30 @@ spec:
                       format: int64
                       minimum: 0
                       type: integer
+                    thin:
+                      description: Thin is absent for a pool without thin volumes
+                        and overcommit.
+                      properties:
+                        dataPercent:
+                          description: DataPercent of the space that thin volumes
+                            can reach is used by them, rounded down.
+                          format: int32
+                          minimum: 0
+                          type: integer
+                        nearlyFull:
+                          description: NearlyFull pools take no new volume, snapshot
+                            or expansion.
+                          type: boolean
+                        overcommitRatio:
+                          description: OvercommitRatio is the one that freeBytes was
+                            computed with.
+                          maximum: 1000
+                          minimum: 1
+                          type: number
+                      required:
+                      - dataPercent
+                      - overcommitRatio
+                      type: object
                   required:
                   - freeBytes
                   - guid
@@ -278,7 +310,9 @@ spec:
                       pattern: ^[1-9][0-9]{0,19}$
                       type: string
                     size:
-                      description: Size in bytes that is taken of the pool (capacity.Zvol).
+                      description: |-
+                        Size in bytes that is taken of the pool (capacity.Zvol, and capacity.ThinShare of that for
+                        a thin volume).
                       format: int64
                       minimum: 1
                       type: integer

@@ -284,6 +284,11 @@ spec:
                 - message: namespace must be set for an NVMePartition and absent for
                     a Volume, which has cluster scope
                   rule: (self.kind == 'NVMePartition') == has(self.__namespace__)
+              thin:
+                description: |-
+                  Thin volumes reserve no space in ZFS. They count against their pool by the
+                  overcommitRatio of its StorageNode.
+                type: boolean
               topology:
                 description: Topology says from where the volume must be reachable.
                 properties:
@@ -365,6 +370,8 @@ spec:
                 || self.recordSize == oldSelf.recordSize)
             - message: recordSize needs type filesystem
               rule: self.type == 'filesystem' || !has(self.recordSize)
+            - message: thin is immutable
+              rule: (has(self.thin) && self.thin) == (has(oldSelf.thin) && oldSelf.thin)
             - message: provenance is immutable
               rule: self.provenance == oldSelf.provenance
             - message: sourceSnapshot is immutable
