@@ -328,8 +328,8 @@ storageClasses:
 snapshots:
   # Run csi-snapshotter beside the CSI controller.
   enabled: false
-  # VolumeSnapshotClasses to create, if the cluster has that kind when the chart is
-  # installed or upgraded.
+  # VolumeSnapshotClasses and VolumeGroupSnapshotClasses to create, if the cluster has
+  # that kind when the chart is installed or upgraded.
   classes:
     - name: distort
       default: false

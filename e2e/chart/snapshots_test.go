@@ -11,7 +11,7 @@ import (
 // TestSnapshotsAreOptional: the sidecar comes when it is asked for, with no more
 // privileges than others have, and the classes where the cluster has that kind.
 func TestSnapshotsAreOptional(t *testing.T) {
-	const class = "VolumeSnapshotClass"
+	apis := map[string]string{"VolumeSnapshotClass": "snapshot", "VolumeGroupSnapshotClass": "groupsnapshot"}
 	asked := []string{"--set", "snapshots.enabled=true", "--set", "snapshots.classes[0].name=a,snapshots.classes[0].default=true,snapshots.classes[0].deletionPolicy=Retain"}
 	for name, c := range map[string]struct {
 		values           []string
@@ -21,6 +21,7 @@ func TestSnapshotsAreOptional(t *testing.T) {
 		"not asked for":          {[]string{"--api-versions", "snapshot.storage.k8s.io/v1"}, 0, 0},
 		"a cluster without CRDs": {asked, 1, 0},
 		"a cluster with CRDs":    {append(slices.Clone(asked), "--api-versions", "snapshot.storage.k8s.io/v1"), 1, 1},
+		"and those of groups":    {append(slices.Clone(asked), "--api-versions", "snapshot.storage.k8s.io/v1,groupsnapshot.storage.k8s.io/v1"), 1, 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -40,14 +41,14 @@ func TestSnapshotsAreOptional(t *testing.T) {
 					}
 				}
 			}
-			classes := slices.DeleteFunc(slices.Clone(all), func(u *unstructured.Unstructured) bool { return u.GetKind() != class })
+			classes := slices.DeleteFunc(slices.Clone(all), func(u *unstructured.Unstructured) bool { return apis[u.GetKind()] == "" })
 			if found != c.sidecar || len(classes) != c.classes {
 				t.Fatalf("%d sidecars and %d classes, want %d and %d", found, len(classes), c.sidecar, c.classes)
 			}
 			for _, u := range classes {
 				driver, _, _ := unstructured.NestedString(u.Object, "driver")
 				policy, _, _ := unstructured.NestedString(u.Object, "deletionPolicy")
-				if u.GetName() != "a" || driver != "storage.distort.io" || policy != "Retain" || u.GetAnnotations()["snapshot.storage.kubernetes.io/is-default-class"] != "true" {
+				if u.GetName() != "a" || driver != "storage.distort.io" || policy != "Retain" || u.GetAnnotations()[apis[u.GetKind()]+".storage.kubernetes.io/is-default-class"] != "true" {
 					t.Errorf("class = %v", u.Object)
 				}
 			}

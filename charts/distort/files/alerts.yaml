@@ -94,7 +94,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: A thin pool of {{ $labels.node }} is nearly full, full or failed.
-          description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice says what to do.
+          description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.
       - alert: DistortReconcilesFail
         expr: sum by (controller) (rate(controller_runtime_reconcile_total{result="error", controller=~"partition|access|placement|claim|capacity|nodehealth"}[15m])) > 0.1
         for: 15m

@@ -191,11 +191,11 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 	}
 	metrics.Node(measured)
 
-	pools, err := pool.NewReporter(pool.Config{Client: c, NodeName: o.NodeName, ZFS: host.ZFS, Portals: node.Portals, Delay: reconcileutil.Jittered(o.ScanInterval)})
+	recorder := tracing.Events(mgr.GetEventRecorder(component))
+	pools, err := pool.NewReporter(pool.Config{Client: c, Recorder: recorder, NodeName: o.NodeName, ZFS: host.ZFS, Portals: node.Portals, Delay: reconcileutil.Jittered(o.ScanInterval)})
 	if err != nil {
 		return nil, err
 	}
-	recorder := tracing.Events(mgr.GetEventRecorder(component))
 	volumes, err := volume.New(volume.Config{
 		Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Exporter: exporter, Samples: pools,
 		Started: gate, Restored: restore.Done(), Delay: delay, Tracer: tracer,

@@ -19,6 +19,7 @@ const (
 	attachmentsByVolume = "spec.volumeRef.uid"
 	byDrive             = "spec.parentDeviceSerialNumber"
 	bySource            = "spec.source.uid"
+	byGroup             = "spec.group.id"
 )
 
 // Index is one index of a cache.
@@ -39,6 +40,12 @@ func Indexes() []Index {
 			return []string{o.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber}
 		}},
 		{&v1alpha1.Snapshot{}, bySource, func(o client.Object) []string { return []string{string(o.(*v1alpha1.Snapshot).Spec.Source.UID)} }},
+		{&v1alpha1.Snapshot{}, byGroup, func(o client.Object) []string {
+			if group := o.(*v1alpha1.Snapshot).Spec.Group; group != nil {
+				return []string{group.ID}
+			}
+			return nil
+		}},
 		{&v1alpha1.NVMePartition{}, bySource, awaitedSource},
 		{&v1alpha1.Volume{}, bySource, awaitedSource},
 	}
@@ -79,9 +86,18 @@ func OnDrive(ctx context.Context, cache client.Reader, serial string) ([]v1alpha
 
 // Snapshots returns those of the volume with this UID, taken or not, by name.
 func Snapshots(ctx context.Context, cache client.Reader, of types.UID) ([]v1alpha1.Snapshot, error) {
+	return snapshotsBy(ctx, cache, bySource, string(of))
+}
+
+// Group returns the Snapshots of the group with this ID, by name.
+func Group(ctx context.Context, cache client.Reader, id string) ([]v1alpha1.Snapshot, error) {
+	return snapshotsBy(ctx, cache, byGroup, id)
+}
+
+func snapshotsBy(ctx context.Context, cache client.Reader, index, key string) ([]v1alpha1.Snapshot, error) {
 	var all v1alpha1.SnapshotList
-	if err := cache.List(ctx, &all, client.MatchingFields{bySource: string(of)}); err != nil {
-		return nil, fmt.Errorf("list snapshots of volume %s: %w", of, err)
+	if err := cache.List(ctx, &all, client.MatchingFields{index: key}); err != nil {
+		return nil, fmt.Errorf("list snapshots with %s %s: %w", index, key, err)
 	}
 	slices.SortFunc(all.Items, func(a, b v1alpha1.Snapshot) int { return strings.Compare(a.Name, b.Name) })
 	return all.Items, nil

@@ -65,6 +65,13 @@ type Snapshotter interface {
 	DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) error
 }
 
+// GroupSnapshotter is the part of a Driver whose backend has GroupSnapshots.
+type GroupSnapshotter interface {
+	// CreateSnapshotGroup takes the snapshot of each source at one instant, or returns those that
+	// were taken so. Each is deleted by DeleteSnapshot.
+	CreateSnapshotGroup(ctx context.Context, sources []v1alpha1.Slice, snapshots []*v1alpha1.Snapshot) ([]Snapshot, error)
+}
+
 // Snapshot is a snapshot that exists.
 type Snapshot struct {
 	ID, Name  string

@@ -30,6 +30,8 @@ var (
 	ErrZeroing = errors.New("zeroing")
 	// ErrDependants: snapshots or clones keep the device from being deleted.
 	ErrDependants = errors.New("snapshots or clones depend on it")
+	// ErrGroupBroken: the snapshots of a group cannot be taken together any more.
+	ErrGroupBroken = errors.New("the group is broken")
 	// ErrBlocked: a deletion needs an administrator, such as to release a hold.
 	ErrBlocked = errors.New("manual intervention required")
 	// ErrKeyMissing: the volume is encrypted and its key cannot be read.

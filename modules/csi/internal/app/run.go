@@ -17,6 +17,7 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/controller"
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
 	"github.com/distort-io/distort/modules/csi/internal/node/registration"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -80,7 +81,7 @@ type parts struct {
 	asked      context.Context
 	ready      *readiness
 	tracer     *telemetry.Tracer
-	controller csi.ControllerServer
+	controller *controller.Server
 	node       csi.NodeServer
 }
 
@@ -121,6 +122,7 @@ func (p *parts) serve(ctx context.Context, o Options, log logr.Logger) error {
 			csi.RegisterIdentityServer(r, identity.New(identity.Options{Version: Version(), Ready: p.ready.serving}))
 			if p.controller != nil {
 				csi.RegisterControllerServer(r, p.controller)
+				csi.RegisterGroupControllerServer(r, p.controller)
 			}
 			if p.node != nil {
 				csi.RegisterNodeServer(r, p.node)

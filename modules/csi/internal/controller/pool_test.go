@@ -5,6 +5,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/capacity"
@@ -48,6 +49,9 @@ func (h *harness) clear() {
 	var snapshots v1alpha1.SnapshotList
 	h.must(server.Client().List(h.within(enough), &snapshots))
 	for _, s := range snapshots.Items {
+		if g := s.Spec.Group; g != nil {
+			h.must(h.deleteGroup(handle.Handle{Kind: handle.SnapshotGroup, Name: g.Name, UID: g.ID}.String()))
+		}
 		h.must(h.deleteSnapshot(handle.Handle{Kind: handle.Snapshot, Name: s.Name, UID: string(s.UID)}.String()))
 	}
 	for _, v := range h.volumes() {
@@ -192,6 +196,26 @@ func TestAGrowthThatThePoolHasNoSpaceForIsRefusedBeforeAnythingChanges(t *testin
 	h.wantRequests()
 	if v := h.volumes()[0]; v.Spec.Capacity != small {
 		t.Errorf("capacity %d", v.Spec.Capacity)
+	}
+}
+
+func TestOnlyThinVolumesOvercommitAPool(t *testing.T) {
+	storage := controlplanetest.NewPool("overcommitted", "overcommitted", controlplanetest.PoolGUID, 32*mib)
+	storage.Owner.Status.Pools[0].Thin = &v1alpha1.PoolThinStatus{OvercommitRatio: 100}
+	server.Provide(t, storage)
+	h := newPoolHarness(t, controlplanetest.Behaviour{StorageNode: storage.Owner.Name})
+	for thin, want := range map[string]struct {
+		capacity  int64
+		expansion codes.Code
+	}{"yes": {3148 * mib, codes.OK}, "no": {28 * mib, codes.OutOfRange}} {
+		r, err := h.GetCapacity(h.within(enough), capacityIn("overcommitted", func(r *csi.GetCapacityRequest) {
+			r.Parameters["target-backend"], r.Parameters["thin-provision"] = "zfs", thin
+		}))
+		h.must(err)
+		id := h.created("pvc-"+thin, pool, func(r *csi.CreateVolumeRequest) { r.Parameters["thin-provision"] = thin })
+		if _, err := h.expand(h.within(enough), id, large, 0, nil); status.Code(err) != want.expansion || r.GetAvailableCapacity() != want.capacity {
+			t.Errorf("thin-provision %s: capacity %d and expansion %v, want %+v", thin, r.GetAvailableCapacity(), err, want)
+		}
 	}
 }
 

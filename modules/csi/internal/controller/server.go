@@ -38,9 +38,10 @@ type Options struct {
 	NewAttachmentID func() string
 }
 
-// Server implements csi.ControllerServer.
+// Server implements csi.ControllerServer and csi.GroupControllerServer.
 type Server struct {
 	csi.UnimplementedControllerServer
+	csi.UnimplementedGroupControllerServer
 
 	namespace       string
 	defaults        request.Defaults

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,56 +51,75 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 	if err != nil {
 		return nil, err
 	}
-	snapshot, err := s.intendSnapshot(ctx, sub, want, fingerprint)
+	snapshot, err := s.intendSnapshot(ctx, sub, key, func() (v1alpha1.SnapshotSpec, error) {
+		source, err := s.existingVolume(ctx, want.Source)
+		if err == nil {
+			err = cmp.Or(want.Suits(source), checkSnapshotSource("source_volume_id", source))
+		}
+		if err != nil {
+			return v1alpha1.SnapshotSpec{}, err
+		}
+		return v1alpha1.SnapshotSpec{Source: source.GetReference(), NodeName: source.GetTargetNode(), RequestFingerprint: fingerprint}, nil
+	})
 	if err != nil {
 		return nil, err
 	}
 	if snapshot.Spec.RequestFingerprint != fingerprint {
 		return nil, refusef(errConflict, "Snapshot %s is of %s %s", snapshot.Name, snapshot.Spec.Source.Kind, snapshot.Spec.Source.Name)
 	}
-	latest := snapshot
-	ready, err := sub.Until(ctx, await.Present(snapshot.UID, func(o *v1alpha1.Snapshot) (bool, error) {
+	latest, err := awaitSnapshot(ctx, sub, snapshot)
+	if errors.Is(err, errFailed) {
+		// Nothing was taken, and nobody may ask for its deletion.
+		return nil, withdrawn(err, s.deleteSnapshotObject(ctx, sub, latest, true))
+	}
+	return latest, err
+}
+
+// withdrawn is the error of a request that failed for good. While its objects are still there,
+// the caller must come back.
+func withdrawn(failure, deletion error) error {
+	if deletion != nil {
+		return refusef(errBusy, "%v; the request could not be withdrawn yet: %v", failure, deletion)
+	}
+	return failure
+}
+
+// awaitSnapshot waits until it is taken, and returns it as last seen, also with an error.
+func awaitSnapshot(ctx context.Context, sub *await.Subscription[*v1alpha1.Snapshot], latest *v1alpha1.Snapshot) (*v1alpha1.Snapshot, error) {
+	_, err := sub.Until(ctx, await.Present(latest.UID, func(o *v1alpha1.Snapshot) (bool, error) {
 		latest = o
 		return snapshotTaken(o)
 	}))
-	switch {
-	case errors.Is(err, errFailed):
-		// Nothing was taken, and nobody may ask for its deletion.
-		if gone := s.deleteSnapshotObject(ctx, sub, latest, true); gone != nil {
-			return nil, refusef(errBusy, "%v; the request could not be withdrawn yet: %v", err, gone)
-		}
-		return nil, err
-	case errors.Is(err, context.DeadlineExceeded):
-		return nil, fmt.Errorf("%s: %w", snapshotProgress(latest), err)
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("%s: %w", snapshotProgress(latest), err)
 	}
-	return ready, err
+	return latest, err
 }
 
-// intendSnapshot returns the object of this name, made now or before.
-func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1alpha1.Snapshot], want request.CreateSnapshot, fingerprint string) (*v1alpha1.Snapshot, error) {
-	key := types.NamespacedName{Name: want.ObjectName}
+// checkSnapshotSource refuses a volume whose state allows no snapshot; field is the request's.
+func checkSnapshotSource(field string, source v1alpha1.Slice) error {
+	switch kind := source.GetReference().Kind; {
+	case source.IsImported():
+		return refusef(errState, "%s: Volume %s was imported, and has no snapshots", field, source.GetName())
+	case v1alpha1.Deleting(source):
+		return refusef(errState, "%s: %s %s is being deleted", field, kind, source.GetName())
+	case !source.IsCarved():
+		return refusef(errNotYet, "%s: %s %s is not created yet", field, kind, source.GetName())
+	}
+	return nil
+}
+
+// intendSnapshot returns the object of this name. It asks for the spec only if there is none yet.
+func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1alpha1.Snapshot], key types.NamespacedName,
+	spec func() (v1alpha1.SnapshotSpec, error),
+) (*v1alpha1.Snapshot, error) {
 	for {
 		o, cached := newSnapshot(), true
 		err := s.client.Get(ctx, key, o)
 		if apierrors.IsNotFound(err) {
-			var source v1alpha1.Slice
-			if source, err = s.existingVolume(ctx, want.Source); err != nil {
+			o = &v1alpha1.Snapshot{ObjectMeta: metav1.ObjectMeta{Name: key.Name, Finalizers: []string{v1alpha1.SliceFinalizer}}}
+			if o.Spec, err = spec(); err != nil {
 				return nil, err
-			}
-			if err := want.Suits(source); err != nil {
-				return nil, err
-			}
-			switch {
-			case source.IsImported():
-				return nil, refusef(errState, "source_volume_id: Volume %s was imported, and has no snapshots", source.GetName())
-			case v1alpha1.Deleting(source):
-				return nil, refusef(errState, "source_volume_id: %s %s is being deleted", want.Source.Kind, source.GetName())
-			case !source.IsCarved():
-				return nil, refusef(errNotYet, "source_volume_id: %s %s is not created yet", want.Source.Kind, source.GetName())
-			}
-			o = &v1alpha1.Snapshot{
-				ObjectMeta: metav1.ObjectMeta{Name: want.ObjectName, Finalizers: []string{v1alpha1.SliceFinalizer}},
-				Spec:       v1alpha1.SnapshotSpec{Source: source.GetReference(), NodeName: source.GetTargetNode(), RequestFingerprint: fingerprint},
 			}
 			telemetry.Mark(ctx, o)
 			s.protection.Protect(o)
@@ -141,7 +161,11 @@ func (s *Server) DeleteSnapshot(ctx context.Context, r *csi.DeleteSnapshotReques
 	sub := s.snapshots.Subscribe(types.NamespacedName{Name: h.Name})
 	defer sub.Close()
 	o, cached, err := s.snapshotNow(ctx, h)
-	if err == nil && o != nil {
+	switch {
+	case err != nil, o == nil:
+	case o.Spec.Group != nil:
+		err = refusef(request.ErrInvalid, "it is a part of group snapshot %s, and is deleted with that", groupHandle(o))
+	default:
 		err = s.deleteSnapshotObject(ctx, sub, o, cached)
 	}
 	if err != nil {
@@ -196,11 +220,13 @@ func (s *Server) existingSnapshot(ctx context.Context, h handle.Handle) (*v1alph
 func snapshotTaken(o *v1alpha1.Snapshot) (bool, error) {
 	c := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReadyToUse)
 	switch {
+	case o.Status.ReadyToUse && o.Spec.Group != nil && !o.Status.Atomic:
+		return false, refusef(errFailed, "the agent of node %s takes no group snapshots; upgrade it", o.Spec.NodeName)
 	case o.Status.ReadyToUse:
 		return true, nil
 	case c == nil, o.Status.BackendGUID != "":
 		return false, nil
-	case c.Reason == v1alpha1.ReasonSourceUnsupported, c.Reason == v1alpha1.ReasonSourceGone:
+	case c.Reason == v1alpha1.ReasonSourceUnsupported, c.Reason == v1alpha1.ReasonSourceGone, c.Reason == v1alpha1.ReasonGroupBroken:
 		return false, refusef(errFailed, "%s", describe(c))
 	case c.Reason == v1alpha1.ReasonNoSpace:
 		// Not errNoCapacity: external-snapshotter takes ResourceExhausted for "still going on",
@@ -226,6 +252,9 @@ func describeSnapshot(o *v1alpha1.Snapshot) *csi.Snapshot {
 		SourceVolumeId: handle.Handle{Kind: handle.Kind(source.Kind), Namespace: source.Namespace, Name: source.Name, UID: string(source.UID)}.String(),
 		SizeBytes:      o.Status.Size,
 		ReadyToUse:     o.Status.ReadyToUse,
+	}
+	if o.Spec.Group != nil {
+		d.GroupSnapshotId = groupHandle(o).String()
 	}
 	if o.Status.CreatedAt != nil {
 		d.CreationTime = timestamppb.New(o.Status.CreatedAt.Time)

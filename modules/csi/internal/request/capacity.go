@@ -18,6 +18,8 @@ type Capacity struct {
 	VolumeManager v1alpha1.VolumeManager
 	// BlockSize in bytes of the volumes of a pool; 0 means the default.
 	BlockSize int32
+	// Thin volumes may overcommit a pool.
+	Thin bool
 	// Pool is the name of the pools that count; empty means any.
 	Pool string
 	// Domain from which the volumes must be reachable; empty means any.
@@ -44,7 +46,7 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 			return Capacity{}, err
 		}
 	}
-	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name}
+	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name, Thin: p.thin}
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
 		domains, err := parseDomains("accessible", []*csi.Topology{t}, d.TopologyKey)
 		if err != nil {

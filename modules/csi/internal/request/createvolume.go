@@ -47,7 +47,7 @@ type CreateVolume struct {
 	// Backend and VolumeManager of an NVMePartition.
 	Backend       v1alpha1.TargetBackend
 	VolumeManager v1alpha1.VolumeManager
-	// Thin and RateLimits of a logical volume.
+	// Thin is for SPDK and ZFS, RateLimits for SPDK.
 	Thin       bool
 	RateLimits v1alpha1.RateLimits
 	// BlockSize in bytes and Compression of a Volume's zvol; zero leaves them to ZFS.

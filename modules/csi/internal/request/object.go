@@ -27,6 +27,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 			FSType:             filesystem,
 			VolBlockSize:       c.BlockSize,
 			RecordSize:         c.OnPool.RecordSize,
+			Thin:               c.Thin,
 			Compression:        c.Compression,
 			Provenance:         v1alpha1.ProvenanceDynamic,
 			DeletionPolicy:     v1alpha1.DeletionDelete,

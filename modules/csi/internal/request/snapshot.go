@@ -34,14 +34,21 @@ func ParseCreateSnapshot(r *csi.CreateSnapshotRequest, namespace string) (Create
 	if r.GetSourceVolumeId() == "" {
 		return CreateSnapshot{}, invalidf("source_volume_id is missing")
 	}
-	for _, key := range slices.Sorted(maps.Keys(r.GetParameters())) {
-		// What a sidecar adds changes nothing about the snapshot.
-		if !strings.HasPrefix(key, sidecarPrefix) {
-			return CreateSnapshot{}, invalidf("unknown parameter %s: snapshots have none", shown(key))
-		}
+	if err := checkSnapshotParameters(r.GetParameters()); err != nil {
+		return CreateSnapshot{}, err
 	}
 	source, err := ParseVolumeID(r.GetSourceVolumeId(), namespace)
 	return CreateSnapshot{Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Source: source}, err
+}
+
+func checkSnapshotParameters(parameters map[string]string) error {
+	for _, key := range slices.Sorted(maps.Keys(parameters)) {
+		// What a sidecar adds changes nothing about the snapshot.
+		if !strings.HasPrefix(key, sidecarPrefix) {
+			return invalidf("unknown parameter %s: snapshots have none", shown(key))
+		}
+	}
+	return nil
 }
 
 // Suits reports why there can be no snapshot of a volume; the error is ErrInvalid.
@@ -64,17 +71,21 @@ func (c CreateSnapshot) Fingerprint() (string, error) {
 // text that no version of the driver returned; ErrInvalid for a handle of something
 // else, since nothing is known about it here.
 func ParseSnapshotID(id string) (handle.Handle, error) {
+	return parseSnapshotHandle("snapshot_id", id, handle.Snapshot, "snapshot")
+}
+
+func parseSnapshotHandle(field, id string, kind handle.Kind, noun string) (handle.Handle, error) {
 	if id == "" {
-		return handle.Handle{}, invalidf("snapshot_id is missing")
+		return handle.Handle{}, invalidf("%s is missing", field)
 	}
 	h, err := handle.Parse(id)
 	switch {
 	case errors.Is(err, handle.ErrMalformed) && !handleLike.MatchString(id):
-		return handle.Handle{}, fmt.Errorf("%w: snapshot_id %s: %w", ErrNoSnapshot, shown(id), handle.ErrMalformed)
+		return handle.Handle{}, fmt.Errorf("%w: %s %s: %w", ErrNoSnapshot, field, shown(id), handle.ErrMalformed)
 	case err != nil:
-		return handle.Handle{}, invalidf("snapshot_id: %w", err)
-	case h.Kind != handle.Snapshot:
-		return handle.Handle{}, invalidf("snapshot_id %q: kind %s is no snapshot", id, h.Kind)
+		return handle.Handle{}, invalidf("%s: %w", field, err)
+	case h.Kind != kind:
+		return handle.Handle{}, invalidf("%s %q: kind %s is no %s", field, id, h.Kind, noun)
 	}
 	return h, nil
 }

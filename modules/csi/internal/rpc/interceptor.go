@@ -23,7 +23,7 @@ const defaultTimeout = 2 * time.Minute
 
 // quiet are the methods that callers repeat for ever and that have no effect.
 var quiet = []string{
-	"Probe", "GetPluginInfo", "GetPluginCapabilities", "ControllerGetCapabilities", "NodeGetCapabilities", "NodeGetInfo", "GetInfo",
+	"Probe", "GetPluginInfo", "GetPluginCapabilities", "ControllerGetCapabilities", "GroupControllerGetCapabilities", "NodeGetCapabilities", "NodeGetInfo", "GetInfo",
 	"GetCapacity", "ListVolumes", "ControllerGetVolume", "ControllerGetVolumeHealth", "ControllerListVolumeHealth",
 	"NodeGetVolumeStats", "NodeGetVolumeHealth", "NodeGetStorageHealth",
 }

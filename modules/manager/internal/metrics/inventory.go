@@ -67,12 +67,13 @@ func collect(ctx context.Context, cache client.Reader, gauge func(*prometheus.De
 	var nodes v1alpha1.RDMAStorageNodeList
 	var devices v1alpha1.NVMeDeviceList
 	var partitions v1alpha1.NVMePartitionList
-	for _, list := range []client.ObjectList{&nodes, &devices, &partitions} {
+	var owners v1alpha1.StorageNodeList
+	for _, list := range []client.ObjectList{&nodes, &devices, &partitions, &owners} {
 		if err := cache.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 			return err
 		}
 	}
-	collectThinPools(devices.Items, gauge)
+	collectThinPools(devices.Items, owners.Items, gauge)
 	for i := range nodes.Items {
 		ready := 0.0
 		if meta.IsStatusConditionTrue(nodes.Items[i].Status.Conditions, v1alpha1.ConditionReady) {

@@ -13,7 +13,7 @@ var (
 	thinUnhealthy = prometheus.NewDesc("distort_manager_thin_pools_unhealthy", "Thin pools of a storage node that are nearly full, full or failed.", []string{"node"}, nil)
 )
 
-func collectThinPools(devices []v1alpha1.NVMeDevice, gauge func(*prometheus.Desc, float64, string)) {
+func collectThinPools(devices []v1alpha1.NVMeDevice, owners []v1alpha1.StorageNode, gauge func(*prometheus.Desc, float64, string)) {
 	type worst struct{ data, metadata, unhealthy int32 }
 	nodes := map[string]worst{}
 	for i := range devices {
@@ -27,6 +27,18 @@ func collectThinPools(devices []v1alpha1.NVMeDevice, gauge func(*prometheus.Desc
 			w.unhealthy++
 		}
 		nodes[d.Spec.NodeName] = w
+	}
+	for i := range owners {
+		for _, p := range owners[i].Status.Pools {
+			if p.Thin == nil {
+				continue
+			}
+			w := nodes[owners[i].Name]
+			if w.data = max(w.data, p.Thin.DataPercent); p.Thin.NearlyFull {
+				w.unhealthy++
+			}
+			nodes[owners[i].Name] = w
+		}
 	}
 	for node, w := range nodes {
 		gauge(thinData, float64(w.data)/100, node)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -35,6 +36,8 @@ type Pool struct {
 	Refusal Reason
 	// Free is the space left in bytes.
 	Free int64
+	// OvercommitRatio is that of its thin volumes.
+	OvercommitRatio float64
 	// Full is true when as many volumes wait for a sample of the node's pools as can.
 	Full bool
 }
@@ -75,7 +78,9 @@ type Request struct {
 	PoolName string
 	// Size in bytes that is taken: of a drive a multiple of capacity.Unit, of a pool
 	// capacity.Zvol.
-	Size    int64
+	Size int64
+	// Thin volumes take only capacity.ThinShare of that from a pool.
+	Thin    bool
 	Backend v1alpha1.TargetBackend
 	// VolumeManager is empty for partition.
 	VolumeManager v1alpha1.VolumeManager
@@ -165,7 +170,7 @@ func Decide(now time.Time, request Request, nodes []*Node) (chosen Placement, fo
 			for i := range node.Pools {
 				pool := &node.Pools[i]
 				if pool.refuses(node.Name, refused, request) == "" {
-					candidate := rank{preference, pool.Free - request.Size, false, node.Name, string(pool.GUID)}
+					candidate := rank{preference, pool.Free - pool.taken(request), false, node.Name, string(pool.GUID)}
 					if chosen.Node == "" || candidate.betterThan(best) {
 						best, chosen = candidate, Placement{DriveID: DriveID{Node: node.Name}, Pool: pool.GUID, Domain: node.Domain}
 					}
@@ -239,6 +244,14 @@ func (n *Node) refuses(now time.Time, request Request) Reason {
 	return eligibility.Transport(n.Transports, request.Transport)
 }
 
+// taken is what the volume takes of Free.
+func (p *Pool) taken(request Request) int64 {
+	if request.Thin {
+		return capacity.ThinShare(request.Size, p.OvercommitRatio)
+	}
+	return request.Size
+}
+
 // refuses is why the pool cannot hold the volume.
 func (p *Pool) refuses(node string, nodeRefusal Reason, request Request) Reason {
 	switch {
@@ -252,7 +265,7 @@ func (p *Pool) refuses(node string, nodeRefusal Reason, request Request) Reason 
 		return eligibility.OtherPool
 	case p.Full:
 		return eligibility.TooManyVolumes
-	case p.Free < request.Size:
+	case p.Free < p.taken(request):
 		return eligibility.NoSpace
 	}
 	return ""

@@ -27,7 +27,7 @@ func (l *Ledger) PlaceVolume(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) At
 			now := l.clock()
 			if placement, found := Decide(now, request, l.snapshot); found {
 				delete(l.pools.waiting, v.UID)
-				l.pools.decided[v.UID] = &share{name: v.Name, uid: v.UID, pool: PoolID{placement.Node, placement.Pool}, size: request.Size}
+				l.pools.decided[v.UID] = &share{name: v.Name, uid: v.UID, pool: PoolID{placement.Node, placement.Pool}, size: request.Size, thin: request.Thin}
 				change := l.rebuild(placement.Node)
 				change.ReserveOwners = append(change.ReserveOwners, placement.Node)
 				return change
@@ -46,7 +46,7 @@ func (l *Ledger) PlaceVolume(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) At
 func reservedPool(v *v1alpha1.Volume, owner *v1alpha1.StorageNode) (*Placement, string) {
 	at := slices.IndexFunc(owner.Status.Reservations, func(r v1alpha1.PoolReservation) bool { return r.UID == v.UID })
 	r := owner.Status.Reservations[at]
-	if size := shareOf(v).size; r.Size < size {
+	if size := shareOf(v).pending(sampleOf(owner, r.PoolGUID)); r.Size < size {
 		return nil, fmt.Sprintf("pool %s of node %s is reserved for it with %d bytes, and it takes %d now", r.PoolGUID, owner.Name, r.Size, size)
 	}
 	return &Placement{DriveID: DriveID{Node: owner.Name}, Pool: r.PoolGUID, Domain: owner.Spec.NetworkDomain}, ""
@@ -54,7 +54,7 @@ func reservedPool(v *v1alpha1.Volume, owner *v1alpha1.StorageNode) (*Placement, 
 
 // volumeRequest is what a Volume asks for, or why it cannot be had.
 func (l *Ledger) volumeRequest(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) (Request, string) {
-	request := Request{Pool: true, PoolName: v.Spec.Pool, Size: shareOf(v).size, Backend: v.GetTargetBackend(), Transport: v.GetTransport()}
+	request := Request{Pool: true, PoolName: v.Spec.Pool, Size: shareOf(v).size, Thin: v.Spec.Thin, Backend: v.GetTargetBackend(), Transport: v.GetTransport()}
 	if v.Spec.Topology != nil {
 		request.Topology = *v.Spec.Topology
 	}

@@ -25,19 +25,22 @@ type share struct {
 	pool PoolID
 	// size in bytes that the volume takes, and how much of it was seen on the pool.
 	size, made int64
+	// thin volumes take only a part of that.
+	thin bool
 	// accounted is the generation of the first sample that contains what was seen; 0
 	// when the volume has not recorded one.
 	accounted int64
 }
 
-// pending is what of the share a sample of this generation does not contain.
+// pending is what of the share the sample does not contain.
 // A growth that was made is told by its volume only after its
 // sample was published, so what was seen is in each sample from then on.
-func (s *share) pending(generation int64) int64 {
-	if s.accounted == 0 || s.accounted > generation {
-		return s.size
+func (s *share) pending(sample v1alpha1.PoolStatus) int64 {
+	bytes := max(0, s.size-s.made)
+	if s.accounted == 0 || s.accounted > sample.SampleGeneration {
+		bytes = s.size
 	}
-	return max(0, s.size-s.made)
+	return capacity.ThinShare(bytes, eligibility.Overcommit(&sample, s.thin))
 }
 
 func (s *share) key() client.ObjectKey { return client.ObjectKey{Name: s.name} }
@@ -64,7 +67,7 @@ func newPools() pools {
 func shareOf(v *v1alpha1.Volume) *share {
 	s := &share{
 		name: v.Name, uid: v.UID, pool: PoolID{v.Spec.OwnerNode, v.Spec.PoolGUID},
-		size: zvolSize(max(v.Spec.Capacity, v.Status.ActualCapacity), v.Spec.VolBlockSize), accounted: v.Status.AccountedGeneration,
+		size: zvolSize(max(v.Spec.Capacity, v.Status.ActualCapacity), v.Spec.VolBlockSize), accounted: v.Status.AccountedGeneration, thin: v.Spec.Thin,
 	}
 	if v.Status.ActualCapacity > 0 {
 		s.made = zvolSize(v.Status.ActualCapacity, v.Spec.VolBlockSize)
@@ -91,15 +94,12 @@ func zvolSize(bytes int64, blockSize int32) int64 {
 // reserves for, and those that this process has decided for. A reservation of a
 // Volume that is gone or is placed elsewhere takes nothing.
 func (l *Ledger) eachShare(owner *v1alpha1.StorageNode, visit func(s *share, pending int64)) {
-	tell := func(s *share, generation int64) {
-		if pending := s.pending(generation); pending > 0 {
-			visit(s, pending)
-		}
-	}
 	for _, guid := range owner.Spec.AuthoritativePoolGUIDs {
-		generation := sampleOf(owner, guid).SampleGeneration
+		sample := sampleOf(owner, guid)
 		for _, s := range l.pools.byPool[PoolID{owner.Name, guid}] {
-			tell(s, generation)
+			if pending := s.pending(sample); pending > 0 {
+				visit(s, pending)
+			}
 		}
 	}
 	for i := range owner.Status.Reservations {
@@ -110,7 +110,7 @@ func (l *Ledger) eachShare(owner *v1alpha1.StorageNode, visit func(s *share, pen
 	}
 	for _, s := range l.pools.decided {
 		if s.pool.Owner == owner.Name {
-			visit(s, s.size)
+			visit(s, s.pending(sampleOf(owner, s.pool.GUID)))
 		}
 	}
 }
@@ -140,11 +140,14 @@ func (l *Ledger) describePools(node *Node, object *v1alpha1.RDMAStorageNode, own
 	for _, guid := range owner.Spec.AuthoritativePoolGUIDs {
 		sample := sampleOf(owner, guid)
 		pool := Pool{GUID: guid, Name: sample.Name, Free: max(0, sample.FreeBytes-taken[guid]), Full: waiting >= v1alpha1.MaxReservations}
+		pool.OvercommitRatio = eligibility.Overcommit(&sample, true)
 		switch {
 		case len(l.pools.declared[string(guid)]) > 1:
 			pool.Refusal = eligibility.DuplicatePool
 		case !sample.Ready:
 			pool.Refusal = eligibility.PoolNotReady
+		case sample.Thin != nil && sample.Thin.NearlyFull:
+			pool.Refusal = eligibility.ThinPoolFull
 		}
 		node.Pools = append(node.Pools, pool)
 	}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -127,7 +128,7 @@ func TestSharePendsUntilASampleContainsIt(t *testing.T) {
 	} {
 		v := aVolume("v", gib)
 		c.change(v)
-		if got := shareOf(v).pending(c.generation); got != c.want {
+		if got := shareOf(v).pending(v1alpha1.PoolStatus{SampleGeneration: c.generation}); got != c.want {
 			t.Errorf("%s: %d bytes are pending, want %d", name, got, c.want)
 		}
 	}
@@ -187,6 +188,38 @@ func TestVolumeIsReservedThenPlacedThenPartOfTheSample(t *testing.T) {
 	}
 	if got := l.snapshot[0].Pools[0].Free; got != 3*gib-zvolSize(2*gib, 0) {
 		t.Errorf("%d bytes are free: something is subtracted twice, or not at all", got)
+	}
+}
+
+func TestThinVolumesTakeTheirShareOfAnOvercommittedPool(t *testing.T) {
+	for name, c := range map[string]struct {
+		pool   *v1alpha1.PoolThinStatus
+		thin   bool
+		placed int
+		reason Reason
+	}{
+		"no overcommit":      {nil, true, 2, eligibility.NoSpace},
+		"overcommit":         {&v1alpha1.PoolThinStatus{OvercommitRatio: 2.5}, true, 7, eligibility.NoSpace},
+		"with a reservation": {&v1alpha1.PoolThinStatus{OvercommitRatio: 2.5}, false, 2, eligibility.NoSpace},
+		"nearly full":        {&v1alpha1.PoolThinStatus{OvercommitRatio: 2.5, NearlyFull: true}, true, 0, eligibility.ThinPoolFull},
+	} {
+		l, owner := poolLedger(nil), anOwner("n1", 1, map[v1alpha1.PoolGUID]int64{poolA: 3 * gib})
+		owner.ResourceVersion, owner.Status.Pools[0].Thin = "2", c.pool
+		l.ownerSeen(owner)
+		for placed := 0; placed < 10; placed++ {
+			v := aVolume(fmt.Sprint("v", placed), gib)
+			v.Spec.Thin = c.thin
+			l.PlaceVolume(v, nil)
+			reservePools(t, l)
+			if attempt := l.PlaceVolume(v, nil); attempt.Placement == nil || placed == c.placed {
+				if placed != c.placed || !strings.HasSuffix(attempt.Refusal, string(c.reason)) {
+					t.Errorf("%s: %+v after %d volumes, want %q after %d", name, attempt, placed, c.reason, c.placed)
+				}
+				break
+			}
+			v.Spec.OwnerNode, v.Spec.PoolGUID = "n1", poolA
+			l.volumeSeen(v)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/export"
@@ -88,7 +89,9 @@ func (w *World) orphanSnapshots() []string {
 	w.Must(w.API.List(w.T.Context(), &all))
 	var out []string
 	for _, s := range w.Node.Pools.Snapshots() {
-		asked := slices.ContainsFunc(all.Items, func(o v1alpha1.Snapshot) bool { return string(o.UID) == s.UID })
+		asked := slices.ContainsFunc(all.Items, func(o v1alpha1.Snapshot) bool {
+			return strings.HasSuffix(s.Name, "@"+identity.SnapshotID(string(o.UID)))
+		})
 		if !asked && (!s.Deferred || len(s.Clones) == 0) {
 			out = append(out, "snapshot "+s.Name)
 		}

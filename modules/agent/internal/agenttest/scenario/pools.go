@@ -60,6 +60,9 @@ func (w *World) orphanDatasets() []string {
 func (w *World) unfinishedDataset(v *v1alpha1.Volume, attachments []v1alpha1.NVMeVolumeAttachment) []string {
 	var out []string
 	want := zfstest.Filesystem{Dataset: v.Status.DatasetPath, UID: string(v.UID), GUID: v.Status.DatasetGUID, QuotaBytes: v.Spec.Capacity, ReservedBytes: v.Spec.Capacity}
+	if v.Spec.Thin {
+		want.ReservedBytes = 0
+	}
 	if all := w.Node.Pools.Filesystems(); !slices.Contains(all, want) || v.Status.ActualCapacity != v.Spec.Capacity || !w.Contained(v) {
 		out = append(out, fmt.Sprintf("the pool has %+v, want %+v; status %+v", all, want, v.Status))
 	}

@@ -168,7 +168,7 @@ func (w *World) NewAgent() *Agent {
 		w.T.Fatal(err)
 	}
 	pools, err := pool.NewReporter(pool.Config{
-		Client: p.Client, NodeName: NodeName, ZFS: p.ZFS, Portals: p.Portals, Delay: noDelay,
+		Client: p.Client, Recorder: recorder, NodeName: NodeName, ZFS: p.ZFS, Portals: p.Portals, Delay: noDelay,
 		Now: func() time.Time { return now },
 	})
 	if err != nil {

@@ -100,8 +100,34 @@ func poolFlows() []flow {
 			name: "copy-without-source", arrange: scenario.WithFormattedZvol, check: withFormat,
 			action: func(w *scenario.World) { w.Create(scenario.Copied(w)) }, meanwhile: func(w *scenario.World) { w.Delete(scenario.ZvolOf(w)) },
 		},
+		{name: "group", arrange: scenario.WithTrio, action: snapshotTrio, check: groupTaken},
+		{
+			name: "group-deleted", arrange: scenario.WithTrio, action: snapshotTrio, check: fine,
+			meanwhile: func(w *scenario.World) {
+				for _, s := range scenario.GroupOf(w, scenario.Trio(w)...) {
+					w.Delete(s)
+				}
+			},
+		},
 		familyDeletes("source"), familyDeletes("snapshot"), familyDeletes("restored"), familyDeletes("copied"),
 	}
+}
+
+func snapshotTrio(w *scenario.World) {
+	for _, s := range scenario.GroupOf(w, scenario.Trio(w)...) {
+		w.Create(s)
+	}
+}
+
+// groupTaken checks that each snapshot of the group has the size of its source.
+func groupTaken(w *scenario.World) (wrong []string) {
+	sources := scenario.Trio(w)
+	for i, s := range scenario.GroupOf(w, sources...) {
+		if w.Reload(s); !s.Status.Atomic || s.Status.Size != sources[i].GetSize() {
+			wrong = append(wrong, fmt.Sprintf("%s has status %+v", s.Name, s.Status))
+		}
+	}
+	return wrong
 }
 
 // familyDeletes is the deletion of one of a family, and of the others while it goes.

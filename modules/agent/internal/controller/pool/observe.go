@@ -35,7 +35,7 @@ type observation struct {
 // poolObservation is one pool of the node.
 type poolObservation struct {
 	name       string
-	sample     *zfs.Sample // nil when it could not be taken
+	space      *zfs.Space // nil when no sample could be taken
 	generation int64
 }
 
@@ -162,7 +162,7 @@ func (r *Reporter) observePool(ctx context.Context, n *v1alpha1.StorageNode, s *
 	if err == nil {
 		var sample zfs.Sample
 		if sample, err = r.ZFS.Sample(ctx, p); err == nil {
-			seen.sample = &sample
+			seen.space = new(sample.Space(n.Spec.OvercommitRatio))
 			err = r.audit(ctx, s, p, sample, volumes)
 		}
 	}

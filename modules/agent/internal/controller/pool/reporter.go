@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -26,10 +27,11 @@ const (
 	statusPeriod = 5 * time.Minute
 )
 
-// Config is what a Reporter needs. All fields but Delay and Now are required.
+// Config is what a Reporter needs. All fields but Recorder, Delay and Now are required.
 type Config struct {
 	// Client reads from a cache that holds this node's objects, and writes.
 	Client   client.Client
+	Recorder events.EventRecorder
 	NodeName string
 	ZFS      *zfs.Manager
 	// Portals are where targets of this node listen.
@@ -148,6 +150,7 @@ func (r *Reporter) write(ctx context.Context, have, want *v1alpha1.StorageNode) 
 	}
 	r.live = string(have.UID)
 	r.writer.Note(have, want)
+	reconcileutil.ReportThinPool(r.Recorder, want, "Node "+r.NodeName, have.Status.Conditions, want.Status.Conditions)
 	return nil
 }
 

@@ -39,6 +39,7 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 			Message: s.skew, ObservedGeneration: have.Generation,
 		})
 	}
+	setThinHealth(&st, s, have.Generation)
 	if s.audited {
 		c := reconcileutil.AuditCondition(v1alpha1.ConditionAudited, s.orphans, s.missing)
 		c.ObservedGeneration = have.Generation
@@ -61,9 +62,9 @@ func (r *Reporter) pools(have *v1alpha1.StorageNode, s *observation, ready bool)
 		p.Ready = false
 		if seen, there := s.pools[guid]; there {
 			p.Name = seen.name
-			if seen.sample != nil {
+			if seen.space != nil {
 				// A few blocks more or less are no news.
-				p.FreeBytes = seen.sample.FreeBytes / capacity.Unit * capacity.Unit
+				p.FreeBytes, p.Thin = seen.space.FreeBytes/capacity.Unit*capacity.Unit, seen.space.Thin
 				p.SampleGeneration, p.CapacityObservedAt = seen.generation, &now
 				p.Ready = ready
 			}

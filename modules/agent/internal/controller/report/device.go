@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -124,7 +125,7 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 	if err := r.Client.Status().Patch(ctx, want, client.MergeFrom(have)); err != nil {
 		return fmt.Errorf("update status of NVMeDevice %s of drive %q: %w", have.Name, s.serial, err)
 	}
-	r.recordThinPool(have, want)
+	reconcileutil.ReportThinPool(r.Recorder, want, "Drive "+want.Spec.SerialNumber, have.Status.Conditions, want.Status.Conditions)
 	if line := describe(want.Status.Conditions); line != describe(have.Status.Conditions) {
 		log.FromContext(ctx).Info("drive changed", "device", want.Name, "serial", s.serial, "conditions", line)
 	}

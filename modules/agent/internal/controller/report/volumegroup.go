@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -65,16 +64,4 @@ func (g *groupAudit) health(ratio float64) metav1.Condition {
 		c.Status, c.Reason = metav1.ConditionTrue, v1alpha1.ReasonThinPoolHasSpace
 	}
 	return c
-}
-
-// recordThinPool records an event for each new reason of an unhealthy pool, and for its recovery.
-func (r *Reporter) recordThinPool(before, after *v1alpha1.NVMeDevice) {
-	was, is := meta.FindStatusCondition(before.Status.Conditions, v1alpha1.ConditionThinPoolHealthy), meta.FindStatusCondition(after.Status.Conditions, v1alpha1.ConditionThinPoolHealthy)
-	switch {
-	case r.Recorder == nil, is == nil, was != nil && was.Reason == is.Reason:
-	case is.Status == metav1.ConditionFalse:
-		r.Recorder.Eventf(after, nil, corev1.EventTypeWarning, is.Reason, "Report", "Drive %s: %s", after.Spec.SerialNumber, is.Message)
-	case was != nil:
-		r.Recorder.Eventf(after, nil, corev1.EventTypeNormal, is.Reason, "Report", "The thin pool of drive %s takes volumes again", after.Spec.SerialNumber)
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -28,6 +29,8 @@ type Reconciler struct {
 	Tracer *telemetry.Tracer
 
 	writer reconcileutil.Writer[*v1alpha1.Snapshot]
+	// groups has a lock for each group's ID, so that no member is cleaned up while another takes it.
+	groups lock.Locks
 }
 
 // Reconcile implements reconcile.Reconciler.
@@ -35,6 +38,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s, found, err := r.writer.Get(ctx, r.Client, req.NamespacedName, &v1alpha1.Snapshot{})
 	if !found || s.Spec.NodeName != r.NodeName {
 		return reconcile.Result{}, err
+	}
+	if s.Spec.Group != nil {
+		unlock, err := r.groups.Lock(ctx, s.Spec.Group.ID)
+		if err != nil {
+			return reconcile.Result{}, err
+		}
+		defer unlock()
+		s = r.writer.Latest(s) // another member may have written its status
 	}
 	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(ctx, s, "uid", s.UID, "volume", s.Spec.Source.Name), s))
 }
@@ -61,14 +72,19 @@ func (r *Reconciler) reconcile(ctx context.Context, s *v1alpha1.Snapshot) (_ rec
 			return reconcile.Result{}, err
 		}
 	}
-	taken, filesystem, err := r.create(ctx, s)
+	members, err := r.create(ctx, s)
 	if err != nil {
 		return r.fail(ctx, s, reconcileutil.Classify(err, v1alpha1.ConditionReadyToUse, v1alpha1.ReasonSnapshotFailed, createRules...))
 	}
-	if err := r.writer.PatchStatus(ctx, r.Client, s, ready(s, taken, filesystem)); err != nil {
-		return reconcile.Result{}, err
+	for _, m := range members {
+		if m.object.Status.BackendGUID != "" {
+			continue
+		}
+		if err := r.writer.PatchStatus(ctx, r.Client, m.object, m.ready()); err != nil {
+			return reconcile.Result{}, err
+		}
+		r.Recorder.Eventf(m.object, nil, corev1.EventTypeNormal, v1alpha1.ReasonSnapshotTaken, "Take", "Snapshot %s was taken by node %s", m.taken.Name, r.NodeName)
 	}
-	r.Recorder.Eventf(s, nil, corev1.EventTypeNormal, v1alpha1.ReasonSnapshotTaken, "Take", "Snapshot %s was taken by node %s", taken.Name, r.NodeName)
 	return reconcile.Result{}, nil
 }
 

@@ -25,6 +25,7 @@ const timeout = 2 * time.Minute
 
 var createRules = []reconcileutil.Rule{
 	{Is: storage.ErrUnsupported, Reason: v1alpha1.ReasonSourceUnsupported, Retry: reconcileutil.Terminal},
+	{Is: storage.ErrGroupBroken, Reason: v1alpha1.ReasonGroupBroken, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceGone, Reason: v1alpha1.ReasonSourceGone, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceNotReady, Reason: v1alpha1.ReasonSourceNotReady, Retry: reconcileutil.Poll},
 	{Is: storage.ErrMissing, Reason: v1alpha1.ReasonSourceNotReady, Retry: reconcileutil.Poll},
@@ -54,27 +55,46 @@ func (r *Reconciler) snapshotter(source v1alpha1.Slice) (storage.Snapshotter, er
 	return nil, storage.Mark(storage.ErrUnsupported, fmt.Errorf("%s: this agent takes no snapshots with backend %s", objects.Name(source), source.GetTargetBackend()))
 }
 
-// create takes the snapshot, and returns it with the format record of its source.
-func (r *Reconciler) create(ctx context.Context, s *v1alpha1.Snapshot) (storage.Snapshot, *v1alpha1.FilesystemStatus, error) {
-	source, err := objects.Created(ctx, r.Client, s.Spec.Source)
+// member is a snapshot that is being taken, alone or in a group.
+type member struct {
+	object *v1alpha1.Snapshot
+	source v1alpha1.Slice
+	// filesystem is the format record of the source.
+	filesystem *v1alpha1.FilesystemStatus
+	taken      storage.Snapshot
+}
+
+// create takes the snapshot, and with it the others of its group.
+func (r *Reconciler) create(ctx context.Context, s *v1alpha1.Snapshot) ([]member, error) {
+	members, err := r.membersOf(ctx, s)
 	if err != nil {
-		return storage.Snapshot{}, nil, err
+		return nil, err
 	}
-	// Read before the snapshot is taken, so that the record describes what is in it.
-	filesystem, err := objects.Formatted(ctx, r.Client, source)
-	if err != nil {
-		return storage.Snapshot{}, nil, err
-	}
-	driver, err := r.snapshotter(source)
-	if err := cmp.Or(checkSource(source), err); err != nil {
-		return storage.Snapshot{}, nil, err
+	var driver storage.Snapshotter
+	for i := range members {
+		m := &members[i]
+		if m.source, err = objects.Created(ctx, r.Client, m.object.Spec.Source); err != nil {
+			return nil, err
+		}
+		// Read before the snapshot is taken, so that the record describes what is in it.
+		if m.filesystem, err = objects.Formatted(ctx, r.Client, m.source); err != nil {
+			return nil, err
+		}
+		driver, err = r.snapshotter(m.source)
+		if err := cmp.Or(checkSource(m.source), err); err != nil {
+			return nil, err
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	began := time.Now()
-	taken, err := driver.CreateSnapshot(ctx, source, s)
+	if len(members) == 1 {
+		members[0].taken, err = driver.CreateSnapshot(ctx, members[0].source, s)
+	} else {
+		err = takeTogether(ctx, driver, members)
+	}
 	r.Tracer.Did(telemetry.Work{Name: "snapshot", Object: s, Phase: tracing.Begin, Began: began, Err: err, Place: r.NodeName})
-	return taken, filesystem, err
+	return members, err
 }
 
 func checkSource(v v1alpha1.Slice) error {

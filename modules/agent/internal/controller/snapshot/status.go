@@ -5,18 +5,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
-	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // ready returns a copy of the object with the status of a snapshot that was taken.
-func ready(s *v1alpha1.Snapshot, taken storage.Snapshot, filesystem *v1alpha1.FilesystemStatus) *v1alpha1.Snapshot {
-	s = s.DeepCopy()
+func (m *member) ready() *v1alpha1.Snapshot {
+	s, taken := m.object.DeepCopy(), m.taken
 	st := &s.Status
 	st.Size, st.CreatedAt, st.ReadyToUse = taken.SizeBytes, new(metav1.NewTime(taken.CreatedAt)), true
 	st.BackendName, st.BackendGUID, st.PoolGUID = taken.Name, taken.ID, taken.Pool
-	st.Filesystem = filesystem.DeepCopy()
+	st.Filesystem, st.Atomic = m.filesystem.DeepCopy(), s.Spec.Group != nil
 	setReadyToUse(s, metav1.ConditionTrue, v1alpha1.ReasonSnapshotTaken, "snapshot "+taken.Name+" exists")
 	return s
 }

@@ -25,9 +25,16 @@ func (m *Manager) create(ctx context.Context, p Pool, s Spec) (Volume, error) {
 		return v, err
 	}
 	size := strconv.FormatInt(s.SizeBytes, 10)
-	args := []string{"create", "-V", size}
-	if s.Filesystem {
+	var args []string
+	switch {
+	case s.Filesystem && s.Thin:
+		args = []string{"create", "-u", "-o", "refquota=" + size}
+	case s.Filesystem:
 		args = []string{"create", "-u", "-o", "refquota=" + size, "-o", "refreservation=" + size}
+	case s.Thin:
+		args = []string{"create", "-s", "-V", size}
+	default:
+		args = []string{"create", "-V", size}
 	}
 	args = append(args, s.options()...)
 	if s.BlockSize != 0 {
@@ -59,6 +66,9 @@ func (s Spec) options() []string {
 		hidden = "canmount=noauto"
 	}
 	args := []string{"-o", UIDProperty + "=" + s.UID, "-o", hidden}
+	if s.Thin {
+		args = append(args, "-o", thinProperty+"=on")
+	}
 	if s.Compression != "" {
 		args = append(args, "-o", "compression="+s.Compression)
 	}
@@ -88,6 +98,8 @@ func (m *Manager) enlarge(ctx context.Context, v Volume, size int64) error {
 		return nil
 	case !v.Filesystem:
 		return set("volsize", size)
+	case v.Thin:
+		return set("refquota", size)
 	}
 	// ZFS takes no reservation above the quota. A quota without its reservation would let
 	// the filesystem take what is promised to others.
@@ -117,6 +129,9 @@ func (m *Manager) Grow(ctx context.Context, p Pool, s Spec) (Volume, error) {
 		v, err := m.find(ctx, p, s)
 		if err != nil || v.SizeBytes >= s.SizeBytes {
 			return v, err
+		}
+		if err := m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)-v.promised(v.SizeBytes))); err != nil {
+			return Volume{}, err
 		}
 		if err := m.enlarge(ctx, v, s.SizeBytes); err != nil {
 			return Volume{}, err

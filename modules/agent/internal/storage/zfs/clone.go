@@ -47,7 +47,7 @@ func (m *Manager) clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (V
 	if err := m.enlarge(ctx, v, s.SizeBytes); err != nil {
 		return Volume{}, err
 	}
-	if v.Sparse {
+	if v.Sparse && !v.Thin {
 		if _, err := m.run(ctx, "zfs", "set", "refreservation=auto", v.Dataset); err != nil {
 			return Volume{}, err
 		}

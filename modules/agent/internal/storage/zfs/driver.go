@@ -36,9 +36,10 @@ type Driver struct {
 }
 
 var (
-	_ storage.Driver      = (*Driver)(nil)
-	_ storage.Snapshotter = (*Driver)(nil)
-	_ storage.Modifier    = (*Driver)(nil)
+	_ storage.Driver           = (*Driver)(nil)
+	_ storage.Snapshotter      = (*Driver)(nil)
+	_ storage.GroupSnapshotter = (*Driver)(nil)
+	_ storage.Modifier         = (*Driver)(nil)
 )
 
 // target is a volume's object with its pool and the dataset that it asks for.
@@ -66,7 +67,7 @@ func (d *Driver) specOf(v *v1alpha1.Volume) Spec {
 	s := Spec{
 		ID: identity.ExternalID(string(v.UID)), UID: string(v.UID), SizeBytes: v.Spec.Capacity,
 		BlockSize: v.Spec.VolBlockSize, RecordSize: v.Spec.RecordSize, Compression: v.Spec.Compression,
-		Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem,
+		Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem, Thin: v.Spec.Thin,
 	}
 	if v.Spec.Adopts != nil {
 		s.Adopted = string(v.Spec.Adopts.Dataset)

@@ -14,7 +14,15 @@ import (
 )
 
 func snapshotSpecOf(s *v1alpha1.Snapshot) SnapshotSpec {
-	return SnapshotSpec{ID: identity.SnapshotID(string(s.UID)), UID: string(s.UID), GUID: s.Status.BackendGUID}
+	spec := SnapshotSpec{ID: identity.SnapshotID(string(s.UID)), UID: string(s.UID), GUID: s.Status.BackendGUID}
+	if s.Spec.Group != nil {
+		spec.Group = s.Spec.Group.ID
+	}
+	return spec
+}
+
+func (s Snapshot) on(pool v1alpha1.PoolGUID) storage.Snapshot {
+	return storage.Snapshot{ID: s.GUID, Name: s.Name, SizeBytes: s.SizeBytes, CreatedAt: s.CreatedAt, Pool: pool}
 }
 
 // CreateSnapshot implements storage.Snapshotter.
@@ -27,7 +35,32 @@ func (d *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	if errors.Is(err, ErrNotFound) {
 		err = storage.Mark(objects.ErrSourceGone, err)
 	}
-	return storage.Snapshot{ID: got.GUID, Name: got.Name, SizeBytes: got.SizeBytes, CreatedAt: got.CreatedAt, Pool: t.Spec.PoolGUID}, err
+	return got.on(t.Spec.PoolGUID), err
+}
+
+// CreateSnapshotGroup implements storage.GroupSnapshotter.
+func (d *Driver) CreateSnapshotGroup(ctx context.Context, sources []v1alpha1.Slice, snapshots []*v1alpha1.Snapshot) ([]storage.Snapshot, error) {
+	t, err := d.locate(ctx, sources[0], true)
+	if err != nil {
+		return nil, err
+	}
+	var members []Member
+	for i, source := range sources {
+		v, ok := source.(*v1alpha1.Volume)
+		if !ok || v.Spec.PoolGUID != t.Spec.PoolGUID {
+			return nil, storage.Mark(storage.ErrUnsupported, fmt.Errorf("%s is not on pool %s, and only snapshots of one pool are atomic", objects.Name(source), t.pool))
+		}
+		members = append(members, Member{d.specOf(v), v.Status.DatasetGUID, snapshotSpecOf(snapshots[i])})
+	}
+	got, err := d.ZFS.SnapshotGroup(ctx, t.pool, members)
+	if errors.Is(err, ErrNotFound) {
+		err = storage.Mark(objects.ErrSourceGone, err)
+	}
+	var taken []storage.Snapshot
+	for _, s := range got {
+		taken = append(taken, s.on(t.Spec.PoolGUID))
+	}
+	return taken, err
 }
 
 // DeleteSnapshot implements storage.Snapshotter. It reads only the pool from source. ZFS keeps a
@@ -92,7 +125,10 @@ func (d *Driver) describe(ctx context.Context, dependants *DependantsError) erro
 	}
 	var names []string
 	for _, s := range dependants.Snapshots {
-		switch at := slices.IndexFunc(all.Items, func(o v1alpha1.Snapshot) bool { return string(o.UID) == s.UID }); {
+		switch at := slices.IndexFunc(all.Items, func(o v1alpha1.Snapshot) bool {
+			spec := snapshotSpecOf(&o)
+			return spec.owns(s) && strings.HasSuffix(s.Name, "@"+spec.ID)
+		}); {
 		case at >= 0:
 			names = append(names, all.Items[at].Name)
 		case len(s.Clones) > 0:

@@ -47,6 +47,7 @@ func (o *Owner) Pool(ctx context.Context, guid v1alpha1.PoolGUID) (Pool, error) 
 	case err != nil:
 		return Pool{}, err
 	}
+	pools[at].OvercommitRatio = n.Spec.OvercommitRatio
 	return pools[at], pools[at].Usable()
 }
 

@@ -20,6 +20,8 @@ type Pool struct {
 	Health string
 	// ReadOnly pools cannot be changed.
 	ReadOnly bool
+	// OvercommitRatio is that of its StorageNode; Pools leaves it 0, which means 1.
+	OvercommitRatio float64
 }
 
 // Online reports whether ZFS calls the pool usable.

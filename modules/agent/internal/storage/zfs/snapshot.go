@@ -17,6 +17,14 @@ type SnapshotSpec struct {
 	UID string
 	// GUID is its recorded GUID; "" when none was recorded.
 	GUID string
+	// Group is the ID of its group, if it has one. One command takes a whole group and can set only
+	// one UIDProperty, which is then this ID.
+	Group string
+}
+
+// owns reports whether a snapshot of this name says that it is the spec's.
+func (s SnapshotSpec) owns(got Snapshot) bool {
+	return got.UID == s.UID || s.Group != "" && got.UID == s.Group
 }
 
 // Snapshot is a snapshot that exists.
@@ -71,9 +79,9 @@ func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s 
 		if !errors.Is(err, ErrNotFound) {
 			return got, err
 		}
-		v, err := m.find(ctx, p, of)
-		if err == nil && v.GUID != guid {
-			err = otherGUID(v.Dataset, v.GUID, guid)
+		v, err := m.findRecorded(ctx, p, of, guid)
+		if err == nil {
+			err = m.admit(ctx, p, v.share(p, v.WrittenBytes))
 		}
 		if err != nil {
 			return Snapshot{}, err
@@ -91,6 +99,15 @@ func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s 
 		return Snapshot{}, fmt.Errorf("take snapshot %s of %s on pool %s: %w", s.ID, of, p, err)
 	}
 	return got, nil
+}
+
+// findRecorded reads a volume, which must have the recorded GUID.
+func (m *Manager) findRecorded(ctx context.Context, p Pool, s Spec, guid string) (Volume, error) {
+	v, err := m.find(ctx, p, s)
+	if err == nil && v.GUID != guid {
+		err = otherGUID(v.Dataset, v.GUID, guid)
+	}
+	return v, err
 }
 
 // FindSnapshot returns the snapshot of the object with this UID, whichever volume has
@@ -113,7 +130,7 @@ func (m *Manager) DestroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) e
 
 func (m *Manager) destroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) error {
 	switch got, err := m.findSnapshot(ctx, p, s); {
-	case errors.Is(err, ErrNotFound), errors.Is(err, ErrForeign) && got.UID != s.UID && got.GUID != s.GUID:
+	case errors.Is(err, ErrNotFound), errors.Is(err, ErrForeign) && !s.owns(got) && got.GUID != s.GUID:
 		return nil
 	case err != nil:
 		return err
@@ -134,20 +151,28 @@ func (m *Manager) destroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) e
 	}
 }
 
-// findSnapshot reads all snapshots of the pool's volumes at once: a promotion moves
-// them from one volume to another. One that says it is the object's comes before others
-// of its name.
 func (m *Manager) findSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Snapshot, error) {
-	all, err := m.snapshots(ctx, p, "-r", "-t", "snapshot", snapshotProperties, "--", p.Name+root)
+	all, err := m.allSnapshots(ctx, p)
 	if err != nil {
 		return Snapshot{}, err
 	}
-	err = fmt.Errorf("%w: snapshot %s", ErrNotFound, s.ID)
+	return s.among(p, all)
+}
+
+// allSnapshots reads those of all volumes at once: a promotion moves them from one volume to
+// another.
+func (m *Manager) allSnapshots(ctx context.Context, p Pool) ([]Snapshot, error) {
+	return m.snapshots(ctx, p, "-r", "-t", "snapshot", snapshotProperties, "--", p.Name+root)
+}
+
+// among picks the spec's snapshot. One that says it is the object's comes before others of its name.
+func (s SnapshotSpec) among(p Pool, all []Snapshot) (Snapshot, error) {
+	err := fmt.Errorf("%w: snapshot %s", ErrNotFound, s.ID)
 	var foreign Snapshot
 	for _, got := range all {
 		switch of, id, _ := strings.Cut(got.Name, "@"); {
 		case id != s.ID, !p.holds(of): // whoever takes snapshots of a whole pool has those of the parents
-		case got.UID != s.UID:
+		case !s.owns(got):
 			foreign, err = got, fmt.Errorf("%w: property %s of %s is %q, not %q", ErrForeign, UIDProperty, got.Name, got.UID, s.UID)
 		case s.GUID != "" && got.GUID != s.GUID:
 			return got, otherGUID(got.Name, got.GUID, s.GUID)

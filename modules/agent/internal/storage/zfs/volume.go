@@ -33,6 +33,8 @@ type Spec struct {
 	Compression string
 	// Filesystem asks for one, and not for a zvol.
 	Filesystem bool
+	// Thin asks for no reservation.
+	Thin bool
 	// Adopted is the name below the pool of a dataset that somebody else made; it does
 	// not say whose it is.
 	Adopted string
@@ -72,11 +74,15 @@ type Volume struct {
 	UID string
 	// Filesystem is false for a zvol.
 	Filesystem bool
-	// SizeBytes of a filesystem is what it may hold and has reserved.
+	// SizeBytes of a filesystem is what it may hold and, unless it is thin, has reserved.
 	SizeBytes int64
 	BlockSize int64
 	// Sparse is true if a zvol has reserved less than its size.
 	Sparse bool
+	// Thin is true if it was created to have no reservation.
+	Thin bool
+	// UsedBytes is what it takes with its snapshots, and WrittenBytes the part that no snapshot shares.
+	UsedBytes, WrittenBytes int64
 	// EncryptionRoot is the dataset whose key opens it, "" when it is not encrypted;
 	// Locked is true if this key is not loaded.
 	EncryptionRoot string
@@ -91,7 +97,8 @@ func (p Pool) holds(name string) bool {
 }
 
 // properties are what is read of a dataset, in this order.
-const properties = "type,guid,available,volsize,volblocksize,referenced,refquota,refreservation,compression,encryptionroot,keystatus," + UIDProperty
+const properties = "type,guid,available,volsize,volblocksize,referenced,refquota,refreservation,compression,encryptionroot,keystatus,used,written," +
+	thinProperty + "," + UIDProperty
 
 // dataset is one dataset with its properties as ZFS prints them.
 type dataset struct {
@@ -114,7 +121,7 @@ func (m *Manager) get(ctx context.Context, args ...string) ([]dataset, error) {
 		if len(out) == 0 || out[len(out)-1].name != f[0] {
 			out = append(out, dataset{name: f[0], values: map[string]string{}})
 		}
-		if f[1] == UIDProperty && f[3] != "local" {
+		if (f[1] == UIDProperty || f[1] == thinProperty) && f[3] != "local" {
 			// A parent's property says nothing about the zvol itself.
 			f[2] = ""
 		}
@@ -128,11 +135,17 @@ func (d dataset) volume() (Volume, error) {
 	v := Volume{
 		Dataset: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Compression: d.values["compression"],
 		Filesystem: d.values["type"] == "filesystem", Locked: d.values["keystatus"] == "unavailable",
-		EncryptionRoot: strings.TrimPrefix(d.values["encryptionroot"], "-"),
+		EncryptionRoot: strings.TrimPrefix(d.values["encryptionroot"], "-"), Thin: d.values[thinProperty] == "on",
+	}
+	var err error
+	if v.UsedBytes, v.WrittenBytes, err = d.numbers("used", "written"); err != nil {
+		return v, err
 	}
 	if v.Filesystem {
 		quota, reserved, err := d.numbers("refquota", "refreservation")
-		v.SizeBytes = min(quota, reserved)
+		if v.SizeBytes = quota; !v.Thin {
+			v.SizeBytes = min(quota, reserved)
+		}
 		return v, err
 	}
 	size, reserved, err := d.numbers("volsize", "refreservation")
@@ -214,7 +227,7 @@ func (m *Manager) Find(ctx context.Context, p Pool, s Spec) (Volume, error) {
 
 // Sample is one read of a pool.
 type Sample struct {
-	// FreeBytes is what new volumes can take, quotas considered.
+	// FreeBytes is what ZFS has available for volumes, quotas considered; see Space.
 	FreeBytes int64
 	// Volumes are those that DISTORT made.
 	Volumes []Volume

@@ -6,13 +6,13 @@ import (
 )
 
 // place writes the place of a volume on this node into its spec.
-func place(volume v1alpha1.Slice, node string) {
+func place(volume v1alpha1.Slice, node string, pool v1alpha1.PoolGUID) {
 	switch v := volume.(type) {
 	case *v1alpha1.NVMePartition:
 		v.Spec.NodeName, v.Spec.ParentDeviceSerialNumber = node, SerialOn(node)
 		v.Spec.ClaimRef = &v1alpha1.ObjectReference{Namespace: v.Namespace, Name: "claim-1", UID: "claim-uid"}
 	case *v1alpha1.Volume:
-		v.Spec.OwnerNode, v.Spec.PoolGUID, v.Spec.NetworkDomain = node, PoolGUID, Domain
+		v.Spec.OwnerNode, v.Spec.PoolGUID, v.Spec.NetworkDomain = node, pool, Domain
 	}
 }
 

@@ -39,6 +39,8 @@ type Behaviour struct {
 	Pools bool
 	// StorageNode is where volumes are placed; empty means StorageNode.
 	StorageNode string
+	// Pool is where Volumes are placed; empty means PoolGUID.
+	Pool v1alpha1.PoolGUID
 	// NoCandidate, when set, is the message with which nothing is placed.
 	NoCandidate string
 	// Refuse, when set, is the reason of Provisioned=False instead of a volume.
@@ -46,6 +48,8 @@ type Behaviour struct {
 	// RefuseSnapshot, when set, is the reason of ReadyToUse=False instead of a
 	// snapshot.
 	RefuseSnapshot string
+	// IgnoreGroups takes each snapshot alone, as an agent does that knows no groups.
+	IgnoreGroups bool
 	// HoldExport, HoldGrant, HoldRevoke and HoldDelete leave that undone;
 	// HoldRevoke says which proof is missing.
 	HoldExport, HoldGrant, HoldDelete bool

@@ -26,7 +26,7 @@ func (s *Stub) volume(ctx context.Context, b Behaviour, v v1alpha1.Slice) error 
 			set(v, v1alpha1.ConditionPlaced, false, v1alpha1.ReasonNoCandidate, b.NoCandidate)
 			return s.patchStatus(ctx, v, old)
 		}
-		place(v, cmp.Or(b.StorageNode, StorageNode))
+		place(v, cmp.Or(b.StorageNode, StorageNode), cmp.Or(b.Pool, PoolGUID))
 		return s.client.Patch(ctx, v, client.MergeFromWithOptions(old, client.MergeFromWithOptimisticLock{}))
 	}
 	if b.Refuse != "" {

@@ -78,7 +78,7 @@ func (i *Inventory) Free(ctx context.Context, volume v1alpha1.Slice) (where stri
 		bytes, known, err = i.driveFree(ctx, v.Spec.NodeName, v.Spec.ParentDeviceSerialNumber)
 		return "drive " + v.Spec.ParentDeviceSerialNumber, bytes, known, err
 	case *v1alpha1.Volume:
-		bytes, known, err = i.poolFree(ctx, v.Spec.OwnerNode, v.Spec.PoolGUID)
+		bytes, known, err = i.poolFree(ctx, v)
 		return "pool " + string(v.Spec.PoolGUID), bytes, known, err
 	}
 	return "", 0, false, fmt.Errorf("%T is of no known kind", volume)

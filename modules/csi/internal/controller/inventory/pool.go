@@ -19,18 +19,24 @@ func Taken(volume v1alpha1.Slice, size int64) (int64, error) {
 	return size, nil
 }
 
-// poolFree is what placement can still give of a pool in bytes: its sample without
-// what distort-manager has reserved of it.
-func (i *Inventory) poolFree(ctx context.Context, node string, guid v1alpha1.PoolGUID) (bytes int64, known bool, err error) {
-	owner, err := i.owner(ctx, node)
+// room is what placement can still give of a pool in bytes: its sample without what
+// distort-manager has reserved of it, and for thin volumes that times the overcommit ratio.
+func room(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus, thin bool) int64 {
+	free := eligibility.Unreserved(owner, pool)
+	return max(free, capacity.Overcommitted(free, eligibility.Overcommit(pool, thin)))
+}
+
+// poolFree is the room on a volume's pool.
+func (i *Inventory) poolFree(ctx context.Context, v *v1alpha1.Volume) (bytes int64, known bool, err error) {
+	owner, err := i.owner(ctx, v.Spec.OwnerNode)
 	if err != nil || owner == nil {
 		return 0, false, err
 	}
-	at := slices.IndexFunc(owner.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == guid })
+	at := slices.IndexFunc(owner.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == v.Spec.PoolGUID })
 	if at < 0 {
 		return 0, false, nil
 	}
-	return eligibility.Unreserved(owner, &owner.Status.Pools[at]), true, nil
+	return room(owner, &owner.Status.Pools[at], v.Spec.Thin), true, nil
 }
 
 // countPools adds the pools of a node.
@@ -46,7 +52,7 @@ func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map
 		if want.Pool != "" && pool.Name != want.Pool {
 			continue
 		}
-		free := largestZvol(eligibility.Unreserved(owner, pool), want.BlockSize)
+		free := largestZvol(room(owner, pool, want.Thin), want.BlockSize)
 		sum.Total += free
 		sum.Largest = max(sum.Largest, free)
 	}

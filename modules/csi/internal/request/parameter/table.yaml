@@ -60,8 +60,8 @@
   text: Must equal the chart's `spdk.coreMask`, because all volumes of a node share one target.
 - name: thin-provision
   type: boolean
-  backends: [spdk]
-  text: Allocates clusters when they are first written. The volume still counts with its whole size.
+  backends: [spdk, zfs]
+  text: Allocates space when it is first written. The volume still counts with its whole size, unless its ZFS pool is overcommitted.
 - name: rw-ios-per-sec
   type: integer
   backends: [spdk]

@@ -54,6 +54,7 @@ type dataset struct {
 	props            map[string]string // local
 	volsize, block   int64
 	reserved, used   int64 // refreservation, referenced
+	shared           int64 // what the latest snapshot has of used
 	origin           string
 	key              *key // nil unless it is encrypted
 	holds            map[string]bool

@@ -245,7 +245,7 @@ func (h *Host) get(args []string) (string, error) {
 var native = []string{
 	"name", "type", "guid", "used", "available", "referenced", "volsize", "volblocksize", "refreservation", "reservation", "quota", "refquota",
 	"origin", "clones", "userrefs", "defer_destroy", "mounted", "mountpoint", "canmount", "compression", "volmode", "creation", "logicalused",
-	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation", "recordsize",
+	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation", "recordsize", "written",
 }
 
 // property is the value of a dataset's property, and where it comes from.
@@ -266,6 +266,8 @@ func (h *Host) property(d *dataset, name string) (value, source string) {
 		return number(p.available()+max(0, d.reserved-d.used), "-")
 	case "referenced", "refer":
 		return number(d.used, "-")
+	case "written":
+		return number(max(0, d.used-d.shared), "-")
 	case "logicalused":
 		return number(d.used/2, "-")
 	case "reservation":

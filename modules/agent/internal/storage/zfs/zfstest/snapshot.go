@@ -49,6 +49,8 @@ func (h *Host) snapshot(args []string) error {
 	for _, s := range made {
 		p, _ := h.find(s.name)
 		h.add(p, s)
+		head, _, _ := strings.Cut(s.name, "@")
+		p.sets[head].shared = p.sets[head].used
 	}
 	return nil
 }
