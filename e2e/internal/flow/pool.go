@@ -37,13 +37,18 @@ func (f *Flow) DeclarePools(ctx context.Context, node, domain string, guids ...s
 // WaitStorageNode waits until condition Ready of a StorageNode has that reason and a
 // message with all of the parts, and returns the message.
 func (f *Flow) WaitStorageNode(ctx context.Context, name, reason string, parts ...string) (message string, err error) {
-	what := fmt.Sprintf("StorageNode %s has Ready with reason %s and %q", name, reason, parts)
+	return f.WaitStorageNodeCondition(ctx, name, v1alpha1.ConditionReady, reason, parts...)
+}
+
+// WaitStorageNodeCondition is WaitStorageNode for any condition.
+func (f *Flow) WaitStorageNodeCondition(ctx context.Context, name, condition, reason string, parts ...string) (message string, err error) {
+	what := fmt.Sprintf("StorageNode %s has %s with reason %s and %q", name, condition, reason, parts)
 	err = Eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
 		node := &v1alpha1.StorageNode{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err
 		}
-		if c := meta.FindStatusCondition(node.Status.Conditions, v1alpha1.ConditionReady); c != nil && c.Reason == reason && containsAll(c.Message, parts) {
+		if c := meta.FindStatusCondition(node.Status.Conditions, condition); c != nil && c.Reason == reason && containsAll(c.Message, parts) {
 			message = c.Message
 			return "", nil
 		}

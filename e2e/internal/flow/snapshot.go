@@ -39,6 +39,18 @@ func snapshotObject(kind, namespace, name string) *unstructured.Unstructured {
 	return object
 }
 
+func (f *Flow) waitReadyToUse(ctx context.Context, object *unstructured.Unstructured) error {
+	return Eventually(ctx, object.GetKind()+" "+object.GetName()+" is ready to use", snapshotTimeout, func(ctx context.Context) (string, error) {
+		if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
+			return "", err
+		}
+		if ready, _, err := unstructured.NestedBool(object.Object, "status", "readyToUse"); err != nil || ready {
+			return "", err
+		}
+		return fmt.Sprintf("its status is %v", object.Object["status"]), nil
+	})
+}
+
 // TakeSnapshot makes a VolumeSnapshot of a claim and waits until a volume can be made
 // of it. It returns the Snapshot behind it.
 func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1alpha1.Snapshot, error) {
@@ -49,16 +61,7 @@ func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1
 	if err := f.client.Create(ctx, object); err != nil {
 		return nil, fmt.Errorf("make VolumeSnapshot %s: %w", name, err)
 	}
-	err := Eventually(ctx, "VolumeSnapshot "+name+" is ready to use", snapshotTimeout, func(ctx context.Context) (string, error) {
-		if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
-			return "", err
-		}
-		if ready, _, err := unstructured.NestedBool(object.Object, "status", "readyToUse"); err != nil || ready {
-			return "", err
-		}
-		return fmt.Sprintf("its status is %v", object.Object["status"]), nil
-	})
-	if err != nil {
+	if err := f.waitReadyToUse(ctx, object); err != nil {
 		return nil, err
 	}
 	snapshot := &v1alpha1.Snapshot{}

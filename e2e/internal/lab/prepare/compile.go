@@ -56,6 +56,9 @@ var (
 			{snapshotClient, "config/crd/snapshot.storage.k8s.io_volumesnapshotclasses.yaml"},
 			{snapshotClient, "config/crd/snapshot.storage.k8s.io_volumesnapshotcontents.yaml"},
 			{snapshotClient, "config/crd/snapshot.storage.k8s.io_volumesnapshots.yaml"},
+			{snapshotClient, "config/crd/groupsnapshot.storage.k8s.io_volumegroupsnapshotclasses.yaml"},
+			{snapshotClient, "config/crd/groupsnapshot.storage.k8s.io_volumegroupsnapshotcontents.yaml"},
+			{snapshotClient, "config/crd/groupsnapshot.storage.k8s.io_volumegroupsnapshots.yaml"},
 			{"github.com/kubernetes-csi/external-snapshotter/v8", "deploy/kubernetes/snapshot-controller/rbac-snapshot-controller.yaml"},
 		},
 	}

@@ -1,0 +1,147 @@
+package pools
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/zpool"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+const (
+	thinClass    = "e2e-thin"
+	thinNFSClass = "e2e-thin-nfs"
+)
+
+// TestThinVolumesAndGroups runs its parts in order on one pool.
+func TestThinVolumesAndGroups(t *testing.T) {
+	onAPool(t, []part{
+		{"a group snapshot keeps the order of writes to its volumes", grouped},
+		{"an overcommitted pool runs full, and a discard frees it", filled},
+		{"nothing is left", func(t *testing.T, w *world) {
+			w.mustHold(t, pool+"/distort/fs")
+			suite.Must(t, w.DeleteClass(t.Context(), thinClass))
+			suite.Must(t, w.DeleteClass(t.Context(), thinNFSClass))
+			suite.Must(t, w.DeleteStorageNode(t.Context(), w.node))
+			suite.Must(t, zpool.Destroy(t.Context(), w.storage, pool))
+		}},
+	})
+}
+
+func zvolDevice(v *v1alpha1.Volume) string { return "/dev/zvol/" + v.Status.DatasetPath }
+
+// count writes ever higher numbers to $1 and then to $2, each after the other was acknowledged.
+const count = `i=0; while [ -e /var/tmp/count ]; do i=$((i+1))
+for d in "$1" "$2"; do echo $i | dd of="$d" bs=4k conv=sync,notrunc oflag=direct status=none; done; done`
+
+func grouped(t *testing.T, w *world) {
+	ctx := t.Context()
+	for name, transport := range map[string]string{thinClass: "tcp", thinNFSClass: "nfs"} {
+		suite.Must(t, w.CreateClass(ctx, flow.Class{Name: name, Parameters: map[string]string{
+			"target-backend": "zfs", "transport": transport, "thin-provision": "true", "compression": "off",
+		}}))
+	}
+	claims := []flow.Claim{{Name: "log", Class: thinClass, Block: true}, {Name: "table", Class: class, Block: true}, {Name: "files", Class: thinNFSClass}}
+	var sources, restored []*v1alpha1.Volume
+	for i := range claims {
+		claims[i].Size = "64Mi"
+		sources = append(sources, w.provision(t, claims[i]))
+	}
+	w.sh(t, w.node, `touch /var/tmp/count; setsid nice sh -c "$@" >/dev/null 2>&1 &`, count, "count", zvolDevice(sources[0]), zvolDevice(sources[1]))
+	members, err := w.TakeGroupSnapshot(ctx, "together", snapshotClass)
+	w.sh(t, w.node, "rm /var/tmp/count")
+	suite.Must(t, err)
+	for _, c := range claims {
+		c.Name, c.From = c.Name+"-restored", flow.FromSnapshot(members[c.Name])
+		restored, claims = append(restored, w.provision(t, c)), append(claims, c)
+	}
+	number := func(v *v1alpha1.Volume) int {
+		n, err := strconv.Atoi(w.sh(t, w.node, `dd if="$1" bs=4k count=1 iflag=direct status=none | tr -d '\0'`, zvolDevice(v)))
+		suite.Must(t, err)
+		return n
+	}
+	if log, table, last := number(restored[0]), number(restored[1]), number(sources[1]); log < table || log > table+1 || last <= log {
+		t.Errorf("the group has write %d of the first volume and %d of the second, out of %d", log, table, last)
+	}
+	for _, v := range append(sources, restored...) {
+		if reserved := w.sh(t, w.node, `zfs get -Hp -o value refreservation "$1"`, v.Status.DatasetPath); (reserved == "0") != v.Spec.Thin {
+			t.Errorf("%s has thin %t and reserves %s bytes", v.Status.DatasetPath, v.Spec.Thin, reserved)
+		}
+	}
+	suite.Must(t, w.DeleteGroupSnapshot(ctx, "together"))
+	for _, c := range claims {
+		suite.Must(t, w.DeleteClaim(ctx, c.Name))
+	}
+}
+
+func filled(t *testing.T, w *world) {
+	ctx := t.Context()
+	waitFor := func(reason string) {
+		t.Helper()
+		_, err := w.WaitStorageNodeCondition(ctx, w.node, v1alpha1.ConditionThinPoolHealthy, reason)
+		suite.Must(t, err)
+	}
+	refused := func(claim flow.Claim, reason eligibility.Reason) {
+		t.Helper()
+		suite.Must(t, w.CreateClaim(ctx, claim))
+		_, err := w.WaitEvent(ctx, "PersistentVolumeClaim", claim.Name, "ProvisioningFailed", string(reason))
+		suite.Must(t, err)
+	}
+	// Somebody else's reservation leaves little to fill.
+	w.sh(t, w.node, `zfs create -o refreservation=$(($(zfs get -Hp -o value available "$1") - (256 << 20))) "$1/other"`, pool)
+	refused(flow.Claim{Name: "huge", Class: thinClass, Size: "10Gi", Block: true}, eligibility.NoSpace)
+	owner := &v1alpha1.StorageNode{ObjectMeta: metav1.ObjectMeta{Name: w.node}}
+	suite.Must(t, w.Client().Patch(ctx, owner, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":100}}`))))
+	huge, err := w.WaitPoolBound(ctx, "huge")
+	suite.Must(t, err)
+	_, err = w.StartPod(ctx, flow.Pod{Name: "huge", Image: prepare.WorkloadImage, Claim: "huge", Node: first, Block: true})
+	suite.Must(t, err)
+	run := func(format string, args ...any) string {
+		t.Helper()
+		out, err := w.Exec(ctx, "huge", "sh", "-c", fmt.Sprintf(format, args...))
+		suite.Must(t, err)
+		return out
+	}
+	write := func(mib int) string {
+		return run("dd if=/dev/urandom of=%s bs=1M seek=%d count=1 oflag=direct conv=fsync 2>&1 || true", flow.DevicePath, mib)
+	}
+	read := func() string {
+		return run("dd if=%s bs=1M count=1 iflag=direct 2>/dev/null | sha256sum", flow.DevicePath)
+	}
+	write(0)
+	acknowledged := read()
+
+	// From the storage node, which is faster than the fabric.
+	const fill = `dd if=/dev/zero of="$1" bs=1M seek=1 count=$2 oflag=direct conv=fsync status=none`
+	w.sh(t, w.node, fill, zvolDevice(huge), "216")
+	waitFor(v1alpha1.ReasonThinPoolNearlyFull)
+	_, err = w.WaitEvent(ctx, "StorageNode", w.node, v1alpha1.ReasonThinPoolNearlyFull)
+	suite.Must(t, err)
+	refused(flow.Claim{Name: "late", Class: thinClass, Size: "64Mi"}, eligibility.ThinPoolFull)
+	w.sh(t, w.node, "! "+strings.Replace(fill, "seek=1", "seek=217", 1), zvolDevice(huge), "100")
+	waitFor(v1alpha1.ReasonThinPoolFull)
+	if out := write(5000); !strings.Contains(out, "No space left on device") || read() != acknowledged {
+		t.Errorf("a write to a full pool: %s", out)
+	}
+
+	run("blkdiscard -o %d -l %d %s", 1<<20, 400<<20, flow.DevicePath)
+	waitFor(v1alpha1.ReasonThinPoolHasSpace)
+	if out := write(5000); strings.Contains(out, "dd:") || read() != acknowledged {
+		t.Errorf("after the discard: %s", out)
+	}
+	_, err = w.WaitPoolBound(ctx, "late")
+	suite.Must(t, err)
+	suite.Must(t, w.DeletePod(ctx, "huge"))
+	suite.Must(t, w.DeleteClaim(ctx, "huge"))
+	suite.Must(t, w.DeleteClaim(ctx, "late"))
+	w.sh(t, w.node, `zfs destroy "$1/other"`, pool)
+}
