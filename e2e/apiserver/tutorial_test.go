@@ -2,7 +2,9 @@ package apiserver
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -38,6 +40,8 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// The API server has no such kind. The restored claim names the demo's snapshot.
+	written = slices.DeleteFunc(written, func(m pages.Manifest) bool { return m.Object.GetKind() == "VolumeSnapshot" })
 	for _, m := range written {
 		if err := makeObject(t, c, m.Object); err != nil {
 			t.Fatalf("%s: %v", m.Position, err)
@@ -52,7 +56,7 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 	if err := f.CreateClass(ctx, way.Class()); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.CreateClaim(ctx, way.Claim()); err != nil {
+	if err := errors.Join(f.CreateClaim(ctx, way.Claim()), f.CreateClaim(ctx, way.Restored())); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.CreatePod(ctx, way.Pod(prepare.WorkloadImage, consumers[0])); err != nil {
@@ -70,7 +74,7 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 	if diff := cmp.Diff(made, shown); diff != "" {
 		t.Errorf("-demo +%s:\n%s", tutorial, diff)
 	}
-	if want := 3 + len(layout.Drives()); len(shown) != want {
+	if want := 4 + len(layout.Drives()); len(shown) != want {
 		t.Errorf("%s shows %d objects, the demo makes %d for one way", tutorial, len(shown), want)
 	}
 }

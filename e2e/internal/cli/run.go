@@ -28,7 +28,7 @@ func newDemo() *cobra.Command {
 		Short: "From nothing to data on NVMe-oF and back to nothing; KEEP=1 keeps the lab",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			p := plan{storageNodes: 1, chart: install.Chart{Set: traced()}}
+			p := plan{storageNodes: 1, snapshots: true, chart: install.Chart{Set: traced(), Values: []string{snapshotsEnabled}}}
 			if err := p.check(); err != nil {
 				return err
 			}

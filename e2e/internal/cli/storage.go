@@ -49,6 +49,8 @@ func claimDrives(ctx context.Context, out io.Writer, l *lab.Lab) error {
 	return nil
 }
 
+const snapshotsEnabled = "snapshots.enabled=true"
+
 func newSnapshots() *cobra.Command {
 	return &cobra.Command{
 		Use:   "snapshots",
@@ -62,7 +64,7 @@ func serveSnapshots(ctx context.Context, out io.Writer, l *lab.Lab) error {
 	if err := l.ServeSnapshots(ctx); err != nil {
 		return err
 	}
-	return upgradeProduct(ctx, out, l, install.Chart{Values: []string{"snapshots.enabled=true"}})
+	return upgradeProduct(ctx, out, l, install.Chart{Values: []string{snapshotsEnabled}})
 }
 
 func newPool() *cobra.Command {

@@ -21,6 +21,8 @@ import (
 
 // plan is the lab that a command starts.
 type plan struct {
+	// snapshots gives the cluster VolumeSnapshots before the chart is installed.
+	snapshots bool
 	// bare is a cluster without DISTORT.
 	bare         bool
 	storageNodes int
@@ -83,6 +85,11 @@ func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 	}
 	if err := l.Up(ctx, made, p.storageNodes); err != nil || p.bare {
 		return err
+	}
+	if p.snapshots {
+		if err := l.ServeSnapshots(ctx); err != nil {
+			return err
+		}
 	}
 	return installProduct(ctx, out, l, p.chart)
 }

@@ -16,6 +16,9 @@ import (
 // Namespace is where the demo makes its objects.
 const Namespace = "demo"
 
+// snapshotClass is the chart's.
+const snapshotClass = "distort"
+
 // file is what the pods write and read; fileMiB is its size.
 const (
 	file    = flow.DataDir + "/file"
@@ -32,9 +35,12 @@ type Way struct {
 
 // Ways returns the transports of the demo.
 func Ways() []Way {
+	parameters := func(transport, filesystem string) map[string]string {
+		return map[string]string{"volume-manager": "lvm-thin", "transport": transport, "csi.storage.k8s.io/fstype": filesystem}
+	}
 	return []Way{
-		{Title: "NVMe/TCP, ext4", Name: "tcp", Parameters: map[string]string{"transport": "tcp", "csi.storage.k8s.io/fstype": "ext4"}},
-		{Title: "NVMe/RDMA, xfs", Name: "rdma", Parameters: map[string]string{"transport": "rdma", "csi.storage.k8s.io/fstype": "xfs"}},
+		{Title: "NVMe/TCP, ext4", Name: "tcp", Parameters: parameters("tcp", "ext4")},
+		{Title: "NVMe/RDMA, xfs", Name: "rdma", Parameters: parameters("rdma", "xfs")},
 	}
 }
 
@@ -43,7 +49,17 @@ func (w Way) Class() flow.Class { return flow.Class{Name: "demo-" + w.Name, Para
 
 // Claim is that of Class.
 func (w Way) Claim() flow.Claim {
-	return flow.Claim{Name: "data-" + w.Name, Class: w.Class().Name, Size: "1Gi"}
+	return flow.Claim{Name: "data-" + w.Name, Class: w.Class().Name, Size: "512Mi"}
+}
+
+// Snapshot is the name of the VolumeSnapshot of Claim.
+func (w Way) Snapshot() string { return "snapshot-" + w.Name }
+
+// Restored is the claim that is restored from Snapshot.
+func (w Way) Restored() flow.Claim {
+	claim := w.Claim()
+	claim.Name, claim.From = "restored-"+w.Name, flow.FromSnapshot(w.Snapshot())
+	return claim
 }
 
 // Pod is one that holds Claim on a node.
@@ -96,7 +112,7 @@ func (d *Demo) Run(ctx context.Context) error {
 
 // show shows one way.
 func (d *Demo) show(ctx context.Context, s *shown) error {
-	for _, each := range []func(context.Context, *shown) error{d.provision, d.write, d.move, d.remove} {
+	for _, each := range []func(context.Context, *shown) error{d.provision, d.write, d.move, d.restore, d.expand, d.remove} {
 		if err := each(ctx, s); err != nil {
 			return err
 		}
@@ -105,7 +121,7 @@ func (d *Demo) show(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) provision(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "StorageClass and PersistentVolumeClaim of 1 GiB")(func() (string, error) {
+	return d.step(s.way.Title+": ", "StorageClass and PersistentVolumeClaim of 512 MiB")(func() (string, error) {
 		if err := d.Flow.CreateClass(ctx, s.way.Class()); err != nil {
 			return "", err
 		}
@@ -138,7 +154,7 @@ func (d *Demo) write(ctx context.Context, s *shown) error {
 		if err := d.Flow.DropCaches(ctx, d.Nodes[0]); err != nil {
 			return "", err
 		}
-		return d.sameSum(ctx, s)
+		return d.sameSum(ctx, s, s.pod())
 	})
 }
 
@@ -153,32 +169,72 @@ func (d *Demo) move(ctx context.Context, s *shown) error {
 		if err != nil {
 			return "", err
 		}
-		same, err := d.sameSum(ctx, s)
+		same, err := d.sameSum(ctx, s, s.pod())
 		return fmt.Sprintf("deleted %s, scheduled to running %s, %s", seconds(deleted), seconds(started.Running-started.Scheduled), same), err
 	})
 }
 
-// sameSum reads the file of the pod and compares its checksum.
-func (d *Demo) sameSum(ctx context.Context, s *shown) (string, error) {
-	got, err := d.Flow.Checksum(ctx, s.pod(), file)
+func (d *Demo) restore(ctx context.Context, s *shown) error {
+	return d.step(s.way.Title+": ", "a snapshot brings a deleted file back")(func() (string, error) {
+		claim := s.way.Restored()
+		if _, err := d.Flow.TakeSnapshot(ctx, s.way.Snapshot(), snapshotClass, s.way.Claim().Name); err != nil {
+			return "", err
+		}
+		if _, err := d.Flow.Exec(ctx, s.pod(), "rm", file); err != nil {
+			return "", err
+		}
+		if err := d.Flow.CreateClaim(ctx, claim); err != nil {
+			return "", err
+		}
+		if _, err := d.Flow.StartPod(ctx, flow.Pod{Name: claim.Name, Image: d.Image, Claim: claim.Name, Node: d.Nodes[0]}); err != nil {
+			return "", err
+		}
+		return d.sameSum(ctx, s, claim.Name)
+	})
+}
+
+func (d *Demo) expand(ctx context.Context, s *shown) error {
+	return d.step(s.way.Title+": ", "the volume expands under its pod")(func() (string, error) {
+		if err := d.Flow.GrowClaim(ctx, s.way.Claim().Name, "1Gi"); err != nil {
+			return "", err
+		}
+		mib, err := d.Flow.FilesystemMiB(ctx, s.pod())
+		if err == nil && mib <= 512 {
+			err = fmt.Errorf("the filesystem has only %d MiB", mib)
+		}
+		return fmt.Sprintf("its filesystem has %d MiB", mib), err
+	})
+}
+
+// sameSum reads the file of a pod and compares its checksum.
+func (d *Demo) sameSum(ctx context.Context, s *shown, pod string) (string, error) {
+	got, err := d.Flow.Checksum(ctx, pod, file)
 	if err != nil {
 		return "", err
 	}
 	if got != s.sum {
-		return "", fmt.Errorf("%s of pod %s has checksum %s, was written with %s", file, s.pod(), got, s.sum)
+		return "", fmt.Errorf("%s of pod %s has checksum %s, was written with %s", file, pod, got, s.sum)
 	}
 	return "sha256 " + got[:16] + "… is the same", nil
 }
 
 func (d *Demo) remove(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "pod, claim and class are deleted")(func() (string, error) {
-		if err := d.Flow.DeletePod(ctx, s.pod()); err != nil {
+	return d.step(s.way.Title+": ", "pods, claims, snapshot and class are deleted")(func() (string, error) {
+		restored := s.way.Restored().Name
+		group, together := errgroup.WithContext(ctx)
+		group.Go(func() error { return d.Flow.DeleteSnapshot(together, s.way.Snapshot()) })
+		for pod, claim := range map[string]string{s.pod(): s.way.Claim().Name, restored: restored} {
+			group.Go(func() error {
+				if err := d.Flow.DeletePod(together, pod); err != nil {
+					return err
+				}
+				return d.Flow.DeleteClaim(together, claim)
+			})
+		}
+		if err := group.Wait(); err != nil {
 			return "", err
 		}
-		if err := d.Flow.DeleteClaim(ctx, s.way.Claim().Name); err != nil {
-			return "", err
-		}
-		return "the volume and its object are gone", d.Flow.DeleteClass(ctx, s.way.Class().Name)
+		return "the volumes and their objects are gone", d.Flow.DeleteClass(ctx, s.way.Class().Name)
 	})
 }
 
