@@ -77,7 +77,9 @@ func (s *Server) intendGroup(ctx context.Context, want request.CreateGroupSnapsh
 		switch {
 		case err != nil:
 			return members, err
-		case o.Spec.RequestFingerprint != want.Fingerprint, o.Spec.Group == nil, i > 0 && *o.Spec.Group != *group:
+		case o.Spec.RequestFingerprint == want.Fingerprint && o.Spec.Group == nil:
+			return append(members, o), refusef(errFailed, "the API server dropped spec.group of Snapshot %s; upgrade the CRDs", o.Name)
+		case o.Spec.RequestFingerprint != want.Fingerprint, i > 0 && *o.Spec.Group != *group:
 			return members, refusef(errConflict, "Snapshot %s belongs to a group of other volumes", o.Name)
 		}
 		members, group = append(members, o), o.Spec.Group

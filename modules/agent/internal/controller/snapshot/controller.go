@@ -45,7 +45,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 			return reconcile.Result{}, err
 		}
 		defer unlock()
-		s = r.writer.Latest(s) // another member may have written its status
+		// Another member may have written its status meanwhile.
+		uid := s.UID
+		if s, found, err = r.writer.Get(ctx, r.Client, req.NamespacedName, &v1alpha1.Snapshot{}); !found || s.UID != uid {
+			return reconcile.Result{}, err
+		}
 	}
 	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(ctx, s, "uid", s.UID, "volume", s.Spec.Source.Name), s))
 }
