@@ -1,6 +1,7 @@
 package pools
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -40,8 +41,10 @@ func TestThinVolumesAndGroups(t *testing.T) {
 func zvolDevice(v *v1alpha1.Volume) string { return "/dev/zvol/" + v.Status.DatasetPath }
 
 // count writes ever higher numbers to $1 and then to $2, each after the other was acknowledged.
-const count = `i=0; while [ -e /var/tmp/count ]; do i=$((i+1))
-for d in "$1" "$2"; do echo $i | dd of="$d" bs=4k conv=sync,notrunc oflag=direct status=none; done; done`
+// Its last write begins after /var/tmp/stop was created.
+const count = `i=0; last=; until [ "$last" ]; do [ -e /var/tmp/stop ] && last=yes; i=$((i+1))
+for d in "$1" "$2"; do echo $i | dd of="$d" bs=4k conv=sync,notrunc oflag=direct status=none; done
+touch /var/tmp/counting; done; rm /var/tmp/stop /var/tmp/counting`
 
 func grouped(t *testing.T, w *world) {
 	ctx := t.Context()
@@ -56,10 +59,15 @@ func grouped(t *testing.T, w *world) {
 		claims[i].Size = "64Mi"
 		sources = append(sources, w.provision(t, claims[i]))
 	}
-	w.sh(t, w.node, `touch /var/tmp/count; setsid nice sh -c "$@" >/dev/null 2>&1 &`, count, "count", zvolDevice(sources[0]), zvolDevice(sources[1]))
+	counted := make(chan error, 1)
+	go func() {
+		_, err := w.storage.Output(ctx, "nice", "sh", "-ec", count, "sh", zvolDevice(sources[0]), zvolDevice(sources[1]))
+		counted <- err
+	}()
+	w.sh(t, w.node, "timeout 240 sh -c 'until [ -e /var/tmp/counting ]; do sleep 0.1; done'")
 	members, err := w.TakeGroupSnapshot(ctx, "together", snapshotClass)
-	w.sh(t, w.node, "rm /var/tmp/count")
-	suite.Must(t, err)
+	w.sh(t, w.node, "touch /var/tmp/stop")
+	suite.Must(t, errors.Join(err, <-counted))
 	for _, c := range claims {
 		c.Name, c.From = c.Name+"-restored", flow.FromSnapshot(members[c.Name])
 		restored, claims = append(restored, w.provision(t, c)), append(claims, c)
