@@ -14,18 +14,21 @@ import (
 // mount only after it tried.
 const eventTimeout = 3 * time.Minute
 
-// WaitEvent waits until an Event about an object of the flow's namespace has
+// WaitEvent waits until an Event about an object of the flow's namespace, or of none, has
 // that reason and a message with all of the parts, and returns the message.
 func (f *Flow) WaitEvent(ctx context.Context, kind, name, reason string, parts ...string) (message string, err error) {
 	what := fmt.Sprintf("Event %s about %s %s says %q", reason, kind, name, parts)
 	selector := metav1.ListOptions{FieldSelector: "involvedObject.kind=" + kind + ",involvedObject.name=" + name}
 	err = Eventually(ctx, what, eventTimeout, func(ctx context.Context) (string, error) {
-		events, err := f.set.CoreV1().Events(f.Namespace).List(ctx, selector)
+		events, err := f.set.CoreV1().Events(metav1.NamespaceAll).List(ctx, selector)
 		if err != nil {
 			return "", err
 		}
 		var seen []string
 		for _, event := range events.Items {
+			if in := event.InvolvedObject.Namespace; in != "" && in != f.Namespace {
+				continue
+			}
 			if event.Reason == reason && containsAll(event.Message, parts) {
 				message = event.Message
 				return "", nil

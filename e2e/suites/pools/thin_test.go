@@ -44,7 +44,7 @@ func zvolDevice(v *v1alpha1.Volume) string { return "/dev/zvol/" + v.Status.Data
 // Its last write begins after /var/tmp/stop was created.
 const count = `i=0; last=; until [ "$last" ]; do [ -e /var/tmp/stop ] && last=yes; i=$((i+1))
 for d in "$1" "$2"; do echo $i | dd of="$d" bs=4k conv=sync,notrunc oflag=direct status=none; done
-touch /var/tmp/counting; done; rm /var/tmp/stop /var/tmp/counting`
+touch /var/tmp/counting; sleep 0.5; done; rm /var/tmp/stop /var/tmp/counting`
 
 func grouped(t *testing.T, w *world) {
 	ctx := t.Context()
