@@ -17,10 +17,11 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// The pool of `lab pool`, and the chart's default network domain.
+// The pool of `lab pool`, and the chart's default network domain. The pool is a sparse file, with
+// room for the reservations of several upstream specs at once.
 const (
 	poolName = "tank"
-	poolSize = "3G"
+	poolSize = "12G"
 	domain   = "default"
 )
 
