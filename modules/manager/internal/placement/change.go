@@ -99,7 +99,8 @@ func poolDifference(before, after *Node, nodeChanged bool) Change {
 	}
 	for _, pool := range after.Pools {
 		old, had := known[pool.GUID]
-		moreSpace := !had || nodeChanged || old.Refusal != "" || pool.Free > old.Free || old.Full && !pool.Full
+		moreSpace := !had || nodeChanged || old.Refusal != "" || pool.Free > old.Free || old.Full && !pool.Full ||
+			pool.OvercommitRatio > old.OvercommitRatio
 		change.Room = change.Room || after.PoolRefusal == "" && pool.Refusal == "" && moreSpace
 	}
 	return change

@@ -223,6 +223,13 @@ func TestThinVolumesTakeTheirShareOfAnOvercommittedPool(t *testing.T) {
 	}
 }
 
+func TestAHigherOvercommitRatioWakesVolumesThatWait(t *testing.T) {
+	pools := func(ratio float64) *Node { return &Node{Pools: []Pool{{GUID: poolA, Free: gib, OvercommitRatio: ratio}}} }
+	if up, down := difference(pools(1), pools(2)).Room, difference(pools(2), pools(1)).Room; !up || down {
+		t.Errorf("more room after the ratio rose: %t, after it fell: %t", up, down)
+	}
+}
+
 func TestPoolThatTwoNodesDeclareIsNotUsed(t *testing.T) {
 	l := poolLedger(map[v1alpha1.PoolGUID]int64{poolA: 3 * gib})
 	l.nodeSeen(aNode("n2"))
