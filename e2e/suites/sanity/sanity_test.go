@@ -7,7 +7,10 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
+	"os/exec"
 	"path"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -29,7 +32,22 @@ const (
 	grownBytes  = 128 << 20
 )
 
+// envVolumeManager gives TestSanity other volumes than partitions.
+const envVolumeManager = "TEST_SANITY_VOLUME_MANAGER"
+
+// TestSanityOfThinVolumes includes the specs about snapshots and clones. A suite of csi-sanity
+// runs only once in a process.
+func TestSanityOfThinVolumes(t *testing.T) {
+	self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSanity$", "-test.v")
+	self.Env, self.Stdout, self.Stderr = append(os.Environ(), envVolumeManager+"=lvm-thin"), os.Stdout, os.Stderr
+	suite.Must(t, self.Run())
+}
+
 func TestSanity(t *testing.T) {
+	manager, skip, least := os.Getenv(envVolumeManager), modifications, leastThinSpecs
+	if manager == "" {
+		manager, skip, least = "partition", modifications+"|"+copies, leastSpecs
+	}
 	l := suite.Open(t)
 	f := suite.Flow(t, l, "e2e-sanity")
 	drives := layout.Drives()
@@ -47,7 +65,7 @@ func TestSanity(t *testing.T) {
 	config.DialOptions = driver.Options(t.Context(), host, driver.Node(name))
 	config.ControllerDialOptions = driver.Options(t.Context(), suite.Guest(t, l, controller.Node), controller)
 	config.TestVolumeSize, config.TestVolumeExpandSize = volumeBytes, grownBytes
-	config.TestVolumeParameters = map[string]string{"transport": "tcp"}
+	config.TestVolumeParameters = map[string]string{"transport": "tcp", "volume-manager": manager}
 	// A retry is a retry; ten of each take an emulated node minutes.
 	config.IdempotentCount = 2
 	config.TargetPath, config.StagingPath = path.Join(root, "target"), path.Join(root, "staging")
@@ -55,12 +73,11 @@ func TestSanity(t *testing.T) {
 	config.RemoveTargetPath, config.RemoveStagingPath = dirs.remove, dirs.remove
 	config.CheckPath = dirs.kind
 
-	// The driver offers these for pools; the suite's volumes are on drives.
-	suite.Must(t, flag.Set("ginkgo.skip", onlyPools))
+	suite.Must(t, flag.Set("ginkgo.skip", skip))
 	ginkgo.ReportAfterSuite("specs", func(r ginkgo.Report) {
 		for _, s := range r.SpecReports {
 			if s.State.Is(types.SpecStateSkipped) {
-				if why := reason(s.FullText()); why == "" {
+				if why := reason(s.FullText(), manager); why == "" {
 					t.Errorf("skipped without a reason: %s: %s", s.FullText(), s.Failure.Message)
 				} else {
 					t.Logf("skipped, %s: %s", why, s.FullText())
@@ -69,8 +86,8 @@ func TestSanity(t *testing.T) {
 		}
 		ran := r.SpecReports.CountWithState(types.SpecStatePassed | types.SpecStateFailed)
 		t.Logf("%d specs ran", ran)
-		if ran < leastSpecs {
-			t.Errorf("%d specs ran, want at least %d: the rest was skipped", ran, leastSpecs)
+		if ran < least {
+			t.Errorf("%d specs ran, want at least %d: the rest was skipped", ran, least)
 		}
 	})
 	sanity.Test(t, config)
@@ -84,22 +101,22 @@ func TestSanity(t *testing.T) {
 	suite.Must(t, err)
 }
 
-// onlyPools are the specs about snapshots, clones and changes, which partitions do not
-// have.
-const onlyPools = "napshot|existing source volume|volume source volume is not found|should modify a volume created with"
+// Specs about what the driver offers for other backends.
+const (
+	copies        = "napshot|existing source volume|volume source volume is not found"
+	modifications = "should modify a volume created with"
+)
 
-// leastSpecs run with what the driver offers.
-const leastSpecs = 56
+// So many specs run with partitions and with thin volumes.
+const leastSpecs, leastThinSpecs = 57, 57
 
-// reason tells why a spec cannot run against partitions of the kernel's target;
-// make csi-sanity names each spec.
-func reason(spec string) string {
+// reason tells why a spec cannot run against these volumes of the kernel's target.
+func reason(spec, manager string) string {
+	if manager == "partition" && regexp.MustCompile(copies).MatchString(spec) {
+		return "partitions have no snapshots or clones"
+	}
 	for part, why := range map[string]string{
-		"napshot":                               "partitions have no snapshots",
-		"GroupController":                       "there are no groups",
-		"volume source volume is not found":     "partitions have no clones",
-		"from an existing source volume":        "partitions have no clones",
-		"should modify a volume created with":   "no parameter of a partition can change later",
+		modifications:                           "no parameter of such a volume can change later",
 		"added between pages":                   "csi-sanity leaves it out (csi-test#223)",
 		"already published but is incompatible": "a volume is not published read-only",
 		"more volumes than the node max attach": "the drives of the lab do not hold the 128 volumes of a node's limit",

@@ -196,14 +196,6 @@ var poolSpecs = regexp.MustCompile(onlyPools)
 
 // notOffered lists every spec that csi-sanity skips, by the reason.
 var notOffered = map[string][]string{
-	"group snapshots are not offered": {
-		"GroupController Service [GroupController Server] GroupControllerGetCapabilities should return appropriate capabilities",
-		"GroupController Service [GroupController VolumeGroupSnapshots] CreateVolumeGroupSnapshot should fail when no name is provided",
-		"GroupController Service [GroupController VolumeGroupSnapshots] DeleteVolumeGroupSnapshot should fail when no volume id is provided",
-		"GroupController Service [GroupController VolumeGroupSnapshots] DeleteVolumeGroupSnapshot should succeed when an invalid volume id is used",
-		"GroupController Service [GroupController VolumeGroupSnapshots] GetVolumeGroupSnapshot should fail when an invalid volume id is used",
-		"GroupController Service [GroupController VolumeGroupSnapshots] GetVolumeGroupSnapshot should fail when no volume id is provided",
-	},
 	"SNAPSHOT_ACCESSIBILITY_CONSTRAINTS is not offered: a snapshot is where its volume is": {
 		"CreateSnapshot [Controller Server] should succeed when creating a snapshot with accessibility requirements",
 	},
