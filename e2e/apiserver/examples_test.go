@@ -3,6 +3,7 @@ package apiserver
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -42,7 +43,7 @@ func TestExamples(t *testing.T) {
 				t.Fatalf("%s: %v", file, err)
 			}
 			err := makeObject(t, c, object, client.DryRunAll)
-			optional := object.GetKind() == "VolumeSnapshot" || object.GetKind() == "VolumeAttributesClass"
+			optional := slices.Contains([]string{"VolumeSnapshot", "VolumeGroupSnapshot", "VolumeAttributesClass"}, object.GetKind())
 			if err != nil && (!optional || !meta.IsNoMatchError(err)) {
 				t.Errorf("%s: %s %s: %v", file, object.GetKind(), object.GetName(), err)
 			}

@@ -73,6 +73,7 @@ func volumeRefusals() []refusal {
 		keep("spec", "transport is immutable", blockVolume, func(v *aVolume) { v.Spec.Transport = v1alpha1.ProtocolNVMeRDMA }),
 		keep("spec", "fsType is immutable", blockVolume, func(v *aVolume) { v.Spec.FSType = v1alpha1.Ext4 }),
 		keep("spec", "recordSize is immutable", nfsVolume, func(v *aVolume) { v.Spec.RecordSize = 16384 }),
+		keep("spec", "thin is immutable", blockVolume, func(v *aVolume) { v.Spec.Thin = true }),
 		keep("spec", "volBlockSize is immutable", blockVolume, func(v *aVolume) { v.Spec.VolBlockSize = 0 }),
 		keep("spec", "provenance is immutable", blockVolume, func(v *aVolume) {
 			v.Spec.Provenance, v.Spec.RequestFingerprint = v1alpha1.ProvenanceImported, ""

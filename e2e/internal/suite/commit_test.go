@@ -17,7 +17,7 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	Must(t, err)
 	all, err := choose(filepath.Join(root, "e2e"), nil)
 	Must(t, err)
-	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools")))
+	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups")))
 	chosen := map[string]bool{"mainflow": true, "speed": true, "pools": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)

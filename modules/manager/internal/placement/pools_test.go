@@ -210,7 +210,13 @@ func TestThinVolumesTakeTheirShareOfAnOvercommittedPool(t *testing.T) {
 			v := aVolume(fmt.Sprint("v", placed), gib)
 			v.Spec.Thin = c.thin
 			l.PlaceVolume(v, nil)
-			reservePools(t, l)
+			var reserved int64
+			for _, r := range reservePools(t, l).Status.Reservations {
+				reserved += r.Size
+			}
+			if reserved > 3*gib {
+				t.Errorf("%s: %d bytes are reserved of a pool with %d", name, reserved, 3*gib)
+			}
 			if attempt := l.PlaceVolume(v, nil); attempt.Placement == nil || placed == c.placed {
 				if placed != c.placed || !strings.HasSuffix(attempt.Refusal, string(c.reason)) {
 					t.Errorf("%s: %+v after %d volumes, want %q after %d", name, attempt, placed, c.reason, c.placed)

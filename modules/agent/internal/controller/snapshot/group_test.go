@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/api/identity"
@@ -53,6 +56,21 @@ func TestAGroupIsTakenByOneCommandOnceItIsComplete(t *testing.T) {
 	}
 }
 
+func TestAGroupIsNotTakenWhileAMemberIsDeleted(t *testing.T) {
+	w := scenario.NewWorld(t)
+	scenario.WithTrio(w)
+	group := scenario.GroupOf(w, scenario.Trio(w)...)
+	for _, s := range group {
+		w.Create(s)
+	}
+	w.Delete(group[1])
+	from := w.Calls()
+	_, err := w.Boot().Snapshots.Reconcile(t.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(group[0])})
+	if got, says := w.Ready(group[0]); got != "False/GroupBroken" || len(w.Changing(from)) > 0 {
+		t.Errorf("%s: %s, after %v: %v", got, says, w.Changing(from), err)
+	}
+}
+
 func TestAGroupIsTakenWholeOrNotAtAll(t *testing.T) {
 	nameOf := func(v v1alpha1.Slice, s *v1alpha1.Snapshot) string {
 		return "tank/distort/block/" + identity.ExternalID(string(v.GetUID())) + "@" + identity.SnapshotID(string(s.UID))
@@ -72,6 +90,13 @@ func TestAGroupIsTakenWholeOrNotAtAll(t *testing.T) {
 		"the others were destroyed": {func(w *scenario.World, group []*v1alpha1.Snapshot) {
 			w.RunZFS("snapshot", "-o", zfs.UIDProperty+"="+group[0].Spec.Group.ID, nameOf(scenario.ZvolOf(w), group[0]))
 		}, "False/GroupBroken", "only 1 of its 3"},
+		"the space is promised": {func(w *scenario.World, _ []*v1alpha1.Snapshot) {
+			w.Node.Pools.Fill("tank/distort/block/"+identity.ExternalID(string(scenario.ZvolOf(w).UID)), 60*scenario.MiB)
+			thin := w.Node.Volume("thin", scenario.DriveSize)
+			thin.Spec.Thin = true
+			w.Create(thin)
+			w.Boot().MustSettle()
+		}, "False/NoSpace", "not promised to thin volumes"},
 		"one has no space": {func(w *scenario.World, _ []*v1alpha1.Snapshot) {
 			w.Node.Pools.Fill("tank/distort/block/"+identity.ExternalID(string(scenario.ZvolOf(w).UID)), 60*scenario.MiB)
 			w.Node.Pools.Fill("tank", scenario.DriveSize)

@@ -40,6 +40,7 @@ func TestCapabilitiesAreTheDriversAsAWhole(t *testing.T) {
 	}
 	want := []csi.PluginCapability_Service_Type{
 		csi.PluginCapability_Service_CONTROLLER_SERVICE, csi.PluginCapability_Service_VOLUME_ACCESSIBILITY_CONSTRAINTS,
+		csi.PluginCapability_Service_GROUP_CONTROLLER_SERVICE,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
