@@ -243,4 +243,4 @@ tests:
           - exp_labels: {severity: critical, node: s1}
             exp_annotations:
               summary: A thin pool of s1 is nearly full, full or failed.
-              description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice says what to do.
+              description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.

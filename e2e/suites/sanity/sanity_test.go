@@ -108,7 +108,7 @@ const (
 )
 
 // So many specs run with partitions and with thin volumes.
-const leastSpecs, leastThinSpecs = 57, 57
+const leastSpecs, leastThinSpecs = 57, 97
 
 // reason tells why a spec cannot run against these volumes of the kernel's target.
 func reason(spec, manager string) string {
@@ -117,6 +117,7 @@ func reason(spec, manager string) string {
 	}
 	for part, why := range map[string]string{
 		modifications:                           "no parameter of such a volume can change later",
+		"with accessibility requirements":       "a snapshot is where its volume is",
 		"added between pages":                   "csi-sanity leaves it out (csi-test#223)",
 		"already published but is incompatible": "a volume is not published read-only",
 		"more volumes than the node max attach": "the drives of the lab do not hold the 128 volumes of a node's limit",
