@@ -230,7 +230,9 @@ func TestThinVolumesTakeTheirShareOfAnOvercommittedPool(t *testing.T) {
 }
 
 func TestAHigherOvercommitRatioWakesVolumesThatWait(t *testing.T) {
-	pools := func(ratio float64) *Node { return &Node{Pools: []Pool{{GUID: poolA, Free: gib, OvercommitRatio: ratio}}} }
+	pools := func(ratio float64) *Node {
+		return &Node{Pools: []Pool{{GUID: poolA, Free: gib, OvercommitRatio: ratio}}}
+	}
 	if up, down := difference(pools(1), pools(2)).Room, difference(pools(2), pools(1)).Room; !up || down {
 		t.Errorf("more room after the ratio rose: %t, after it fell: %t", up, down)
 	}
