@@ -139,6 +139,14 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	if err := installCrictl(ctx, l, root); err != nil {
 		return err
 	}
+	f, err := newFlow(l)
+	if err != nil {
+		return err
+	}
+	// The suite's pods would starve the agent, which every spec waits for.
+	if err := f.Spare(ctx, "storage"); err != nil {
+		return err
+	}
 	switch backend {
 	case "kernel":
 		if err := claimDrives(ctx, out, l); err != nil {

@@ -88,6 +88,16 @@ func (f *Flow) PutInService(ctx context.Context, node string) error {
 	})
 }
 
+// Spare makes the scheduler prefer other nodes for new pods.
+func (f *Flow) Spare(ctx context.Context, node string) error {
+	taint := corev1.Taint{Key: "lab.distort.io/spared", Effect: corev1.TaintEffectPreferNoSchedule}
+	return f.changeNode(ctx, node, func(n *corev1.Node) {
+		if !slices.Contains(n.Spec.Taints, taint) {
+			n.Spec.Taints = append(n.Spec.Taints, taint)
+		}
+	})
+}
+
 // changeNode patches what is an administrator's of a node, whatever else changes.
 func (f *Flow) changeNode(ctx context.Context, name string, change func(*corev1.Node)) error {
 	return Eventually(ctx, "node "+name+" is changed", time.Minute, func(ctx context.Context) (string, error) {
