@@ -60,9 +60,35 @@ func TestNothingTakesWhatIsPromisedToThinVolumes(t *testing.T) {
 	}
 }
 
+// Placement goes by a sample, which may be older than a snapshot or an expansion.
+func TestAVolumeThatWasPlacedOnPromisedSpaceWaits(t *testing.T) {
+	for name, c := range map[string]struct{ firstThin, thin, clone bool }{
+		"the first thin volume": {thin: true},
+		"thin beside thin":      {firstThin: true, thin: true},
+		"reserved beside thin":  {firstThin: true},
+		"a thin clone":          {firstThin: true, thin: true, clone: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, a, _ := scenario.ZvolExported(t)
+			first, late := w.Node.Volume("first", 600*scenario.MiB), w.Node.Volume("late", 0)
+			if c.clone {
+				late = scenario.Copied(w)
+			}
+			first.Spec.Thin, late.Spec.Thin, late.Spec.Capacity = c.firstThin, c.thin, 600*scenario.MiB
+			w.Create(first)
+			a.MustSettle()
+			w.Create(late)
+			_ = a.Settle()
+			w.MustSay(late, v1alpha1.ConditionProvisioned, "False/"+v1alpha1.ReasonNoSpace, "not promised to thin volumes")
+		})
+	}
+}
+
 func TestAnOvercommittedPoolWarnsBeforeItIsFull(t *testing.T) {
-	w, a, v := scenario.ZvolExported(t, thin, func(v *v1alpha1.Volume) { v.Spec.Capacity = 2 * scenario.DriveSize })
+	w, a, v := scenario.ZvolExported(t, thin)
 	redeclare(w, func(n *v1alpha1.StorageNode) { n.Spec.OvercommitRatio = 4 })
+	scenario.GrowZvol(w, 2*scenario.DriveSize)
+	a.MustSettle()
 	for _, step := range []struct {
 		percent     int64
 		want, event string

@@ -92,7 +92,8 @@ func TestAGroupIsTakenWholeOrNotAtAll(t *testing.T) {
 		}, "False/GroupBroken", "only 1 of its 3"},
 		"the space is promised": {func(w *scenario.World, _ []*v1alpha1.Snapshot) {
 			w.Node.Pools.Fill("tank/distort/block/"+identity.ExternalID(string(scenario.ZvolOf(w).UID)), 60*scenario.MiB)
-			thin := w.Node.Volume("thin", scenario.DriveSize)
+			w.Boot().MustSettle()
+			thin := w.Node.Volume("thin", (w.StorageNode().Status.Pools[0].FreeBytes-32*scenario.MiB)&^(4*scenario.MiB-1))
 			thin.Spec.Thin = true
 			w.Create(thin)
 			w.Boot().MustSettle()

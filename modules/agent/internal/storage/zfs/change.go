@@ -24,6 +24,9 @@ func (m *Manager) create(ctx context.Context, p Pool, s Spec) (Volume, error) {
 	if !errors.Is(err, ErrNotFound) {
 		return v, err
 	}
+	if err := m.admitNew(ctx, p, s); err != nil {
+		return Volume{}, err
+	}
 	size := strconv.FormatInt(s.SizeBytes, 10)
 	var args []string
 	switch {
@@ -130,7 +133,7 @@ func (m *Manager) Grow(ctx context.Context, p Pool, s Spec) (Volume, error) {
 		if err != nil || v.SizeBytes >= s.SizeBytes {
 			return v, err
 		}
-		if err := m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)-v.promised(v.SizeBytes))); err != nil {
+		if err := m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)-v.promised(v.SizeBytes)), v.Thin); err != nil {
 			return Volume{}, err
 		}
 		if err := m.enlarge(ctx, v, s.SizeBytes); err != nil {

@@ -31,6 +31,9 @@ func (m *Manager) clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (V
 		if err := m.alike(ctx, p, source, s); err != nil {
 			return Volume{}, err
 		}
+		if err := m.admitNew(ctx, p, s); err != nil {
+			return Volume{}, err
+		}
 		if _, err := m.run(ctx, "zfs", slices.Concat([]string{"clone"}, s.options(), []string{"--", source.Name, s.On(p)})...); err != nil {
 			return Volume{}, err
 		}

@@ -81,7 +81,7 @@ func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s 
 		}
 		v, err := m.findRecorded(ctx, p, of, guid)
 		if err == nil {
-			err = m.admit(ctx, p, v.share(p, v.WrittenBytes))
+			err = m.admit(ctx, p, v.share(p, v.WrittenBytes), v.Thin)
 		}
 		if err != nil {
 			return Snapshot{}, err

@@ -78,7 +78,7 @@ func (m *Manager) takeGroup(ctx context.Context, p Pool, group string, members [
 		}
 		args, needed = append(args, v.Dataset+"@"+member.Snapshot.ID), capacity.Sum(needed, v.share(p, v.WrittenBytes))
 	}
-	if err := m.admit(ctx, p, needed); err != nil {
+	if err := m.admit(ctx, p, needed, false); err != nil {
 		return err
 	}
 	_, err := m.run(ctx, "zfs", args...)

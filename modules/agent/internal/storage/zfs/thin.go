@@ -62,16 +62,29 @@ func (v Volume) share(p Pool, bytes int64) int64 {
 	return bytes
 }
 
-// admit refuses an expansion or snapshot that would take what thin volumes count for. Placement
-// does that for new volumes, and ZFS itself on a pool without thin ones.
-func (m *Manager) admit(ctx context.Context, p Pool, bytes int64) error {
+// admitNew is admit for a volume that is about to be created. Placement went by a sample, and a
+// snapshot or an expansion may have taken the space since.
+func (m *Manager) admitNew(ctx context.Context, p Pool, s Spec) error {
+	if _, reservedOnly := m.reservedOnly.Load(p.GUID); reservedOnly && !s.Thin {
+		return nil
+	}
+	if s.Thin {
+		defer m.reservedOnly.Delete(p.GUID)
+	}
+	v := Volume{Filesystem: s.Filesystem, BlockSize: int64(s.BlockSize), Thin: s.Thin}
+	return m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)), s.Thin)
+}
+
+// admit refuses what would take the space that thin volumes count for. On a pool without any, ZFS
+// does that itself, unless the bytes are for the first thin volume.
+func (m *Manager) admit(ctx context.Context, p Pool, bytes int64, thin bool) error {
 	sample, err := m.sample(ctx, p)
 	if err != nil {
 		return err
 	}
 	switch space := sample.Space(p.OvercommitRatio); {
-	case space.Thin == nil:
-	case space.Thin.NearlyFull:
+	case space.Thin == nil && !thin:
+	case space.Thin != nil && space.Thin.NearlyFull:
 		return fmt.Errorf("%w: thin volumes use %d%% of their space, and the pool takes nothing new from %d%% on",
 			ErrNoSpace, space.Thin.DataPercent, v1alpha1.ThinPoolThresholdPercent)
 	case bytes > space.FreeBytes:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -271,6 +272,11 @@ func (m *Manager) sample(ctx context.Context, p Pool) (Sample, error) {
 		default:
 			s.Others = append(s.Others, name)
 		}
+	}
+	if slices.ContainsFunc(s.Volumes, func(v Volume) bool { return v.Thin }) {
+		m.reservedOnly.Delete(p.GUID)
+	} else {
+		m.reservedOnly.Store(p.GUID, true)
 	}
 	return s, nil
 }

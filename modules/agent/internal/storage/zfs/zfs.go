@@ -20,6 +20,7 @@ package zfs
 import (
 	"context"
 	"errors"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -80,6 +81,9 @@ type Manager struct {
 	wait    func(context.Context, time.Duration) error
 	// pools are locked by their GUID, vdevs and zvols by their path.
 	pools, opens *lock.Locks
+	// reservedOnly has the GUIDs of the pools whose last sample had no thin volume. A new volume
+	// with a reservation needs no sample there.
+	reservedOnly sync.Map
 	// versions is nil until they were read.
 	versions atomic.Pointer[Versions]
 }
