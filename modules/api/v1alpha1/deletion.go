@@ -44,9 +44,9 @@ func Retained(o metav1.Object) bool {
 	}
 	switch o := o.(type) {
 	case Slice:
-		return o.IsCarved() && slices.Contains(o.GetFinalizers(), SliceFinalizer)
+		return MayHoldData(o) && slices.Contains(o.GetFinalizers(), SliceFinalizer)
 	case *Snapshot:
-		return o.Status.BackendGUID != "" && slices.Contains(o.Finalizers, SliceFinalizer)
+		return (o.Status.BackendGUID != "" || Restored(o)) && slices.Contains(o.Finalizers, SliceFinalizer)
 	case *NVMeVolumeAttachment:
 		return o.Status.Revocation == nil && slices.Contains(o.Finalizers, AccessFinalizer)
 	}

@@ -15,7 +15,7 @@ type Slice interface {
 	metav1.Object
 	runtime.Object
 
-	// GetReference names the object in this life of it.
+	// GetReference names the volume, by its OriginalUID.
 	GetReference() VolumeReference
 	// GetTargetNode is the storage node, empty before the volume is placed.
 	GetTargetNode() string
@@ -86,7 +86,7 @@ var (
 
 // GetReference implements Slice.
 func (p *NVMePartition) GetReference() VolumeReference {
-	return VolumeReference{Kind: KindNVMePartition, Namespace: p.Namespace, Name: p.Name, UID: p.UID}
+	return VolumeReference{Kind: KindNVMePartition, Namespace: p.Namespace, Name: p.Name, UID: OriginalUID(p)}
 }
 
 // GetTargetNode implements Slice.
@@ -172,7 +172,7 @@ func (p *NVMePartition) SetFilesystemStatus(f *FilesystemStatus) { p.Status.File
 
 // GetReference implements Slice.
 func (v *Volume) GetReference() VolumeReference {
-	return VolumeReference{Kind: KindVolume, Name: v.Name, UID: v.UID}
+	return VolumeReference{Kind: KindVolume, Name: v.Name, UID: OriginalUID(v)}
 }
 
 // GetTargetNode implements Slice.

@@ -14,4 +14,7 @@ const (
 	ReasonExport = "Export"
 	// ReasonAccess (retryable): a host cannot be admitted, or cannot be fenced.
 	ReasonAccess = "Access"
+	// ReasonNoPersistentVolume (retryable): the volume is a quarter of an hour old and has no
+	// PersistentVolume, as when its claim was deleted while it was created. It only takes capacity.
+	ReasonNoPersistentVolume = "NoPersistentVolume"
 )

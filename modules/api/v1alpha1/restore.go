@@ -1,0 +1,132 @@
+package v1alpha1
+
+import (
+	"regexp"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/distort-io/distort/modules/api/handle"
+)
+
+// Annotations that let objects work after a restore from a backup, which drops UID and status.
+const (
+	// HandleAnnotation on an NVMePartition, Volume or Snapshot is its CSI handle, and on a
+	// VolumeImport that of its Volume. It ends with the UID that the object had first. It counts
+	// only if it has the object's kind, namespace and name, so a copy under another name never
+	// stands for the same data. Written by distort-manager.
+	HandleAnnotation = "storage.distort.io/handle"
+	// FilesystemAnnotation on a Snapshot is its format record, as "ext4:<UUID>" or "none".
+	// Written by distort-manager.
+	FilesystemAnnotation = "storage.distort.io/filesystem"
+	// VolumeUIDAnnotation on an NVMeVolumeAttachment or Snapshot of a restored volume is the
+	// UID that the volume's object had when it was created; see Predates. Written by distort-csi.
+	VolumeUIDAnnotation = "storage.distort.io/volume-uid"
+)
+
+// ReasonHandleUnknown (retryable), of condition Provisioned or ReadyToUse: the object comes from a
+// backup that lacks the annotation storage.distort.io/handle. A volume gets it from its
+// PersistentVolume; for a Snapshot an administrator sets it.
+const ReasonHandleUnknown = "HandleUnknown"
+
+// AnyFilesystemUUID in a format record stands for a UUID that is not known any more.
+const AnyFilesystemUUID = "00000000-0000-0000-0000-000000000000"
+
+// OriginalUID is the UID that a volume's or snapshot's object had before any restore. Its handle,
+// references to it and all its names outside Kubernetes derive from that.
+func OriginalUID(o metav1.Object) types.UID {
+	text := o.GetAnnotations()[HandleAnnotation]
+	if text == "" || o.GetUID() != "" && strings.HasSuffix(text, string(o.GetUID())) {
+		return o.GetUID()
+	}
+	if h, err := handle.Parse(text); err == nil && h == handleWith(o, h.UID) {
+		return types.UID(h.UID)
+	}
+	return o.GetUID()
+}
+
+// Restored reports whether the object was created again from a backup. Its data is then looked
+// for, and is never created or formatted.
+func Restored(o metav1.Object) bool { return OriginalUID(o) != o.GetUID() }
+
+// HandleOf is the CSI handle of an NVMePartition, Volume or Snapshot.
+func HandleOf(o metav1.Object) handle.Handle { return handleWith(o, string(OriginalUID(o))) }
+
+func handleWith(o metav1.Object, uid string) handle.Handle {
+	h := handle.Handle{Namespace: o.GetNamespace(), Name: o.GetName(), UID: uid}
+	switch o.(type) {
+	case *NVMePartition:
+		h.Kind = handle.NVMePartition
+	case *Volume:
+		h.Kind = handle.Volume
+	case *Snapshot:
+		h.Kind = handle.Snapshot
+	}
+	return h
+}
+
+// HasHandle reports whether the object's HandleAnnotation is its own.
+func HasHandle(o metav1.Object) bool {
+	return o.GetAnnotations()[HandleAnnotation] == HandleOf(o).String()
+}
+
+// SetHandle sets the object's HandleAnnotation.
+func SetHandle(o metav1.Object, h handle.Handle) { annotate(o, HandleAnnotation, h.String()) }
+
+// provisionedName is what external-provisioner calls volumes.
+var provisionedName = regexp.MustCompile(`^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+
+// AwaitsHandle reports whether the volume comes from a backup that is older than HandleAnnotation.
+// distort-csi never creates a volume that is placed already, and placing raises the generation.
+func AwaitsHandle(s Slice) bool {
+	return s.GetGeneration() == 1 && s.GetTargetNode() != "" && !s.IsCarved() && !HasHandle(s) && provisionedName.MatchString(s.GetName())
+}
+
+// MayHoldData reports whether the volume was created on its drive or pool, by this object or by the
+// one that it was restored from.
+func MayHoldData(s Slice) bool { return s.IsCarved() || Restored(s) && !s.IsImported() }
+
+// Predates reports whether an attachment or snapshot was created for an earlier object of the volume,
+// and so comes from the backup too. Such an attachment admits nobody.
+func Predates(o metav1.Object, volume Slice) bool {
+	return Restored(volume) && o.GetAnnotations()[VolumeUIDAnnotation] != string(volume.GetUID())
+}
+
+// CreateFor marks a new attachment or snapshot of the volume, so that Predates is false.
+func CreateFor(o metav1.Object, volume Slice) {
+	if Restored(volume) {
+		annotate(o, VolumeUIDAnnotation, string(volume.GetUID()))
+	}
+}
+
+// noFilesystem is the FilesystemAnnotation of a snapshot without a format record.
+const noFilesystem = "none"
+
+// SaveFilesystem copies the snapshot's format record into its FilesystemAnnotation.
+func (s *Snapshot) SaveFilesystem() {
+	text := noFilesystem
+	if f := s.Status.Filesystem; f != nil {
+		text = string(f.Type) + ":" + f.UUID
+	}
+	annotate(s, FilesystemAnnotation, text)
+}
+
+// SavedFilesystem is the format record that SaveFilesystem has saved; false if it has not.
+func (s *Snapshot) SavedFilesystem() (*FilesystemStatus, bool) {
+	text := s.Annotations[FilesystemAnnotation]
+	name, uuid, _ := strings.Cut(text, ":")
+	if t := FilesystemType(name); (t == Ext4 || t == XFS) && len(uuid) == len(AnyFilesystemUUID) {
+		return &FilesystemStatus{Type: t, UUID: uuid, FormattedAt: s.CreationTimestamp.DeepCopy()}, true
+	}
+	return nil, text == noFilesystem
+}
+
+func annotate(o metav1.Object, key, value string) {
+	annotations := o.GetAnnotations()
+	if annotations == nil {
+		annotations = map[string]string{}
+	}
+	annotations[key] = value
+	o.SetAnnotations(annotations)
+}
