@@ -57,9 +57,9 @@ func (n *Node) Partition(name string, size int64) *v1alpha1.NVMePartition {
 
 // Attachment attaches the volume to a consumer node, as distort-csi does.
 func (n *Node) Attachment(s v1alpha1.Slice, consumer string) *v1alpha1.NVMeVolumeAttachment {
-	name := identity.AttachmentName(string(s.GetUID()))
+	name := identity.AttachmentName(string(v1alpha1.OriginalUID(s)))
 	if v1alpha1.AttachesSideBySide(s) || s.GetAccessMode() == v1alpha1.ReadOnlyMany && s.GetFilesystemStatus().Recovered() {
-		name = identity.SharedAttachmentName(string(s.GetUID()), consumer)
+		name = identity.SharedAttachmentName(string(v1alpha1.OriginalUID(s)), consumer)
 	}
 	return &v1alpha1.NVMeVolumeAttachment{
 		ObjectMeta: metav1.ObjectMeta{
@@ -112,10 +112,10 @@ func (n *Node) StorageNode() *v1alpha1.StorageNode {
 // Formatted is the record of a finished format.
 func Formatted(s v1alpha1.Slice) *v1alpha1.FilesystemStatus {
 	at := metav1.NewTime(time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC))
-	return &v1alpha1.FilesystemStatus{Type: v1alpha1.Ext4, UUID: identity.FilesystemUUID(string(s.GetUID())), FormatStartedAt: &at, FormattedAt: &at}
+	return &v1alpha1.FilesystemStatus{Type: v1alpha1.Ext4, UUID: identity.FilesystemUUID(string(v1alpha1.OriginalUID(s))), FormatStartedAt: &at, FormattedAt: &at}
 }
 
 // NQN is the name of the volume's export.
 func NQN(s v1alpha1.Slice) string {
-	return identity.VolumeNQN(identity.ExternalID(string(s.GetUID())))
+	return identity.VolumeNQN(identity.ExternalID(string(v1alpha1.OriginalUID(s))))
 }

@@ -18,7 +18,7 @@ import (
 // another name would go around that. A volume that many nodes read has one writer
 // until its journal is replayed, and none after that.
 func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
-	alone, shared := identity.AttachmentName(string(s.GetUID())), identity.SharedAttachmentName(string(s.GetUID()), a.Spec.NodeID)
+	alone, shared := identity.AttachmentName(string(v1alpha1.OriginalUID(s))), identity.SharedAttachmentName(string(v1alpha1.OriginalUID(s)), a.Spec.NodeID)
 	mode, name, also := s.GetAccessMode(), alone, alone
 	switch {
 	case mode == v1alpha1.ReadOnlyMany && (s.GetFilesystemStatus().Recovered() || s.GetAccessType() == v1alpha1.AccessBlock):
@@ -27,6 +27,8 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 		name, also = shared, shared
 	}
 	switch {
+	case v1alpha1.Predates(a, s):
+		return "the attachment was restored from a backup with its volume, and admits nobody"
 	case a.Name != name && a.Name != also:
 		return fmt.Sprintf("the attachment is named %q; that of a %s volume to node %q must be named %q", a.Name, mode, a.Spec.NodeID, name)
 	case s.GetNamespace() != "" && a.Namespace != s.GetNamespace():

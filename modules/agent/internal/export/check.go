@@ -106,7 +106,7 @@ func (c *Check) once(ctx context.Context) error {
 		c.changed()
 	}
 	for _, s := range all {
-		differences, ok := found.Broken[s.GetUID()]
+		differences, ok := found.Broken[v1alpha1.OriginalUID(s)]
 		if !ok {
 			continue
 		}

@@ -118,7 +118,7 @@ func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (backend Backend,
 	if backend, err = e.backends.Get(s.GetTargetBackend()); err != nil {
 		return nil, nil, err
 	}
-	unlock, err = e.locks.Lock(ctx, string(s.GetUID()))
+	unlock, err = e.locks.Lock(ctx, string(v1alpha1.OriginalUID(s)))
 	return backend, unlock, err
 }
 
@@ -149,7 +149,7 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 	case now.GetUID() != s.GetUID() || v1alpha1.Deleting(now):
 		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	}
-	attachments, err := objects.Attachments(ctx, e.cache, s.GetUID())
+	attachments, err := objects.Attachments(ctx, e.cache, v1alpha1.OriginalUID(s))
 	if err != nil {
 		return Volume{}, err
 	}
@@ -162,7 +162,7 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		// them, and the address may come back.
 		return Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
 	}
-	v := Volume{UID: s.GetUID(), DevicePath: devicePath, Portals: portals}
+	v := Volume{UID: v1alpha1.OriginalUID(s), DevicePath: devicePath, Portals: portals}
 	v.Hosts, v.Dedicated = Hosts(s, attachments)
 	if dataset := datasetOf(s); dataset != nil {
 		v.Share = shareOf(dataset, attachments)
@@ -177,7 +177,7 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 // they stay as long as there are hosts.
 func (e *Exporter) former(s v1alpha1.Slice, wanted []v1alpha1.Portal) []v1alpha1.Portal {
 	var out []v1alpha1.Portal
-	last, _ := e.last(s.GetUID())
+	last, _ := e.last(v1alpha1.OriginalUID(s))
 	for _, old := range slices.Concat(s.GetPortals(), last.Portals, last.Former) {
 		if !slices.Contains(wanted, old) && !slices.Contains(out, old) {
 			out = append(out, old)
@@ -193,7 +193,7 @@ func (e *Exporter) Revalidate(ctx context.Context, s v1alpha1.Slice) error {
 		return err
 	}
 	defer unlock()
-	return backend.Revalidate(ctx, s.GetUID())
+	return backend.Revalidate(ctx, v1alpha1.OriginalUID(s))
 }
 
 // Remove takes the export of the volume away.
@@ -203,10 +203,11 @@ func (e *Exporter) Remove(ctx context.Context, s v1alpha1.Slice) error {
 		return err
 	}
 	defer unlock()
-	_, known := e.last(s.GetUID())
-	e.set(s.GetUID(), nil)
-	if err = backend.Remove(ctx, s.GetUID()); err == nil && !known {
-		e.endStandby(ctx, backend, s.GetUID())
+	uid := v1alpha1.OriginalUID(s)
+	_, known := e.last(uid)
+	e.set(uid, nil)
+	if err = backend.Remove(ctx, uid); err == nil && !known {
+		e.endStandby(ctx, backend, uid)
 	}
 	return err
 }

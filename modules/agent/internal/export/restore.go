@@ -161,7 +161,7 @@ func (r *Restore) together(ctx context.Context, backend Backend, transport v1alp
 	}
 	// Volumes are locked only now, so that no fence waits for a device that hangs.
 	for _, c := range all {
-		unlock, err := r.exporter.locks.Lock(ctx, string(c.GetUID()))
+		unlock, err := r.exporter.locks.Lock(ctx, string(v1alpha1.OriginalUID(c)))
 		if err != nil {
 			return err
 		}
@@ -219,11 +219,13 @@ func (r *Restore) candidates(ctx context.Context, backend Backend, transport v1a
 			return nil, err
 		}
 		if c := (&candidate{Slice: s, attached: len(v.Hosts) > 0}); (c.attached || wasExported(s.GetConditions())) && !seen.Serving(v) {
-			c.device, _ = seen.Device(s.GetUID())
+			c.device, _ = seen.Device(v1alpha1.OriginalUID(s))
 			out = append(out, c)
 		}
 	}
-	slices.SortFunc(out, func(a, b *candidate) int { return strings.Compare(string(a.GetUID()), string(b.GetUID())) })
+	slices.SortFunc(out, func(a, b *candidate) int {
+		return strings.Compare(string(v1alpha1.OriginalUID(a)), string(v1alpha1.OriginalUID(b)))
+	})
 	// Volumes that can stand by share one limit: those on a drive that hangs delay the others once.
 	shared, cancel := context.WithTimeout(ctx, restoreTimeout)
 	defer cancel()

@@ -22,7 +22,7 @@ func shareOf(v *v1alpha1.Volume, attachments []v1alpha1.NVMeVolumeAttachment) Sh
 	share := Share{
 		ReadOnly:   e.AccessMode == v1alpha1.NFSReadOnly || v.GetAccessMode() == v1alpha1.ReadOnlyMany,
 		RootSquash: e.RootSquash == nil || *e.RootSquash,
-		Blank:      v.IsZeroed() && v.Status.ExportPath == "",
+		Blank:      v.IsZeroed() && v.Status.ExportPath == "" && !v1alpha1.Restored(v),
 	}
 	for i := range attachments {
 		if a := &attachments[i]; Admitted(v, a) {

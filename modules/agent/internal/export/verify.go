@@ -76,18 +76,18 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 	device := v.drivers.Scan(ctx)
 	at := readOnce(v.exporter.portals)
 	for _, s := range all {
-		last, ok := v.exporter.last(s.GetUID())
+		last, ok := v.exporter.last(v1alpha1.OriginalUID(s))
 		o, name := observed[s.GetTargetBackend()], s.GetTargetBackend()
 		if !ok || v1alpha1.Deleting(s) {
 			continue
 		}
 		if o == nil {
 			if err := unread[name]; err != nil {
-				out.Broken[s.GetUID()] = []string{err.Error()}
+				out.Broken[v1alpha1.OriginalUID(s)] = []string{err.Error()}
 			}
 			continue
 		}
-		if count, shown := o.Sessions(s.GetUID()); shown {
+		if count, shown := o.Sessions(v1alpha1.OriginalUID(s)); shown {
 			out.Sessions[s.GetName()] = count
 		}
 		differences, guests, err := v.differences(ctx, s, last, o, device, at)
@@ -95,7 +95,7 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 			differences = []string{err.Error()}
 		}
 		if len(differences) > 0 {
-			out.Broken[s.GetUID()] = differences
+			out.Broken[v1alpha1.OriginalUID(s)] = differences
 		}
 		out.Orphans = append(out.Orphans, guests...)
 	}
@@ -112,7 +112,7 @@ func (v *Verifier) volumes(ctx context.Context, all []v1alpha1.Slice) ([]types.U
 	}
 	var out []types.UID
 	for _, s := range slices.Concat(all, now) {
-		out = append(out, s.GetUID())
+		out = append(out, v1alpha1.OriginalUID(s))
 	}
 	return out, nil
 }

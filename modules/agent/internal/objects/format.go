@@ -13,7 +13,7 @@ import (
 // the filesystem from then on.
 func Formatted(ctx context.Context, cache client.Reader, s v1alpha1.Slice) (*v1alpha1.FilesystemStatus, error) {
 	records := []*v1alpha1.FilesystemStatus{s.GetFilesystemStatus()}
-	attachments, err := Attachments(ctx, cache, s.GetUID())
+	attachments, err := Attachments(ctx, cache, v1alpha1.OriginalUID(s))
 	if err != nil {
 		return nil, err
 	}

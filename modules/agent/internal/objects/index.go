@@ -65,7 +65,7 @@ func AddIndexes(ctx context.Context, cache client.FieldIndexer) error {
 func awaitedSource(o client.Object) []string {
 	s := o.(v1alpha1.Slice)
 	switch from := s.GetSource(); {
-	case s.IsCarved():
+	case v1alpha1.MayHoldData(s):
 	case from.Snapshot != nil:
 		return []string{string(from.Snapshot.UID)}
 	case from.Volume != nil:

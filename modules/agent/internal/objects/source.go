@@ -50,26 +50,33 @@ func SourceOf(ctx context.Context, cache client.Reader, s v1alpha1.Slice) (from 
 	return from, err
 }
 
-// Created reads the volume with this UID, which must exist on its storage. Errors: ErrSourceGone,
-// ErrSourceNotReady.
-func Created(ctx context.Context, cache client.Reader, ref v1alpha1.VolumeReference) (v1alpha1.Slice, error) {
+// Referenced reads the volume that a reference names. Errors: ErrSourceGone.
+func Referenced(ctx context.Context, cache client.Reader, ref v1alpha1.VolumeReference) (v1alpha1.Slice, error) {
 	s := v1alpha1.NewSlice(ref.Kind)
 	switch err := cache.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, s); {
-	case apierrors.IsNotFound(err), err == nil && s.GetUID() != ref.UID:
+	case apierrors.IsNotFound(err), err == nil && v1alpha1.OriginalUID(s) != ref.UID:
 		return nil, fmt.Errorf("%w: this node has no %s %s with UID %s", ErrSourceGone, ref.Kind, ref.Name, ref.UID)
 	case err != nil:
 		return nil, fmt.Errorf("read %s %s: %w", ref.Kind, ref.Name, err)
-	case !s.IsCarved():
-		return nil, fmt.Errorf("%w: %s is not created yet", ErrSourceNotReady, Name(s))
 	}
 	return s, nil
+}
+
+// Created is Referenced for a volume that must exist on its storage. Errors: ErrSourceGone,
+// ErrSourceNotReady.
+func Created(ctx context.Context, cache client.Reader, ref v1alpha1.VolumeReference) (v1alpha1.Slice, error) {
+	s, err := Referenced(ctx, cache, ref)
+	if err == nil && !s.IsCarved() {
+		return nil, fmt.Errorf("%w: %s is not created yet", ErrSourceNotReady, Name(s))
+	}
+	return s, err
 }
 
 // readySnapshot is Created for a snapshot.
 func readySnapshot(ctx context.Context, cache client.Reader, ref v1alpha1.SnapshotReference) (*v1alpha1.Snapshot, error) {
 	s := &v1alpha1.Snapshot{}
 	switch err := cache.Get(ctx, client.ObjectKey{Name: ref.Name}, s); {
-	case apierrors.IsNotFound(err), err == nil && s.UID != ref.UID:
+	case apierrors.IsNotFound(err), err == nil && v1alpha1.OriginalUID(s) != ref.UID:
 		return nil, fmt.Errorf("%w: this node has no Snapshot %s with UID %s", ErrSourceGone, ref.Name, ref.UID)
 	case err != nil:
 		return nil, fmt.Errorf("read Snapshot %s: %w", ref.Name, err)

@@ -60,6 +60,9 @@ type Lookup func(v v1alpha1.Slice) (string, error)
 type Snapshotter interface {
 	// CreateSnapshot takes the snapshot of source, or returns the one that exists.
 	CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) (Snapshot, error)
+	// FindSnapshot returns a snapshot that the object has not recorded, or ErrLost. Like
+	// DeleteSnapshot it reads only the drive or pool from source.
+	FindSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) (Snapshot, error)
 	// DeleteSnapshot makes sure that the snapshot does not exist. Volumes that were restored from it
 	// keep their data.
 	DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) error

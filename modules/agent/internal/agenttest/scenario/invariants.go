@@ -42,7 +42,7 @@ func (w *World) Leaks() []string {
 		owned[drive.ID(&partitions[i])] = true
 	}
 	for _, s := range w.AllVolumes() {
-		owned[string(s.GetUID())] = true
+		owned[string(v1alpha1.OriginalUID(s))] = true
 		exports[agenttest.NQN(s)] = true
 	}
 	var snapshots v1alpha1.SnapshotList
@@ -90,7 +90,7 @@ func (w *World) orphanSnapshots() []string {
 	var out []string
 	for _, s := range w.Node.Pools.Snapshots() {
 		asked := slices.ContainsFunc(all.Items, func(o v1alpha1.Snapshot) bool {
-			return strings.HasSuffix(s.Name, "@"+identity.SnapshotID(string(o.UID)))
+			return strings.HasSuffix(s.Name, "@"+identity.SnapshotID(string(v1alpha1.OriginalUID(&o))))
 		})
 		if !asked && (!s.Deferred || len(s.Clones) == 0) {
 			out = append(out, "snapshot "+s.Name)
@@ -116,7 +116,7 @@ func (w *World) Unfinished() []string {
 			say("%s is %s: %s", p.Name, p.Status.State, Message(p.Status.Conditions, v1alpha1.ConditionExported))
 		case size != p.Spec.Size || p.Status.AllocatedCapacity != size:
 			say("%s asks for %d bytes, has %d, and status says %d", p.Name, p.Spec.Size, size, p.Status.AllocatedCapacity)
-		case len(s.Namespaces) != 1 || !s.Namespaces[0].Enabled || s.Namespaces[0].UUID.String() != identity.NamespaceUUID(string(p.UID)) || s.AllowAnyHost:
+		case len(s.Namespaces) != 1 || !s.Namespaces[0].Enabled || s.Namespaces[0].UUID.String() != identity.NamespaceUUID(string(v1alpha1.OriginalUID(p))) || s.AllowAnyHost:
 			say("%s is exported as %+v", p.Name, s)
 		default:
 			if want, _ := export.Hosts(p, ofVolume(p, attachments)); !slices.Equal(want, s.AllowedHosts) {

@@ -52,14 +52,16 @@ func (w *World) orphanDatasets() []string {
 		all = append(all, f.Dataset)
 	}
 	for _, v := range w.Volumes() {
-		all = slices.DeleteFunc(all, func(line string) bool { return strings.Contains(line, identity.ExternalID(string(v.UID))) })
+		all = slices.DeleteFunc(all, func(line string) bool {
+			return strings.Contains(line, identity.ExternalID(string(v1alpha1.OriginalUID(v))))
+		})
 	}
 	return all
 }
 
 func (w *World) unfinishedDataset(v *v1alpha1.Volume, attachments []v1alpha1.NVMeVolumeAttachment) []string {
 	var out []string
-	want := zfstest.Filesystem{Dataset: v.Status.DatasetPath, UID: string(v.UID), GUID: v.Status.DatasetGUID, QuotaBytes: v.Spec.Capacity, ReservedBytes: v.Spec.Capacity}
+	want := zfstest.Filesystem{Dataset: v.Status.DatasetPath, UID: string(v1alpha1.OriginalUID(v)), GUID: v.Status.DatasetGUID, QuotaBytes: v.Spec.Capacity, ReservedBytes: v.Spec.Capacity}
 	if v.Spec.Thin {
 		want.ReservedBytes = 0
 	}

@@ -141,8 +141,9 @@ func (w *World) AttachUniquely(s v1alpha1.Slice, node string) *v1alpha1.NVMeVolu
 	a := w.Node.Attachment(s, node)
 	a.UID, a.Spec.UniqueNQNs, a.Spec.AttachmentID = "", true, string(agenttest.UID(node+string(rune('a'+w.made))))
 	if v1alpha1.AttachesSideBySide(s) {
-		a.Name = identity.SharedAttachmentName(string(s.GetUID()), node)
+		a.Name = identity.SharedAttachmentName(string(v1alpha1.OriginalUID(s)), node)
 	}
+	v1alpha1.CreateFor(a, s)
 	w.Create(a)
 	return a
 }

@@ -83,7 +83,7 @@ func exportChanged() predicate.Predicate {
 }
 
 func (r *Reconciler) ofVolume(ctx context.Context, o client.Object) []reconcile.Request {
-	attachments, err := objects.Attachments(ctx, r.Client, o.GetUID())
+	attachments, err := objects.Attachments(ctx, r.Client, v1alpha1.OriginalUID(o))
 	if err != nil {
 		return nil
 	}

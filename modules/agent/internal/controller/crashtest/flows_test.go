@@ -48,6 +48,7 @@ func driveFlows() []flow {
 			meanwhile: func(w *scenario.World) { w.Delete(scenario.VolumeOf(w)) },
 			check:     scenario.Gone,
 		},
+		{name: "objects-restored", arrange: scenario.Attached, action: scenario.RestoreObjects, check: fine},
 		{name: "attach", arrange: scenario.CreateVolume, action: scenario.Attach, check: fine},
 		{
 			name: "attach-without-finalizer", arrange: scenario.CreateVolume, check: fine,

@@ -27,7 +27,7 @@ func readZero(w *scenario.World) (found []string) {
 // lvmFlows are those of driveFlows that depend on the volume manager, and the change from partitions.
 func lvmFlows() []flow {
 	flows := slices.DeleteFunc(driveFlows(), func(f flow) bool {
-		return !slices.Contains([]string{"provision-deleted", "grow-unrecorded", "delete", "restart"}, f.name)
+		return !slices.Contains([]string{"provision-deleted", "grow-unrecorded", "delete", "restart", "objects-restored"}, f.name)
 	})
 	oldData := func(w *scenario.World) { w.Node.Drive.Write(8*scenario.MiB, 512*scenario.MiB) }
 	return append(flows,
@@ -58,6 +58,7 @@ func thinFlows() []flow {
 	orphaned := func(w *scenario.World) { scenario.ThinOverwritten(w); deleteSource(w) }
 	return []flow{
 		{name: "snapshot", arrange: scenario.CreateVolume, action: take, check: scenario.SnapshotsTake(scenario.VolumeSize)},
+		{name: "snapshot-object-restored", arrange: scenario.ThinOverwritten, action: scenario.RestoreObjects, check: scenario.SnapshotsTake(scenario.VolumeSize)},
 		{name: "snapshot-deleted", arrange: scenario.CreateVolume, action: take, meanwhile: drop, check: scenario.SnapshotsTake(0)},
 		{name: "snapshot-delete", arrange: scenario.ThinOverwritten, action: drop, check: scenario.ThinHolds(scenario.VolumeOf, "before", "after")},
 		{name: "restore", arrange: scenario.ThinOverwritten, action: restore, meanwhile: drop, check: scenario.ThinHolds(scenario.LvolRestored, "before")},

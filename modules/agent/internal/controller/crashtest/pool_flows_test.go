@@ -16,6 +16,7 @@ import (
 // those of drives and inventory they come to every effect.
 func poolFlows() []flow {
 	return []flow{
+		{name: "pool-objects-restored", arrange: scenario.WithSnapshot, action: scenario.RestoreObjects, check: fine},
 		{
 			name: "pool-provision", arrange: scenario.WithPool,
 			action: func(w *scenario.World) {

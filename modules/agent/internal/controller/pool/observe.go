@@ -202,7 +202,7 @@ func (r *Reporter) audit(ctx context.Context, s *observation, p zfs.Pool, sample
 	}
 	known, still, there := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, v := range slices.Concat(before, after) {
-		known[string(v.UID)] = true
+		known[string(v1alpha1.OriginalUID(&v))] = true
 		if v.IsImported() {
 			known[v.Status.DatasetPath] = true
 		}

@@ -123,7 +123,7 @@ func (r *Reporter) partsOf(ctx context.Context, serial string) (map[types.UID]pa
 		if out[p.UID] = partOf(p); !backend.Of(p).SnapshotsHoldVolume {
 			continue
 		}
-		snapshots, err := objects.Snapshots(ctx, r.Client, p.UID)
+		snapshots, err := objects.Snapshots(ctx, r.Client, v1alpha1.OriginalUID(p))
 		if err != nil {
 			return nil, err
 		}
@@ -137,7 +137,7 @@ func (r *Reporter) partsOf(ctx context.Context, serial string) (map[types.UID]pa
 func partOf(p *v1alpha1.NVMePartition) part {
 	out := part{uuid: drive.ID(p)}
 	if out.uuid == "" {
-		out.names = []string{identity.ExternalID(string(p.UID)), identity.CopyID(string(p.UID))}
+		out.names = []string{identity.ExternalID(string(v1alpha1.OriginalUID(p))), identity.CopyID(string(v1alpha1.OriginalUID(p)))}
 	}
 	if p.IsCarved() && !v1alpha1.Deleting(p) {
 		out.due = fmt.Sprintf("%s/%s (%s %s)", p.Namespace, p.Name, backend.Of(p).Noun, out.uuid)
@@ -148,7 +148,7 @@ func partOf(p *v1alpha1.NVMePartition) part {
 func partOfSnapshot(s *v1alpha1.Snapshot) part {
 	out := part{uuid: s.Status.BackendGUID}
 	if out.uuid == "" {
-		out.names = []string{identity.SnapshotID(string(s.UID))}
+		out.names = []string{identity.SnapshotID(string(v1alpha1.OriginalUID(s)))}
 	} else if !v1alpha1.Deleting(s) {
 		out.due = fmt.Sprintf("Snapshot %s (logical volume %s)", s.Name, out.uuid)
 	}

@@ -87,7 +87,9 @@ func (r *Reconciler) reconcile(ctx context.Context, s *v1alpha1.Snapshot) (_ rec
 		if err := r.writer.PatchStatus(ctx, r.Client, m.object, m.ready()); err != nil {
 			return reconcile.Result{}, err
 		}
-		r.Recorder.Eventf(m.object, nil, corev1.EventTypeNormal, v1alpha1.ReasonSnapshotTaken, "Take", "Snapshot %s was taken by node %s", m.taken.Name, r.NodeName)
+		if !v1alpha1.Restored(s) {
+			r.Recorder.Eventf(m.object, nil, corev1.EventTypeNormal, v1alpha1.ReasonSnapshotTaken, "Take", "Snapshot %s was taken by node %s", m.taken.Name, r.NodeName)
+		}
 	}
 	return reconcile.Result{}, nil
 }

@@ -25,6 +25,8 @@ const timeout = 2 * time.Minute
 
 var createRules = []reconcileutil.Rule{
 	{Is: storage.ErrUnsupported, Reason: v1alpha1.ReasonSourceUnsupported, Retry: reconcileutil.Terminal},
+	{Is: errHandleUnknown, Reason: v1alpha1.ReasonHandleUnknown, Retry: reconcileutil.OnEvent},
+	{Is: storage.ErrLost, Reason: v1alpha1.ReasonDataLoss, Retry: reconcileutil.Terminal},
 	{Is: storage.ErrGroupBroken, Reason: v1alpha1.ReasonGroupBroken, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceGone, Reason: v1alpha1.ReasonSourceGone, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceNotReady, Reason: v1alpha1.ReasonSourceNotReady, Retry: reconcileutil.Poll},
@@ -64,8 +66,11 @@ type member struct {
 	taken      storage.Snapshot
 }
 
-// create takes the snapshot, and with it the others of its group.
+// create takes the snapshot, and with it the others of its group. A restored one is only found.
 func (r *Reconciler) create(ctx context.Context, s *v1alpha1.Snapshot) ([]member, error) {
+	if v1alpha1.Restored(s) {
+		return r.find(ctx, s)
+	}
 	members, err := r.membersOf(ctx, s)
 	if err != nil {
 		return nil, err
@@ -75,6 +80,9 @@ func (r *Reconciler) create(ctx context.Context, s *v1alpha1.Snapshot) ([]member
 		m := &members[i]
 		if m.source, err = objects.Created(ctx, r.Client, m.object.Spec.Source); err != nil {
 			return nil, err
+		}
+		if v1alpha1.Predates(m.object, m.source) {
+			return nil, errHandleUnknown
 		}
 		// Read before the snapshot is taken, so that the record describes what is in it.
 		if m.filesystem, err = objects.Formatted(ctx, r.Client, m.source); err != nil {
@@ -111,7 +119,7 @@ func checkSource(v v1alpha1.Slice) error {
 
 // delete makes sure that the snapshot is gone, even if an agent crashed before it recorded it.
 func (r *Reconciler) delete(ctx context.Context, s *v1alpha1.Snapshot) error {
-	switch names, err := objects.Awaiting(ctx, r.Client, s.UID); {
+	switch names, err := objects.Awaiting(ctx, r.Client, v1alpha1.OriginalUID(s)); {
 	case err != nil:
 		return err
 	case len(names) > 0 && s.Status.BackendGUID != "": // nothing is restored from one that was not taken
@@ -143,8 +151,8 @@ func (r *Reconciler) sourceOf(ctx context.Context, s *v1alpha1.Snapshot) (v1alph
 	if s.Status.PoolGUID != "" {
 		return &v1alpha1.Volume{Spec: v1alpha1.VolumeSpec{PoolGUID: s.Status.PoolGUID}}, nil
 	}
-	source, err := objects.Created(ctx, r.Client, s.Spec.Source)
-	if errors.Is(err, objects.ErrSourceGone) || errors.Is(err, objects.ErrSourceNotReady) {
+	source, err := objects.Referenced(ctx, r.Client, s.Spec.Source)
+	if errors.Is(err, objects.ErrSourceGone) || err == nil && !v1alpha1.MayHoldData(source) {
 		return nil, nil
 	}
 	return source, err

@@ -33,7 +33,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 
 // ofVolume enqueues the snapshots that wait for a volume: its own, and the one that it is restored from.
 func (r *Reconciler) ofVolume(ctx context.Context, o client.Object) []reconcile.Request {
-	all, err := objects.Snapshots(ctx, r.Client, o.GetUID())
+	all, err := objects.Snapshots(ctx, r.Client, v1alpha1.OriginalUID(o))
 	if err != nil {
 		return nil
 	}

@@ -105,7 +105,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope) (_ reconcile.Resul
 			return reconcile.Result{}, err
 		}
 	}
-	s.failure = run(ctx, s, r.supported, s.kind.authorize, r.ensureDevice, r.countSnapshots, r.export, r.expand, r.modify)
+	s.failure = run(ctx, s, r.supported, identified, s.kind.authorize, r.ensureDevice, r.countSnapshots, r.export, r.expand, r.modify)
 	if err := r.writer.PatchStatus(ctx, r.Client, s.volume, withStatus(s)); err != nil {
 		return reconcile.Result{}, err
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/backend"
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -55,7 +54,8 @@ func (*onDrive) expandRules() []reconcileutil.Rule {
 }
 
 // authorize checks that the drive's claim is the one that placement chose, because a claim is the
-// only permission to change a drive. Then it assigns the drive to the volume's backend.
+// only permission to change a drive. A restored volume takes any claim, since a restored claim has a
+// new UID. Then it assigns the drive to the volume's backend.
 func (k *onDrive) authorize(ctx context.Context, s *scope) *reconcileutil.Failure {
 	refuse := func(reason string, retry reconcileutil.RetryPolicy, err error) *reconcileutil.Failure {
 		return &reconcileutil.Failure{Condition: v1alpha1.ConditionClaimAuthorized, Reason: reason, Retry: retry, Err: err}
@@ -72,7 +72,7 @@ func (k *onDrive) authorize(ctx context.Context, s *scope) *reconcileutil.Failur
 		return refuse(v1alpha1.ReasonClaimMismatch, reconcileutil.Terminal, errors.New("spec names no claim"))
 	case d.Status.ClaimRef == nil:
 		return refuse(v1alpha1.ReasonClaimMismatch, reconcileutil.OnEvent, fmt.Errorf("drive %s is not claimed; placement chose claim %s", d.Name, claimText(want)))
-	case *d.Status.ClaimRef != *want:
+	case *d.Status.ClaimRef != *want && !v1alpha1.Restored(s.volume):
 		return refuse(v1alpha1.ReasonClaimMismatch, reconcileutil.Terminal,
 			fmt.Errorf("drive %s belongs to claim %s; placement chose claim %s", d.Name, claimText(d.Status.ClaimRef), claimText(want)))
 	case backend.Of(s.volume).NeedsPCIe && d.Spec.BlockDevicePath != "":
@@ -80,7 +80,7 @@ func (k *onDrive) authorize(ctx context.Context, s *scope) *reconcileutil.Failur
 		return provisionFailure(s, storage.Mark(storage.ErrUnsupported,
 			fmt.Errorf("spec.targetBackend %q: needs a PCIe NVMe drive, and drive %s is the block device %s", spec.TargetBackend, d.Name, d.Spec.BlockDevicePath)))
 	}
-	s.claim = spec.ClaimRef
+	s.claim = d.Status.ClaimRef
 	return provisionFailure(s, k.locks.Do(ctx, spec.ParentDeviceSerialNumber, func(ctx context.Context) error { return k.assignDrive(ctx, s) }))
 }
 
@@ -98,14 +98,14 @@ var partitionStates = map[progress]v1alpha1.PartitionState{
 
 func (*onDrive) record(s *scope, v v1alpha1.Slice) {
 	p, d := drive.Partition(v), s.device
-	st, uid := &p.Status, string(p.UID)
+	st, uid := &p.Status, string(v1alpha1.OriginalUID(p))
 	st.SnapshotCapacity = ptr.Deref(s.snapshotBytes, st.SnapshotCapacity)
 	if v1alpha1.Deleting(p) {
 		return
 	}
 	st.State = partitionStates[s.progress()]
 	st.ExternalID = identity.ExternalID(uid)
-	st.VolumeHandle = handle.Handle{Kind: handle.NVMePartition, Namespace: p.Namespace, Name: p.Name, UID: uid}.String()
+	st.VolumeHandle = v1alpha1.HandleOf(p).String()
 	if d.ID != "" {
 		st.AllocatedCapacity, st.LogicalBlockSize, st.Zeroed = d.SizeBytes, d.BlockBytes, st.Zeroed || d.Zeroed
 		st.Backend = drive.Identity(d)

@@ -91,7 +91,7 @@ var volumeStates = map[progress]v1alpha1.VolumeState{
 
 func (k *onPool) record(s *scope, volume v1alpha1.Slice) {
 	v, d := pooled(volume), s.device
-	st, uid := &v.Status, string(v.UID)
+	st, uid := &v.Status, string(v1alpha1.OriginalUID(v))
 	if v1alpha1.Deleting(v) {
 		st.State = v1alpha1.VolumeDeleting
 		return

@@ -20,6 +20,7 @@ import (
 
 var provisionRules = []reconcileutil.Rule{
 	{Is: storage.ErrZeroing, Reason: v1alpha1.ReasonZeroing, Retry: reconcileutil.Resume},
+	{Is: errHandleUnknown, Reason: v1alpha1.ReasonHandleUnknown, Retry: reconcileutil.OnEvent},
 	{Is: storage.ErrLost, Reason: v1alpha1.ReasonDataLoss, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceGone, Reason: v1alpha1.ReasonSourceGone, Retry: reconcileutil.Terminal},
 	// Usually the cache is only a moment behind.
@@ -50,13 +51,14 @@ func (r *Reconciler) supported(_ context.Context, s *scope) *reconcileutil.Failu
 	return provisionFailure(s, err)
 }
 
-// ensureDevice finds the recorded device, or creates one if none was recorded.
+// ensureDevice finds the recorded device or that of a restored volume, or else creates one.
 func (r *Reconciler) ensureDevice(ctx context.Context, s *scope) *reconcileutil.Failure {
 	ctx, cancel := context.WithTimeout(ctx, driverTimeout)
 	defer cancel()
 	var err error
-	if s.volume.IsCarved() {
+	if v1alpha1.MayHoldData(s.volume) {
 		s.device, err = s.driver.Find(ctx, s.volume)
+		s.filesystem = restoredFormat(s.volume)
 		return provisionFailure(s, err)
 	}
 	began := time.Now()
@@ -91,7 +93,7 @@ func (r *Reconciler) countSnapshots(ctx context.Context, s *scope) *reconcileuti
 		return nil
 	}
 	var err error
-	if s.snapshots, err = objects.Snapshots(ctx, r.Client, s.volume.GetUID()); err != nil {
+	if s.snapshots, err = objects.Snapshots(ctx, r.Client, v1alpha1.OriginalUID(s.volume)); err != nil {
 		return reconcileutil.Classify(err, v1alpha1.ConditionExported, v1alpha1.ReasonExportFailed)
 	}
 	s.snapshotBytes = new(int64)

@@ -43,7 +43,7 @@ type scope struct {
 	claim *v1alpha1.ObjectReference
 	// device has an ID once it was found or created, and a Path once it can be exported.
 	device storage.Device
-	// filesystem is the format record of the volume's source, if that has one.
+	// filesystem is the format record that the volume begins with, if it is a copy or was restored.
 	filesystem *v1alpha1.FilesystemStatus
 	// snapshots hold the volume; snapshotBytes is set once they were counted.
 	snapshots     []v1alpha1.Snapshot

@@ -45,7 +45,7 @@ func (r *Reconciler) controller(mgr ctrl.Manager, name string, kind v1alpha1.Vol
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		// Status patches trigger nothing; a deletion raises the generation.
-		For(v1alpha1.NewSlice(kind), builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, reconcileutil.DeletionChanged()))).
+		For(v1alpha1.NewSlice(kind), builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, reconcileutil.DeletionChanged(), handleFound()))).
 		// A deletion waits for attachments. The host of one that lost its finalizer is removed from the target.
 		Watches(&v1alpha1.NVMeVolumeAttachment{}, referring(kind, func(a *v1alpha1.NVMeVolumeAttachment) *v1alpha1.VolumeReference { return &a.Spec.VolumeRef }),
 			builder.WithPredicates(onlyDeletes())).
@@ -92,7 +92,7 @@ func (r *Reconciler) waitingForPool(ctx context.Context, _ client.Object) []reco
 // deleted: ZFS may have moved the snapshot to any of them.
 func (r *Reconciler) waitingForSnapshot(ctx context.Context, o client.Object) []reconcile.Request {
 	return r.volumes(ctx, func(v *v1alpha1.Volume) bool {
-		return v1alpha1.Deleting(v) || v.Spec.SourceSnapshot != nil && v.Spec.SourceSnapshot.UID == o.GetUID() && !v.IsCarved()
+		return v1alpha1.Deleting(v) || v.Spec.SourceSnapshot != nil && v.Spec.SourceSnapshot.UID == v1alpha1.OriginalUID(o) && !v.IsCarved()
 	})
 }
 

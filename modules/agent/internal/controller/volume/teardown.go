@@ -67,7 +67,7 @@ func (r *Reconciler) traced(ctx context.Context, s *scope, span string, step fun
 
 // checkDetached also counts attachments that are being deleted: their hosts may not be fenced yet.
 func (r *Reconciler) checkDetached(ctx context.Context, s *scope) error {
-	attachments, err := objects.Attachments(ctx, r.Client, s.volume.GetUID())
+	attachments, err := objects.Attachments(ctx, r.Client, v1alpha1.OriginalUID(s.volume))
 	if err != nil || len(attachments) == 0 {
 		return err
 	}
@@ -110,7 +110,7 @@ func (r *Reconciler) deleteDevice(ctx context.Context, s *scope) error {
 		return nil // the drive was refused, so nothing was created on it
 	case errors.Is(err, storage.ErrMissing) && reconcileutil.Abandoned(v):
 		r.Recorder.Eventf(v, nil, corev1.EventTypeWarning, "DataAbandoned", "Delete",
-			"Released volume %s without erasing it: %s is missing", identity.ExternalID(string(v.GetUID())), s.place())
+			"Released volume %s without erasing it: %s is missing", identity.ExternalID(string(v1alpha1.OriginalUID(v))), s.place())
 		return nil
 	case unreachable(err):
 		noun, _ := s.kind.location(v)
@@ -126,7 +126,7 @@ func (r *Reconciler) checkNoDependants(ctx context.Context, s *scope, driver sto
 	if f := r.countSnapshots(ctx, s); f != nil {
 		return f.Err
 	}
-	names, err := objects.Awaiting(ctx, r.Client, s.volume.GetUID())
+	names, err := objects.Awaiting(ctx, r.Client, v1alpha1.OriginalUID(s.volume))
 	if !backend.Of(s.volume).SnapshotsOutliveDevice {
 		names = append(names, s.snapshotNames()...)
 	}

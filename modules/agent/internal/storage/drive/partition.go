@@ -34,12 +34,12 @@ func ID(p *v1alpha1.NVMePartition) string {
 	if id := RecordedID(p); id != "" || !backend.Of(p).PartitionTable {
 		return id
 	}
-	return identity.PartitionUUID(string(p.UID))
+	return identity.PartitionUUID(string(v1alpha1.OriginalUID(p)))
 }
 
 // SpecOf is the volume that the partition asks for.
 func SpecOf(p *v1alpha1.NVMePartition) Spec {
-	return Spec{UUID: ID(p), Name: identity.ExternalID(string(p.UID)), SizeBytes: p.Spec.Size}
+	return Spec{UUID: ID(p), Name: identity.ExternalID(string(v1alpha1.OriginalUID(p))), SizeBytes: p.Spec.Size}
 }
 
 // Pending lists the volumes that are placed on a drive and not created yet. Expansions and

@@ -31,7 +31,7 @@ func NewDriver(cache client.Reader, drives inventory.Drives, host *Host) *Driver
 	return &Driver{cache: cache, drives: drives, host: host}
 }
 
-func nameOf(v v1alpha1.Slice) string { return identity.ExternalID(string(v.GetUID())) }
+func nameOf(v v1alpha1.Slice) string { return identity.ExternalID(string(v1alpha1.OriginalUID(v))) }
 
 func idOf(v v1alpha1.Slice) string { return drive.RecordedID(drive.Partition(v)) }
 
@@ -108,7 +108,7 @@ func (l *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Sou
 
 // identify returns the options of lvcreate that name a logical volume and its object.
 func identify(name string, o client.Object) []string {
-	return []string{"--name", name, "--addtag", uidTag + string(o.GetUID())}
+	return []string{"--name", name, "--addtag", uidTag + string(v1alpha1.OriginalUID(o))}
 }
 
 // create calls add, which returns the size of what it has created, unless the volume exists.

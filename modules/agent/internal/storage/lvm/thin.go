@@ -64,7 +64,7 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 	if err != nil {
 		return storage.Snapshot{}, err
 	}
-	name := identity.SnapshotID(string(o.UID))
+	name := identity.SnapshotID(string(v1alpha1.OriginalUID(o)))
 	taken, err := locked(ctx, s, func(ctx context.Context) (volume, error) {
 		m, of, err := s.existing(ctx, idOf(source), nameOf(source), objects.ErrSourceGone)
 		if err != nil {
@@ -83,13 +83,26 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 		_, taken, err := s.existing(ctx, "", name, storage.ErrDamaged)
 		return taken, err
 	})
+	return s.snapshotOf(taken), err
+}
+
+// FindSnapshot implements storage.Snapshotter.
+func (t *Thin) FindSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alpha1.Snapshot) (storage.Snapshot, error) {
+	s, err := t.open(ctx, source)
 	if err != nil {
 		return storage.Snapshot{}, err
 	}
-	return storage.Snapshot{ID: taken.uuid, Name: s.group + "/" + name, SizeBytes: taken.size, CreatedAt: time.Unix(taken.created, 0)}, nil
+	return locked(ctx, s, func(ctx context.Context) (storage.Snapshot, error) {
+		_, found, err := s.existing(ctx, "", identity.SnapshotID(string(v1alpha1.OriginalUID(o))), storage.ErrLost)
+		return s.snapshotOf(found), err
+	})
+}
+
+func (s *session) snapshotOf(v volume) storage.Snapshot {
+	return storage.Snapshot{ID: v.uuid, Name: s.group + "/" + v.name, SizeBytes: v.size, CreatedAt: time.Unix(v.created, 0)}
 }
 
 // DeleteSnapshot implements storage.Snapshotter.
 func (t *Thin) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alpha1.Snapshot) error {
-	return t.remove(ctx, source, o.Status.BackendGUID, identity.SnapshotID(string(o.UID)))
+	return t.remove(ctx, source, o.Status.BackendGUID, identity.SnapshotID(string(v1alpha1.OriginalUID(o))))
 }

@@ -54,7 +54,7 @@ func (l *Driver) Drive(ctx context.Context, serial string) (inventory.Drive, err
 	return d, nil
 }
 
-func nameOf(v v1alpha1.Slice) string { return identity.ExternalID(string(v.GetUID())) }
+func nameOf(v v1alpha1.Slice) string { return identity.ExternalID(string(v1alpha1.OriginalUID(v))) }
 
 func idOf(v v1alpha1.Slice) string { return drive.ID(drive.Partition(v)) }
 
@@ -223,7 +223,7 @@ func (l *Driver) Delete(ctx context.Context, v v1alpha1.Slice) error {
 	if err := l.remove(ctx, d.Serial, idOf(v), nameOf(v)); err != nil || v.GetSource().Volume == nil {
 		return err
 	}
-	return l.remove(ctx, d.Serial, "", identity.CopyID(string(v.GetUID())))
+	return l.remove(ctx, d.Serial, "", identity.CopyID(string(v1alpha1.OriginalUID(v))))
 }
 
 // remove deletes the volume or snapshot with this UUID, or by its name if no UUID was recorded.

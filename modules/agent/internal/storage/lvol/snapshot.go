@@ -20,7 +20,7 @@ func (l *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	if _, err := l.Drive(ctx, drive.Serial(source)); err != nil {
 		return storage.Snapshot{}, err
 	}
-	name := identity.SnapshotID(string(s.UID))
+	name := identity.SnapshotID(string(v1alpha1.OriginalUID(s)))
 	d, err := l.change(ctx, source, func(ctx context.Context, store spdkdrive.Store) (lvol.Volume, error) {
 		of, err := sourceIn(store, idOf(source))
 		if err != nil {
@@ -33,8 +33,28 @@ func (l *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 		}
 		return l.host.Volumes.Snapshot(ctx, of.UUID, name)
 	})
-	// SPDK does not record when a snapshot was taken.
-	return storage.Snapshot{ID: d.ID, Name: d.StoreName + "/" + d.Name, SizeBytes: d.SizeBytes, CreatedAt: time.Now()}, err
+	return snapshotOf(d), err
+}
+
+// FindSnapshot implements storage.Snapshotter.
+func (l *Driver) FindSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) (storage.Snapshot, error) {
+	if _, err := l.Drive(ctx, drive.Serial(source)); err != nil {
+		return storage.Snapshot{}, err
+	}
+	name := identity.SnapshotID(string(v1alpha1.OriginalUID(s)))
+	d, err := l.change(ctx, source, func(_ context.Context, store spdkdrive.Store) (lvol.Volume, error) {
+		found, ok := store.Find("", name)
+		if !ok {
+			return found, fmt.Errorf("%w: drive %q has no snapshot %s", storage.ErrLost, drive.Serial(source), name)
+		}
+		return found, nil
+	})
+	return snapshotOf(d), err
+}
+
+// snapshotOf has the present time, since SPDK does not record when a snapshot was taken.
+func snapshotOf(d storage.Device) storage.Snapshot {
+	return storage.Snapshot{ID: d.ID, Name: d.StoreName + "/" + d.Name, SizeBytes: d.SizeBytes, CreatedAt: time.Now()}
 }
 
 // DeleteSnapshot implements storage.Snapshotter. Clusters that the source has not overwritten
@@ -44,13 +64,13 @@ func (l *Driver) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	if err != nil {
 		return err
 	}
-	return l.remove(ctx, d.Serial, s.Status.BackendGUID, identity.SnapshotID(string(s.UID)))
+	return l.remove(ctx, d.Serial, s.Status.BackendGUID, identity.SnapshotID(string(v1alpha1.OriginalUID(s))))
 }
 
 // copy creates a volume with the content of a snapshot or of another volume. It shares no clusters
 // with its source, so that the source can be deleted at any time (docs/explanation/accounting.md).
 func (l *Driver) copy(ctx context.Context, p *v1alpha1.NVMePartition, from *objects.Source) (storage.Device, error) {
-	temporary := identity.CopyID(string(p.UID))
+	temporary := identity.CopyID(string(v1alpha1.OriginalUID(p)))
 	_, err := l.change(ctx, p, func(ctx context.Context, store spdkdrive.Store) (v lvol.Volume, err error) {
 		v, begun := store.Find("", nameOf(p))
 		if !begun {

@@ -64,8 +64,9 @@ func (d *Driver) locate(ctx context.Context, volume v1alpha1.Slice, forChange bo
 
 // specOf is the dataset that the volume asks for.
 func (d *Driver) specOf(v *v1alpha1.Volume) Spec {
+	uid := string(v1alpha1.OriginalUID(v))
 	s := Spec{
-		ID: identity.ExternalID(string(v.UID)), UID: string(v.UID), SizeBytes: v.Spec.Capacity,
+		ID: identity.ExternalID(uid), UID: uid, SizeBytes: v.Spec.Capacity,
 		BlockSize: v.Spec.VolBlockSize, RecordSize: v.Spec.RecordSize, Compression: v.Spec.Compression,
 		Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem, Thin: v.Spec.Thin,
 	}

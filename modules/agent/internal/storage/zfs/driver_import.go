@@ -31,7 +31,7 @@ func (d *Driver) findImport(ctx context.Context, t target) (Volume, error) {
 	}
 	for i := range all.Items {
 		other := &all.Items[i]
-		if other.UID != t.UID && (string(other.UID) == found.UID || other.Status.DatasetGUID == found.GUID || other.UID == d.adopted[found.GUID]) {
+		if other.UID != t.UID && (string(v1alpha1.OriginalUID(other)) == found.UID || other.Status.DatasetGUID == found.GUID || other.UID == d.adopted[found.GUID]) {
 			return Volume{}, storage.Mark(storage.ErrImportTaken, fmt.Errorf("%s is Volume %s", found.Dataset, other.Name))
 		}
 	}

@@ -14,7 +14,8 @@ import (
 )
 
 func snapshotSpecOf(s *v1alpha1.Snapshot) SnapshotSpec {
-	spec := SnapshotSpec{ID: identity.SnapshotID(string(s.UID)), UID: string(s.UID), GUID: s.Status.BackendGUID}
+	uid := string(v1alpha1.OriginalUID(s))
+	spec := SnapshotSpec{ID: identity.SnapshotID(uid), UID: uid, GUID: s.Status.BackendGUID}
 	if s.Spec.Group != nil {
 		spec.Group = s.Spec.Group.ID
 	}
@@ -36,6 +37,32 @@ func (d *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 		err = storage.Mark(objects.ErrSourceGone, err)
 	}
 	return got.on(t.Spec.PoolGUID), err
+}
+
+// FindSnapshot implements storage.Snapshotter. It searches all pools of the node, because a
+// snapshot in a pool can outlive the object of its source.
+func (d *Driver) FindSnapshot(ctx context.Context, _ v1alpha1.Slice, s *v1alpha1.Snapshot) (storage.Snapshot, error) {
+	pools, err := d.ZFS.Pools(ctx)
+	if err == nil && len(pools) == 0 {
+		err = ErrNoPool
+	}
+	if err != nil {
+		return storage.Snapshot{}, storage.Mark(storage.ErrUnavailable, err)
+	}
+	spec := snapshotSpecOf(s)
+	for _, imported := range pools {
+		guid := v1alpha1.PoolGUID(imported.GUID)
+		p, err := d.Pool(ctx, guid)
+		if err != nil {
+			return storage.Snapshot{}, storage.Mark(storage.ErrUnavailable, err)
+		}
+		got, err := onPool(ctx, d.ZFS, p, func(ctx context.Context) (Snapshot, error) { return d.ZFS.findSnapshot(ctx, p, spec) })
+		// A deferred one was deleted, and only its clones keep it.
+		if !errors.Is(err, ErrNotFound) && !got.Deferred {
+			return got.on(guid), err
+		}
+	}
+	return storage.Snapshot{}, fmt.Errorf("%w: no pool of this node has snapshot %s", storage.ErrLost, spec.ID)
 }
 
 // CreateSnapshotGroup implements storage.GroupSnapshotter.
