@@ -74,7 +74,7 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1al
 		return provisioned(p)
 	}))
 	switch {
-	case (errors.Is(err, errNoCapacity) || errors.Is(err, errFailed)) && latest.IsCarved():
+	case (errors.Is(err, errNoCapacity) || errors.Is(err, errFailed)) && v1alpha1.MayHoldData(latest):
 		// This volume was handed out before and may hold data.
 		return nil, refusef(errNotYet, "volume exists and is not healthy: %v", err)
 	case errors.Is(err, errNoCapacity), errors.Is(err, errFailed):

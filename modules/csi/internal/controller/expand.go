@@ -47,7 +47,7 @@ func (s *Server) nodeExpands(ctx context.Context, p v1alpha1.Slice) (bool, error
 	if p.GetAccessType() == v1alpha1.AccessMount {
 		return p.GetTransport() != v1alpha1.TransportNFS, nil
 	}
-	attached, err := s.cachedAttachments(ctx, string(p.GetUID()))
+	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(p)))
 	return len(attached) > 0, err
 }
 

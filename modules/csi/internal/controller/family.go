@@ -55,11 +55,5 @@ func (s *Server) family(kind v1alpha1.VolumeKind) *family {
 
 func (s *Server) familyOf(h handle.Handle) *family { return s.family(v1alpha1.VolumeKind(h.Kind)) }
 
-// handleOf is the handle that callers keep of a volume.
-func handleOf(v v1alpha1.Slice) handle.Handle {
-	ref := v.GetReference()
-	return handle.Handle{Kind: handle.Kind(ref.Kind), Namespace: ref.Namespace, Name: ref.Name, UID: string(ref.UID)}
-}
-
 // copyOf copies a volume's object.
 func copyOf(v v1alpha1.Slice) v1alpha1.Slice { return v.DeepCopyObject().(v1alpha1.Slice) }

@@ -117,7 +117,7 @@ func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Vo
 	if err != nil {
 		return nil, nil, err
 	}
-	attached, err := s.cachedAttachments(ctx, string(p.GetUID()))
+	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(p)))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -130,7 +130,7 @@ func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Vo
 // described is a volume as the driver describes it to its callers.
 func (s *Server) described(p v1alpha1.Slice, domain v1alpha1.DomainName) *csi.Volume {
 	return &csi.Volume{
-		VolumeId:           handleOf(p).String(),
+		VolumeId:           v1alpha1.HandleOf(p).String(),
 		CapacityBytes:      p.GetActualSize(),
 		AccessibleTopology: []*csi.Topology{{Segments: map[string]string{s.defaults.TopologyKey: string(domain)}}},
 	}

@@ -31,7 +31,7 @@ func (s *Server) ListSnapshots(ctx context.Context, r *csi.ListSnapshotsRequest)
 		o := &all.Items[i]
 		switch {
 		case want.Nothing, o.Status.BackendGUID == "", at(o).Compare(want.Page.After) <= 0:
-		case want.Snapshot != nil && want.Snapshot.UID != string(o.UID):
+		case want.Snapshot != nil && want.Snapshot.UID != string(v1alpha1.OriginalUID(o)):
 		case want.Source != nil && want.Source.UID != string(o.Spec.Source.UID):
 		default:
 			listed = append(listed, o)

@@ -51,7 +51,7 @@ func (s *Server) volumeNow(ctx context.Context, h handle.Handle) (p v1alpha1.Sli
 	}{{s.client, true}, {s.live, false}} {
 		p := f.empty()
 		err := source.reader.Get(ctx, key, p)
-		if err == nil && p.GetUID() == types.UID(h.UID) {
+		if err == nil && v1alpha1.OriginalUID(p) == types.UID(h.UID) {
 			return p, source.cached, nil
 		}
 		if client.IgnoreNotFound(err) != nil {

@@ -94,7 +94,7 @@ func (s *Server) deleteSnapshotOrigin(ctx context.Context, id string) telemetry.
 		return telemetry.Origin{}
 	}
 	o := newSnapshot()
-	if err := s.client.Get(ctx, client.ObjectKey{Name: h.Name}, o); err != nil || string(o.UID) != h.UID {
+	if err := s.client.Get(ctx, client.ObjectKey{Name: h.Name}, o); err != nil || string(v1alpha1.OriginalUID(o)) != h.UID {
 		return telemetry.Origin{}
 	}
 	return telemetry.Origin{TraceID: tracing.Derive(o.UID, tracing.End), Cause: tracing.Traceparent(o)}
@@ -108,7 +108,7 @@ func (s *Server) knownVolume(ctx context.Context, id string) v1alpha1.Slice {
 	}
 	f := s.familyOf(h)
 	p := f.empty()
-	if err := s.client.Get(ctx, f.key(h.Name), p); err != nil || string(p.GetUID()) != h.UID {
+	if err := s.client.Get(ctx, f.key(h.Name), p); err != nil || string(v1alpha1.OriginalUID(p)) != h.UID {
 		return nil
 	}
 	return p

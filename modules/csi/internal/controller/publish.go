@@ -85,7 +85,7 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 // many nodes read has one writer too, until its journal is replayed: the node that
 // comes first does that alone, and keeps the attachment by which it did.
 func (s *Server) attachmentName(ctx context.Context, p v1alpha1.Slice, nodeID string) (string, error) {
-	alone, shared := identity.AttachmentName(string(p.GetUID())), identity.SharedAttachmentName(string(p.GetUID()), nodeID)
+	alone, shared := identity.AttachmentName(string(v1alpha1.OriginalUID(p))), identity.SharedAttachmentName(string(v1alpha1.OriginalUID(p)), nodeID)
 	switch mode := p.GetAccessMode(); {
 	case request.SingleNode(mode):
 		return alone, nil
@@ -121,6 +121,7 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 			if a.Spec.ClientAddresses, err = s.clientAddresses(ctx, p, nodeID); err != nil {
 				return nil, err
 			}
+			v1alpha1.CreateFor(a, p)
 			telemetry.Mark(ctx, a)
 			s.protection.Protect(a)
 			if err = s.client.Create(ctx, a); apierrors.IsAlreadyExists(err) {
@@ -134,8 +135,10 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 			return nil, fmt.Errorf("create NVMeVolumeAttachment %s: %w", key, err)
 		}
 		switch {
-		case a.Spec.VolumeRef.UID != p.GetUID():
+		case a.Spec.VolumeRef.UID != v1alpha1.OriginalUID(p):
 			return nil, refusef(errFailed, "NVMeVolumeAttachment %s is of volume %s", key, a.Spec.VolumeRef.UID)
+		case v1alpha1.Predates(a, p):
+			// distort-manager deletes it, and distort-agent fences its host.
 		case a.Spec.NodeID != nodeID && v1alpha1.Deleting(a):
 			return nil, refusef(errState, "access of node %s is still being revoked (%s)", a.Spec.NodeID, access(a))
 		case a.Spec.NodeID != nodeID:

@@ -48,7 +48,7 @@ func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment, use requ
 
 // describeDevice adds what a volume over NVMe-oF has.
 func describeDevice(c *publishcontext.Context, p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) error {
-	uid := string(p.GetUID())
+	uid := string(v1alpha1.OriginalUID(p))
 	c.Namespace = initiator.Identity{NQN: cmp.Or(a.Status.SubsystemNQN, p.GetNQN()), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid)}
 	c.FilesystemUUID, c.Zeroed, c.Imported = identity.FilesystemUUID(uid), p.IsZeroed(), p.IsImported()
 	c.Recorded = recorded(p.GetFilesystemStatus(), a.Status.Filesystem)

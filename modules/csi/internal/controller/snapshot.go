@@ -51,15 +51,17 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 	if err != nil {
 		return nil, err
 	}
-	snapshot, err := s.intendSnapshot(ctx, sub, key, func() (v1alpha1.SnapshotSpec, error) {
+	snapshot, err := s.intendSnapshot(ctx, sub, key, func(o *v1alpha1.Snapshot) error {
 		source, err := s.existingVolume(ctx, want.Source)
 		if err == nil {
 			err = cmp.Or(want.Suits(source), checkSnapshotSource("source_volume_id", source))
 		}
 		if err != nil {
-			return v1alpha1.SnapshotSpec{}, err
+			return err
 		}
-		return v1alpha1.SnapshotSpec{Source: source.GetReference(), NodeName: source.GetTargetNode(), RequestFingerprint: fingerprint}, nil
+		describeSource(o, source)
+		o.Spec.RequestFingerprint = fingerprint
+		return nil
 	})
 	if err != nil {
 		return nil, err
@@ -109,16 +111,21 @@ func checkSnapshotSource(field string, source v1alpha1.Slice) error {
 	return nil
 }
 
-// intendSnapshot returns the object of this name. It asks for the spec only if there is none yet.
+func describeSource(o *v1alpha1.Snapshot, source v1alpha1.Slice) {
+	o.Spec.Source, o.Spec.NodeName = source.GetReference(), source.GetTargetNode()
+	v1alpha1.CreateFor(o, source)
+}
+
+// intendSnapshot returns the object of this name. It calls specify only if there is none yet.
 func (s *Server) intendSnapshot(ctx context.Context, sub *await.Subscription[*v1alpha1.Snapshot], key types.NamespacedName,
-	spec func() (v1alpha1.SnapshotSpec, error),
+	specify func(*v1alpha1.Snapshot) error,
 ) (*v1alpha1.Snapshot, error) {
 	for {
 		o, cached := newSnapshot(), true
 		err := s.client.Get(ctx, key, o)
 		if apierrors.IsNotFound(err) {
 			o = &v1alpha1.Snapshot{ObjectMeta: metav1.ObjectMeta{Name: key.Name, Finalizers: []string{v1alpha1.SliceFinalizer}}}
-			if o.Spec, err = spec(); err != nil {
+			if err := specify(o); err != nil {
 				return nil, err
 			}
 			telemetry.Mark(ctx, o)
@@ -197,7 +204,7 @@ func (s *Server) snapshotNow(ctx context.Context, h handle.Handle) (o *v1alpha1.
 	for _, reader := range []client.Reader{s.client, s.live} {
 		o := newSnapshot()
 		err := reader.Get(ctx, types.NamespacedName{Name: h.Name}, o)
-		if err == nil && string(o.UID) == h.UID {
+		if err == nil && string(v1alpha1.OriginalUID(o)) == h.UID {
 			return o, reader == s.client, nil
 		}
 		if client.IgnoreNotFound(err) != nil {
@@ -248,7 +255,7 @@ func snapshotProgress(o *v1alpha1.Snapshot) string {
 func describeSnapshot(o *v1alpha1.Snapshot) *csi.Snapshot {
 	source := o.Spec.Source
 	d := &csi.Snapshot{
-		SnapshotId:     handle.Handle{Kind: handle.Snapshot, Name: o.Name, UID: string(o.UID)}.String(),
+		SnapshotId:     v1alpha1.HandleOf(o).String(),
 		SourceVolumeId: handle.Handle{Kind: handle.Kind(source.Kind), Namespace: source.Namespace, Name: source.Name, UID: string(source.UID)}.String(),
 		SizeBytes:      o.Status.Size,
 		ReadyToUse:     o.Status.ReadyToUse,

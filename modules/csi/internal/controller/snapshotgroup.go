@@ -66,12 +66,14 @@ func (s *Server) intendGroup(ctx context.Context, want request.CreateGroupSnapsh
 	for i := range want.Sources {
 		key := types.NamespacedName{Name: want.ObjectName(i)}
 		sub := s.snapshots.Subscribe(key)
-		o, err := s.intendSnapshot(ctx, sub, key, func() (v1alpha1.SnapshotSpec, error) {
+		o, err := s.intendSnapshot(ctx, sub, key, func(o *v1alpha1.Snapshot) error {
 			all, err := sources()
 			if err != nil {
-				return v1alpha1.SnapshotSpec{}, err
+				return err
 			}
-			return v1alpha1.SnapshotSpec{Source: all[i].GetReference(), NodeName: all[i].GetTargetNode(), RequestFingerprint: want.Fingerprint, Group: group}, nil
+			describeSource(o, all[i])
+			o.Spec.RequestFingerprint, o.Spec.Group = want.Fingerprint, group
+			return nil
 		})
 		sub.Close()
 		switch {
@@ -141,7 +143,7 @@ func (s *Server) DeleteVolumeGroupSnapshot(ctx context.Context, r *csi.DeleteVol
 func (s *Server) deleteMembers(ctx context.Context, members []*v1alpha1.Snapshot) error {
 	for _, member := range slices.Backward(members) {
 		sub := s.snapshots.Subscribe(client.ObjectKeyFromObject(member))
-		o, cached, err := s.snapshotNow(ctx, handle.Handle{Name: member.Name, UID: string(member.UID)})
+		o, cached, err := s.snapshotNow(ctx, v1alpha1.HandleOf(member))
 		if err == nil && o != nil {
 			err = s.deleteSnapshotObject(ctx, sub, o, cached)
 		}

@@ -87,7 +87,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 			return content{}, fmt.Errorf("read %s %s: %w", ref.Kind, ref.Name, err)
 		}
 		c := content{backend: backend.Of(of), size: snapshot.Status.Size, filesystem: snapshot.Status.Filesystem}
-		if of.GetUID() == ref.UID {
+		if v1alpha1.OriginalUID(of) == ref.UID {
 			c.pooled, _ = of.(*v1alpha1.Volume)
 		} else if ref.Kind == v1alpha1.KindNVMePartition {
 			return content{}, refusef(request.ErrNoSnapshot, "the source of Snapshot %s, %s %s, is gone, and with it the snapshot's drive", h.Name, ref.Kind, ref.Name)

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/errortext"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 )
 
@@ -132,6 +133,9 @@ func (f *Formatter) Ensure(ctx context.Context, r Request) (filesystem.Type, err
 	}
 	switch {
 	case record.Finished():
+		if record.UUID == v1alpha1.AnyFilesystemUUID && content.Is(record.Type, content.UUID) {
+			return want, nil
+		}
 		if !content.Is(record.Type, record.UUID) {
 			return "", fmt.Errorf("%w: recorded filesystem is %s %s, %s holds %s", ErrRefused, record.Type, record.UUID, r.Device, content.Description)
 		}

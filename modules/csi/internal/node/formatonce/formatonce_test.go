@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
@@ -27,6 +28,7 @@ var (
 
 	started  = formatonce.Record{Type: filesystem.Ext4, UUID: uuid, StartedAt: noon}
 	finished = formatonce.Record{Type: filesystem.Ext4, UUID: uuid, StartedAt: noon, FormattedAt: noon}
+	restored = formatonce.Record{Type: filesystem.Ext4, UUID: v1alpha1.AnyFilesystemUUID, FormattedAt: noon}
 )
 
 type world struct {
@@ -84,6 +86,9 @@ func TestEnsure(t *testing.T) {
 		"finished, blank device: refused":               {record: finished, err: formatonce.ErrRefused, says: []string{"ext4 " + uuid, "holds nothing"}},
 		"finished, another filesystem: refused":         {record: finished, medium: foreign, err: formatonce.ErrRefused, says: []string{"ext4 " + uuid, "TYPE=xfs", other}},
 		"finished, same type, other UUID: refused":      {record: finished, medium: filesystemtest.Medium{Type: "ext4", UUID: other}, err: formatonce.ErrRefused, says: []string{uuid, other}},
+		"UUID unknown, same type: used":                 {record: restored, medium: ours},
+		"UUID unknown, other type: refused":             {record: restored, medium: foreign, err: formatonce.ErrRefused, says: []string{"TYPE=xfs"}},
+		"UUID unknown, blank: refused":                  {record: restored, err: formatonce.ErrRefused, says: []string{"holds nothing"}},
 		"finished, unreadable: refused":                 {record: finished, medium: unreadable, err: formatonce.ErrRefused},
 		"finished as ext4, asked for xfs: refused":      {record: finished, medium: ours, change: func(r *formatonce.Request) { r.Type = filesystem.XFS }, err: formatonce.ErrRefused, says: []string{"xfs", "ext4"}},
 		"record of an unknown type: refused":            {record: formatonce.Record{Type: "btrfs", UUID: uuid, FormattedAt: noon}, err: formatonce.ErrRefused, says: []string{"btrfs"}},
@@ -118,7 +123,11 @@ func TestEnsure(t *testing.T) {
 			if got != filesystem.Ext4 {
 				t.Errorf("type %q", got)
 			}
-			if diff := cmp.Diff(finished, w.recorder.Get(ref)); diff != "" {
+			want := finished
+			if test.record.Finished() {
+				want = test.record
+			}
+			if diff := cmp.Diff(want, w.recorder.Get(ref)); diff != "" {
 				t.Errorf("record (-want +got):\n%s", diff)
 			}
 		})
