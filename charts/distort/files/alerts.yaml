@@ -82,7 +82,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: No PersistentVolume speaks of {{ $value }} volumes.
-          description: They take space that nobody uses. kubectl distort explain --all names them; delete those that are not wanted.
+          description: They take space that nobody uses. kubectl distort prune lists them, and deletes those that you name.
       - alert: DistortSpaceLow
         expr: distort_manager_free_bytes / (distort_manager_capacity_bytes > 0) < 0.1
         for: 30m

@@ -11,10 +11,11 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmedevices, rdmastoragenodes, storagenodes]
     verbs: [list, watch]
-  # What volumes are restored from; read past the cache where that is behind.
+  # What volumes are restored from; read past the cache where that is behind. Each gets
+  # its handle as an annotation, for backups.
   - apiGroups: [storage.distort.io]
     resources: [snapshots]
-    verbs: [get, list, watch]
+    verbs: [get, list, watch, patch]
   # Finalizers of claims, placement of partitions and volumes; they are also read
   # past the cache before something is taken for gone.
   - apiGroups: [storage.distort.io]
@@ -53,10 +54,11 @@ metadata:
   labels:
     {{- include "distort.labels" (dict "root" . "component" "manager") | nindent 4 }}
 rules:
-  # What a revocation waits for while its storage node is silent.
+  # What a revocation waits for while its storage node is silent. Those that come back
+  # from a backup are deleted.
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments]
-    verbs: [list, watch]
+    verbs: [list, watch, delete]
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments/status]
     verbs: [patch]

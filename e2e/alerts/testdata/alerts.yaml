@@ -229,7 +229,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: No PersistentVolume speaks of 2 volumes.
-              description: They take space that nobody uses. kubectl distort explain --all names them; delete those that are not wanted.
+              description: They take space that nobody uses. kubectl distort prune lists them, and deletes those that you name.
 
   - name: a thin pool fills
     interval: 1m

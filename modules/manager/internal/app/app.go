@@ -30,6 +30,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/binding"
 	"github.com/distort-io/distort/modules/manager/internal/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/claim"
 	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
@@ -37,6 +38,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/metrics"
 	"github.com/distort-io/distort/modules/manager/internal/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/placement"
+	"github.com/distort-io/distort/modules/manager/internal/restore"
 	"github.com/distort-io/distort/modules/manager/internal/slim"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
 	"github.com/distort-io/distort/modules/manager/internal/verdict"
@@ -159,7 +161,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 	if err := ledger.Watch(ctx, mgr.GetCache()); err != nil {
 		return fmt.Errorf("watch the inventory: %w", err)
 	}
-	if _, err := mgr.GetCache().GetInformer(ctx, &corev1.PersistentVolume{}); err != nil {
+	if err := binding.Index(ctx, mgr.GetFieldIndexer()); err != nil {
 		return fmt.Errorf("watch PersistentVolumes: %w", err)
 	}
 	metrics.Inventory(mgr.GetClient())
@@ -201,6 +203,10 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"verdict": func() error {
 			return (&verdict.Reconciler{Client: mgr.GetClient(), Namespace: o.Namespace, Clock: clock}).SetupWithManager(ctx, mgr)
+		},
+		"handles": func() error { return (&restore.Handles{Client: mgr.GetClient()}).SetupWithManager(mgr) },
+		"restored attachments": func() error {
+			return (&restore.Attachments{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
 		},
 		"revocation": func() error {
 			return (&nodehealth.RevocationReconciler{Client: mgr.GetClient(), Recorder: recorder}).SetupWithManager(ctx, mgr)

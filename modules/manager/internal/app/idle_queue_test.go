@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/capacity"
 	claims "github.com/distort-io/distort/modules/manager/internal/claim"
@@ -34,7 +35,7 @@ type observed struct {
 func (m *observed) Add(controller manager.Runnable) error {
 	field := reflect.Indirect(reflect.ValueOf(controller)).FieldByName("NewQueue")
 	if !field.IsValid() || !observeQueue[reconcile.Request](m, field) && !observeQueue[claims.Request](m, field) &&
-		!observeQueue[capacity.Request](m, field) && !observeQueue[v1alpha1.VolumeReference](m, field) {
+		!observeQueue[capacity.Request](m, field) && !observeQueue[v1alpha1.VolumeReference](m, field) && !observeQueue[handle.Handle](m, field) {
 		return fmt.Errorf("waitIdle cannot observe the work of %T", controller)
 	}
 	return m.Manager.Add(controller)

@@ -23,7 +23,7 @@ func rights() []client.Object {
 				Resources: []string{"nvmedevices", "nvmedeviceclaims", "nvmepartitions", "rdmastoragenodes", "snapshots", "storagenodes", "volumes"},
 			},
 			{APIGroups: group, Verbs: []string{"patch"}, Resources: []string{
-				"nvmedeviceclaims", "nvmepartitions", "volumes", "volumes/status", "storagenodes/status",
+				"nvmedeviceclaims", "nvmepartitions", "snapshots", "volumes", "volumes/status", "storagenodes/status",
 				"nvmedevices/status", "nvmedeviceclaims/status", "nvmepartitions/status", "rdmastoragenodes/status",
 			}},
 			{APIGroups: group, Verbs: []string{"delete"}, Resources: []string{"nvmedevices"}},
@@ -37,7 +37,7 @@ func rights() []client.Object {
 			RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: managerUser},
 		},
 		&rbacv1.Role{ObjectMeta: local, Rules: []rbacv1.PolicyRule{
-			{APIGroups: group, Resources: []string{"nvmevolumeattachments"}, Verbs: []string{"list", "watch"}},
+			{APIGroups: group, Resources: []string{"nvmevolumeattachments"}, Verbs: []string{"list", "watch", "delete"}},
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments/status"}, Verbs: []string{"patch"}},
 			{APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, Verbs: []string{"get", "list", "watch", "create"}},
 			{

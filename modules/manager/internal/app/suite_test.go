@@ -176,6 +176,7 @@ func empty(t *testing.T) {
 		for _, list := range []client.ObjectList{
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
 			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeImportList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
+			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{},
 		} {
 			if err := server.client.List(ctx, list); err != nil {
 				t.Fatalf("list %T: %v", list, err)
@@ -215,6 +216,10 @@ func objectsOf(list client.ObjectList) []client.Object {
 	case *v1alpha1.VolumeImportList:
 		objects = pointers(l.Items)
 	case *v1alpha1.VolumeList:
+		objects = pointers(l.Items)
+	case *v1alpha1.SnapshotList:
+		objects = pointers(l.Items)
+	case *corev1.PersistentVolumeList:
 		objects = pointers(l.Items)
 	case *coordinationv1.LeaseList:
 		for _, object := range pointers(l.Items) {

@@ -75,7 +75,7 @@ func choose(claim *v1alpha1.NVMeDeviceClaim, devices []*v1alpha1.NVMeDevice, own
 	}
 	var strange []client.ObjectKey
 	for _, h := range holders {
-		if h.Node != device.Spec.NodeName || h.Claim != claim.UID {
+		if h.Node != device.Spec.NodeName || !h.Uses(claim.UID) {
 			strange = append(strange, h.Partition)
 		}
 	}

@@ -65,7 +65,7 @@ func (r *Reconciler) close(claim *v1alpha1.NVMeDeviceClaim) []client.ObjectKey {
 	r.Ledger.CloseClaim(claim)
 	var left []client.ObjectKey
 	for _, holder := range r.Ledger.Holders(claim.Spec.SerialNumber) {
-		if holder.Claim == claim.UID {
+		if holder.Uses(claim.UID) {
 			left = append(left, holder.Partition)
 		}
 	}

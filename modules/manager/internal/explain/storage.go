@@ -28,7 +28,7 @@ func judgePlacement(s *Snapshot) Finding {
 	}
 	object := NameOf(p)
 	if s.Volume != nil {
-		if h, err := s.handle(); err == nil && h.UID != string(p.GetUID()) {
+		if h, err := s.handle(); err == nil && h.UID != string(v1alpha1.OriginalUID(p)) && !v1alpha1.AwaitsHandle(p) {
 			return broken(Owner{Component: CSIController}, fmt.Sprintf("%s is another volume than the one that %s was bound to", object, s.Volume.Name),
 				Evidence{Object: object, Reason: "Recreated", Message: fmt.Sprintf("its UID is %s, the volume's is %s", p.GetUID(), h.UID), Since: at(p.GetCreationTimestamp().Time)})
 		}

@@ -93,7 +93,7 @@ func (v *visit) followVolumeObject(ctx context.Context) {
 	v.list(ctx, explain.KindAttachment, "", &attachments, client.InNamespace(cmp.Or(s.GetNamespace(), v.g.Namespace)),
 		client.MatchingFields{FieldTargetNode: node}, client.UnsafeDisableDeepCopy)
 	for _, a := range attachments.Items {
-		if a.Spec.VolumeRef.UID == s.GetUID() {
+		if a.Spec.VolumeRef.UID == v1alpha1.OriginalUID(s) {
 			v.s.Attachments = append(v.s.Attachments, a)
 		}
 	}
@@ -163,7 +163,7 @@ func handleOf(s v1alpha1.Slice) string {
 	if p, ok := s.(*v1alpha1.NVMePartition); ok {
 		return p.Status.VolumeHandle
 	}
-	return handle.Handle{Kind: handle.Volume, Name: s.GetName(), UID: string(s.GetUID())}.String()
+	return v1alpha1.HandleOf(s).String()
 }
 
 // attachmentName is the name that Kubernetes gives a VolumeAttachment

@@ -87,6 +87,9 @@ func (r *Reconciler) step(ctx context.Context, i *v1alpha1.VolumeImport, v *v1al
 	case !leaving && controllerutil.AddFinalizer(i, v1alpha1.ImportFinalizer),
 		leaving && !has(i, v) && controllerutil.RemoveFinalizer(i, v1alpha1.ImportFinalizer):
 		return write.Patch(ctx, r.Client, i, base)
+	case !leaving && has(i, v) && i.Annotations[v1alpha1.HandleAnnotation] != v1alpha1.HandleOf(v).String():
+		v1alpha1.SetHandle(i, v1alpha1.HandleOf(v))
+		return write.Patch(ctx, r.Client, i, base)
 	case has(i, v) && v.Spec.DeletionPolicy != i.Spec.DeletionPolicy:
 		// Before any deletion: what the import said last decides about the data.
 		changed := v.DeepCopy()

@@ -21,10 +21,10 @@ func has(i *v1alpha1.VolumeImport, v *v1alpha1.Volume) bool {
 	return v != nil && v.Spec.Adopts != nil && v.Spec.Adopts.ImportName == i.Name
 }
 
-// volumeOf is the Volume that an import asks for.
+// volumeOf is the Volume that an import asks for. That of a restored import keeps its handle.
 func volumeOf(i *v1alpha1.VolumeImport, domain v1alpha1.DomainName) *v1alpha1.Volume {
 	s := i.Spec
-	return &v1alpha1.Volume{
+	v := &v1alpha1.Volume{
 		ObjectMeta: metav1.ObjectMeta{Name: volumeName(i), Finalizers: []string{v1alpha1.SliceFinalizer}},
 		Spec: v1alpha1.VolumeSpec{
 			Provenance: v1alpha1.ProvenanceImported, Adopts: &v1alpha1.Adoption{Dataset: s.Dataset, ImportName: i.Name},
@@ -33,13 +33,17 @@ func volumeOf(i *v1alpha1.VolumeImport, domain v1alpha1.DomainName) *v1alpha1.Vo
 			OwnerNode: s.OwnerNode, PoolGUID: s.PoolGUID, NetworkDomain: domain,
 		},
 	}
+	if h, err := handle.Parse(i.Annotations[v1alpha1.HandleAnnotation]); err == nil && h.Name == v.Name {
+		v1alpha1.SetHandle(v, h)
+	}
+	return v
 }
 
 func statusOf(i *v1alpha1.VolumeImport, v *v1alpha1.Volume) v1alpha1.VolumeImportStatus {
 	st := v1alpha1.VolumeImportStatus{Conditions: slices.Clone(i.Status.Conditions)}
 	if has(i, v) {
 		st.VolumeName, st.Capacity = v.Name, v.Status.ActualCapacity
-		st.VolumeHandle = handle.Handle{Kind: handle.Volume, Name: v.Name, UID: string(v.UID)}.String()
+		st.VolumeHandle = v1alpha1.HandleOf(v).String()
 	}
 	c := metav1.Condition{Type: v1alpha1.ConditionAdopted, Status: metav1.ConditionFalse, ObservedGeneration: i.Generation}
 	if c.Reason, c.Message = judge(i, v); c.Reason == v1alpha1.ReasonAdopted {

@@ -24,6 +24,7 @@ type options struct {
 	kube            *genericclioptions.ConfigFlags
 	driverNamespace string
 	timeout         time.Duration
+	clock           func() time.Time
 }
 
 func (o *options) bind(flags *pflag.FlagSet) {
@@ -38,6 +39,7 @@ func (o *options) bind(flags *pflag.FlagSet) {
 // session is a connection to the API server.
 type session struct {
 	gatherer *gather.Gatherer
+	client   client.Client
 	config   *rest.Config
 	// namespace is where names without one are looked for.
 	namespace string
@@ -64,12 +66,13 @@ func (o *options) connect() (*session, error) {
 			return nil, fmt.Errorf("create the scheme: %w", err)
 		}
 	}
-	reader, err := client.New(config, client.Options{Scheme: scheme})
+	api, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return &session{
-		gatherer:  &gather.Gatherer{Reader: reader, Namespace: o.driverNamespace, Now: time.Now},
+		gatherer:  &gather.Gatherer{Reader: api, Namespace: o.driverNamespace, Now: o.clock},
+		client:    api,
 		config:    config,
 		namespace: namespace,
 	}, nil

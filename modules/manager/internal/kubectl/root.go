@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
@@ -25,8 +26,12 @@ var errFound = errors.New("something is broken")
 
 // Run executes a command line and returns the exit code of the process.
 func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
+	return run(ctx, time.Now, args, stdout, stderr)
+}
+
+func run(ctx context.Context, clock func() time.Time, args []string, stdout, stderr io.Writer) int {
 	ctrllog.SetLogger(logr.Discard())
-	root := newRoot()
+	root := newRoot(clock)
 	root.SetArgs(args)
 	root.SetOut(stdout)
 	root.SetErr(stderr)
@@ -44,14 +49,14 @@ func Run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	return exitFailed
 }
 
-func newRoot() *cobra.Command {
-	o := &options{}
+func newRoot(clock func() time.Time) *cobra.Command {
+	o := &options{clock: clock}
 	root := &cobra.Command{
 		Use:   "kubectl-distort",
 		Short: "Inspect and troubleshoot DISTORT's volumes",
 		Long: `Inspect and troubleshoot DISTORT's volumes.
 
-Nothing is changed: every command only reads, with the permissions of your kubeconfig.
+Commands have the permissions of your kubeconfig, and change nothing without --apply.
 
 Exit codes: 0 healthy, 1 something is broken (or would be), 2 wrong usage or
 no answer from the API server.`,
@@ -61,7 +66,7 @@ no answer from the API server.`,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},
 	}
 	o.bind(root.PersistentFlags())
-	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newVersion())
+	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o), newVersion())
 	return root
 }
 

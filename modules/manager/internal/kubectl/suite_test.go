@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -35,8 +36,8 @@ import (
 var server struct {
 	// client may do everything; viewer may read everything but Secrets; clerk may
 	// read claims, pods and events and nothing else.
-	client        client.Client
-	viewer, clerk *rest.Config
+	client               client.Client
+	admin, viewer, clerk *rest.Config
 }
 
 func TestMain(m *testing.M) { apitest.Main(m, prepare) }
@@ -51,6 +52,7 @@ func prepare(env *envtest.Environment, config *rest.Config) (err error) {
 	if server.client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
 		return fmt.Errorf("create a client: %w", err)
 	}
+	server.admin = config
 	if server.viewer, err = user(env, "viewer", []rbacv1.PolicyRule{
 		{APIGroups: []string{v1alpha1.GroupVersion.Group, "storage.k8s.io", "coordination.k8s.io", "policy"}, Resources: []string{"*"}, Verbs: []string{"get", "list"}},
 		{APIGroups: []string{""}, Verbs: []string{"get", "list"}, Resources: []string{
@@ -97,6 +99,8 @@ type terminal struct {
 	kubeconfig string
 	// logs is what every container said.
 	logs string
+	// ahead is how far the program's clock is ahead.
+	ahead time.Duration
 
 	mu       sync.Mutex
 	requests []string
@@ -170,7 +174,7 @@ type result struct {
 func (term *terminal) run(t *testing.T, args ...string) result {
 	t.Helper()
 	var out, errOut bytes.Buffer
-	code := kubectl.Run(t.Context(), append(args, "--kubeconfig", term.kubeconfig), &out, &errOut)
+	code := kubectl.RunAt(t.Context(), func() time.Time { return time.Now().Add(term.ahead) }, append(args, "--kubeconfig", term.kubeconfig), &out, &errOut)
 	return result{code, out.String(), errOut.String()}
 }
 

@@ -10,7 +10,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/binding"
 )
+
+var unclaimed = prometheus.NewDesc("distort_manager_volumes_without_persistent_volume",
+	"Orphans: volumes that take space, are not being deleted, and have had no PersistentVolume for a quarter of an hour.", nil, nil)
 
 // collectTimeout bounds the reading of the cache.
 const collectTimeout = 5 * time.Second
@@ -55,12 +59,12 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	}); err != nil {
 		to <- prometheus.NewInvalidMetric(drives, err)
 	}
-	count, err := countUnclaimed(ctx, *cache, time.Now())
+	missing, err := binding.Missing(ctx, *cache, time.Now())
 	if err != nil {
 		to <- prometheus.NewInvalidMetric(unclaimed, err)
 		return
 	}
-	to <- prometheus.MustNewConstMetric(unclaimed, prometheus.GaugeValue, float64(count))
+	to <- prometheus.MustNewConstMetric(unclaimed, prometheus.GaugeValue, float64(len(missing)))
 }
 
 func collect(ctx context.Context, cache client.Reader, gauge func(*prometheus.Desc, float64, string)) error {

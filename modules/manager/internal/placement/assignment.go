@@ -39,7 +39,7 @@ func locationOf(p *v1alpha1.NVMePartition) *location {
 			Share:     eligibility.ShareOf(p),
 		},
 	}
-	if p.Spec.ClaimRef != nil {
+	if p.Spec.ClaimRef != nil && !v1alpha1.Restored(p) && !v1alpha1.AwaitsHandle(p) {
 		at.claim = p.Spec.ClaimRef.UID
 	}
 	return at

@@ -43,7 +43,8 @@ type Ledger struct {
 	decidedFor    map[string]map[types.UID]*decision // by device
 	sent          map[types.UID]string               // resourceVersions that placements replaced
 	waiting       map[types.UID]client.ObjectKey
-	snapshot      []*Node // by name
+	restored      map[types.UID]types.UID // the UIDs of restored volumes, by their original ones
+	snapshot      []*Node                 // by name
 	pools         pools
 	subscribers   map[int]func(Change)
 	nextID        int
@@ -70,7 +71,7 @@ func NewLedger(o LedgerOptions) *Ledger {
 		reservedOn: index{}, gone: map[types.UID]struct{}{}, seen: map[string]v1alpha1.Tally{},
 		decided: map[types.UID]*decision{}, decidedFor: map[string]map[types.UID]*decision{},
 		sent: map[types.UID]string{}, waiting: map[types.UID]client.ObjectKey{}, subscribers: map[int]func(Change){},
-		pools: newPools(),
+		restored: map[types.UID]types.UID{}, pools: newPools(),
 	}
 }
 

@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -177,6 +178,7 @@ func (l *Ledger) locate(p *v1alpha1.NVMePartition) Change {
 	if p.Spec.NodeName == "" {
 		return Change{}
 	}
+	l.noteRestored(p)
 	at := locationOf(p)
 	change := l.undecide(p.UID)
 	change.Reasons = l.placed[p.UID] == nil // it may be what another one waits for as its source
@@ -193,7 +195,23 @@ func (l *Ledger) locate(p *v1alpha1.NVMePartition) Change {
 	return change
 }
 
-func (l *Ledger) partitionGone(p *v1alpha1.NVMePartition) { l.Gone(p.UID) }
+func (l *Ledger) partitionGone(p *v1alpha1.NVMePartition) {
+	l.apply(func() Change {
+		delete(l.restored, v1alpha1.OriginalUID(p))
+		return l.forget(p.UID)
+	})
+}
+
+func (l *Ledger) noteRestored(s v1alpha1.Slice) {
+	if v1alpha1.Restored(s) {
+		l.restored[v1alpha1.OriginalUID(s)] = s.GetUID()
+	}
+}
+
+// objectUID is the UID that the volume of a reference has now.
+func (l *Ledger) objectUID(original types.UID) types.UID {
+	return cmp.Or(l.restored[original], original)
+}
 
 // forget drops everything about a partition that is gone.
 func (l *Ledger) forget(uid types.UID) Change {

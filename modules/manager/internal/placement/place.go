@@ -83,7 +83,7 @@ func (l *Ledger) request(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot)
 	}
 	source := p.GetSource().Volume
 	if of := p.GetSource().Snapshot; of != nil {
-		if snapshot == nil || snapshot.UID != of.UID {
+		if snapshot == nil || v1alpha1.OriginalUID(snapshot) != of.UID {
 			return request, fmt.Sprintf("there is no Snapshot %s with UID %s", of.Name, of.UID)
 		}
 		source = &snapshot.Spec.Source // which stays as long as its snapshots
@@ -92,10 +92,10 @@ func (l *Ledger) request(p *v1alpha1.NVMePartition, snapshot *v1alpha1.Snapshot)
 	case source == nil:
 	case source.Kind != v1alpha1.KindNVMePartition:
 		return request, fmt.Sprintf("a drive cannot hold a copy of %s %s", source.Kind, source.Name)
-	case l.placed[source.UID] == nil:
+	case l.placed[l.objectUID(source.UID)] == nil:
 		return request, fmt.Sprintf("source NVMePartition %s/%s is not placed", source.Namespace, source.Name)
 	default:
-		request.Source = &l.placed[source.UID].drive
+		request.Source = &l.placed[l.objectUID(source.UID)].drive
 	}
 	return request, ""
 }
@@ -127,9 +127,12 @@ type Holder struct {
 	Partition client.ObjectKey
 	// Node in which the drive was when the partition was placed.
 	Node string
-	// Claim by which the partition is there.
+	// Claim by which the partition is there; empty if it was restored, and takes any claim.
 	Claim types.UID
 }
+
+// Uses reports whether the partition is on its drive by this claim.
+func (h Holder) Uses(claim types.UID) bool { return h.Claim == claim || h.Claim == "" }
 
 // Holders lists the partitions on the drives with this serial number, in order
 // of their names.

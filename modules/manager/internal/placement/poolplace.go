@@ -70,16 +70,16 @@ func (l *Ledger) volumeRequest(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) 
 // that is recreated.
 func (l *Ledger) sourcePool(v *v1alpha1.Volume, snapshot *v1alpha1.Snapshot) (*PoolID, string) {
 	switch of, copied := v.Spec.SourceSnapshot, v.Spec.SourceVolume; {
-	case of != nil && (snapshot == nil || snapshot.UID != of.UID):
+	case of != nil && (snapshot == nil || v1alpha1.OriginalUID(snapshot) != of.UID):
 		return nil, fmt.Sprintf("there is no Snapshot %s with UID %s", of.Name, of.UID)
 	case of != nil && snapshot.Status.PoolGUID == "":
 		return nil, fmt.Sprintf("Snapshot %s is not taken yet", of.Name)
 	case of != nil:
 		return &PoolID{snapshot.Spec.NodeName, snapshot.Status.PoolGUID}, ""
-	case copied != nil && l.pools.placed[copied.UID] == nil:
+	case copied != nil && l.pools.placed[l.objectUID(copied.UID)] == nil:
 		return nil, fmt.Sprintf("there is no %s %s with UID %s on a pool", copied.Kind, copied.Name, copied.UID)
 	case copied != nil:
-		pool := l.pools.placed[copied.UID].pool
+		pool := l.pools.placed[l.objectUID(copied.UID)].pool
 		return &pool, ""
 	}
 	return nil, ""

@@ -294,6 +294,7 @@ func (l *Ledger) volumeSeen(v *v1alpha1.Volume) {
 		if v.Spec.OwnerNode == "" {
 			return Change{}
 		}
+		l.noteRestored(v)
 		change := l.undecideVolume(v.UID)
 		s := shareOf(v)
 		delete(l.pools.waiting, v.UID)
@@ -317,7 +318,10 @@ func (l *Ledger) volumeSeen(v *v1alpha1.Volume) {
 }
 
 func (l *Ledger) volumeGone(v *v1alpha1.Volume) {
-	l.apply(func() Change { return l.forgetVolume(v.UID) })
+	l.apply(func() Change {
+		delete(l.restored, v1alpha1.OriginalUID(v))
+		return l.forgetVolume(v.UID)
+	})
 }
 
 // GoneVolume records that a Volume does not exist any more.

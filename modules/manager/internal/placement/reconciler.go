@@ -179,7 +179,7 @@ func (r *Reconciler) snapshot(ctx context.Context, of *v1alpha1.SnapshotReferenc
 		case err != nil:
 			return nil, fmt.Errorf("read Snapshot %s: %w", of.Name, err)
 		}
-		if found = s; s.UID == of.UID && s.Status.BackendGUID != "" {
+		if found = s; v1alpha1.OriginalUID(s) == of.UID && s.Status.BackendGUID != "" {
 			break
 		}
 	}
@@ -207,6 +207,7 @@ func (r *Reconciler) letGo(ctx context.Context, p v1alpha1.Slice) error {
 func (r *Reconciler) place(ctx context.Context, p v1alpha1.Slice, placement *Placement, began time.Time) error {
 	base := copyOf(p)
 	where := placement.put(p)
+	v1alpha1.SetHandle(p, v1alpha1.HandleOf(p))
 	// One empty entry ends the API server's record of who owns which field. Nobody applies to
 	// these objects, and it would be two fifths of each in etcd and in every watch.
 	p.SetManagedFields([]metav1.ManagedFieldsEntry{{}})

@@ -20,7 +20,7 @@ var well = []metav1.Condition{
 	{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue},
 }
 
-// Partition trims a healthy NVMePartition to its place, its size and its verdict. Any other
+// Partition trims a healthy NVMePartition to its handle, its place, its size and its verdict. Any other
 // loses only its managedFields.
 func Partition(o any) (any, error) {
 	p, ok := o.(*v1alpha1.NVMePartition)
@@ -34,6 +34,7 @@ func Partition(o any) (any, error) {
 	return &v1alpha1.NVMePartition{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: p.Namespace, Name: p.Name, UID: p.UID, ResourceVersion: p.ResourceVersion, CreationTimestamp: p.CreationTimestamp,
+			Annotations: map[string]string{v1alpha1.HandleAnnotation: p.Annotations[v1alpha1.HandleAnnotation]},
 		},
 		Spec: v1alpha1.NVMePartitionSpec{
 			Size: p.Spec.Size, TargetBackend: p.Spec.TargetBackend, VolumeManager: p.Spec.VolumeManager, AccessMode: p.Spec.AccessMode,

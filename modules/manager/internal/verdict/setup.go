@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -33,7 +34,8 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	} {
 		b = b.Watches(kind, handler.TypedEnqueueRequestsFromMapFunc(r.unhealthy))
 	}
-	return b.Complete(r)
+	return b.Watches(&v1alpha1.NVMePartition{}, r.newVolumes()).Watches(&v1alpha1.Volume{}, r.newVolumes()).
+		Watches(&corev1.PersistentVolume{}, r.persistentVolumes()).Complete(r)
 }
 
 // unhealthy are the volumes that something is wrong with, as far as the object tells.

@@ -29,7 +29,7 @@ var reasons = map[explain.Boundary]string{
 
 // Reconciler keeps status.verdict of NVMePartitions and Volumes.
 type Reconciler struct {
-	// Client reads from the cache.
+	// Client reads from a cache with binding.Index.
 	Client client.Client
 	// Namespace is the driver's.
 	Namespace string
@@ -53,17 +53,29 @@ func (r *Reconciler) Reconcile(ctx context.Context, ref v1alpha1.VolumeReference
 	snapshot.Lease = nil
 	want := conditionOf(explain.Explain(snapshot).Finding)
 	base, have := s.DeepCopyObject().(client.Object), field(s)
-	if want != nil && *have == nil {
+	var result ctrl.Result
+	switch {
+	case want == nil:
+		if want, err = r.unbound(ctx, s); err != nil {
+			return result, err
+		}
+		if want != nil && snapshot.Now.Before(want.LastTransitionTime.Time) {
+			want, result.RequeueAfter = nil, want.LastTransitionTime.Sub(snapshot.Now)
+		}
+	case *have == nil:
 		if left := want.LastTransitionTime.Add(grace).Sub(snapshot.Now); left > 0 {
 			return ctrl.Result{RequeueAfter: left}, nil
 		}
 	}
 	if equality.Semantic.DeepEqual(want, *have) {
-		return ctrl.Result{}, nil
+		return result, nil
 	}
 	*have = want
 	// A conflict is tried again: not every change of a volume wakes this.
-	return ctrl.Result{}, client.IgnoreNotFound(write.Status(ctx, r.Client, s, base))
+	if err := client.IgnoreNotFound(write.Status(ctx, r.Client, s, base)); err != nil {
+		return ctrl.Result{}, err
+	}
+	return result, nil
 }
 
 // conditionOf is nil unless a condition of some object says that something is broken.

@@ -109,7 +109,7 @@ func target(i *gather.Inventory, node string) *v1alpha1.RDMAStorageNode {
 
 func sliceOf(i *gather.Inventory, a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Slice {
 	for _, s := range i.Slices() {
-		if s.GetUID() == a.Spec.VolumeRef.UID {
+		if v1alpha1.OriginalUID(s) == a.Spec.VolumeRef.UID {
 			return s
 		}
 	}

@@ -1,4 +1,4 @@
-package metrics
+package binding
 
 import (
 	"testing"
@@ -19,11 +19,11 @@ const uid = "11111111-1111-4111-8111-111111111111"
 
 // The volume stays when its claim goes while it is made, or
 // when the provisioner ends before it makes the PersistentVolume.
-func TestVolumesThatNobodySpeaksOfAreCounted(t *testing.T) {
+func TestVolumesWithoutAPersistentVolumeAreFound(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	partition := func(change func(*v1alpha1.NVMePartition)) client.Object {
 		p := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{
-			Namespace: v1alpha1.DefaultNamespace, Name: "pvc-1", UID: types.UID(uid), CreationTimestamp: metav1.NewTime(now.Add(-unclaimedAfter)),
+			Namespace: v1alpha1.DefaultNamespace, Name: "pvc-1", UID: types.UID(uid), CreationTimestamp: metav1.NewTime(now.Add(-Grace)),
 		}}
 		if change != nil {
 			change(p)
@@ -51,9 +51,12 @@ func TestVolumesThatNobodySpeaksOfAreCounted(t *testing.T) {
 		"nobody speaks of it":     {[]client.Object{partition(nil)}, 1},
 		"its PersistentVolume":    {[]client.Object{partition(nil), persistent(v1alpha1.DriverName, handle)}, 0},
 		"that of an earlier life": {[]client.Object{partition(nil), persistent(v1alpha1.DriverName, handle[:len(handle)-1]+"2")}, 1},
-		"that of another driver":  {[]client.Object{partition(nil), persistent("example.org", handle)}, 1},
-		"a handle that is none":   {[]client.Object{partition(nil), persistent(v1alpha1.DriverName, "pvc-1")}, 1},
-		"a moment ago":            {[]client.Object{partition(func(p *v1alpha1.NVMePartition) { p.CreationTimestamp = metav1.NewTime(now) })}, 0},
+		"that from before a restore": {[]client.Object{persistent(v1alpha1.DriverName, handle), partition(func(p *v1alpha1.NVMePartition) {
+			p.UID, p.Annotations = "2", map[string]string{v1alpha1.HandleAnnotation: handle}
+		})}, 0},
+		"that of another driver": {[]client.Object{partition(nil), persistent("example.org", handle)}, 1},
+		"a handle that is none":  {[]client.Object{partition(nil), persistent(v1alpha1.DriverName, "pvc-1")}, 1},
+		"a moment ago":           {[]client.Object{partition(func(p *v1alpha1.NVMePartition) { p.CreationTimestamp = metav1.NewTime(now) })}, 0},
 		"somebody deletes it": {[]client.Object{partition(func(p *v1alpha1.NVMePartition) {
 			at := metav1.NewTime(now)
 			p.DeletionTimestamp, p.Finalizers = &at, []string{v1alpha1.AccessFinalizer}
@@ -77,8 +80,8 @@ func TestVolumesThatNobodySpeaksOfAreCounted(t *testing.T) {
 				cached = append(cached, kept.(client.Object))
 			}
 			cache := fake.NewClientBuilder().WithScheme(scheme).WithObjects(cached...).Build()
-			if got, err := countUnclaimed(t.Context(), cache, now); err != nil || got != c.want {
-				t.Errorf("%d (%v), want %d", got, err, c.want)
+			if got, err := Missing(t.Context(), cache, now); err != nil || len(got) != c.want {
+				t.Errorf("%d (%v), want %d", len(got), err, c.want)
 			}
 		})
 	}

@@ -1,0 +1,145 @@
+package app_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/app"
+	"github.com/distort-io/distort/modules/manager/internal/binding"
+)
+
+const (
+	firstUID    = "11111111-1111-4111-8111-111111111111"
+	provisioned = "pvc-22222222-2222-4222-8222-222222222222"
+)
+
+func persistentVolume(name, handle string) *corev1.PersistentVolume {
+	return &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.PersistentVolumeSpec{
+		Capacity: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("4Mi")}, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: handle}},
+	}}
+}
+
+// hasHandle checks the annotation. An empty UID is the object's own.
+func hasHandle(o client.Object, uid types.UID) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if err := server.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+			return err
+		}
+		if !v1alpha1.HasHandle(o) || v1alpha1.Restored(o) != (uid != "") || uid != "" && v1alpha1.OriginalUID(o) != uid {
+			return fmt.Errorf("%s with UID %s has the annotations %v", o.GetName(), o.GetUID(), o.GetAnnotations())
+		}
+		return nil
+	}
+}
+
+// backupOfARelease is what a backup without handles has of a volume that was attached.
+func backupOfARelease() []client.Object {
+	p, a := partition(provisioned, 1), attachment("a", "a")
+	p.Spec.NodeName, p.Spec.ParentDeviceSerialNumber = "a", "a"
+	p.Spec.ClaimRef = &v1alpha1.ObjectReference{Namespace: "default", Name: "a", UID: "99999999-9999-4999-8999-999999999999"}
+	a.Finalizers, a.Spec.VolumeRef = nil, v1alpha1.VolumeReference{Kind: v1alpha1.KindNVMePartition, Namespace: namespace, Name: provisioned, UID: firstUID}
+	return []client.Object{a, p, claim("a", "a"), persistentVolume(provisioned, "partition:"+namespace+":"+provisioned+":"+firstUID)}
+}
+
+func restoredWithoutHandle(t *testing.T) {
+	create(t, lease("a", time.Now()), storageNode("a"), device("a", "a", "a", 8))
+	create(t, backupOfARelease()...)
+}
+
+func TestABackupIsRestoredInAnyOrder(t *testing.T) {
+	for first := range len(backupOfARelease()) {
+		t.Run(fmt.Sprint(first), func(t *testing.T) {
+			start(t)
+			create(t, lease("a", time.Now()), storageNode("a"), device("a", "a", "a", 8))
+			backup, p, c := backupOfARelease(), partition(provisioned, 1), claim("a", "a")
+			for i := range backup {
+				create(t, backup[(first+i)%len(backup)])
+				waitIdle(t)
+			}
+			eventually(t, "restore", all(hasHandle(p, firstUID), gone(attachment("a", "a")), bound(c, metav1.ConditionTrue, v1alpha1.ReasonBound), freeIs("a", 7)))
+
+			next, clone := attachment("a", "a"), partition("clone", 1)
+			next.Spec.VolumeRef = p.GetReference()
+			v1alpha1.CreateFor(next, p)
+			clone.Spec.Source = &v1alpha1.VolumeSource{Volume: new(p.GetReference())}
+			create(t, next, clone)
+			eventually(t, "place a clone", all(placedOn(clone, "a"), hasHandle(clone, "")))
+			dropFinalizers(t, clone)
+			remove(t, clone)
+			remove(t, c)
+			eventually(t, "keep the drive", bound(c, metav1.ConditionTrue, v1alpha1.ReasonPartitionsRemain, "1 partitions: "+namespace+"/"+provisioned))
+			waitIdle(t)
+			if get(t, next); next.DeletionTimestamp != nil {
+				t.Error("a new attachment of the restored volume was deleted")
+			}
+		})
+	}
+}
+
+func TestTwoHandlesForOneObjectAreLeftToAnAdministrator(t *testing.T) {
+	start(t)
+	backup := backupOfARelease()
+	p := backup[1]
+	create(t, backup[3], persistentVolume("other", "partition:"+namespace+":"+provisioned+":33333333-3333-4333-8333-333333333333"))
+	waitIdle(t)
+	create(t, p)
+	waitIdle(t)
+	if get(t, p); v1alpha1.HasHandle(p) {
+		t.Errorf("it has taken %v", p.GetAnnotations())
+	}
+}
+
+func TestEverythingWithDataGetsItsHandle(t *testing.T) {
+	start(t)
+	v, i := unexported(t, 0), volumeImport("legacy")
+	s := &v1alpha1.Snapshot{ObjectMeta: metav1.ObjectMeta{Name: "s"}, Spec: v1alpha1.SnapshotSpec{Source: v.GetReference(), NodeName: "a", RequestFingerprint: strings.Repeat("a", 64)}}
+	create(t, s, i)
+	alter(t, s, func(s *v1alpha1.Snapshot) {
+		s.Status.BackendGUID, s.Status.Filesystem = "1", &v1alpha1.FilesystemStatus{Type: v1alpha1.XFS, UUID: firstUID}
+	})
+	eventually(t, "annotate", all(hasHandle(v, ""), hasHandle(s, ""), adopted(i, v1alpha1.ReasonAdopting, "waits for distort-agent")))
+	if f, _ := s.SavedFilesystem(); f == nil || f.Type != v1alpha1.XFS || f.UUID != firstUID {
+		t.Errorf("the snapshot has saved %+v", f)
+	}
+
+	// The import is restored before its Volume.
+	imported := importedVolume()
+	get(t, imported)
+	again, original := volumeImport("legacy"), imported.UID
+	again.Annotations = i.Annotations
+	dropFinalizers(t, imported)
+	remove(t, i)
+	eventually(t, "release", all(gone(i), gone(imported)))
+	create(t, again)
+	eventually(t, "keep the handle", hasHandle(importedVolume(), original))
+}
+
+func TestAVolumeWithoutAPersistentVolumeSaysSo(t *testing.T) {
+	empty(t)
+	v := unexported(t, 0)
+	alter(t, v, func(v *v1alpha1.Volume) { v.Status.Conditions[0].Status = metav1.ConditionTrue })
+	later := time.Now().Add(binding.Grace + time.Second)
+	renewed := lease("a", later)
+	remove(t, renewed)
+	create(t, renewed)
+	manageWith(t, func() time.Time { return later }, (&writes{}).wrap, func(*app.Options) {})
+	unbound := brokenAt(v1alpha1.ReasonNoPersistentVolume, "kubectl distort prune --apply v")
+	eventually(t, "without", unbound)
+	pv := persistentVolume("static", v1alpha1.HandleOf(v).String())
+	create(t, pv)
+	eventually(t, "with", brokenAt("", ""))
+	dropFinalizers(t, pv)
+	remove(t, pv)
+	eventually(t, "without again", unbound)
+}

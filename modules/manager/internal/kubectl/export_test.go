@@ -1,0 +1,4 @@
+package kubectl
+
+// RunAt is Run with a clock.
+var RunAt = run
