@@ -71,6 +71,10 @@ const (
 	// ReasonDataLoss (terminal): a recorded backing volume is not on the drive any more; it
 	// is never recreated under the same identity.
 	ReasonDataLoss = "DataLoss"
+	// ReasonHandleUnknown (retryable): the object comes from a backup that lacks the annotation
+	// storage.distort.io/handle, and waits for its PersistentVolume. Condition ReadyToUse of a
+	// Snapshot has this reason until an administrator sets the annotation.
+	ReasonHandleUnknown = "HandleUnknown"
 	// ReasonCarveFailed (retryable): the tools failed; the message says how.
 	ReasonCarveFailed = "CarveFailed"
 	// ReasonZeroing (retryable): the space is being zeroed; the message says how far that

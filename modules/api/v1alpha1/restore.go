@@ -25,11 +25,6 @@ const (
 	VolumeUIDAnnotation = "storage.distort.io/volume-uid"
 )
 
-// ReasonHandleUnknown (retryable), of condition Provisioned or ReadyToUse: the object comes from a
-// backup that lacks the annotation storage.distort.io/handle. A volume gets it from its
-// PersistentVolume; for a Snapshot an administrator sets it.
-const ReasonHandleUnknown = "HandleUnknown"
-
 // AnyFilesystemUUID in a format record stands for a UUID that is not known any more.
 const AnyFilesystemUUID = "00000000-0000-0000-0000-000000000000"
 
