@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 )
@@ -17,30 +18,39 @@ const uuidLength = 32
 type mapping struct {
 	devmapper.Device
 	active bool
-	// stale and stalePool are true if the volume, or its pool, is suspended or maps to a device that
-	// is not the drive any more.
-	stale, stalePool bool
+	// stale is true if the volume is suspended, or does not map to its drive or pool.
+	stale bool
+	// suspendedPool and detachedPool are those two for the pool of a thin volume.
+	suspendedPool, detachedPool bool
 }
 
-func (m mapping) usable() bool { return m.active && !m.stale && !m.stalePool }
+func (m mapping) usable() bool { return m.active && !m.stale && !m.suspendedPool && !m.detachedPool }
+
+// poolParts end the names of the mappings of a thin pool, the upper one first.
+var poolParts = []string{"-tpool", "_tdata", "_tmeta"}
+
+func (s *session) mappingName(volume string) string {
+	return s.group + "-" + strings.ReplaceAll(volume, "-", "--")
+}
 
 // lookup reads the mapping of a logical volume, and checks those below it.
 func (s *session) lookup(name string, thin bool) (mapping, error) {
 	var m mapping
 	var err error
-	if m.Device, m.active, err = s.Mapper.Lookup(s.group + "-" + strings.ReplaceAll(name, "-", "--")); err != nil || !m.active {
+	if m.Device, m.active, err = s.Mapper.Lookup(s.mappingName(name)); err != nil || !m.active {
 		return m, err
 	}
-	m.stale = m.Suspended || !thin && !slices.Contains(m.Below, s.drive.Name)
+	m.stale = m.Suspended || len(m.Below) == 0 || !thin && !slices.Contains(m.Below, s.drive.Name)
 	if !thin {
 		return m, nil
 	}
-	for _, part := range []string{"-tpool", "_tdata", "_tmeta"} {
-		d, _, err := s.Mapper.Lookup(s.group + "-" + poolName + part)
+	for i, part := range poolParts {
+		d, _, err := s.Mapper.Lookup(s.mappingName(poolName) + part)
 		if err != nil {
 			return m, err
 		}
-		m.stalePool = m.stalePool || d.Suspended || part != "-tpool" && !slices.Contains(d.Below, s.drive.Name)
+		m.suspendedPool = m.suspendedPool || d.Suspended
+		m.detachedPool = m.detachedPool || i > 0 && !slices.Contains(d.Below, s.drive.Name)
 	}
 	return m, nil
 }
@@ -70,14 +80,16 @@ func (s *session) current(name string, thin bool) (storage.Device, error) {
 func (s *session) activate(ctx context.Context, v volume, thin bool) (storage.Device, error) {
 	m, err := s.lookup(v.name, thin)
 	if err == nil && !m.active {
-		// All volumes at once: after a reboot each would read the whole metadata. LVM checks a thin
-		// pool with thin_check first, and skips snapshots.
-		_, failed := s.lvm(ctx, "vgchange", "--activate", "y", "--", s.group)
+		failed := s.activateAll(ctx)
 		if m, err = s.lookup(v.name, thin); !m.active && failed != nil {
 			return storage.Device{}, failed
 		}
 	}
-	if err == nil && m.stalePool {
+	switch {
+	case err != nil:
+	case m.detachedPool:
+		m.stale, err = true, s.restartPool(ctx)
+	case m.suspendedPool:
 		_, err = s.lvm(ctx, "lvchange", "--refresh", "--", s.group+"/"+poolName)
 	}
 	if err == nil && (m.stale || m.SizeBytes != v.size) {
@@ -87,6 +99,61 @@ func (s *session) activate(ctx context.Context, v volume, thin bool) (storage.De
 		return storage.Device{}, err
 	}
 	return s.verified(v, thin)
+}
+
+// activateAll activates all volumes at once: after a reboot each would read the whole metadata. LVM
+// checks a thin pool with thin_check first, and skips snapshots.
+func (s *session) activateAll(ctx context.Context) error {
+	_, err := s.lvm(ctx, "vgchange", "--activate", "y", "--", s.group)
+	if err != nil && strings.Contains(err.Error(), "Manual repair required") {
+		return fmt.Errorf("%w: %w", storage.ErrDamaged, err)
+	}
+	return err
+}
+
+// restartPool replaces the mappings of a pool whose drive was away. The kernel never revives a pool that
+// has failed, and exports keep its volumes open. So those get a table that fails all I/O, which frees the
+// pool, and each is refreshed when it is activated next.
+func (s *session) restartPool(ctx context.Context) error {
+	m, err := s.read(ctx)
+	if err != nil {
+		return err
+	}
+	var volumes []string
+	for _, v := range m.volumes {
+		volumes = append(volumes, s.mappingName(v.name))
+	}
+	pool := []string{s.mappingName(poolName)}
+	for _, part := range poolParts {
+		pool = append(pool, pool[0]+part)
+	}
+	if err := s.dmsetup(ctx, volumes, "wipe_table", "--force", "--nolockfs"); err != nil {
+		return err
+	}
+	if err := s.dmsetup(ctx, pool, "remove", "--retry"); err != nil {
+		return err
+	}
+	return s.activateAll(ctx)
+}
+
+// dmsetup runs a command on those of the mappings that exist.
+func (s *session) dmsetup(ctx context.Context, mappings []string, args ...string) error {
+	var existing []string
+	for _, name := range mappings {
+		switch _, found, err := s.Mapper.Lookup(name); {
+		case err != nil:
+			return err
+		case found:
+			existing = append(existing, name)
+		}
+	}
+	if len(existing) == 0 {
+		return nil
+	}
+	if _, err := s.Runner.Run(context.WithoutCancel(ctx), command.New("dmsetup", slices.Concat(args, []string{"--noudevsync", "--"}, existing)...)); err != nil {
+		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
+	}
+	return nil
 }
 
 // verified is current for a volume whose size, and UUID if set, are known.

@@ -20,9 +20,12 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
-// TestOnTheRunningHost runs the suites with the real lvm on a loop device. DISTORT_TEST_LVM is the
-// size of its sectors. DISTORT_RECORD names a file that gets the recordings of the cases.
-func TestOnTheRunningHost(t *testing.T) {
+// TestOnTheRunningHost runs the suites with the real lvm. DISTORT_RECORD names a file that gets the
+// recordings of the cases.
+func TestOnTheRunningHost(t *testing.T) { runSuites(t, realMachines(t)) }
+
+// realMachines share a loop device, one after the other. DISTORT_TEST_LVM is the size of its sectors.
+func realMachines(t *testing.T) func(*testing.T) *machine {
 	sector := os.Getenv("DISTORT_TEST_LVM")
 	if sector == "" {
 		t.Skip("set DISTORT_TEST_LVM to 512 or 4096; needs root, lvm2, thin_check, dm-thin-pool and a kernel of its own")
@@ -38,7 +41,7 @@ func TestOnTheRunningHost(t *testing.T) {
 	d, err := reader.Scan(t.Context()).Find(identity.LoopSerial("host", h.run("realpath", "--", file)))
 	h.must(err)
 	d.Serial = serial
-	runSuites(t, func(t *testing.T) *machine { return realMachine(shell{t}, reader, d) })
+	return func(t *testing.T) *machine { return realMachine(shell{t}, reader, d) }
 }
 
 // shell runs programs for a test, which ends at an error.
