@@ -1,20 +1,16 @@
 package speed
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"math"
-	"os/exec"
 	"slices"
+	"testing"
+	"time"
 
+	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
-
-// turns is how often each job runs on each volume, for a second.
-const turns = 21
 
 // Scripts for the volume made by hand. They get transport, address and the drive's serial.
 const (
@@ -32,70 +28,74 @@ ln -s $PWD/$s $p/subsystems/`
 	deviceOf = `timeout 60 sh -c 'until lsblk -dpno NAME,MODEL | grep " $0"; do sleep 1; done' "$1" | cut -d ' ' -f 1`
 )
 
-// The guests have the host's Debian, so they run its fio.
-const (
-	packFio   = `ldd /usr/bin/fio | grep -o '=> /[^ ]*' | cut -c 4- | tar -ch --transform 's|.*/||' /usr/bin/fio -T -`
-	unpackFio = `mkdir -p /var/tmp/fio; tar -x -C /var/tmp/fio`
-	fio       = `LD_LIBRARY_PATH=/var/tmp/fio /var/tmp/fio/fio --output-format=json --thread --direct=1 --ioengine=libaio --offset=64m --size=64m "$@"`
-)
-
-func (w *world) dataPath() [][]string {
-	t, ctx := w.t, w.t.Context()
-	packed, err := exec.CommandContext(ctx, "sh", "-ec", packFio).Output()
-	suite.Must(t, err)
-	_, err = w.consumer.Pipe(ctx, bytes.NewReader(packed), "sh", "-ec", unpackFio)
-	suite.Must(t, err)
+func TestBesideAVolumeMadeByHand(t *testing.T) {
+	w, ctx := open(t), t.Context()
+	w.installFio()
 	node, err := layout.Find(storageNode)
 	suite.Must(t, err)
 
 	suite.Must(t, w.ClaimDrives(ctx, node.Drives[:1]))
 	rows := [][]string{{"transport", "job", "IOPS by hand", "ratio of IOPS", "least and most", "ratio of latency", "met"}}
 	for _, transport := range []string{"tcp", "rdma"} {
-		w.withVolume(map[string]string{"transport": transport}, "128Mi", true, func() {
+		w.withVolume(flow.Claim{Name: name, Size: "128Mi", Block: true}, map[string]string{"transport": transport}, func() {
 			args := []string{transport, node.Address(), node.Drives[1]}
 			w.sh(w.storage, export, args...)
 			w.sh(w.consumer, connect, args...)
 			devices := [2]string{w.sh(w.consumer, deviceOf, "DISTORT"), w.sh(w.consumer, deviceOf, "Linux")}
-			for _, device := range devices { // no holes in the files behind the drives
-				w.sh(w.consumer, fio, "--name=fill", "--rw=write", "--bs=1m", "--filename="+device)
+			w.fill(devices)
+			for _, j := range []job{reads, writes} {
+				c := w.compare(devices, j)
+				rows = append(rows, slices.Concat([]string{transport, j.title}, c.cells(), []string{c.withinFivePercent()}))
 			}
-			rows = append(rows, w.compare(transport, devices, "randread", "1"), w.compare(transport, devices, "randwrite", "16"))
 			w.sh(w.consumer, "nvme disconnect -n "+handNQN)
 			w.sh(w.storage, unexport, args...)
 		})
 	}
 	suite.Must(t, w.ReleaseDrives(ctx, node.Drives[:1]))
-	return rows
+	w.publish(fmt.Sprintf(`Beside a volume made by hand
+
+The same job of fio, 4 KiB at random, on a volume of the kernel target and on a drive that
+is exported by writes to configfs and connected by one to /dev/nvme-fabrics. They take
+%d turns; a ratio is the median of those of the turns, and its target is 0.95 to 1.05.
+
+%s`, turns, figures.Table(rows)))
 }
 
-// direction is what fio reports of the reads or the writes of a job.
-type direction struct {
-	IOPS    float64
-	Latency struct{ Mean float64 } `json:"lat_ns"`
-}
-
-// compare runs a job on our device and the other. They take turns in going first.
-func (w *world) compare(transport string, devices [2]string, pattern, depth string) []string {
-	args := []string{"--rw=" + pattern, "--iodepth=" + depth, "--bs=4k", "--time_based", "--runtime=1"}
-	for i := range 2 * turns {
-		args = append(args, "--name=turn", "--stonewall", "--filename="+devices[(i+i/2)%2])
+func TestLVMBesideAPartition(t *testing.T) {
+	w, ctx := open(t), t.Context()
+	w.installFio()
+	suite.Must(t, w.ClaimDrives(ctx, layout.Drives()))
+	withDevice := func(manager string, use func(device string)) {
+		claim := flow.Claim{Name: name + "-" + manager, Size: "1536Mi", Block: true}
+		w.withVolume(claim, map[string]string{"transport": "tcp", "volume-manager": manager}, func() {
+			bound, err := w.WaitBound(ctx, claim.Name, time.Now())
+			suite.Must(t, err)
+			use("/dev/" + w.sh(w.consumer, `grep -l "$1" /sys/block/nvme*/uuid | cut -d / -f 4 | grep -v c`, bound.Partition.Status.NamespaceUUID))
+		})
 	}
-	var report struct {
-		Jobs [2 * turns]struct{ Read, Write direction }
-	}
-	suite.Must(w.t, json.Unmarshal([]byte(w.sh(w.consumer, fio, args...)), &report))
-	var byHand, iops, latency []float64
-	for turn := range turns {
-		ours, other := report.Jobs[2*turn+turn%2], report.Jobs[2*turn+1-turn%2]
-		a, b := ours.Read, other.Read
-		if pattern == "randwrite" {
-			a, b = ours.Write, other.Write
+	rows := [][]string{{"volume manager", "job", "IOPS of the partition", "ratio of IOPS", "least and most", "ratio of latency", "met"}}
+	withDevice("partition", func(partition string) {
+		measure := func(manager string, jobs ...job) {
+			withDevice(manager, func(device string) {
+				devices := [2]string{device, partition}
+				w.fill(devices)
+				for _, j := range jobs {
+					c, met := w.compare(devices, j), ""
+					if manager == "lvm" {
+						met = c.withinFivePercent()
+					}
+					rows = append(rows, slices.Concat([]string{manager, j.title}, c.cells(), []string{met}))
+				}
+			})
 		}
-		byHand, iops, latency = append(byHand, b.IOPS), append(iops, a.IOPS/b.IOPS), append(latency, a.Latency.Mean/b.Latency.Mean)
-	}
-	return []string{
-		transport, pattern + ", " + depth + " at a time", fmt.Sprintf("%.0f", median(byHand)), fmt.Sprintf("%.3f", median(iops)),
-		fmt.Sprintf("%.2f, %.2f", slices.Min(iops), slices.Max(iops)), fmt.Sprintf("%.3f", median(latency)),
-		figures.Met(math.Abs(median(iops)-1) <= .05 && math.Abs(median(latency)-1) <= .05),
-	}
+		measure("lvm", reads, writes)
+		measure("lvm-thin", reads, writes, job{title: "first writes, 16 at a time", pattern: "write:60k", depth: "16", fresh: true})
+	})
+	suite.Must(t, w.ReleaseDrives(ctx, layout.Drives()))
+	w.publish(fmt.Sprintf(`LVM beside a partition
+
+The same jobs over TCP, in %d turns with a partition. The target for lvm is 0.95 to 1.05. Each of the
+first writes puts 4 KiB into a block of 64 KiB that the thin pool must allocate and zero.
+
+%s`, turns, figures.Table(rows)))
 }

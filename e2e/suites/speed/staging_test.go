@@ -3,8 +3,15 @@ package speed
 import (
 	"encoding/json"
 	"fmt"
+	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/lab/zpool"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -19,33 +26,84 @@ const (
 	lastStaging = `cat /var/log/pods/*/distort-csi/*.log | grep -o '{.*"call answered","method":"NodeStageVolume".*' | tail -n 1`
 )
 
-func (w *world) staging(modules string) [][]string {
-	t, ctx := w.t, w.t.Context()
-	suite.Must(t, zpool.Load(ctx, w.storage, modules))
+// stage returns the seconds of a new volume's first NodeStageVolume.
+func (w *world) stage(parameters map[string]string, size string) float64 {
+	var call struct{ Duration string }
+	w.withVolume(flow.Claim{Name: name, Size: size}, parameters, func() {
+		suite.Must(w.t, json.Unmarshal([]byte(w.sh(w.consumer, lastStaging)), &call))
+	})
+	took, err := time.ParseDuration(call.Duration)
+	suite.Must(w.t, err)
+	return took.Seconds()
+}
+
+// bySize has the seconds of a small size and of a large one.
+type bySize [2][]float64
+
+func (s bySize) cells() []string {
+	ratio := median(s[1]) / median(s[0])
+	return []string{seconds(s[0]), seconds(s[1]), fmt.Sprintf("%.2f", ratio), figures.Met(ratio <= 1.5)}
+}
+
+func TestStagingBySize(t *testing.T) {
+	w, ctx := open(t), t.Context()
+	suite.Must(t, zpool.Load(ctx, w.storage, suite.Prepared(t, "speed")[prepare.StepZFS]))
 	guid, err := zpool.Create(ctx, w.storage, pool, "4T")
 	suite.Must(t, err)
 	suite.Must(t, w.DeclarePools(ctx, storageNode, "default", guid))
 	_, err = w.WaitStorageNode(ctx, storageNode, v1alpha1.ReasonObservationSucceeded)
 	suite.Must(t, err)
 
-	var seconds [2][]float64
+	var staged bySize
 	for range stagings {
 		for i, size := range []string{"10Gi", "1Ti"} {
-			w.withVolume(map[string]string{"target-backend": "zfs", "transport": "tcp"}, size, false, func() {
-				var call struct{ Duration string }
-				suite.Must(t, json.Unmarshal([]byte(w.sh(w.consumer, lastStaging)), &call))
-				took, err := time.ParseDuration(call.Duration)
-				suite.Must(t, err)
-				t.Logf("%s were staged in %s", size, took)
-				seconds[i] = append(seconds[i], took.Seconds())
-			})
+			staged[i] = append(staged[i], w.stage(map[string]string{"target-backend": "zfs", "transport": "tcp"}, size))
 		}
 	}
 	suite.Must(t, w.DeleteStorageNode(ctx, storageNode))
 	suite.Must(t, zpool.Destroy(ctx, w.storage, pool))
-	small, large := median(seconds[0]), median(seconds[1])
-	return [][]string{
-		{"10 GiB", "1 TiB", "ratio", "met"},
-		{fmt.Sprintf("%.1f s", small), fmt.Sprintf("%.1f s", large), fmt.Sprintf("%.2f", large/small), figures.Met(large <= 1.5*small)},
+	w.publish(fmt.Sprintf(`Staging by size
+
+The first NodeStageVolume of a zvol (connect, probe, mkfs.ext4, mount), the median of %d.
+The target is 1.5 times at most. ext4 has a descriptor for each 128 MiB, whatever is left unwritten.
+
+%s
+A partition is not known to read zero throughout, so there mkfs.ext4 zeroes all inode
+tables, a 64th of the size, and the first staging grows with that.
+`, stagings, figures.Table([][]string{{"10 GiB", "1 TiB", "ratio", "met"}, staged.cells()})))
+}
+
+func TestThinVolumesBySize(t *testing.T) {
+	w, ctx := open(t), t.Context()
+	drive := layout.Drives()[0]
+	suite.Must(t, w.ClaimDrives(ctx, []string{drive}))
+	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(drive)}}
+	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300}}`))))
+	clock := w.startClock()
+	removeAnchor := w.anchor(v1alpha1.VolumeManagerLVMThin, clock)
+
+	var created, deleted bySize
+	staged := map[string]*bySize{"ext4": {}, "xfs": {}}
+	for range stagings {
+		for filesystem, times := range staged {
+			for i, size := range []string{"1Gi", "1Ti"} {
+				parameters := map[string]string{"transport": "tcp", "volume-manager": "lvm-thin", "csi.storage.k8s.io/fstype": filesystem}
+				times[i] = append(times[i], w.stage(parameters, size))
+				created[i], deleted[i] = append(created[i], w.next(clock.created)), append(deleted[i], w.next(clock.deleted))
+			}
+		}
 	}
+	removeAnchor()
+	suite.Must(t, w.ReleaseDrives(ctx, []string{drive}))
+	w.publish(fmt.Sprintf(`Thin volumes by size
+
+Volumes of lvm-thin, the median of %d with each filesystem. The target is 1.5 times at most.
+
+%s`, stagings, figures.Table([][]string{
+		{"step", "1 GiB", "1 TiB", "ratio", "met"},
+		append([]string{"create and export"}, created.cells()...),
+		append([]string{"first staging, ext4"}, staged["ext4"].cells()...),
+		append([]string{"first staging, xfs"}, staged["xfs"].cells()...),
+		append([]string{"unexport and delete"}, deleted.cells()...),
+	})))
 }
