@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -192,8 +193,11 @@ func (f *Flow) GrowClaim(ctx context.Context, name, size string) error {
 }
 
 // objectName is the name of the volume object of a claim: the provisioner names volumes
-// after the claim's UID.
+// after the claim's UID, which a restored claim no longer has.
 func objectName(claim *corev1.PersistentVolumeClaim) string {
+	if strings.HasPrefix(claim.Spec.VolumeName, "pvc-") {
+		return claim.Spec.VolumeName
+	}
 	return identity.VolumeName("pvc-" + string(claim.UID))
 }
 

@@ -15,6 +15,7 @@ import (
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
 	"pools":   {prepare.StepZFS},
+	"restore": {prepare.StepZFS},
 	"speed":   {prepare.StepZFS, prepare.StepFio},
 	"upgrade": {prepare.StepZFS, prepare.StepReleased},
 }
