@@ -1,4 +1,5 @@
-// Package devmapper reads the kernel's device-mapper devices from sysfs, without starting a program.
+// Package devmapper reads the kernel's device-mapper devices from sysfs and clears their unused tables,
+// without starting a program.
 package devmapper
 
 import (
@@ -44,9 +45,20 @@ func (h *Host) Lookup(name string) (Device, bool, error) {
 			return d, found, err
 		}
 	}
+	if err := h.scan(); err != nil {
+		return Device{}, false, err
+	}
+	if node, known := h.nodes[name]; known {
+		return h.read(node, name)
+	}
+	return Device{}, false, nil
+}
+
+// scan reads the names of all mappings. The caller holds h.mu.
+func (h *Host) scan() error {
 	files, err := filepath.Glob(filepath.Join(h.Sys, "block", "dm-*"))
 	if err != nil {
-		return Device{}, false, err
+		return err
 	}
 	h.nodes = map[string]string{}
 	for _, dir := range files {
@@ -54,10 +66,7 @@ func (h *Host) Lookup(name string) (Device, bool, error) {
 			h.nodes[strings.TrimSpace(string(text))] = filepath.Base(dir)
 		}
 	}
-	if node, known := h.nodes[name]; known {
-		return h.read(node, name)
-	}
-	return Device{}, false, nil
+	return nil
 }
 
 func (h *Host) read(node, name string) (Device, bool, error) {

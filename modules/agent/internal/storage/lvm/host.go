@@ -39,6 +39,7 @@ type Mapper interface {
 	Holds(device string) bool
 	Loaded(module string) bool
 	RemoveLinks(group string) error
+	ClearInactive(prefix string) error
 }
 
 // Prober says what is on a drive.
@@ -87,6 +88,8 @@ type Host struct {
 // driveState is what this process knows of a drive.
 type driveState struct {
 	changes uint64 // under Host.mu
+	// settled is false, under Host.mu, while an lvm may have ended in the middle of a change.
+	settled bool
 	// clean was zeroed by this process and not handed out since. It is guarded by the drive's lock.
 	clean extent.Set
 	// cleanIn is the group that clean belongs to.
@@ -135,7 +138,27 @@ func (h *Host) on(d inventory.Drive) *session { return &session{h, d, identity.V
 
 // locked runs do as the only change of the drive.
 func locked[T any](ctx context.Context, s *session, do func(context.Context) (T, error)) (T, error) {
-	return alone(ctx, s.locks, s.drive.Serial, do)
+	return alone(ctx, s.locks, s.drive.Serial, func(ctx context.Context) (T, error) {
+		if err := s.settle(); err != nil {
+			return *new(T), err
+		}
+		return do(ctx)
+	})
+}
+
+// settle drops the tables that an lvm has loaded before it was killed. LVM does not notice them: its
+// next resume would map extents that the metadata calls free.
+func (s *session) settle() error {
+	var settled bool
+	s.state(s.drive.Serial, func(d *driveState) { settled = d.settled })
+	if settled {
+		return nil
+	}
+	if err := s.Mapper.ClearInactive(s.group + "-"); err != nil {
+		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
+	}
+	s.state(s.drive.Serial, func(d *driveState) { d.settled = true })
+	return nil
 }
 
 // alone is lock.Locks.Do with a result. A call that hangs has none.
@@ -172,6 +195,7 @@ func (s *session) lvm(ctx context.Context, name string, args ...string) ([]byte,
 		exit.Cmd = name + " " + strings.Join(args, " ") // without the settings
 	}
 	if err != nil {
+		s.state(s.drive.Serial, func(d *driveState) { d.settled = false })
 		return nil, fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
 	return res.Stdout, nil

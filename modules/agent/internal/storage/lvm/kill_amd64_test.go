@@ -5,6 +5,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command/commandtest"
@@ -118,7 +119,8 @@ func (c *crashes) volumes() {
 	d := c.create("create", p, nil)
 	c.holds(p, 0)
 	c.write(d)
-	closeIt := c.open(d)
+	closeIt := sync.OnceFunc(c.open(d))
+	defer closeIt()
 	p.Spec.Size += 4 * mib
 	c.step("expand", func(l drive.Driver) error {
 		_, err := l.Expand(c.Context(), p)

@@ -93,6 +93,9 @@ func (h *Host) Holds(string) bool {
 // Loaded implements lvm.Mapper.
 func (*Host) Loaded(string) bool { return true }
 
+// ClearInactive implements lvm.Mapper. No command of the fake ends halfway.
+func (*Host) ClearInactive(string) error { return nil }
+
 // RemoveLinks implements lvm.Mapper.
 func (*Host) RemoveLinks(string) error { return nil }
 
