@@ -188,8 +188,8 @@ bench: ## Measure the control plane beside its baselines, and write docs/perform
 	KUBEBUILDER_ASSETS=$$assets go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
 
 .PHONY: bench-data
-bench-data: ## Measure in the lab a volume beside one made by hand, and staging by size; write docs/performance-data.md
-	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed
+bench-data: ## Measure in the lab I/O, staging and creation beside the same by hand; write docs/performance-data.md (RUN=LVM: some tests)
+	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed $(if $(RUN),-- -run '$(RUN)')
 
 .PHONY: page-test
 page-test: ## Lay out the trace page of the demo in a headless Chromium (part of make test)

@@ -52,6 +52,18 @@ func (s *story) create(claim flow.Claim, class string) *world.Volume {
 	return v
 }
 
+// start is World.Start for more pods than a node takes with their usual requests.
+func (s *story) start(node string, volumes ...*world.Volume) {
+	for _, v := range volumes {
+		pod := v.Pod(v.Name, node)
+		pod.CPU = "100m"
+		s.Must(s.CreatePod(s.T.Context(), pod))
+	}
+	for _, v := range volumes {
+		s.Must(s.WaitRunning(s.T.Context(), v.Name, node, world.Patience))
+	}
+}
+
 func (s *story) write(v *world.Volume) {
 	sum, err := s.WriteFile(s.T.Context(), v.Name, file, 2)
 	s.Must(err)
@@ -89,7 +101,7 @@ func TestObjectsAreRestoredFromABackup(t *testing.T) {
 	}
 	thin, zvol := s.volumes[2], s.create(flow.Claim{Name: "zvol"}, "zvol")
 	s.create(flow.Claim{Name: "dataset"}, "dataset")
-	s.Start(nodeA, s.volumes...)
+	s.start(nodeA, s.volumes...)
 	for _, v := range s.volumes {
 		s.write(v)
 	}
@@ -122,14 +134,14 @@ func TestObjectsAreRestoredFromABackup(t *testing.T) {
 	for _, o := range backup {
 		s.Must(s.Client().Create(ctx, &o))
 	}
-	s.Start(nodeB, s.volumes...)
+	s.start(nodeB, s.volumes...)
 	s.check(s.volumes...)
 
 	t.Log("they expand, and their snapshots are restored")
 	s.Must(s.RequestSize(ctx, zvol.Claim, "128Mi"))
 	s.Must(s.RequestSize(ctx, thin.Claim, "128Mi"))
 	copies := []*world.Volume{s.restoreSnapshot("thin-again", "thin"), s.restoreSnapshot("zvol-again", "zvol")}
-	s.Start(nodeA, copies...)
+	s.start(nodeA, copies...)
 	s.check(copies...)
 	for _, v := range []*world.Volume{thin, zvol} {
 		s.Must(s.GrowClaim(ctx, v.Claim, "128Mi"))

@@ -90,7 +90,7 @@ func (s *session) activate(ctx context.Context, v volume, thin bool) (storage.De
 	case m.detachedPool:
 		m.stale, err = true, s.restartPool(ctx)
 	case m.suspendedPool:
-		_, err = s.lvm(ctx, "lvchange", "--refresh", "--", s.group+"/"+poolName)
+		err = s.resumePool()
 	}
 	if err == nil && (m.stale || m.SizeBytes != v.size) {
 		_, err = s.lvm(ctx, "lvchange", "--refresh", "--", s.group+"/"+v.name)

@@ -40,6 +40,7 @@ type Mapper interface {
 	Loaded(module string) bool
 	RemoveLinks(group string) error
 	ClearInactive(prefix string) error
+	Resume(name string) error
 }
 
 // Prober says what is on a drive.
@@ -144,21 +145,6 @@ func locked[T any](ctx context.Context, s *session, do func(context.Context) (T,
 		}
 		return do(ctx)
 	})
-}
-
-// settle drops the tables that an lvm has loaded before it was killed. LVM does not notice them: its
-// next resume would map extents that the metadata calls free.
-func (s *session) settle() error {
-	var settled bool
-	s.state(s.drive.Serial, func(d *driveState) { settled = d.settled })
-	if settled {
-		return nil
-	}
-	if err := s.Mapper.ClearInactive(s.group + "-"); err != nil {
-		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
-	}
-	s.state(s.drive.Serial, func(d *driveState) { d.settled = true })
-	return nil
 }
 
 // alone is lock.Locks.Do with a result. A call that hangs has none.

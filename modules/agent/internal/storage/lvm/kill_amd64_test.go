@@ -38,6 +38,7 @@ func TestKilledOnTheRunningHost(t *testing.T) {
 				c.config.Runner = c.killer
 				c.restart()
 				for c.at = 1; ; c.at += stride {
+					t.Logf("after %d changes", c.at)
 					before := c.kills
 					if story.tell(c); c.kills == before {
 						break
@@ -126,10 +127,10 @@ func (c *crashes) volumes() {
 		_, err := l.Expand(c.Context(), p)
 		return err
 	})
+	c.holds(p, 4*mib)
 	if c.manager == thin {
 		c.copies(p)
 	}
-	c.holds(p, 4*mib)
 	closeIt()
 	c.delete("delete", p)
 	c.holds(c.bystander, 4*mib)
@@ -145,9 +146,11 @@ func (c *crashes) copies(p *v1alpha1.NVMePartition) {
 		s.Status.BackendGUID = taken.ID
 		return err
 	})
+	shell{c.T}.scribble(c.find(p).Path, 4*mib, 5*mib, mib) // not in the snapshot
 	c.create("restore", restored, &objects.Source{Snapshot: s})
 	c.step("delete the snapshot", func(l drive.Driver) error { return l.(storage.Snapshotter).DeleteSnapshot(c.Context(), p, s) })
 	c.holds(restored, 4*mib)
+	c.holds(p, 5*mib)
 	c.must(c.of(restored).Delete(c.Context(), restored))
 }
 

@@ -1,10 +1,12 @@
 package lvm
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -29,6 +31,9 @@ const (
 
 // errNoLabel: the drive is not a physical volume of DISTORT's.
 var errNoLabel = errors.New("the drive has no volume group of DISTORT's")
+
+// errNoMetadata: the label says that the drive is in a volume group, and LVM finds none.
+var errNoMetadata = errors.New("its label belongs to a volume group whose metadata LVM cannot read; see vgck and vgcfgrestore")
 
 // metadata is a volume group as LVM has stored it. UUIDs have no dashes.
 type metadata struct {
@@ -107,10 +112,25 @@ func (s *session) read(ctx context.Context) (*metadata, error) {
 		return nil, err
 	}
 	m, err := parseReport(out, s.group)
+	if errors.Is(err, errNoMetadata) && s.neverCommitted() {
+		return &metadata{}, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf("drive %q: %w: %w", s.drive.Serial, storage.ErrDamaged, err)
 	}
 	return m, nil
+}
+
+// neverCommitted reports whether the header of the metadata area is intact and points to nothing.
+// vgcreate leaves that when it is killed after it has marked the label. Damage does not look so.
+func (s *session) neverCommitted() bool {
+	const (
+		magic               = " LVM2 x[5A%r0N*>"
+		magicAt, locationAt = 4, 40
+		locationBytes       = 24
+	)
+	header, err := s.Blocks.Read(s.drive.Path, int64(os.Getpagesize()), 4096)
+	return err == nil && bytes.HasPrefix(header[magicAt:], []byte(magic)) && bytes.HasPrefix(header[locationAt:], make([]byte, locationBytes))
 }
 
 // report is one group in the output of lvm fullreport.
@@ -154,7 +174,7 @@ func parseReport(text []byte, name string) (*metadata, error) {
 	r := doc.Reports[0]
 	if len(r.Groups) == 0 {
 		if r.Drives[0].InUse != 0 {
-			return nil, errors.New("its label belongs to a volume group whose metadata LVM cannot read; see vgck and vgcfgrestore")
+			return nil, errNoMetadata
 		}
 		return &metadata{}, nil
 	}

@@ -96,6 +96,14 @@ func (*Host) Loaded(string) bool { return true }
 // ClearInactive implements lvm.Mapper. No command of the fake ends halfway.
 func (*Host) ClearInactive(string) error { return nil }
 
+// Resume implements lvm.Mapper, for the pool.
+func (h *Host) Resume(string) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.poolSuspended = false
+	return nil
+}
+
 // RemoveLinks implements lvm.Mapper.
 func (*Host) RemoveLinks(string) error { return nil }
 

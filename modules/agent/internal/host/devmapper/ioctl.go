@@ -1,7 +1,6 @@
 package devmapper
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,14 +22,23 @@ func (h *Host) ClearInactive(prefix string) error {
 		if !strings.HasPrefix(name, prefix) {
 			continue
 		}
-		if err := h.clear(name); err != nil && !errors.Is(err, unix.ENXIO) {
+		if err := h.ioctl(unix.DM_TABLE_CLEAR, name); err != nil {
 			return fmt.Errorf("clear the inactive table of %s: %w", name, err)
 		}
 	}
 	return nil
 }
 
-func (h *Host) clear(name string) error {
+// Resume lets a suspended mapping work again.
+func (h *Host) Resume(name string) error {
+	if err := h.ioctl(unix.DM_DEV_SUSPEND, name); err != nil { // which resumes without DM_SUSPEND_FLAG
+		return fmt.Errorf("resume %s: %w", name, err)
+	}
+	return nil
+}
+
+// ioctl succeeds for a mapping that does not exist.
+func (h *Host) ioctl(command uintptr, name string) error {
 	control, err := os.OpenFile(filepath.Join(h.Dev, "mapper", "control"), os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -38,7 +46,7 @@ func (h *Host) clear(name string) error {
 	defer control.Close()
 	request := unix.DmIoctl{Version: [3]uint32{unix.DM_VERSION_MAJOR}, Data_size: unix.SizeofDmIoctl}
 	copy(request.Name[:], name)
-	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, control.Fd(), unix.DM_TABLE_CLEAR, uintptr(unsafe.Pointer(&request))); errno != 0 {
+	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, control.Fd(), command, uintptr(unsafe.Pointer(&request))); errno != 0 && errno != unix.ENXIO {
 		return errno
 	}
 	return nil
