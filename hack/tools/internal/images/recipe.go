@@ -21,7 +21,7 @@ type Recipe struct {
 func Recipes() []Recipe {
 	return []Recipe{
 		{Module: "manager", User: "65532:65532"},
-		{Module: "agent", User: "0:0", Packages: []string{"fdisk", "kmod", "lvm2", "thin-provisioning-tools", "util-linux", "zfsutils-linux"}},
+		{Module: "agent", User: "0:0", Packages: []string{"dmsetup", "fdisk", "kmod", "lvm2", "thin-provisioning-tools", "util-linux", "zfsutils-linux"}},
 		{Module: "csi", User: "0:0", Packages: []string{"e2fsprogs", "kmod", "mount", "util-linux", "xfsprogs"}},
 	}
 }

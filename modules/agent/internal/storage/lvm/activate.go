@@ -2,6 +2,7 @@ package lvm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,9 @@ import (
 
 // uuidLength is that of LVM's UUIDs without dashes.
 const uuidLength = 32
+
+// errNotInPool: LVM lists a thin volume that the pool does not have, as after a kill inside lvcreate.
+var errNotInPool = errors.New("the thin pool lacks a volume")
 
 // mapping is a logical volume as the kernel has it.
 type mapping struct {
@@ -105,8 +109,12 @@ func (s *session) activate(ctx context.Context, v volume, thin bool) (storage.De
 // checks a thin pool with thin_check first, and skips snapshots.
 func (s *session) activateAll(ctx context.Context) error {
 	_, err := s.lvm(ctx, "vgchange", "--activate", "y", "--", s.group)
-	if err != nil && strings.Contains(err.Error(), "Manual repair required") {
+	switch {
+	case err == nil:
+	case strings.Contains(err.Error(), "Manual repair required"):
 		return fmt.Errorf("%w: %w", storage.ErrDamaged, err)
+	case strings.Contains(err.Error(), "No data available"):
+		return fmt.Errorf("%w: %w", errNotInPool, err)
 	}
 	return err
 }
@@ -123,17 +131,22 @@ func (s *session) restartPool(ctx context.Context) error {
 	for _, v := range m.volumes {
 		volumes = append(volumes, s.mappingName(v.name))
 	}
+	if err := s.dmsetup(ctx, volumes, "wipe_table", "--force", "--nolockfs"); err != nil {
+		return err
+	}
+	if err := s.unmapPool(ctx); err != nil {
+		return err
+	}
+	return s.activateAll(ctx)
+}
+
+// unmapPool removes what there is of the pool's mappings. Unlike LVM it copes with missing ones.
+func (s *session) unmapPool(ctx context.Context) error {
 	pool := []string{s.mappingName(poolName)}
 	for _, part := range poolParts {
 		pool = append(pool, pool[0]+part)
 	}
-	if err := s.dmsetup(ctx, volumes, "wipe_table", "--force", "--nolockfs"); err != nil {
-		return err
-	}
-	if err := s.dmsetup(ctx, pool, "remove", "--retry"); err != nil {
-		return err
-	}
-	return s.activateAll(ctx)
+	return s.dmsetup(ctx, pool, "remove", "--retry")
 }
 
 // dmsetup runs a command on those of the mappings that exist.

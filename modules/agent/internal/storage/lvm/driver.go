@@ -123,7 +123,16 @@ func (l *Driver) create(ctx context.Context, v v1alpha1.Slice, manager v1alpha1.
 			return storage.Device{}, err
 		}
 		if found, ok := m.find("", nameOf(v)); ok {
-			return s.activate(ctx, found, l.thin)
+			d, err := s.activate(ctx, found, l.thin)
+			if !l.thin || !errors.Is(err, errNotInPool) {
+				return d, err
+			}
+			if err := s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+found.name); err != nil {
+				return storage.Device{}, err
+			}
+			if m, err = s.read(ctx); err != nil {
+				return storage.Device{}, err
+			}
 		}
 		size, err := add(ctx, s, m)
 		if err != nil {

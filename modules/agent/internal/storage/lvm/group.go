@@ -91,7 +91,12 @@ func chunkSize(pool, metadata int64) int64 {
 // removeGroup makes the drive blank. The group holds nothing.
 func (s *session) removeGroup(ctx context.Context, m *metadata) error {
 	if m.uuid != "" {
-		if err := s.change(ctx, "vgchange", "--activate", "n", "--", s.group); err != nil {
+		deactivate := func() error { return s.change(ctx, "vgchange", "--activate", "n", "--", s.group) }
+		err := deactivate()
+		if err != nil && s.unmapPool(ctx) == nil { // a killed lvm may have left half of it
+			err = deactivate()
+		}
+		if err != nil {
 			return err
 		}
 	}

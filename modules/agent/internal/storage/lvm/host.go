@@ -191,5 +191,8 @@ func (s *session) lvm(ctx context.Context, name string, args ...string) ([]byte,
 func (s *session) change(ctx context.Context, name string, args ...string) error {
 	defer s.state(s.drive.Serial, func(d *driveState) { d.changes++ })
 	_, err := s.lvm(ctx, name, args...)
+	if err != nil && s.undoHalfTransaction(ctx, err) {
+		_, err = s.lvm(ctx, name, args...)
+	}
 	return err
 }

@@ -1,8 +1,12 @@
 package lvm
 
 import (
+	"context"
 	"fmt"
+	"regexp"
 	"slices"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
 )
 
 // settle drops the tables that an lvm has loaded before it was killed. LVM does not notice them: its
@@ -40,4 +44,18 @@ func (s *session) resumePool() error {
 		}
 	}
 	return nil
+}
+
+var halfTransaction = regexp.MustCompile(`already contain thin device with device_id (\d+)`)
+
+// undoHalfTransaction reports whether a command has failed over a transaction that is undone now.
+// After a kill or a power loss, a pool may have created a device and not counted the transaction. LVM
+// then refuses every change. Nothing has used that device, and LVM creates it again.
+func (s *session) undoHalfTransaction(ctx context.Context, failure error) bool {
+	id := halfTransaction.FindStringSubmatch(failure.Error())
+	if id == nil {
+		return false
+	}
+	_, err := s.Runner.Run(context.WithoutCancel(ctx), command.New("dmsetup", "message", "--", s.mappingName(poolName)+"-tpool", "0", "delete", id[1]))
+	return err == nil
 }

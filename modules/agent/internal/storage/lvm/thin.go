@@ -3,6 +3,7 @@ package lvm
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,7 +18,11 @@ import (
 
 // Thin is the storage driver of volume manager lvm-thin. Volumes, snapshots and copies share blocks
 // of the pool, and none depends on another.
-type Thin struct{ Driver }
+type Thin struct {
+	Driver
+	// taken has the names of the snapshots whose lvcreate this process has seen succeed.
+	taken sync.Map
+}
 
 var (
 	_ drive.Driver        = (*Thin)(nil)
@@ -26,7 +31,7 @@ var (
 
 // NewThin returns the driver of thin volumes. The cache has objects.Indexes.
 func NewThin(cache client.Reader, drives inventory.Drives, host *Host) *Thin {
-	return &Thin{Driver{cache: cache, drives: drives, host: host, thin: true}}
+	return &Thin{Driver: Driver{cache: cache, drives: drives, host: host, thin: true}}
 }
 
 // Create implements storage.Driver.
@@ -70,17 +75,28 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 		if err != nil {
 			return volume{}, err
 		}
-		if taken, ok := m.find("", name); ok {
+		taken, listed := m.find("", name)
+		switch _, finished := t.taken.Load(name); {
+		case listed && (finished || o.Status.BackendGUID != ""):
 			return taken, nil
+		case listed:
+			// LVM lists a snapshot before the pool has it. After a kill in between, it would get the
+			// data of whenever LVM next changes the pool. Nobody was told of it, so it is taken again.
+			err = s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name)
+		default:
+			if err = t.checkGrowth(ctx, m, source, of.size); err != nil {
+				err = fmt.Errorf("reserve capacity for what may be overwritten: %w", err)
+			}
 		}
-		if err := t.checkGrowth(ctx, m, source, of.size); err != nil {
-			return volume{}, fmt.Errorf("reserve capacity for what may be overwritten: %w", err)
+		if err != nil {
+			return volume{}, err
 		}
 		args := append(identify(name, o), "--type", "thin", "--yes", "--permission", "r", "--setactivationskip", "y", "--", s.group+"/"+of.name)
 		if err := s.change(ctx, "lvcreate", args...); err != nil {
 			return volume{}, err
 		}
-		_, taken, err := s.existing(ctx, "", name, storage.ErrDamaged)
+		t.taken.Store(name, true)
+		_, taken, err = s.existing(ctx, "", name, storage.ErrDamaged)
 		return taken, err
 	})
 	return s.snapshotOf(taken), err
@@ -104,5 +120,7 @@ func (s *session) snapshotOf(v volume) storage.Snapshot {
 
 // DeleteSnapshot implements storage.Snapshotter.
 func (t *Thin) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alpha1.Snapshot) error {
-	return t.remove(ctx, source, o.Status.BackendGUID, identity.SnapshotID(string(v1alpha1.OriginalUID(o))))
+	name := identity.SnapshotID(string(v1alpha1.OriginalUID(o)))
+	t.taken.Delete(name)
+	return t.remove(ctx, source, o.Status.BackendGUID, name)
 }
