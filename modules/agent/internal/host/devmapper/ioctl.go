@@ -1,10 +1,14 @@
 package devmapper
 
 import (
+	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -13,32 +17,49 @@ import (
 // ClearInactive drops the table that is loaded and not in use yet from each mapping whose name has
 // this prefix. The next resume would put it into use, whoever asks for that.
 func (h *Host) ClearInactive(prefix string) error {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if err := h.scan(); err != nil {
-		return err
+	return h.each(prefix, unix.DM_TABLE_CLEAR, "clear the inactive table of")
+}
+
+// Resume lets each mapping whose name has this prefix work, if it is suspended.
+func (h *Host) Resume(prefix string) error {
+	return h.each(prefix, unix.DM_DEV_SUSPEND, "resume") // which it does without DM_SUSPEND_FLAG
+}
+
+// Remove makes sure that there is no mapping with this name, also none without a table, which sysfs
+// does not show. It waits for a few seconds while somebody, such as udev, has it open.
+func (h *Host) Remove(name string) error {
+	const attempts, pause = 25, 200 * time.Millisecond
+	err := h.ioctl(unix.DM_DEV_REMOVE, name)
+	for i := 1; i < attempts && errors.Is(err, unix.EBUSY); i++ {
+		time.Sleep(pause)
+		err = h.ioctl(unix.DM_DEV_REMOVE, name)
 	}
-	for name := range h.nodes {
-		if !strings.HasPrefix(name, prefix) {
-			continue
-		}
-		if err := h.ioctl(unix.DM_TABLE_CLEAR, name); err != nil {
-			return fmt.Errorf("clear the inactive table of %s: %w", name, err)
-		}
+	if err != nil {
+		return fmt.Errorf("remove %s: %w", name, err)
 	}
 	return nil
 }
 
-// Resume lets a suspended mapping work again.
-func (h *Host) Resume(name string) error {
-	if err := h.ioctl(unix.DM_DEV_SUSPEND, name); err != nil { // which resumes without DM_SUSPEND_FLAG
-		return fmt.Errorf("resume %s: %w", name, err)
+func (h *Host) each(prefix string, command uintptr, verb string) error {
+	h.mu.Lock()
+	err := h.scan()
+	names := slices.Collect(maps.Keys(h.nodes))
+	h.mu.Unlock() // a drive that hangs must not hold up the others
+	for _, name := range names {
+		if err == nil && strings.HasPrefix(name, prefix) {
+			if err = h.ioctl(command, name); err != nil {
+				err = fmt.Errorf("%s %s: %w", verb, name, err)
+			}
+		}
 	}
-	return nil
+	return err
 }
 
 // ioctl succeeds for a mapping that does not exist.
 func (h *Host) ioctl(command uintptr, name string) error {
+	if !h.Loaded("dm_mod") {
+		return nil
+	}
 	control, err := os.OpenFile(filepath.Join(h.Dev, "mapper", "control"), os.O_RDWR, 0)
 	if err != nil {
 		return err

@@ -127,44 +127,31 @@ func (s *session) restartPool(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var volumes []string
+	var mapped []string
 	for _, v := range m.volumes {
-		volumes = append(volumes, s.mappingName(v.name))
+		switch _, found, err := s.Mapper.Lookup(s.mappingName(v.name)); {
+		case err != nil:
+			return err
+		case found:
+			mapped = append(mapped, s.mappingName(v.name))
+		}
 	}
-	if err := s.dmsetup(ctx, volumes, "wipe_table", "--force", "--nolockfs"); err != nil {
-		return err
+	wipe := command.New("dmsetup", append([]string{"wipe_table", "--force", "--nolockfs", "--noudevsync", "--"}, mapped...)...)
+	if _, err := s.Runner.Run(context.WithoutCancel(ctx), wipe); err != nil {
+		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
-	if err := s.unmapPool(ctx); err != nil {
+	if err := s.unmapPool(); err != nil {
 		return err
 	}
 	return s.activateAll(ctx)
 }
 
 // unmapPool removes what there is of the pool's mappings. Unlike LVM it copes with missing ones.
-func (s *session) unmapPool(ctx context.Context) error {
-	pool := []string{s.mappingName(poolName)}
-	for _, part := range poolParts {
-		pool = append(pool, pool[0]+part)
-	}
-	return s.dmsetup(ctx, pool, "remove", "--retry")
-}
-
-// dmsetup runs a command on those of the mappings that exist.
-func (s *session) dmsetup(ctx context.Context, mappings []string, args ...string) error {
-	var existing []string
-	for _, name := range mappings {
-		switch _, found, err := s.Mapper.Lookup(name); {
-		case err != nil:
-			return err
-		case found:
-			existing = append(existing, name)
+func (s *session) unmapPool() error {
+	for _, part := range append([]string{""}, poolParts...) {
+		if err := s.Mapper.Remove(s.mappingName(poolName) + part); err != nil {
+			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 		}
-	}
-	if len(existing) == 0 {
-		return nil
-	}
-	if _, err := s.Runner.Run(context.WithoutCancel(ctx), command.New("dmsetup", slices.Concat(args, []string{"--noudevsync", "--"}, existing)...)); err != nil {
-		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
 	return nil
 }

@@ -9,7 +9,7 @@
 //   - a linear volume only gets extents that were zeroed before, and a thin pool zeroes each block
 //     that it hands out;
 //   - lvm is never killed at a deadline, because it suspends devices while it works. What a
-//     crash has left suspended is resumed by the next Find.
+//     crash has left halfway is undone before the next change; see settle.
 package lvm
 
 import (
@@ -40,7 +40,8 @@ type Mapper interface {
 	Loaded(module string) bool
 	RemoveLinks(group string) error
 	ClearInactive(prefix string) error
-	Resume(name string) error
+	Resume(prefix string) error
+	Remove(name string) error
 }
 
 // Prober says what is on a drive.

@@ -9,8 +9,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 )
 
-// settle drops the tables that an lvm has loaded before it was killed. LVM does not notice them: its
-// next resume would map extents that the metadata calls free. The caller holds the drive's lock.
+// settle undoes what a killed lvm has left in the kernel, where LVM does not notice it. It would put a
+// table into use that was only loaded, and so map extents that the metadata calls free. It would drop the
+// messages for a pool behind a suspended mapping. The caller holds the drive's lock.
 func (s *session) settle() error {
 	var settled bool
 	s.state(s.drive.Serial, func(d *driveState) { settled = d.settled })
@@ -22,26 +23,36 @@ func (s *session) settle() error {
 	if err := s.resumePool(); err != nil {
 		return err
 	}
-	if err := s.Mapper.ClearInactive(s.group + "-"); err != nil {
-		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
+	if err := s.resume(s.group + "-"); err != nil {
+		return err
 	}
-	s.state(s.drive.Serial, func(d *driveState) { d.settled = true })
+	// LVM refuses to activate a pool whose parts are active without it, as during thin_check.
+	pool, _, err := s.Mapper.Lookup(s.mappingName(poolName) + poolParts[0])
+	if err == nil && pool.SizeBytes == 0 {
+		err = s.unmapPool()
+	}
+	s.state(s.drive.Serial, func(d *driveState) { d.settled = err == nil })
+	return err
+}
+
+// resumePool resumes the parts of a thin pool from the bottom up.
+func (s *session) resumePool() error {
+	for _, part := range slices.Backward(poolParts) {
+		if err := s.resume(s.mappingName(poolName) + part); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 
-// resumePool resumes the parts of a thin pool with the tables that they had, from the bottom up.
-func (s *session) resumePool() error {
-	for _, part := range slices.Backward(poolParts) {
-		name := s.mappingName(poolName) + part
-		d, _, err := s.Mapper.Lookup(name)
-		if err == nil && d.Suspended {
-			if err = s.Mapper.ClearInactive(name); err == nil {
-				err = s.Mapper.Resume(name)
-			}
-		}
-		if err != nil {
-			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
-		}
+// resume lets the mappings with this prefix work with the tables that they have in use.
+func (s *session) resume(prefix string) error {
+	err := s.Mapper.ClearInactive(prefix)
+	if err == nil {
+		err = s.Mapper.Resume(prefix)
+	}
+	if err != nil {
+		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
 	return nil
 }

@@ -66,7 +66,7 @@ func (h *Host) Lookup(name string) (devmapper.Device, bool, error) {
 	if pool := h.volumes[poolName]; pool != nil && pool.Path != "" {
 		switch strings.TrimPrefix(name, h.mappingName(poolName)) {
 		case "-tpool":
-			return devmapper.Device{Suspended: h.poolSuspended}, true, nil
+			return devmapper.Device{SizeBytes: pool.SizeBytes, Suspended: h.poolSuspended}, true, nil
 		case "_tdata", "_tmeta":
 			return devmapper.Device{Below: drive}, true, nil
 		}
@@ -96,13 +96,19 @@ func (*Host) Loaded(string) bool { return true }
 // ClearInactive implements lvm.Mapper. No command of the fake ends halfway.
 func (*Host) ClearInactive(string) error { return nil }
 
-// Resume implements lvm.Mapper, for the pool.
-func (h *Host) Resume(string) error {
+// Resume implements lvm.Mapper.
+func (h *Host) Resume(prefix string) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.poolSuspended = false
+	h.poolSuspended = h.poolSuspended && !strings.HasPrefix(h.mappingName(poolName)+"-tpool", prefix)
+	for _, v := range h.volumes {
+		v.suspended = v.suspended && !strings.HasPrefix(h.mappingName(v.Name), prefix)
+	}
 	return nil
 }
+
+// Remove implements lvm.Mapper. The fake's pool is mapped whole or not at all.
+func (*Host) Remove(string) error { return nil }
 
 // RemoveLinks implements lvm.Mapper.
 func (*Host) RemoveLinks(string) error { return nil }
