@@ -103,7 +103,8 @@ func (w *world) anchor(manager v1alpha1.VolumeManager, c clock) (remove func()) 
 
 const (
 	// filler is a logical volume in LVM's metadata, on one line.
-	filler = `filler%d { id = "filler-0000-0000-0000-0000-0000-%06[1]d" status = ["READ", "WRITE", "VISIBLE"] segment_count = 1 ` +
+	filler = `filler%d { id = "filler-0000-0000-0000-0000-0000-%06[1]d" status = ["READ", "WRITE", "VISIBLE"] ` +
+		`creation_time = 1 creation_host = "lab" segment_count = 1 ` +
 		"segment1 { start_extent = 0 extent_count = 1 %s } }\n"
 	// lastExtent is that of a drive of the lab. The product takes extents from the start.
 	lastExtent = layout.DriveBytes>>22 - 4

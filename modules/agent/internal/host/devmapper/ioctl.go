@@ -3,6 +3,7 @@ package devmapper
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -61,7 +62,9 @@ func (h *Host) ioctl(command uintptr, name string) error {
 		return nil
 	}
 	control, err := os.OpenFile(filepath.Join(h.Dev, "mapper", "control"), os.O_RDWR, 0)
-	if err != nil {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // lvm has never run here, or it would have made the node
+	} else if err != nil {
 		return err
 	}
 	defer control.Close()
