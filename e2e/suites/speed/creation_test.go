@@ -19,8 +19,8 @@ import (
 const (
 	creations = 5
 	// inGroup begins a script that gets the name of a volume group. Its lvm is the node's own, with
-	// the group's system ID.
-	inGroup = `g=$1; lvm() { c=$1; shift; command lvm $c --config 'global{system_id_source="lvmlocal"} local{system_id="distort"} activation{monitoring=0}' "$@" >&2; }
+	// the group's system ID; it makes links itself, since the agent's udev rule makes none.
+	inGroup = `g=$1; lvm() { c=$1; shift; command lvm $c --config 'global{system_id_source="lvmlocal"} local{system_id="distort"} activation{monitoring=0 udev_rules=0}' "$@" >&2; }
 `
 	// createByHand gets the options of lvcreate, and prints nanoseconds.
 	createByHand = inGroup + `shift; cd /sys/kernel/config/nvmet; s=subsystems/` + handNQN + `; p=$(ls -d ports/* | head -n 1)
