@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	creations = 5
+	creations = 7
 	// inGroup begins a script that gets the name of a volume group. Its lvm is the node's own, with
 	// the group's system ID; it makes links itself, since the agent's udev rule makes none.
 	inGroup = `g=$1; lvm() { c=$1; shift; command lvm $c --config 'global{system_id_source="lvmlocal"} local{system_id="distort"} activation{monitoring=0 udev_rules=0}' "$@" >&2; }
@@ -106,6 +106,9 @@ const (
 	filler = `filler%d { id = "filler-0000-0000-0000-0000-0000-%06[1]d" status = ["READ", "WRITE", "VISIBLE"] ` +
 		`creation_time = 1 creation_host = "lab" segment_count = 1 ` +
 		"segment1 { start_extent = 0 extent_count = 1 %s } }\n"
+	// udev's rules would take half a second for each.
+	muteUdev   = `mkdir -p /run/udev/rules.d; for f in /lib/udev/rules.d/*; do ln -sf /dev/null /run/udev/rules.d/${f##*/}; done; udevadm control --reload`
+	unmuteUdev = `udevadm settle --timeout 900; find /run/udev/rules.d -lname /dev/null -delete; udevadm control --reload`
 	// lastExtent is that of a drive of the lab. The product takes extents from the start.
 	lastExtent = layout.DriveBytes>>22 - 4
 )
@@ -126,12 +129,14 @@ func (w *world) setFillers(group string, manager v1alpha1.VolumeManager, have, w
 		}
 		fmt.Fprintf(&text, filler, i, segment)
 	}
+	w.sh(w.storage, muteUdev)
+	defer w.sh(w.storage, unmuteUdev)
 	if want == 0 {
-		w.sh(w.storage, `dmsetup remove --retry $(dmsetup ls | grep -o "^$1-filler[0-9]*")`, group)
+		w.sh(w.storage, `dmsetup remove --noudevsync --retry $(dmsetup ls | grep -o "^$1-filler[0-9]*")`, group)
 	}
 	metadata := fillers.ReplaceAllString(w.sh(w.storage, inGroup+`lvm vgcfgbackup --file /tmp/group $g; cat /tmp/group`, group), "")
 	metadata = strings.Replace(metadata, "logical_volumes {\n", "logical_volumes {\n"+text.String(), 1)
-	script := inGroup + "cat >/tmp/group\n" + messages.String() + "lvm vgcfgrestore --force --yes --file /tmp/group $g; lvm vgchange --activate y $g; udevadm settle --timeout 900"
+	script := inGroup + "cat >/tmp/group\n" + messages.String() + "lvm vgcfgrestore --force --yes --file /tmp/group $g; lvm vgchange --noudevsync --activate y $g"
 	_, err := w.storage.Pipe(w.t.Context(), strings.NewReader(metadata), "sh", "-ec", script, "sh", group)
 	suite.Must(w.t, err)
 	if active := w.sh(w.storage, `dmsetup ls | grep -c "^$1-filler" || true`, group); active != strconv.Itoa(want) {
