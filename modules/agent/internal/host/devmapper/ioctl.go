@@ -1,6 +1,7 @@
 package devmapper
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -28,12 +29,16 @@ func (h *Host) Resume(prefix string) error {
 
 // Remove makes sure that there is no mapping with this name, also none without a table, which sysfs
 // does not show. It waits for a few seconds while somebody, such as udev, has it open.
-func (h *Host) Remove(name string) error {
+func (h *Host) Remove(ctx context.Context, name string) error {
 	const attempts, pause = 25, 200 * time.Millisecond
 	err := h.ioctl(unix.DM_DEV_REMOVE, name)
 	for i := 1; i < attempts && errors.Is(err, unix.EBUSY); i++ {
-		time.Sleep(pause)
-		err = h.ioctl(unix.DM_DEV_REMOVE, name)
+		select {
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		case <-time.After(pause):
+			err = h.ioctl(unix.DM_DEV_REMOVE, name)
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("remove %s: %w", name, err)

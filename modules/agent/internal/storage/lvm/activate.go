@@ -140,16 +140,16 @@ func (s *session) restartPool(ctx context.Context) error {
 	if _, err := s.Runner.Run(context.WithoutCancel(ctx), wipe); err != nil {
 		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
-	if err := s.unmapPool(); err != nil {
+	if err := s.unmapPool(ctx); err != nil {
 		return err
 	}
 	return s.activateAll(ctx)
 }
 
 // unmapPool removes what there is of the pool's mappings. Unlike LVM it copes with missing ones.
-func (s *session) unmapPool() error {
+func (s *session) unmapPool(ctx context.Context) error {
 	for _, part := range append([]string{""}, poolParts...) {
-		if err := s.Mapper.Remove(s.mappingName(poolName) + part); err != nil {
+		if err := s.Mapper.Remove(ctx, s.mappingName(poolName)+part); err != nil {
 			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 		}
 	}

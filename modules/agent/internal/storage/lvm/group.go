@@ -93,7 +93,7 @@ func (s *session) removeGroup(ctx context.Context, m *metadata) error {
 	if m.uuid != "" {
 		deactivate := func() error { return s.change(ctx, "vgchange", "--activate", "n", "--", s.group) }
 		err := deactivate()
-		if err != nil && s.unmapPool() == nil { // a killed lvm may have left half of it
+		if err != nil && s.unmapPool(ctx) == nil { // a killed lvm may have left half of it
 			err = deactivate()
 		}
 		if err != nil {

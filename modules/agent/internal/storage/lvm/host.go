@@ -41,7 +41,7 @@ type Mapper interface {
 	RemoveLinks(group string) error
 	ClearInactive(prefix string) error
 	Resume(prefix string) error
-	Remove(name string) error
+	Remove(ctx context.Context, name string) error
 }
 
 // Prober says what is on a drive.
@@ -141,7 +141,7 @@ func (h *Host) on(d inventory.Drive) *session { return &session{h, d, identity.V
 // locked runs do as the only change of the drive.
 func locked[T any](ctx context.Context, s *session, do func(context.Context) (T, error)) (T, error) {
 	return alone(ctx, s.locks, s.drive.Serial, func(ctx context.Context) (T, error) {
-		if err := s.settle(); err != nil {
+		if err := s.settle(ctx); err != nil {
 			return *new(T), err
 		}
 		return do(ctx)

@@ -12,7 +12,7 @@ import (
 // settle undoes what a killed lvm has left in the kernel, where LVM does not notice it. It would put a
 // table into use that was only loaded, and so map extents that the metadata calls free. It would drop the
 // messages for a pool behind a suspended mapping. The caller holds the drive's lock.
-func (s *session) settle() error {
+func (s *session) settle(ctx context.Context) error {
 	var settled bool
 	s.state(s.drive.Serial, func(d *driveState) { settled = d.settled })
 	if settled {
@@ -29,7 +29,7 @@ func (s *session) settle() error {
 	// LVM refuses to activate a pool whose parts are active without it, as during thin_check.
 	pool, _, err := s.Mapper.Lookup(s.mappingName(poolName) + poolParts[0])
 	if err == nil && pool.SizeBytes == 0 {
-		err = s.unmapPool()
+		err = s.unmapPool(ctx)
 	}
 	s.state(s.drive.Serial, func(d *driveState) { d.settled = err == nil })
 	return err

@@ -3,6 +3,7 @@
 package lvmtest
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -108,7 +109,7 @@ func (h *Host) Resume(prefix string) error {
 }
 
 // Remove implements lvm.Mapper. The fake's pool is mapped whole or not at all.
-func (*Host) Remove(string) error { return nil }
+func (*Host) Remove(context.Context, string) error { return nil }
 
 // RemoveLinks implements lvm.Mapper.
 func (*Host) RemoveLinks(string) error { return nil }
