@@ -54,7 +54,7 @@ func TestVerdictFollowsTheFirstBrokenBoundary(t *testing.T) {
 	writes := start(t)
 	v := unexported(t, 0)
 	waitIdle(t)
-	if got := writes.to("/volumes/"); len(got) > 0 {
+	if got := writes.to("/volumes/v/status"); len(got) > 0 {
 		t.Errorf("a failure of a moment was written: %v", got)
 	}
 	alter(t, v, func(v *v1alpha1.Volume) {

@@ -50,6 +50,17 @@ func lvmFlows() []flow {
 	)
 }
 
+// cutShort is a new volume that LVM lists and the pool lacks.
+func cutShort(w *scenario.World) {
+	p := scenario.VolumeOf(w)
+	driver, err := w.NewAgent().Drivers.For(p)
+	w.Must(err)
+	d, err := driver.Create(w.T.Context(), p, nil)
+	w.Must(err)
+	w.Node.LVM.Unsend(d.Name)
+	w.Create(p)
+}
+
 // thinFlows are snapshots and copies, and their deletion in any order.
 func thinFlows() []flow {
 	take, drop := func(w *scenario.World) { w.Create(scenario.LvolSnapshot(w)) }, func(w *scenario.World) { w.Delete(scenario.LvolSnapshot(w)) }
@@ -59,6 +70,7 @@ func thinFlows() []flow {
 	return []flow{
 		{name: "snapshot", arrange: scenario.CreateVolume, action: take, check: scenario.SnapshotsTake(scenario.VolumeSize)},
 		{name: "snapshot-object-restored", arrange: scenario.ThinOverwritten, action: scenario.RestoreObjects, check: scenario.SnapshotsTake(scenario.VolumeSize)},
+		{name: "provision-cut-short", arrange: scenario.Nothing, action: cutShort, check: fine},
 		{name: "snapshot-deleted", arrange: scenario.CreateVolume, action: take, meanwhile: drop, check: scenario.SnapshotsTake(0)},
 		{name: "snapshot-delete", arrange: scenario.ThinOverwritten, action: drop, check: scenario.ThinHolds(scenario.VolumeOf, "before", "after")},
 		{name: "restore", arrange: scenario.ThinOverwritten, action: restore, meanwhile: drop, check: scenario.ThinHolds(scenario.LvolRestored, "before")},

@@ -104,7 +104,9 @@ func (h *Host) vgchange(c call) (err error) {
 		h.tags = append(h.tags, tag)
 	}
 	for _, v := range h.sorted() {
-		if to := c.options["activate"]; to == "y" && !v.skip {
+		if to := c.options["activate"]; to == "y" && v.unsent {
+			err = errors.New("  device-mapper: reload ioctl on  (253:6) failed: No data available")
+		} else if to == "y" && !v.skip {
 			h.activate(v)
 		} else if to == "n" {
 			err = errors.Join(err, h.deactivate(v))

@@ -27,6 +27,8 @@ type Volume struct {
 	// extents are in bytes from the start of the drive; a thin volume has none.
 	extents         extent.Set
 	skip, suspended bool
+	// unsent is true if the pool lacks the volume.
+	unsent bool
 }
 
 // Host is the fake. It is safe for concurrent use.
@@ -177,6 +179,11 @@ func (h *Host) Suspend(name string) {
 			v.suspended = true
 		}
 	})
+}
+
+// Unsend leaves a thin volume as an lvcreate does that is killed before it tells the pool.
+func (h *Host) Unsend(name string) {
+	h.with(name, func(v *Volume) { v.Path, v.unsent = "", true })
 }
 
 // SetOpen says which devices somebody has open, by path.
