@@ -47,19 +47,7 @@ func TestVolumesOfAnEarlierDriverAreProtectedAndOthersAreNot(t *testing.T) {
 			continue
 		}
 		id := handle.Handle{Kind: handle.NVMePartition, Namespace: p.Namespace, Name: p.Name, UID: string(p.UID)}
-		pv := &corev1.PersistentVolume{
-			ObjectMeta: metav1.ObjectMeta{Name: o.name, Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": o.provisioner}},
-			Spec: corev1.PersistentVolumeSpec{
-				Capacity: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("64Mi")}, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
-				PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: id.String()}},
-			},
-		}
-		h.must(server.Client().Create(t.Context(), pv))
-		t.Cleanup(func() {
-			ctx := context.WithoutCancel(t.Context())
-			h.must(server.Client().Patch(ctx, pv, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
-			h.must(server.Client().Delete(ctx, pv))
-		})
+		h.persistentVolume(id, o.provisioner)
 	}
 	go h.Run(t.Context())
 	h.cacheShows("earlier", func(p *v1alpha1.NVMePartition) bool { return v1alpha1.DeletionProtected(p) })
@@ -68,6 +56,44 @@ func TestVolumesOfAnEarlierDriverAreProtectedAndOthersAreNot(t *testing.T) {
 			t.Errorf("%s has the annotations %v", p.Name, p.Annotations)
 		}
 	}
+}
+
+// A backup of the first release has neither protection nor handles, and its PersistentVolumes may come last.
+func TestARestoredVolumeIsProtectedOnceItHasItsHandle(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	h.created("pvc-1")
+	spec, c := h.partitions()[0].Spec, server.Client()
+	restored := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: "restored"}, Spec: spec}
+	h.must(c.Create(t.Context(), restored))
+	// Once the next one is marked, the guard has passed over the first.
+	next := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: h.namespace, Name: "next"}, Spec: spec}
+	h.must(c.Create(t.Context(), next))
+	h.persistentVolume(v1alpha1.HandleOf(next), v1alpha1.DriverName)
+	go h.Run(t.Context())
+	h.cacheShows("next", func(p *v1alpha1.NVMePartition) bool { return v1alpha1.DeletionProtected(p) })
+
+	id, before := v1alpha1.HandleOf(restored), client.MergeFrom(restored.DeepCopy())
+	id.UID = "0b9cc91e-0000-4000-8000-000000000001"
+	h.persistentVolume(id, v1alpha1.DriverName)
+	v1alpha1.SetHandle(restored, id)
+	h.must(c.Patch(t.Context(), restored, before))
+	h.cacheShows("restored", func(p *v1alpha1.NVMePartition) bool { return v1alpha1.DeletionProtected(p) })
+}
+
+func (h *harness) persistentVolume(id handle.Handle, provisioner string) {
+	pv := &corev1.PersistentVolume{
+		ObjectMeta: metav1.ObjectMeta{Name: id.Name, Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": provisioner}},
+		Spec: corev1.PersistentVolumeSpec{
+			Capacity: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("64Mi")}, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: id.String()}},
+		},
+	}
+	h.must(server.Client().Create(h.t.Context(), pv))
+	h.t.Cleanup(func() {
+		ctx := context.WithoutCancel(h.t.Context())
+		h.must(server.Client().Patch(ctx, pv, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
+		h.must(server.Client().Delete(ctx, pv))
+	})
 }
 
 func TestDeletingAnAttachmentFencesUnlessItsNamespaceIsDeleted(t *testing.T) {

@@ -54,8 +54,9 @@ func New(ctx context.Context, informers cache.Cache, c client.Client, live clien
 				enqueue(o, unmarked(o) || retainedAttachment(o))
 			},
 			UpdateFunc: func(_, changed any) {
+				// A restored volume may get its handle only when its PersistentVolume is there.
 				o := changed.(client.Object)
-				enqueue(o, retainedAttachment(o))
+				enqueue(o, unmarked(o) && v1alpha1.Restored(o) || retainedAttachment(o))
 			},
 		})
 		if err != nil {
@@ -137,7 +138,7 @@ func (g *Guard) createdByDriver(ctx context.Context, o client.Object) (bool, err
 		return false, client.IgnoreNotFound(err)
 	}
 	h, err := handle.Parse(pv.Spec.CSI.VolumeHandle)
-	return err == nil && h.UID == string(o.GetUID()) && pv.Annotations[provisionedBy] == v1alpha1.DriverName, nil
+	return err == nil && h.UID == string(v1alpha1.OriginalUID(o)) && pv.Annotations[provisionedBy] == v1alpha1.DriverName, nil
 }
 
 // isDriversCreation looks for a field that only the creator of an object writes.
