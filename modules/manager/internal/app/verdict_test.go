@@ -54,8 +54,8 @@ func TestVerdictFollowsTheFirstBrokenBoundary(t *testing.T) {
 	writes := start(t)
 	v := unexported(t, 0)
 	waitIdle(t)
-	if got := writes.to("/volumes/v/status"); len(got) > 0 {
-		t.Errorf("a failure of a moment was written: %v", got)
+	if got := writes.to("/volumes/"); len(got) != 1 || strings.Contains(got[0], "/status") {
+		t.Errorf("written was %v; want the handle, and no failure of a moment", got)
 	}
 	alter(t, v, func(v *v1alpha1.Volume) {
 		v.Status.Conditions[0].LastTransitionTime.Time = time.Now().Add(-28 * time.Second)

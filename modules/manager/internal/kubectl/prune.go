@@ -36,7 +36,7 @@ them has a PersistentVolume, is attached, or has a claim that waits for it.`,
 			volumes, err = prune.Choose(volumes, names)
 		}
 		for i := 0; err == nil && *apply && i < len(volumes); i++ {
-			if err = volumes[i].Delete(ctx, s.client); err == nil && !output.json() {
+			if err = volumes[i].Destroy(ctx, s.client); err == nil && !output.json() {
 				p.printf("%s %s is being deleted\n", volumes[i].Kind, volumes[i].Name)
 			}
 		}

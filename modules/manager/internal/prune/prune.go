@@ -80,8 +80,8 @@ func Choose(found []Volume, names []string) ([]Volume, error) {
 	return chosen, nil
 }
 
-// Delete confirms the deletion of the volume and its data, and starts it.
-func (v Volume) Delete(ctx context.Context, c client.Client) error {
+// Destroy confirms the deletion of the volume and its data, and starts it.
+func (v Volume) Destroy(ctx context.Context, c client.Client) error {
 	uid := v.object.GetUID()
 	confirm := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%[1]q}}}`, uid, v1alpha1.ConfirmDeleteAnnotation)
 	err := c.Patch(ctx, v.object, client.RawPatch(client.Merge.Type(), confirm))
