@@ -87,6 +87,20 @@ func TestABackupIsRestoredInAnyOrder(t *testing.T) {
 	}
 }
 
+func TestACloneOfARestoredVolumeIsPlacedOnItsPool(t *testing.T) {
+	start(t)
+	pool(t, "a", taken(t, 10))
+	source, clone := volume("source", 1), volume("clone", 1)
+	source.Spec.OwnerNode, source.Spec.PoolGUID, source.Spec.NetworkDomain = "a", poolGUID, "rack-1"
+	h := v1alpha1.HandleOf(source)
+	h.UID = firstUID
+	v1alpha1.SetHandle(source, h)
+	create(t, source)
+	clone.Spec.SourceVolume = &v1alpha1.VolumeReference{Kind: v1alpha1.KindVolume, Name: source.Name, UID: firstUID}
+	create(t, clone)
+	eventually(t, "place the clone", placedInPool(clone, "a"))
+}
+
 func TestTwoHandlesForOneObjectAreLeftToAnAdministrator(t *testing.T) {
 	start(t)
 	backup := backupOfARelease()

@@ -52,6 +52,13 @@ func poolsChanged() predicate.Predicate {
 	}}
 }
 
+// handleFound passes the event that identified waits for.
+func handleFound() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return v1alpha1.OriginalUID(e.ObjectOld) != v1alpha1.OriginalUID(e.ObjectNew)
+	}}
+}
+
 func onlyDeletes() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc:  func(event.CreateEvent) bool { return false },

@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 
-	"sigs.k8s.io/controller-runtime/pkg/event"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
-
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -22,13 +19,6 @@ func identified(_ context.Context, s *scope) *reconcileutil.Failure {
 		return provisionFailure(s, errHandleUnknown)
 	}
 	return nil
-}
-
-// handleFound passes the event that identified waits for.
-func handleFound() predicate.Predicate {
-	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return v1alpha1.OriginalUID(e.ObjectOld) != v1alpha1.OriginalUID(e.ObjectNew)
-	}}
 }
 
 // restoredFormat replaces the format record that a restored volume has lost with its status. The
