@@ -115,6 +115,11 @@ func ForClass(class string, manager v1alpha1.VolumeManager) Backend {
 	return find(func(b Backend) bool { return b.Class == class && b.VolumeManager == cmp.Or(manager, b.VolumeManager) })
 }
 
+// Named returns the backend with this name.
+func Named(name Name) Backend {
+	return find(func(b Backend) bool { return b.Name == name })
+}
+
 func find(match func(Backend) bool) Backend {
 	if i := slices.IndexFunc(table, match); i >= 0 {
 		return table[i]

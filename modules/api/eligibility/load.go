@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -66,6 +67,9 @@ func LoadOf(device *v1alpha1.NVMeDevice) Load {
 	status := &device.Status
 	if b := status.ActiveBackend; b != "" && b != v1alpha1.ActiveBackendNone {
 		l.Holders = with(l.Holders, v1alpha1.TargetBackend(b))
+	}
+	if l.Used = status.OrphanedCapacity; len(status.Orphans) > 0 {
+		l.Holders = with(l.Holders, backend.Named(backend.Name(status.Orphans[0].Backend)).Target)
 	}
 	if g := status.VolumeGroup; g != nil {
 		l.Used, l.VolumeManagers = g.OrphanedCapacity, with(l.VolumeManagers, g.VolumeManager)

@@ -26,6 +26,7 @@ const (
 	purposeSnapshot   purpose = "snapshot-id"
 	purposeGroupName  purpose = "snapshot-group-name"
 	purposeImport     purpose = "import-name"
+	purposeRecovered  purpose = "recovered-uid"
 	purposeLongID     purpose = "long-id-serial"
 	purposeLoop       purpose = "loop-serial"
 	purposePath       purpose = "path-serial"

@@ -27,6 +27,15 @@ func SnapshotID(uid string) string { return "snap-" + hex32(purposeSnapshot, uid
 // another volume, by the UID of the copy's object.
 func CopyID(uid string) string { return "copy-" + hex32(purposeSnapshot, uid) }
 
+// RecoveredUID stands for the lost UID of the volume or snapshot with this name on the medium.
+func RecoveredUID(name string) string { return uuid(purposeRecovered, name) }
+
+// IsSnapshotID reports whether s has the form that SnapshotID returns.
+func IsSnapshotID(s string) bool {
+	digits, ok := strings.CutPrefix(s, "snap-")
+	return ok && IsExternalID(externalIDPrefix+digits)
+}
+
 // IsExternalID reports whether s has the form that ExternalID returns.
 func IsExternalID(s string) bool { return externalIDPattern.MatchString(s) }
 

@@ -195,6 +195,17 @@ type NVMeDeviceStatus struct {
 	// +optional
 	VolumeGroup *VolumeGroupStatus `json:"volumeGroup,omitempty"`
 
+	// Orphans are the first 256 volumes and snapshots on the drive that no object owns. Written
+	// by distort-agent.
+	// +kubebuilder:validation:MaxItems=256
+	// +listType=atomic
+	// +optional
+	Orphans []Orphan `json:"orphans,omitempty"`
+	// OrphanedCapacity is the size in bytes of all orphans, listed or not. It counts as used. Written
+	// by distort-agent.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	OrphanedCapacity int64 `json:"orphanedCapacity,omitempty"`
 	// ActiveBackend is the backend that has partitions on the drive. Written by
 	// distort-agent.
 	// +optional

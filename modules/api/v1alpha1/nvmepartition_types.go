@@ -75,6 +75,9 @@ const (
 	// storage.distort.io/handle, and waits for its PersistentVolume. Condition ReadyToUse of a
 	// Snapshot has this reason until an administrator sets the annotation.
 	ReasonHandleUnknown = "HandleUnknown"
+	// ReasonDuplicateObject (retryable): the object was restored or recovered, and another one has its
+	// data; the message names that. Deleting this one erases nothing.
+	ReasonDuplicateObject = "DuplicateObject"
 	// ReasonCarveFailed (retryable): the tools failed; the message says how.
 	ReasonCarveFailed = "CarveFailed"
 	// ReasonZeroing (retryable): the space is being zeroed; the message says how far that
@@ -105,6 +108,9 @@ const (
 	// ReasonSnapshotsRemain: the volume was deleted. Its object stays until its snapshots
 	// are deleted too, and keeps the drive and the capacity for them.
 	ReasonSnapshotsRemain = "SnapshotsRemain"
+	// ReasonMoving: the export was removed, since the volume has the annotation
+	// storage.distort.io/moving-from. `kubectl distort move` removes that when it has finished.
+	ReasonMoving = "Moving"
 )
 
 // Condition Resized of an NVMePartition: the backing volume has the size that spec asks
@@ -196,7 +202,7 @@ type VolumeSource struct {
 // +kubebuilder:validation:XValidation:rule="has(self.topology) == has(oldSelf.topology) && (!has(self.topology) || self.topology == oldSelf.topology)",message="topology is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.source) == has(oldSelf.source) && (!has(self.source) || self.source == oldSelf.source)",message="source is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.nodeName) == has(self.parentDeviceSerialNumber) && has(self.nodeName) == has(self.claimRef)",message="nodeName, parentDeviceSerialNumber and claimRef are set together"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.nodeName) || (has(self.nodeName) && self.nodeName == oldSelf.nodeName && self.parentDeviceSerialNumber == oldSelf.parentDeviceSerialNumber && self.claimRef == oldSelf.claimRef)",message="nodeName, parentDeviceSerialNumber and claimRef are immutable once set"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.nodeName) || (has(self.nodeName) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom == oldSelf.nodeName) && self.parentDeviceSerialNumber == oldSelf.parentDeviceSerialNumber && self.claimRef == oldSelf.claimRef)",message="nodeName, parentDeviceSerialNumber and claimRef are immutable once set"
 // +kubebuilder:validation:XValidation:rule="(self.accessType == 'mount') == has(self.filesystem)",message="filesystem must be set for accessType mount and absent for block"
 // +kubebuilder:validation:XValidation:rule="self.accessMode != 'ReadWriteMany' || self.accessType == 'block'",message="accessMode ReadWriteMany needs accessType block: a filesystem has one writer"
 // +kubebuilder:validation:XValidation:rule="!has(self.targetOptions) || !has(self.targetOptions.spdkCoreMask) || self.targetBackend == 'spdk'",message="targetOptions.spdkCoreMask needs targetBackend spdk"
@@ -258,6 +264,11 @@ type NVMePartitionSpec struct {
 	// ClaimRef is the claim by which the drive may be used.
 	// +optional
 	ClaimRef *ObjectReference `json:"claimRef,omitempty"`
+	// MovedFrom is the former nodeName, which changes only together with this field. Written by
+	// `kubectl distort move`.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	MovedFrom string `json:"movedFrom,omitempty"`
 }
 
 // BackendIdentity identifies the backing volume. Deletion goes by it and

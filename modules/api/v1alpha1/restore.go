@@ -23,6 +23,12 @@ const (
 	// VolumeUIDAnnotation on an NVMeVolumeAttachment or Snapshot of a restored volume is the
 	// UID that the volume's object had when it was created; see Predates. Written by distort-csi.
 	VolumeUIDAnnotation = "storage.distort.io/volume-uid"
+	// RequestedByAnnotation on an NVMePartition, Volume or Snapshot is the PersistentVolumeClaim or
+	// VolumeSnapshot that it was created for, as "namespace/name". Written by distort-csi.
+	RequestedByAnnotation = "storage.distort.io/requested-by"
+	// RecoveredAnnotation on such an object is the Orphan that it was created for, as "name/ID". It
+	// counts only beside a HandleAnnotation that counts. Written by `kubectl distort recover`.
+	RecoveredAnnotation = "storage.distort.io/recovered"
 )
 
 // AnyFilesystemUUID in a format record stands for a UUID that is not known any more.
@@ -95,12 +101,9 @@ func CreateFor(o metav1.Object, volume Slice) {
 	}
 }
 
-// noFilesystem is the FilesystemAnnotation of a snapshot without a format record.
-const noFilesystem = "none"
-
 // SaveFilesystem copies the snapshot's format record into its FilesystemAnnotation.
 func (s *Snapshot) SaveFilesystem() {
-	text := noFilesystem
+	text := NoFilesystem
 	if f := s.Status.Filesystem; f != nil {
 		text = string(f.Type) + ":" + f.UUID
 	}
@@ -114,7 +117,7 @@ func (s *Snapshot) SavedFilesystem() (*FilesystemStatus, bool) {
 	if t := FilesystemType(name); (t == Ext4 || t == XFS) && len(uuid) == len(AnyFilesystemUUID) {
 		return &FilesystemStatus{Type: t, UUID: uuid, FormattedAt: s.CreationTimestamp.DeepCopy()}, true
 	}
-	return nil, text == noFilesystem
+	return nil, text == NoFilesystem
 }
 
 func annotate(o metav1.Object, key, value string) {

@@ -26,8 +26,8 @@ const (
 	ReasonHasDependants = "HasDependants"
 )
 
-// SnapshotSpec is written by distort-csi and never changes.
-// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the spec of a snapshot is immutable"
+// SnapshotSpec is written by distort-csi, and changes only by a move.
+// +kubebuilder:validation:XValidation:rule="self.source == oldSelf.source && self.requestFingerprint == oldSelf.requestFingerprint && has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group == oldSelf.group) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom == oldSelf.nodeName)",message="the spec of a snapshot is immutable"
 type SnapshotSpec struct {
 	// Source is the volume.
 	Source VolumeReference `json:"source"`
@@ -42,6 +42,11 @@ type SnapshotSpec struct {
 	// Group is set if the snapshot is taken at the same instant as others.
 	// +optional
 	Group *SnapshotGroup `json:"group,omitempty"`
+	// MovedFrom is the former nodeName, which changes only together with this field. Written by
+	// `kubectl distort move`.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	MovedFrom string `json:"movedFrom,omitempty"`
 }
 
 // SnapshotGroup is the same in all Snapshots of a group snapshot. They are taken together, once

@@ -186,6 +186,16 @@ type StorageNodeStatus struct {
 	// +listMapKey=uid
 	// +optional
 	Reservations []PoolReservation `json:"reservations,omitempty"`
+	// Orphans are the first 256 volumes and snapshots in the pools that no object owns.
+	// +kubebuilder:validation:MaxItems=256
+	// +listType=atomic
+	// +optional
+	Orphans []Orphan `json:"orphans,omitempty"`
+	// MissingPools are the declared pools that ZFS has not imported.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=set
+	// +optional
+	MissingPools []PoolGUID `json:"missingPools,omitempty"`
 	// Conditions are Ready, Audited, ZFSCompatible and ThinPoolHealthy.
 	// +listType=map
 	// +listMapKey=type

@@ -179,7 +179,7 @@ type Adoption struct {
 // +kubebuilder:validation:XValidation:rule="has(self.topology) == has(oldSelf.topology) && (!has(self.topology) || self.topology == oldSelf.topology)",message="topology is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.requestFingerprint) == has(oldSelf.requestFingerprint) && (!has(self.requestFingerprint) || self.requestFingerprint == oldSelf.requestFingerprint)",message="requestFingerprint is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.ownerNode) == has(self.poolGUID) && has(self.ownerNode) == has(self.networkDomain)",message="ownerNode, poolGUID and networkDomain are set together"
-// +kubebuilder:validation:XValidation:rule="!has(oldSelf.ownerNode) || (has(self.ownerNode) && self.ownerNode == oldSelf.ownerNode && self.poolGUID == oldSelf.poolGUID && self.networkDomain == oldSelf.networkDomain)",message="ownerNode, poolGUID and networkDomain are immutable once set"
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.ownerNode) || (has(self.ownerNode) && (self.ownerNode == oldSelf.ownerNode || has(self.movedFrom) && self.movedFrom == oldSelf.ownerNode) && self.poolGUID == oldSelf.poolGUID && self.networkDomain == oldSelf.networkDomain)",message="ownerNode, poolGUID and networkDomain are immutable once set"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'filesystem') == (self.transport == 'nfs')",message="type filesystem needs transport nfs, and type block needs nvme-tcp or nvme-rdma"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'filesystem') == has(self.nfsExport)",message="nfsExport must be set for type filesystem and absent for block"
 // +kubebuilder:validation:XValidation:rule="self.type == 'block' || (!has(self.fsType) && !has(self.volBlockSize))",message="fsType and volBlockSize need type block"
@@ -272,6 +272,11 @@ type VolumeSpec struct {
 	// NetworkDomain is the owner's network domain.
 	// +optional
 	NetworkDomain DomainName `json:"networkDomain,omitempty"`
+	// MovedFrom is the former ownerNode, which changes only together with this field. Written by
+	// `kubectl distort move`.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	MovedFrom string `json:"movedFrom,omitempty"`
 }
 
 // VolumeStatus is written by distort-agent.

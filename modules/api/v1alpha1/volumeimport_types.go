@@ -26,8 +26,8 @@ const (
 )
 
 // VolumeImportSpec is written by an administrator and never changes, but for
-// the deletion policy.
-// +kubebuilder:validation:XValidation:rule="self.ownerNode == oldSelf.ownerNode && self.poolGUID == oldSelf.poolGUID && self.dataset == oldSelf.dataset && self.type == oldSelf.type && self.transport == oldSelf.transport",message="ownerNode, poolGUID, dataset, type and transport are immutable"
+// the deletion policy and a move.
+// +kubebuilder:validation:XValidation:rule="(self.ownerNode == oldSelf.ownerNode || has(self.movedFrom) && self.movedFrom == oldSelf.ownerNode) && self.poolGUID == oldSelf.poolGUID && self.dataset == oldSelf.dataset && self.type == oldSelf.type && self.transport == oldSelf.transport",message="ownerNode, poolGUID, dataset, type and transport are immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.nfsExport) == has(oldSelf.nfsExport) && (!has(self.nfsExport) || self.nfsExport == oldSelf.nfsExport)",message="nfsExport is immutable"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'filesystem') == (self.transport == 'nfs')",message="type filesystem needs transport nfs, and type block needs nvme-tcp or nvme-rdma"
 // +kubebuilder:validation:XValidation:rule="(self.type == 'filesystem') == has(self.nfsExport)",message="nfsExport must be set for type filesystem and absent for block"
@@ -67,6 +67,11 @@ type VolumeImportSpec struct {
 	// +kubebuilder:default=Retain
 	// +optional
 	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
+	// MovedFrom is the former ownerNode, which changes only together with this field. Written by
+	// `kubectl distort move`.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	MovedFrom string `json:"movedFrom,omitempty"`
 }
 
 // VolumeImportStatus is written by distort-manager.

@@ -261,6 +261,97 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              orphanedCapacity:
+                description: |-
+                  OrphanedCapacity is the size in bytes of all orphans, listed or not. It counts as used. Written
+                  by distort-agent.
+                format: int64
+                minimum: 0
+                type: integer
+              orphans:
+                description: |-
+                  Orphans are the first 256 volumes and snapshots on the drive that no object owns. Written
+                  by distort-agent.
+                items:
+                  description: |-
+                    Orphan is a volume or snapshot that DISTORT has created and that no object owns. It is never
+                    changed; `kubectl distort recover` gives it an object again.
+                  properties:
+                    backend:
+                      description: Backend is gpt, lvm, lvm-thin, lvol or zfs.
+                      maxLength: 16
+                      type: string
+                    filesystem:
+                      description: Filesystem is ext4, xfs or none, as read from a
+                        volume without a label; absent if unknown.
+                      maxLength: 16
+                      type: string
+                    id:
+                      description: ID is its UUID on the drive, or its GUID in ZFS.
+                      maxLength: 36
+                      type: string
+                    label:
+                      description: Label is what it says of itself (medium.Label).
+                        Those of earlier releases have none.
+                      maxLength: 4096
+                      type: string
+                    name:
+                      description: 'Name is the one on the medium: vol- or snap-,
+                        and 32 digits.'
+                      maxLength: 40
+                      type: string
+                    size:
+                      description: Size in bytes.
+                      format: int64
+                      type: integer
+                    source:
+                      description: Source is the name on the medium of a snapshot's
+                        volume, if that is known and exists.
+                      maxLength: 40
+                      type: string
+                    uid:
+                      description: UID is that of its first object, if it has no label
+                        and its backend records that.
+                      maxLength: 36
+                      type: string
+                    zfs:
+                      description: ZFS is set for an orphan in a pool.
+                      properties:
+                        encrypted:
+                          description: Encrypted is true if it needs the key from
+                            a Secret.
+                          type: boolean
+                        poolGUID:
+                          description: PoolGUID is the pool.
+                          maxLength: 20
+                          minLength: 1
+                          pattern: ^[1-9][0-9]{0,19}$
+                          type: string
+                        thin:
+                          description: Thin is true if it has no reservation.
+                          type: boolean
+                        type:
+                          description: Type is absent for a snapshot.
+                          enum:
+                          - block
+                          - filesystem
+                          type: string
+                        volBlockSize:
+                          description: VolBlockSize of a zvol in bytes.
+                          format: int32
+                          type: integer
+                      required:
+                      - poolGUID
+                      type: object
+                  required:
+                  - backend
+                  - id
+                  - name
+                  - size
+                  type: object
+                maxItems: 256
+                type: array
+                x-kubernetes-list-type: atomic
               overcommitRatio:
                 description: OvercommitRatio is that of the claim. Written by distort-manager.
                 maximum: 1000

@@ -52,7 +52,8 @@ spec:
           metadata:
             type: object
           spec:
-            description: SnapshotSpec is written by distort-csi and never changes.
+            description: SnapshotSpec is written by distort-csi, and changes only
+              by a move.
             properties:
               group:
                 description: Group is set if the snapshot is taken at the same instant
@@ -79,6 +80,12 @@ spec:
                 - name
                 - size
                 type: object
+              movedFrom:
+                description: |-
+                  MovedFrom is the former nodeName, which changes only together with this field. Written by
+                  `kubectl distort move`.
+                maxLength: 253
+                type: string
               nodeName:
                 description: NodeName is the storage node that has the source.
                 maxLength: 253
@@ -131,7 +138,10 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: the spec of a snapshot is immutable
-              rule: self == oldSelf
+              rule: self.source == oldSelf.source && self.requestFingerprint == oldSelf.requestFingerprint
+                && has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group
+                == oldSelf.group) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom)
+                && self.movedFrom == oldSelf.nodeName)
           status:
             description: SnapshotStatus is written by distort-agent.
             properties:

@@ -57,7 +57,7 @@ spec:
           spec:
             description: |-
               VolumeImportSpec is written by an administrator and never changes, but for
-              the deletion policy.
+              the deletion policy and a move.
             properties:
               accessMode:
                 default: ReadWriteOnce
@@ -102,6 +102,12 @@ spec:
                 enum:
                 - ext4
                 - xfs
+                type: string
+              movedFrom:
+                description: |-
+                  MovedFrom is the former ownerNode, which changes only together with this field. Written by
+                  `kubectl distort move`.
+                maxLength: 253
                 type: string
               nfsExport:
                 description: NFSExport says who may mount a dataset of type filesystem.
@@ -167,7 +173,8 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: ownerNode, poolGUID, dataset, type and transport are immutable
-              rule: self.ownerNode == oldSelf.ownerNode && self.poolGUID == oldSelf.poolGUID
+              rule: (self.ownerNode == oldSelf.ownerNode || has(self.movedFrom) &&
+                self.movedFrom == oldSelf.ownerNode) && self.poolGUID == oldSelf.poolGUID
                 && self.dataset == oldSelf.dataset && self.type == oldSelf.type &&
                 self.transport == oldSelf.transport
             - message: nfsExport is immutable

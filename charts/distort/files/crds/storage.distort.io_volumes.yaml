@@ -141,6 +141,12 @@ spec:
                 - ext4
                 - xfs
                 type: string
+              movedFrom:
+                description: |-
+                  MovedFrom is the former ownerNode, which changes only together with this field. Written by
+                  `kubectl distort move`.
+                maxLength: 253
+                type: string
               networkDomain:
                 description: NetworkDomain is the owner's network domain.
                 maxLength: 63
@@ -390,9 +396,9 @@ spec:
               rule: has(self.ownerNode) == has(self.poolGUID) && has(self.ownerNode)
                 == has(self.networkDomain)
             - message: ownerNode, poolGUID and networkDomain are immutable once set
-              rule: '!has(oldSelf.ownerNode) || (has(self.ownerNode) && self.ownerNode
-                == oldSelf.ownerNode && self.poolGUID == oldSelf.poolGUID && self.networkDomain
-                == oldSelf.networkDomain)'
+              rule: '!has(oldSelf.ownerNode) || (has(self.ownerNode) && (self.ownerNode
+                == oldSelf.ownerNode || has(self.movedFrom) && self.movedFrom == oldSelf.ownerNode)
+                && self.poolGUID == oldSelf.poolGUID && self.networkDomain == oldSelf.networkDomain)'
             - message: type filesystem needs transport nfs, and type block needs nvme-tcp
                 or nvme-rdma
               rule: (self.type == 'filesystem') == (self.transport == 'nfs')

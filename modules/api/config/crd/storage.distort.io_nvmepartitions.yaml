@@ -118,6 +118,12 @@ spec:
                 - ext4
                 - xfs
                 type: string
+              movedFrom:
+                description: |-
+                  MovedFrom is the former nodeName, which changes only together with this field. Written by
+                  `kubectl distort move`.
+                maxLength: 253
+                type: string
               nodeName:
                 description: |-
                   NodeName is the storage node. Set once by distort-manager, together with
@@ -337,8 +343,9 @@ spec:
                 == has(self.claimRef)
             - message: nodeName, parentDeviceSerialNumber and claimRef are immutable
                 once set
-              rule: '!has(oldSelf.nodeName) || (has(self.nodeName) && self.nodeName
-                == oldSelf.nodeName && self.parentDeviceSerialNumber == oldSelf.parentDeviceSerialNumber
+              rule: '!has(oldSelf.nodeName) || (has(self.nodeName) && (self.nodeName
+                == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom == oldSelf.nodeName)
+                && self.parentDeviceSerialNumber == oldSelf.parentDeviceSerialNumber
                 && self.claimRef == oldSelf.claimRef)'
             - message: filesystem must be set for accessType mount and absent for
                 block

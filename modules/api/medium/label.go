@@ -1,0 +1,117 @@
+package medium
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Label is written once, before or with its volume or snapshot. Its text is "1" and the fields in
+// this order, joined by "_", which no Kubernetes name has. Empty fields at the end are left out, and a
+// reader ignores further ones. Only NFSExport has characters that SPDK's names and LVM's tags cannot.
+type Label struct {
+	// UID and Name are those in its handle.
+	UID  types.UID
+	Name string
+	// Created is in seconds since 1970.
+	Created int64
+	// Transport, AccessMode and Filesystem of a snapshot are those of its source. A raw volume and a
+	// dataset have no Filesystem.
+	Transport  v1alpha1.Transport
+	AccessMode v1alpha1.AccessMode
+	Filesystem v1alpha1.FilesystemType
+	// RequestedBy is the PersistentVolumeClaim or VolumeSnapshot, if known.
+	RequestedBy types.NamespacedName
+	// SourceUID and SourceName are those of a snapshot's volume.
+	SourceUID  types.UID
+	SourceName string
+	// EncryptionSecret is a name, not a key.
+	EncryptionSecret string
+	// NFSExport is written as its access mode, its root squash and its networks, joined by commas.
+	NFSExport *v1alpha1.NFSExport
+}
+
+const (
+	version   = "1"
+	separator = "_"
+	fields    = 13
+)
+
+var (
+	// word admits every name of Kubernetes, and nothing that a terminal or a command would interpret.
+	word        = regexp.MustCompile(`^[A-Za-z0-9.-]{0,253}$`)
+	requestedBy = regexp.MustCompile(`^([a-z0-9-]{1,63})/([a-z0-9.-]{1,253})$`)
+	nfsExport   = regexp.MustCompile(`^(ro|rw),(true|false)(,[0-9a-fA-F.:/]{1,49})+$`)
+)
+
+// LabelOf returns the label of a volume.
+func LabelOf(v v1alpha1.Slice) Label {
+	l := Label{
+		UID: v1alpha1.OriginalUID(v), Name: v.GetName(), Created: max(0, v.GetCreationTimestamp().Unix()),
+		Transport: v.GetTransport(), AccessMode: v.GetAccessMode(), Filesystem: v.GetFilesystem(), RequestedBy: requester(v.GetAnnotations()),
+	}
+	if v, ok := v.(*v1alpha1.Volume); ok {
+		if l.NFSExport = v.Spec.NFSExport; v.Spec.Encryption != nil {
+			l.EncryptionSecret = v.Spec.Encryption.SecretName
+		}
+	}
+	return l
+}
+
+// SnapshotLabelOf returns the label of a snapshot.
+func SnapshotLabelOf(s *v1alpha1.Snapshot, source v1alpha1.Slice) Label {
+	return Label{
+		UID: v1alpha1.OriginalUID(s), Name: s.Name, Created: max(0, s.CreationTimestamp.Unix()),
+		Transport: source.GetTransport(), AccessMode: source.GetAccessMode(), Filesystem: source.GetFilesystem(),
+		RequestedBy: requester(s.Annotations), SourceUID: v1alpha1.OriginalUID(source), SourceName: source.GetName(),
+	}
+}
+
+func requester(annotations map[string]string) types.NamespacedName {
+	if m := requestedBy.FindStringSubmatch(annotations[v1alpha1.RequestedByAnnotation]); m != nil {
+		return types.NamespacedName{Namespace: m[1], Name: m[2]}
+	}
+	return types.NamespacedName{}
+}
+
+// String is the text on the medium.
+func (l Label) String() string {
+	var export []string
+	if e := l.NFSExport; e != nil {
+		export = append([]string{string(cmp.Or(e.AccessMode, v1alpha1.NFSReadWrite)), strconv.FormatBool(e.RootSquash == nil || *e.RootSquash)}, e.CIDRs...)
+	}
+	return strings.TrimRight(strings.Join([]string{
+		version, string(l.UID), l.Name, strconv.FormatInt(l.Created, 10), string(l.Transport), string(l.AccessMode), string(l.Filesystem),
+		l.RequestedBy.Namespace, l.RequestedBy.Name, string(l.SourceUID), l.SourceName, l.EncryptionSecret, strings.Join(export, ","),
+	}, separator), separator)
+}
+
+// ParseLabel reads the label of the volume or snapshot with this name on the medium. It reports false
+// for anything else, such as the label of a former volume in the same place.
+func ParseLabel(text, name string) (Label, bool) {
+	f := append(strings.Split(text, separator), make([]string, fields)...)[:fields]
+	created, err := strconv.ParseInt(f[3], 10, 64)
+	export := f[fields-1]
+	switch {
+	case f[0] != version, err != nil, name != identity.ExternalID(f[1]) && name != identity.SnapshotID(f[1]),
+		slices.ContainsFunc(f[:fields-1], func(s string) bool { return !word.MatchString(s) }), export != "" && !nfsExport.MatchString(export):
+		return Label{}, false
+	}
+	l := Label{
+		UID: types.UID(f[1]), Name: f[2], Created: created,
+		Transport: v1alpha1.Transport(f[4]), AccessMode: v1alpha1.AccessMode(f[5]), Filesystem: v1alpha1.FilesystemType(f[6]),
+		RequestedBy: types.NamespacedName{Namespace: f[7], Name: f[8]}, SourceUID: types.UID(f[9]), SourceName: f[10], EncryptionSecret: f[11],
+	}
+	if export != "" {
+		e := strings.Split(export, ",")
+		l.NFSExport = &v1alpha1.NFSExport{AccessMode: v1alpha1.NFSAccessMode(e[0]), RootSquash: new(e[1] == "true"), CIDRs: e[2:]}
+	}
+	return l, true
+}
