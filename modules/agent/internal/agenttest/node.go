@@ -194,7 +194,7 @@ func (n *Node) Portals(context.Context) inventory.PortalScan {
 func (n *Node) VolumeIDs() []string {
 	var out []string
 	if n.SPDK != nil {
-		for _, l := range n.SPDK.Lvols() {
+		for _, l := range n.SPDKVolumes() {
 			out = append(out, l.UUID)
 		}
 		slices.Sort(out)

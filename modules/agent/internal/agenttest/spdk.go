@@ -2,17 +2,20 @@ package agenttest
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/host/pci/pcitest"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof"
@@ -44,12 +47,25 @@ func NewSPDKNode(t testing.TB, name, serial string, size int64) *Node {
 		return driver == pci.VFIO || driver == pci.UIO
 	}})
 	n.Drive.HeadFrom(func() string {
-		if n.SPDK.Stored(n.address) {
-			return "SPDKBLOB"
+		if !n.SPDK.Stored(n.address) {
+			return ""
 		}
-		return ""
+		if all := n.SPDK.Lvols(); len(all) > 0 {
+			return blobstore(all[0].Store)
+		}
+		return "SPDKBLOB"
 	})
 	return n
+}
+
+// blobstore is a super block whose first page of metadata follows it, and there the store's name.
+func blobstore(name string) string {
+	const firstPageAt, descriptorAt = 48, 4096 + 16
+	head, le := make([]byte, descriptorAt), binary.LittleEndian
+	copy(head, "SPDKBLOB")
+	head[firstPageAt] = 1
+	attribute := append(le.AppendUint16(le.AppendUint16(nil, 4), uint16(len(name)+1)), "name"+name+"\x00"...)
+	return string(append(le.AppendUint32(append(head, 2), uint32(len(attribute))), attribute...))
 }
 
 // Close ends what runs on the node, and answers which changes of one object of SPDK's
@@ -90,11 +106,16 @@ func (n *Node) Target() nvmeof.Target {
 	return kernel.New(n.Kernel, kernel.WithDebugFS(n.Kernel.Debug()))
 }
 
+// SPDKVolumes are SPDK's volumes and snapshots, without the parts of their labels.
+func (n *Node) SPDKVolumes() []spdkfake.Lvol {
+	return slices.DeleteFunc(n.SPDK.Lvols(), func(l spdkfake.Lvol) bool { return spdkdrive.IsLabel(l.Name) })
+}
+
 // VolumeSizes are the sizes in bytes of the volumes on the drive, by UUID.
 func (n *Node) VolumeSizes() map[string]int64 {
 	out := map[string]int64{}
 	if n.SPDK != nil {
-		for _, l := range n.SPDK.Lvols() {
+		for _, l := range n.SPDKVolumes() {
 			out[l.UUID] = int64(l.Bytes)
 		}
 		return out

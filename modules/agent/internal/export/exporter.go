@@ -25,9 +25,9 @@ var (
 	ErrNoPortal = errors.New("node has no portal")
 	// ErrDeviceInUse: the node itself uses the device.
 	ErrDeviceInUse = errors.New("device is in use on this node")
-	// ErrGone: the volume is being deleted, or its object is gone. Its export
+	// ErrGone: the volume is being deleted or moved, or its object is gone. Its export
 	// must not be recreated.
-	ErrGone = errors.New("volume is being deleted")
+	ErrGone = errors.New("volume is being deleted or moved")
 )
 
 // Portals answers where targets of this node can listen now.
@@ -146,7 +146,7 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	case err != nil:
 		return Volume{}, fmt.Errorf("read %s: %w", objects.Name(s), err)
-	case now.GetUID() != s.GetUID() || v1alpha1.Deleting(now):
+	case now.GetUID() != s.GetUID() || v1alpha1.Deleting(now) || v1alpha1.Moving(now):
 		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	}
 	attachments, err := objects.Attachments(ctx, e.cache, v1alpha1.OriginalUID(s))

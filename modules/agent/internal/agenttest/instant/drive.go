@@ -10,7 +10,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // mostVolumes is as many as a partition table has.
@@ -154,6 +156,11 @@ func (n *Node) Contents(_ context.Context, at inventory.Drive, _ bool) (drive.Co
 	}
 	_, _, largest := d.gap(0)
 	return drive.Contents{Volumes: slices.Clone(d.volumes), LargestFree: largest}, nil
+}
+
+// Describe implements gpt.Partitioner.
+func (*Node) Describe(_ inventory.Drive, v drive.Volume) (v1alpha1.Orphan, error) {
+	return v.Orphan(backend.GPT, ""), nil
 }
 
 // Changes implements gpt.Partitioner.

@@ -7,6 +7,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -65,4 +68,38 @@ func RestoreObjects(w *World) {
 			w.Delete(o)
 		}
 	}
+}
+
+// RecoveredAs is the object that kubectl distort recover creates for the partition's volume if that has
+// no label.
+func RecoveredAs(w *World, name string, lost *v1alpha1.NVMePartition) *v1alpha1.NVMePartition {
+	w.Reload(lost)
+	p := w.Node.Partition(name, lost.Spec.Size)
+	p.Annotations = map[string]string{v1alpha1.RecoveredAnnotation: medium.Name(lost) + "/" + DeviceID(lost)}
+	v1alpha1.SetHandle(p, handle.Handle{Kind: handle.NVMePartition, Namespace: p.Namespace, Name: name, UID: identity.RecoveredUID(medium.Name(lost))})
+	return p
+}
+
+// Recover loses VolumeOf in a reboot, and recovers it.
+func Recover(w *World) {
+	p := RecoveredAs(w, "recovered", VolumeOf(w))
+	w.LoseObjects()
+	w.Node.Reboot()
+	w.Create(p)
+}
+
+// GrowTo asks for a larger partition.
+func GrowTo(w *World, p *v1alpha1.NVMePartition, size int64) {
+	w.Reload(p)
+	p.Spec.Size, p.Generation = size, p.Generation+1
+	w.Must(w.API.Update(w.T.Context(), p))
+}
+
+// SetMoving starts the move of a volume, or ends it.
+func SetMoving(w *World, v v1alpha1.Slice, moving bool) {
+	w.Reload(v)
+	if v.SetAnnotations(nil); moving {
+		v.SetAnnotations(map[string]string{v1alpha1.MovingAnnotation: NodeName})
+	}
+	w.Must(w.API.Update(w.T.Context(), v))
 }

@@ -49,6 +49,12 @@ func driveFlows() []flow {
 			check:     scenario.Gone,
 		},
 		{name: "objects-restored", arrange: scenario.Attached, action: scenario.RestoreObjects, check: fine},
+		{name: "recovered", arrange: scenario.CreateVolume, action: scenario.Recover, check: fine},
+		{
+			name: "move-called-off", arrange: scenario.CreateVolume, check: fine,
+			action:    func(w *scenario.World) { scenario.SetMoving(w, scenario.VolumeOf(w), true) },
+			meanwhile: func(w *scenario.World) { scenario.SetMoving(w, scenario.VolumeOf(w), false) },
+		},
 		{name: "attach", arrange: scenario.CreateVolume, action: scenario.Attach, check: fine},
 		{
 			name: "attach-without-finalizer", arrange: scenario.CreateVolume, check: fine,

@@ -26,6 +26,8 @@ type observation struct {
 	// not there; audited reports whether all pools were compared.
 	orphans, missing []string
 	audited          bool
+	// described are those of the orphans that DISTORT made.
+	described []v1alpha1.Orphan
 	// skew says how the versions of ZFS's programs and module differ; empty when they match.
 	skew string
 	// awaited: a volume waits for a sample of a later generation than is published.
@@ -191,42 +193,6 @@ func (r *Reporter) volumes(ctx context.Context) ([]v1alpha1.Volume, error) {
 		return nil, fmt.Errorf("list volumes of this node: %w", err)
 	}
 	return slices.DeleteFunc(all.Items, func(v v1alpha1.Volume) bool { return v.Spec.OwnerNode != r.NodeName }), nil
-}
-
-// audit compares a pool with the objects as they were before the sample and are
-// after it: what is created or deleted meanwhile is neither an orphan nor missing.
-func (r *Reporter) audit(ctx context.Context, s *observation, p zfs.Pool, sample zfs.Sample, before []v1alpha1.Volume) error {
-	after, err := r.volumes(ctx)
-	if err != nil {
-		return err
-	}
-	known, still, there := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	for _, v := range slices.Concat(before, after) {
-		known[string(v1alpha1.OriginalUID(&v))] = true
-		if v.IsImported() {
-			known[v.Status.DatasetPath] = true
-		}
-	}
-	for _, v := range after {
-		still[string(v.UID)] = !v1alpha1.Deleting(&v) && !v.IsImported() // the sample has only what DISTORT made
-	}
-	for _, v := range sample.Volumes {
-		there[v.GUID] = true
-		if !known[v.UID] && !known[v.Dataset] {
-			s.orphans = append(s.orphans, zfs.Noun(v.Filesystem)+" "+v.Dataset)
-		}
-	}
-	for _, name := range sample.Others {
-		s.orphans = append(s.orphans, "dataset "+name)
-	}
-	for _, v := range before {
-		if guid := v.Status.DatasetGUID; string(v.Spec.PoolGUID) == p.GUID && guid != "" && still[string(v.UID)] && !there[guid] {
-			s.missing = append(s.missing, fmt.Sprintf("%s (%s %s)", v.Name, zfs.Noun(v.Spec.Type == v1alpha1.VolumeFilesystem), v.Status.DatasetPath))
-		}
-	}
-	slices.Sort(s.orphans)
-	slices.Sort(s.missing)
-	return nil
 }
 
 func orElse(s, other string) string {

@@ -56,6 +56,8 @@ type Reporter struct {
 
 	// running is held while the pools are sampled.
 	running sync.Mutex
+	// snapshotsOwned is when each snapshot of a pool was last seen to have an object. It is under running.
+	snapshotsOwned map[string]time.Time
 
 	mu sync.Mutex
 	// begun is the generation of the last sample that began, by the pool's GUID.
@@ -73,7 +75,7 @@ func NewReporter(c Config) (*Reporter, error) {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	return &Reporter{Config: c, begun: map[v1alpha1.PoolGUID]int64{}}, nil
+	return &Reporter{Config: c, snapshotsOwned: map[string]time.Time{}, begun: map[v1alpha1.PoolGUID]int64{}}, nil
 }
 
 // Next is the generation of the first sample of the pool that is sure to contain

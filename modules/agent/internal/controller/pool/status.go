@@ -40,7 +40,14 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 		})
 	}
 	setThinHealth(&st, s, have.Generation)
+	st.Orphans, st.MissingPools = nil, nil
+	for _, guid := range have.Spec.AuthoritativePoolGUIDs {
+		if _, imported := s.pools[guid]; s.pools != nil && !imported {
+			st.MissingPools = append(st.MissingPools, guid)
+		}
+	}
 	if s.audited {
+		st.Orphans = reconcileutil.FirstOrphans(s.described)
 		c := reconcileutil.AuditCondition(v1alpha1.ConditionAudited, s.orphans, s.missing)
 		c.ObservedGeneration = have.Generation
 		meta.SetStatusCondition(&st.Conditions, c)

@@ -2,6 +2,7 @@ package reconcileutil
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,6 +21,12 @@ func AuditCondition(kind string, orphans, missing []string) metav1.Condition {
 		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonPartsMissing, strings.TrimSuffix("missing: "+some(missing)+"; "+c.Message, "; ")
 	}
 	return c
+}
+
+// FirstOrphans returns those that a status lists, volumes first.
+func FirstOrphans(all []v1alpha1.Orphan) []v1alpha1.Orphan {
+	slices.SortFunc(all, func(a, b v1alpha1.Orphan) int { return strings.Compare(b.Name, a.Name) }) // "vol-" before "snap-"
+	return all[:min(len(all), v1alpha1.MaxOrphans)]
 }
 
 // some names the first few.

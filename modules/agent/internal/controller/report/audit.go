@@ -18,12 +18,13 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // driveAudit is a cached comparison of a drive's table with the objects. It is
-// repeated when this agent has changed the table, and with each new probe of the
-// medium.
+// repeated when this agent has changed the table, with each new probe of the medium, while there
+// are orphans, and when objects have gone.
 type driveAudit struct {
 	changes     uint64
 	probed      time.Time
@@ -33,13 +34,19 @@ type driveAudit struct {
 	partitionLimit *int32
 	// group is nil for a drive without a volume group.
 	group *groupAudit
+	// objects is how many NVMePartitions distort-manager counted on the drive.
+	objects       int
+	orphans       []v1alpha1.Orphan
+	orphanedBytes int64
 }
 
 // auditDrive adds what the table of a usable drive holds. When it cannot be read now,
 // what was seen last stays.
 func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha1.NVMeDevice) {
 	usable := s.found.Verdict == media.Blank || s.found.Verdict.Ours()
-	if !s.single() || !usable {
+	// Listing a store takes the drive from the kernel. That needs a claim, and a volume does it itself.
+	withKernel := s.found.Verdict == media.Store && (have == nil || have.Status.ClaimRef == nil || s.spdk)
+	if !s.single() || !usable || withKernel {
 		return
 	}
 	d := s.drives[0]
@@ -50,7 +57,11 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 	}
 	// A thin pool fills without a change by this agent.
 	thin := last.group != nil && last.group.Manager == v1alpha1.VolumeManagerLVMThin
-	if ok && !thin && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
+	var count int
+	if have != nil {
+		count = int(have.Status.Tally.Count) + len(have.Status.Reservations)
+	}
+	if ok && !thin && len(last.orphans) == 0 && count >= last.objects && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
 		return
 	}
 	found, err := r.compareDrive(ctx, s)
@@ -66,7 +77,7 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 		log.FromContext(ctx).Info("table of the drive could not be compared with the partitions", "serial", d.Serial, "reason", err.Error())
 		return
 	}
-	found.changes, found.probed = changes, p.at
+	found.changes, found.probed, found.objects = changes, p.at, count
 	r.audits[d.Serial] = found
 	s.audit = &found
 }
@@ -90,8 +101,20 @@ func (r *Reporter) compareDrive(ctx context.Context, s *observation) (driveAudit
 	}
 	orphans, missing, orphaned := compare(table, before, after)
 	found := driveAudit{condition: reconcileutil.AuditCondition(v1alpha1.ConditionAudited, orphans, missing), largestFree: table.LargestFree}
+	for _, v := range orphaned {
+		found.orphanedBytes += v.SizeBytes
+	}
+	// What has another name was not made by DISTORT, or is the leftover of an unfinished copy.
+	orphaned = slices.DeleteFunc(orphaned, func(v drive.Volume) bool { return !identity.IsExternalID(v.Name) && !identity.IsSnapshotID(v.Name) })
+	if len(orphaned) > 0 {
+		described, err := r.Tables.Describe(bounded, s.drives[0], s.found.Verdict, orphaned)
+		if err != nil {
+			return driveAudit{}, err
+		}
+		found.orphans = reconcileutil.FirstOrphans(described)
+	}
 	if table.Group != nil {
-		found.group = auditGroup(table, orphaned)
+		found.group = auditGroup(table, found.orphanedBytes)
 	}
 	if table.Entries > 0 {
 		found.partitionLimit = new(int32(table.Entries - len(orphans)))
@@ -137,7 +160,7 @@ func (r *Reporter) partsOf(ctx context.Context, serial string) (map[types.UID]pa
 func partOf(p *v1alpha1.NVMePartition) part {
 	out := part{uuid: drive.ID(p)}
 	if out.uuid == "" {
-		out.names = []string{identity.ExternalID(string(v1alpha1.OriginalUID(p))), identity.CopyID(string(v1alpha1.OriginalUID(p)))}
+		out.names = []string{medium.Name(p), identity.CopyID(string(v1alpha1.OriginalUID(p)))}
 	}
 	if p.IsCarved() && !v1alpha1.Deleting(p) {
 		out.due = fmt.Sprintf("%s/%s (%s %s)", p.Namespace, p.Name, backend.Of(p).Noun, out.uuid)
@@ -148,7 +171,7 @@ func partOf(p *v1alpha1.NVMePartition) part {
 func partOfSnapshot(s *v1alpha1.Snapshot) part {
 	out := part{uuid: s.Status.BackendGUID}
 	if out.uuid == "" {
-		out.names = []string{identity.SnapshotID(string(v1alpha1.OriginalUID(s)))}
+		out.names = []string{medium.Name(s)}
 	} else if !v1alpha1.Deleting(s) {
 		out.due = fmt.Sprintf("Snapshot %s (logical volume %s)", s.Name, out.uuid)
 	}
@@ -156,7 +179,7 @@ func partOfSnapshot(s *v1alpha1.Snapshot) part {
 }
 
 // compare is the audit of one table. It is pure.
-func compare(table drive.Contents, before, after map[types.UID]part) (orphans, missing []string, orphanedBytes int64) {
+func compare(table drive.Contents, before, after map[types.UID]part) (orphans, missing []string, orphaned []drive.Volume) {
 	known := map[string]bool{}
 	for _, objects := range []map[types.UID]part{before, after} {
 		for _, p := range objects {
@@ -171,7 +194,7 @@ func compare(table drive.Contents, before, after map[types.UID]part) (orphans, m
 		there[v.UUID] = true
 		if !known[v.UUID] && (v.StoreUUID == "" || !known[v.Name]) {
 			orphans = append(orphans, fmt.Sprintf("%s %s (%s)", kindOf(v), v.UUID, v.Name))
-			orphanedBytes += v.SizeBytes
+			orphaned = append(orphaned, v)
 		}
 	}
 	for _, o := range table.Others {
@@ -184,7 +207,7 @@ func compare(table drive.Contents, before, after map[types.UID]part) (orphans, m
 	}
 	slices.Sort(orphans)
 	slices.Sort(missing)
-	return orphans, missing, orphanedBytes
+	return orphans, missing, orphaned
 }
 
 func kindOf(v drive.Volume) string {

@@ -117,7 +117,9 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, v.condition) || changed ||
 			want.Status.LargestFreeExtent != v.largestFree || !ptr.Equal(want.Status.PartitionLimit, v.partitionLimit)
 		want.Status.LargestFreeExtent, want.Status.PartitionLimit = v.largestFree, v.partitionLimit
-		changed = r.setVolumeGroup(want, v.group) || changed
+		changed = r.setVolumeGroup(want, v.group) || changed ||
+			want.Status.OrphanedCapacity != v.orphanedBytes || !equality.Semantic.DeepEqual(want.Status.Orphans, v.orphans)
+		want.Status.Orphans, want.Status.OrphanedCapacity = slices.Clone(v.orphans), v.orphanedBytes
 	}
 	if !changed {
 		return nil

@@ -60,6 +60,7 @@ type Prober interface {
 // Lister lists what drives hold; drive.Drivers implements it.
 type Lister interface {
 	List(ctx context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error)
+	Describe(ctx context.Context, d inventory.Drive, found media.Verdict, volumes []drive.Volume) ([]v1alpha1.Orphan, error)
 	Changes(serial string) uint64
 }
 

@@ -23,6 +23,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects/objectstest"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -68,6 +69,13 @@ func (w *world) List(_ context.Context, d inventory.Drive, found media.Verdict) 
 		return drive.Contents{LargestFree: d.SizeBytes}, w.listErr
 	}
 	return w.tables[d.Serial], w.listErr
+}
+
+func (*world) Describe(_ context.Context, _ inventory.Drive, _ media.Verdict, volumes []drive.Volume) (all []v1alpha1.Orphan, _ error) {
+	for _, v := range volumes {
+		all = append(all, v.Orphan(backend.GPT, ""))
+	}
+	return all, nil
 }
 
 // counted notes a write, or refuses it.

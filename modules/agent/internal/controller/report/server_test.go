@@ -62,6 +62,10 @@ func (h *host) Probe(context.Context, inventory.Drive) media.Finding {
 
 func (h *host) Changes(string) uint64 { return 0 }
 
+func (*host) Describe(context.Context, inventory.Drive, media.Verdict, []drive.Volume) ([]v1alpha1.Orphan, error) {
+	return nil, nil
+}
+
 func (h *host) List(_ context.Context, d inventory.Drive, _ media.Verdict) (drive.Contents, error) {
 	return drive.Contents{LargestFree: d.SizeBytes}, nil
 }

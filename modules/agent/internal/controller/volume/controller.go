@@ -97,6 +97,8 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope) (_ reconcile.Resul
 	switch {
 	case v1alpha1.Deleting(s.volume) && !held:
 		return reconcile.Result{}, nil
+	case v1alpha1.Moving(s.volume):
+		return r.suspend(ctx, s)
 	case v1alpha1.Deleting(s.volume):
 		return r.delete(ctx, s)
 	case !held:
@@ -105,7 +107,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *scope) (_ reconcile.Resul
 			return reconcile.Result{}, err
 		}
 	}
-	s.failure = run(ctx, s, r.supported, identified, s.kind.authorize, r.ensureDevice, r.countSnapshots, r.export, r.expand, r.modify)
+	s.failure = run(ctx, s, r.supported, r.identified, s.kind.authorize, r.ensureDevice, r.countSnapshots, r.export, r.expand, r.modify)
 	if err := r.writer.PatchStatus(ctx, r.Client, s.volume, withStatus(s)); err != nil {
 		return reconcile.Result{}, err
 	}

@@ -26,6 +26,7 @@ func (r *Reconciler) recordEvents(ctx context.Context, s *scope) {
 	case s.exported != nil && s.exported.Repaired():
 		metrics.Repaired()
 	}
+	r.reportNewAddress(s)
 	r.recordAttempt(v, s.expansion, v1alpha1.ConditionResized, "Grow", fmt.Sprintf("Volume was expanded to %d bytes", s.device.SizeBytes))
 	r.recordAttempt(v, s.modification, v1alpha1.ConditionModified, "Modify", "Volume was given "+describeAttributes(v))
 	switch served, now := meta.IsStatusConditionTrue(v.GetConditions(), v1alpha1.ConditionExported), s.progress(); {

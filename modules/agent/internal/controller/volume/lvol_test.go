@@ -131,8 +131,8 @@ func TestALostSnapshotOfSPDKIsNamedAndNeverTakenAgain(t *testing.T) {
 	w.Create(r)
 	a := w.Boot()
 	_ = a.Settle()
-	if w.Reload(r); scenario.Condition(r.Status.Conditions, v1alpha1.ConditionProvisioned) != "False/SourceGone" || len(w.Node.SPDK.Lvols()) != 1 {
-		t.Errorf("restored: %+v, logical volumes %v", r.Status.Conditions, w.Node.SPDK.Lvols())
+	if w.Reload(r); scenario.Condition(r.Status.Conditions, v1alpha1.ConditionProvisioned) != "False/SourceGone" || len(w.Node.SPDKVolumes()) != 1 {
+		t.Errorf("restored: %+v, logical volumes %v", r.Status.Conditions, w.Node.SPDKVolumes())
 	}
 	if says := scenario.Message(audited(a).Status.Conditions, v1alpha1.ConditionAudited); !strings.Contains(says, "Snapshot snap-1") {
 		t.Errorf("the audit says %q", says)

@@ -52,10 +52,10 @@ func poolsChanged() predicate.Predicate {
 	}}
 }
 
-// handleFound passes the event that identified waits for.
-func handleFound() predicate.Predicate {
+// annotationsChanged passes the event that identified waits for, and the start and end of a move.
+func annotationsChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
-		return v1alpha1.OriginalUID(e.ObjectOld) != v1alpha1.OriginalUID(e.ObjectNew)
+		return v1alpha1.OriginalUID(e.ObjectOld) != v1alpha1.OriginalUID(e.ObjectNew) || v1alpha1.Moving(e.ObjectOld) != v1alpha1.Moving(e.ObjectNew)
 	}}
 }
 

@@ -17,7 +17,7 @@ func TestOnlyTheHandleOfARestoredVolumeTriggersAReconcile(t *testing.T) {
 		after, h := before.DeepCopy(), v1alpha1.HandleOf(before)
 		h.UID = uid
 		v1alpha1.SetHandle(after, h)
-		if got := handleFound().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != want {
+		if got := annotationsChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != want {
 			t.Errorf("handle %s triggers: %t, want %t", h, got, want)
 		}
 	}

@@ -21,6 +21,7 @@ import (
 var provisionRules = []reconcileutil.Rule{
 	{Is: storage.ErrZeroing, Reason: v1alpha1.ReasonZeroing, Retry: reconcileutil.Resume},
 	{Is: errHandleUnknown, Reason: v1alpha1.ReasonHandleUnknown, Retry: reconcileutil.OnEvent},
+	{Is: errDuplicate, Reason: v1alpha1.ReasonDuplicateObject, Retry: reconcileutil.Poll},
 	{Is: storage.ErrLost, Reason: v1alpha1.ReasonDataLoss, Retry: reconcileutil.Terminal},
 	{Is: objects.ErrSourceGone, Reason: v1alpha1.ReasonSourceGone, Retry: reconcileutil.Terminal},
 	// Usually the cache is only a moment behind.

@@ -36,7 +36,8 @@ func onMedium(w *scenario.World) map[string]string {
 	return all
 }
 
-func TestRestoredObjectsFindTheirData(t *testing.T) {
+// everyBackend has a world with each kind of volume and snapshot.
+func everyBackend() map[string]func(*testing.T) *scenario.World {
 	copies := func(w *scenario.World) *scenario.World {
 		w.Create(scenario.LvolRestored(w))
 		w.Create(scenario.LvolCopied(w))
@@ -49,7 +50,7 @@ func TestRestoredObjectsFindTheirData(t *testing.T) {
 		return w
 	}
 	family := func(w *scenario.World) { w.Create(scenario.Restored(w)); w.Create(scenario.Copied(w)) }
-	for name, world := range map[string]func(*testing.T) *scenario.World{
+	return map[string]func(*testing.T) *scenario.World{
 		"partition": func(t *testing.T) *scenario.World { return with(scenario.NewWorld(t), scenario.CreateVolume) },
 		"lvm": func(t *testing.T) *scenario.World {
 			return with(scenario.NewLVMWorld(t, v1alpha1.VolumeManagerLVM), scenario.CreateVolume)
@@ -74,7 +75,11 @@ func TestRestoredObjectsFindTheirData(t *testing.T) {
 		"import": func(t *testing.T) *scenario.World {
 			return with(scenario.NewWorld(t), scenario.WithLegacy, func(w *scenario.World) { w.Create(scenario.Imported(w, "disk")) })
 		},
-	} {
+	}
+}
+
+func TestRestoredObjectsFindTheirData(t *testing.T) {
+	for name, world := range everyBackend() {
 		for _, order := range []string{"volumes last", "volumes first"} {
 			t.Run(name+"/"+order, func(t *testing.T) {
 				w := world(t)

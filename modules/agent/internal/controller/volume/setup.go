@@ -45,7 +45,7 @@ func (r *Reconciler) controller(mgr ctrl.Manager, name string, kind v1alpha1.Vol
 	return ctrl.NewControllerManagedBy(mgr).
 		Named(name).
 		// Status patches trigger nothing; a deletion raises the generation.
-		For(v1alpha1.NewSlice(kind), builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, reconcileutil.DeletionChanged(), handleFound()))).
+		For(v1alpha1.NewSlice(kind), builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, reconcileutil.DeletionChanged(), annotationsChanged()))).
 		// A deletion waits for attachments. The host of one that lost its finalizer is removed from the target.
 		Watches(&v1alpha1.NVMeVolumeAttachment{}, referring(kind, func(a *v1alpha1.NVMeVolumeAttachment) *v1alpha1.VolumeReference { return &a.Spec.VolumeRef }),
 			builder.WithPredicates(onlyDeletes())).

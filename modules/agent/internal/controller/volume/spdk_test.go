@@ -28,7 +28,7 @@ func TestSPDKVolumeLives(t *testing.T) {
 	w.Boot().MustSettle()
 	p := scenario.VolumeOf(w)
 	w.Reload(p)
-	lvols := w.Node.SPDK.Lvols()
+	lvols := w.Node.SPDKVolumes()
 	if len(lvols) != 1 || p.Status.State != v1alpha1.PartitionExported || p.Status.AllocatedCapacity != scenario.VolumeSize {
 		t.Fatalf("logical volumes %+v, status %+v", lvols, p.Status)
 	}
@@ -81,8 +81,8 @@ func TestSPDKVolumeIsKeptWhileAHostIsConnected(t *testing.T) {
 	w.Delete(p)
 	_ = w.Boot().Settle()
 	w.Reload(p)
-	if got := scenario.Condition(p.Status.Conditions, v1alpha1.ConditionExported); got != "False/HostsConnected" || len(w.Node.SPDK.Lvols()) != 1 {
-		t.Errorf("Exported %s, logical volumes %v", got, w.Node.SPDK.Lvols())
+	if got := scenario.Condition(p.Status.Conditions, v1alpha1.ConditionExported); got != "False/HostsConnected" || len(w.Node.SPDKVolumes()) != 1 {
+		t.Errorf("Exported %s, logical volumes %v", got, w.Node.SPDKVolumes())
 	}
 	host.Disconnect()
 	w.Boot().MustSettle()
@@ -96,13 +96,13 @@ func TestSPDKVolumeThatIsLostIsDataLoss(t *testing.T) {
 	w := scenario.NewSPDKWorld(t)
 	scenario.CreateVolume(w)
 	w.Boot().MustSettle()
-	w.Node.SPDK.LoseLvol(w.Node.SPDK.Lvols()[0].UUID)
+	w.Node.SPDK.LoseLvol(w.Node.SPDKVolumes()[0].UUID)
 	w.Node.SPDK.Restart()
 	_ = w.Boot().Settle()
 	p := scenario.VolumeOf(w)
 	w.Reload(p)
-	if got := scenario.Condition(p.Status.Conditions, v1alpha1.ConditionProvisioned); got != "False/DataLoss" || len(w.Node.SPDK.Lvols()) != 0 {
-		t.Errorf("Provisioned %s %q, logical volumes %v", got, scenario.Message(p.Status.Conditions, v1alpha1.ConditionProvisioned), w.Node.SPDK.Lvols())
+	if got := scenario.Condition(p.Status.Conditions, v1alpha1.ConditionProvisioned); got != "False/DataLoss" || len(w.Node.SPDKVolumes()) != 0 {
+		t.Errorf("Provisioned %s %q, logical volumes %v", got, scenario.Message(p.Status.Conditions, v1alpha1.ConditionProvisioned), w.Node.SPDKVolumes())
 	}
 }
 

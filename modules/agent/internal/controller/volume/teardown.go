@@ -16,7 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
 	"github.com/distort-io/distort/modules/api/backend"
-	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -41,7 +41,13 @@ var (
 // teardown undoes the phases in reverse. Each step verifies that its part is gone before the next
 // one begins. Nil means that the finalizer may be removed.
 func (r *Reconciler) teardown(ctx context.Context, s *scope) *reconcileutil.Failure {
-	err := r.checkDetached(ctx, s)
+	err := r.checkUnique(ctx, s.volume)
+	if errors.Is(err, errDuplicate) {
+		return nil // attachments, export and data are the other object's
+	}
+	if err == nil {
+		err = r.checkDetached(ctx, s)
+	}
 	if err == nil && r.supported(ctx, s) != nil && !s.volume.IsCarved() {
 		return nil // it was refused before anything was touched
 	}
@@ -110,7 +116,7 @@ func (r *Reconciler) deleteDevice(ctx context.Context, s *scope) error {
 		return nil // the drive was refused, so nothing was created on it
 	case errors.Is(err, storage.ErrMissing) && reconcileutil.Abandoned(v):
 		r.Recorder.Eventf(v, nil, corev1.EventTypeWarning, "DataAbandoned", "Delete",
-			"Released volume %s without erasing it: %s is missing", identity.ExternalID(string(v1alpha1.OriginalUID(v))), s.place())
+			"Released volume %s without erasing it: %s is missing", medium.Name(v), s.place())
 		return nil
 	case unreachable(err):
 		noun, _ := s.kind.location(v)

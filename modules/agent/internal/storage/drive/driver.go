@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // ErrMissing: no working drive has the serial number.
@@ -46,6 +47,8 @@ type Driver interface {
 	Manages(d inventory.Drive, found media.Verdict) bool
 	// List returns what the drive holds, without waiting for a change in progress.
 	List(ctx context.Context, d inventory.Drive, found media.Verdict) (Contents, error)
+	// Describe reads what these volumes of a List say of themselves, in their order.
+	Describe(ctx context.Context, d inventory.Drive, volumes []Volume) ([]v1alpha1.Orphan, error)
 	// Changes counts this process's changes of the drive. While it stays the same, so does List.
 	Changes(serial string) uint64
 }
@@ -66,11 +69,28 @@ func DriversIn(r storage.Registry) Drivers {
 
 // List is Driver.List of the driver that manages the drive.
 func (all Drivers) List(ctx context.Context, d inventory.Drive, found media.Verdict) (Contents, error) {
+	driver, err := all.managing(d, found)
+	if err != nil {
+		return Contents{}, err
+	}
+	return driver.List(ctx, d, found)
+}
+
+// Describe is Driver.Describe of that driver.
+func (all Drivers) Describe(ctx context.Context, d inventory.Drive, found media.Verdict, volumes []Volume) ([]v1alpha1.Orphan, error) {
+	driver, err := all.managing(d, found)
+	if err != nil {
+		return nil, err
+	}
+	return driver.Describe(ctx, d, volumes)
+}
+
+func (all Drivers) managing(d inventory.Drive, found media.Verdict) (Driver, error) {
 	i := slices.IndexFunc(all, func(driver Driver) bool { return driver.Manages(d, found) })
 	if i < 0 {
-		return Contents{}, fmt.Errorf("the layout of drive %q is %w", d.Serial, storage.ErrUnsupported)
+		return nil, fmt.Errorf("the layout of drive %q is %w", d.Serial, storage.ErrUnsupported)
 	}
-	return all[i].List(ctx, d, found)
+	return all[i], nil
 }
 
 // Changes sums Driver.Changes.

@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -34,12 +35,15 @@ func ID(p *v1alpha1.NVMePartition) string {
 	if id := RecordedID(p); id != "" || !backend.Of(p).PartitionTable {
 		return id
 	}
+	if _, id := medium.Recovered(p); id != "" {
+		return id
+	}
 	return identity.PartitionUUID(string(v1alpha1.OriginalUID(p)))
 }
 
 // SpecOf is the volume that the partition asks for.
 func SpecOf(p *v1alpha1.NVMePartition) Spec {
-	return Spec{UUID: ID(p), Name: identity.ExternalID(string(v1alpha1.OriginalUID(p))), SizeBytes: p.Spec.Size}
+	return Spec{UUID: ID(p), Name: medium.Name(p), SizeBytes: p.Spec.Size, Label: medium.LabelOf(p).String()}
 }
 
 // Pending lists the volumes that are placed on a drive and not created yet. Expansions and

@@ -5,6 +5,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -16,6 +17,8 @@ type Spec struct {
 	Name string
 	// SizeBytes is its exact size, a multiple of capacity.Unit.
 	SizeBytes int64
+	// Label is the text of its medium.Label, which is written when it is created.
+	Label string
 }
 
 // Volume is a partition or logical volume that exists on a drive.
@@ -33,6 +36,11 @@ type Volume struct {
 	// StoreUUID is the store of a logical volume, which has no number
 	// and no start; empty for a partition.
 	StoreUUID string
+}
+
+// Orphan describes the volume with the label that was found for it, unless that is another's.
+func (v Volume) Orphan(of backend.Name, label string) v1alpha1.Orphan {
+	return v1alpha1.Orphan{Name: v.Name, ID: v.UUID, Backend: string(of), Size: v.SizeBytes, Label: storage.OwnLabel(label, v.Name)}
 }
 
 // Contents is what a drive holds.

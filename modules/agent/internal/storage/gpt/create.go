@@ -26,7 +26,7 @@ func (m *Manager) Create(ctx context.Context, d inventory.Drive, s drive.Spec) (
 	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
 		v, err = w.allocate(ctx, allocation{
 			choose: func(l layout) (extent.Range, error) { return chooseNew(d, l, s) },
-			commit: func(l layout, region extent.Range) (entry, error) { return m.add(ctx, d, l, s, region) },
+			commit: func(l layout, region extent.Range) (entry, error) { return w.add(ctx, l, s, region) },
 		})
 		return err
 	})
@@ -54,12 +54,15 @@ func chooseNew(d inventory.Drive, l layout, s drive.Spec) (extent.Range, error) 
 }
 
 // add makes the entry of a new partition, if there is none yet, and reads it back.
-func (m *Manager) add(ctx context.Context, d inventory.Drive, l layout, s drive.Spec, region extent.Range) (entry, error) {
-	t, start := l.table, region.Start
+func (w *work) add(ctx context.Context, l layout, s drive.Spec, region extent.Range) (entry, error) {
+	m, d, t, start := w.Manager, w.drive, l.table, region.Start
 	if e, exists := t.byUUID(s.UUID); exists {
 		return e, nil
 	}
 	_, number, err := place(d, t, l.taken, s.SizeBytes)
+	if err == nil {
+		err = w.writeLabel(t, number, s.Label)
+	}
 	if err != nil {
 		return entry{}, err
 	}

@@ -182,12 +182,24 @@ func (g *Driver) Invalidate(serial string) { g.known.invalidate(serial) }
 
 // Manages implements drive.Driver.
 func (*Driver) Manages(d inventory.Drive, found media.Verdict) bool {
-	return d.Bdev == "" && found != media.VolumeGroup
+	return d.Bdev == "" && found != media.VolumeGroup && found != media.Store
 }
 
 // List implements drive.Driver.
 func (g *Driver) List(ctx context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error) {
 	return g.tables.Contents(ctx, d, found == media.Blank)
+}
+
+// Describe implements drive.Driver.
+func (g *Driver) Describe(_ context.Context, d inventory.Drive, volumes []drive.Volume) (all []v1alpha1.Orphan, _ error) {
+	for _, v := range volumes {
+		o, err := g.tables.Describe(d, v)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, o)
+	}
+	return all, nil
 }
 
 // Changes implements drive.Driver.

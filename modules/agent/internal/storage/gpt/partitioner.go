@@ -6,6 +6,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // ErrNotInitialised: the drive is blank, and Init must be called first.
@@ -39,6 +40,8 @@ type Partitioner interface {
 	// is under way. A drive that is known to be blank is listed as Init
 	// would leave it.
 	Contents(ctx context.Context, d inventory.Drive, blank bool) (drive.Contents, error)
+	// Describe reads the label of a volume of Contents, or else its filesystem.
+	Describe(d inventory.Drive, v drive.Volume) (v1alpha1.Orphan, error)
 	// Changes counts the changes of a drive by this process: while the count stays
 	// the same, so does Contents.
 	Changes(serial string) uint64

@@ -3,6 +3,7 @@ package lvm_test
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -12,7 +13,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -29,6 +32,69 @@ var cases = []struct {
 	{"a foreign physical volume is left alone", foreignDrive},
 	{"a snapshot outlives its source and a reboot", snapshotOutlives},
 	{"a pool promises what its ratio allows", overcommit},
+	{"volumes and snapshots say whose they are", labels},
+	{"the metadata is read again only after a change by somebody else", cachedMetadata},
+}
+
+func labels(e *env) {
+	a, b, driver := e.volume(thin, "a", 16*mib), e.volume(thin, "b", 16*mib), lvm.NewThin(e.api, e, e.host)
+	want := map[string]v1alpha1.Orphan{}
+	for _, p := range []*v1alpha1.NVMePartition{a, b} {
+		p.Annotations = map[string]string{v1alpha1.RequestedByAnnotation: "shop/" + p.Name}
+		d, s := e.create(p, nil), e.node.Snapshot("of-"+p.Name, p)
+		taken, err := driver.CreateSnapshot(e.Context(), p, s)
+		e.must(err)
+		o := v1alpha1.Orphan{Name: medium.Name(s), ID: taken.ID, Backend: "lvm-thin", Size: 16 * mib, Label: medium.SnapshotLabelOf(s, p).String()}
+		if p == a {
+			o.Source, want[d.Name] = d.Name, v1alpha1.Orphan{Name: d.Name, ID: d.ID, Backend: o.Backend, Size: o.Size, Label: medium.LabelOf(p).String()}
+		}
+		want[o.Name] = o
+	}
+	e.must(driver.Delete(e.Context(), b))
+	e.reboot()
+	contents, err := driver.List(e.Context(), e.drive, media.VolumeGroup)
+	e.must(err)
+	got, err := driver.Describe(e.Context(), e.drive, contents.Volumes)
+	if e.must(err); len(got) != len(want) || slices.ContainsFunc(got, func(o v1alpha1.Orphan) bool { return o != want[o.Name] }) {
+		e.Errorf("described are %+v, want %+v", got, want)
+	}
+}
+
+// countingRunner counts the runs of lvm.
+type countingRunner struct {
+	command.Runner
+	runs *int
+}
+
+func (c countingRunner) Run(ctx context.Context, cmd command.Cmd) (command.Result, error) {
+	if cmd.Name == "lvm" {
+		*c.runs++
+	}
+	return c.Runner.Run(ctx, cmd)
+}
+
+func cachedMetadata(e *env) {
+	other, runs := e.driver(linear), 0
+	e.config.Runner = countingRunner{e.config.Runner, &runs}
+	e.restart()
+	create := func(name string, want int) *v1alpha1.NVMePartition {
+		p := e.volume(linear, name, 16*mib)
+		if runs = 0; e.dirty(e.create(p, nil)) != 0 || want > 0 && runs != want {
+			e.Errorf("%s shows old data, or lvm ran %d times for it and not %d", name, runs, want)
+		}
+		e.write(e.find(p))
+		return p
+	}
+	first, second := create("a", 0), create("b", 1)
+	e.must(e.of(second).Delete(e.Context(), second))
+	create("c", 1)
+	foreign, err := other.Create(e.Context(), e.volume(linear, "d", 16*mib), nil)
+	e.must(err)
+	e.write(foreign)
+	create("e", 2)
+	if e.dirty(foreign) != 16*mib || e.dirty(e.find(first)) != 16*mib {
+		e.Error("a volume was zeroed for another")
+	}
 }
 
 func scatteredSpace(e *env) {

@@ -38,26 +38,35 @@ func (s *session) contents(ctx context.Context) (drive.Contents, error) {
 	return c, err
 }
 
-// pool reads the state of the thin pool; nil if it is not active.
-func (s *session) pool(ctx context.Context) (*drive.ThinPool, error) {
-	out, err := s.lvm(ctx, "lvs", "--reportformat", "json", "--options", "data_percent,metadata_percent,lv_health_status,lv_check_needed", "--", s.group+"/"+poolName)
+// lvs reads these fields of a logical volume, or of all of a group.
+func lvs[Row any](ctx context.Context, s *session, fields, of string) ([]Row, error) {
+	out, err := s.lvm(ctx, "lvs", "--reportformat", "json", "--options", fields, "--", of)
 	if err != nil {
 		return nil, err
 	}
 	var doc struct {
 		Reports []struct {
-			Pools []struct {
-				Data        string `json:"data_percent"`
-				Metadata    string `json:"metadata_percent"`
-				Health      string `json:"lv_health_status"`
-				CheckNeeded string `json:"lv_check_needed"`
-			} `json:"lv"`
+			Rows []Row `json:"lv"`
 		} `json:"report"`
 	}
-	if err := json.Unmarshal(out, &doc); err != nil || len(doc.Reports) != 1 || len(doc.Reports[0].Pools) != 1 {
-		return nil, fmt.Errorf("drive %q: lvs printed %.200q for its thin pool", s.drive.Serial, out)
+	if err := json.Unmarshal(out, &doc); err != nil || len(doc.Reports) != 1 || len(doc.Reports[0].Rows) == 0 {
+		return nil, fmt.Errorf("drive %q: lvs printed %.200q for %s", s.drive.Serial, out, of)
 	}
-	p := doc.Reports[0].Pools[0]
+	return doc.Reports[0].Rows, nil
+}
+
+// pool reads the state of the thin pool; nil if it is not active.
+func (s *session) pool(ctx context.Context) (*drive.ThinPool, error) {
+	rows, err := lvs[struct {
+		Data        string `json:"data_percent"`
+		Metadata    string `json:"metadata_percent"`
+		Health      string `json:"lv_health_status"`
+		CheckNeeded string `json:"lv_check_needed"`
+	}](ctx, s, "data_percent,metadata_percent,lv_health_status,lv_check_needed", s.group+"/"+poolName)
+	if err != nil {
+		return nil, err
+	}
+	p := rows[0]
 	if p.Data == "" && p.Health == "" {
 		return nil, nil
 	}

@@ -11,8 +11,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
-	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -31,7 +32,7 @@ func NewDriver(cache client.Reader, drives inventory.Drives, host *Host) *Driver
 	return &Driver{cache: cache, drives: drives, host: host}
 }
 
-func nameOf(v v1alpha1.Slice) string { return identity.ExternalID(string(v1alpha1.OriginalUID(v))) }
+func nameOf(v v1alpha1.Slice) string { return medium.Name(v) }
 
 func idOf(v v1alpha1.Slice) string { return drive.RecordedID(drive.Partition(v)) }
 
@@ -96,23 +97,23 @@ func (l *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Sou
 	if from != nil {
 		return storage.Device{}, fmt.Errorf("restoring or cloning a linear logical volume is %w", storage.ErrUnsupported)
 	}
-	return l.create(ctx, v, v1alpha1.VolumeManagerLVM, func(ctx context.Context, s *session, m *metadata) (int64, error) {
+	return l.create(ctx, v, v1alpha1.VolumeManagerLVM, func(ctx context.Context, s *session, m *metadata) (volume, error) {
 		extents, err := s.allocate(ctx, m, v.GetSize())
 		if err != nil {
-			return 0, err
+			return volume{}, err
 		}
-		args := append(identify(nameOf(v), v), "--size", bytesArg(v.GetSize()), "--zero", "n", "--wipesignatures", "n", "--yes", "--", s.group)
-		return v.GetSize(), s.change(ctx, "lvcreate", append(args, extents...)...)
+		args := append(identify(nameOf(v), medium.LabelOf(v)), "--size", bytesArg(v.GetSize()), "--zero", "n", "--wipesignatures", "n", "--yes", "--", s.group)
+		return volume{size: v.GetSize(), extents: extents}, s.change(ctx, "lvcreate", append(args, s.operands(extents)...)...)
 	})
 }
 
 // identify returns the options of lvcreate that name a logical volume and its object.
-func identify(name string, o client.Object) []string {
-	return []string{"--name", name, "--addtag", uidTag + string(v1alpha1.OriginalUID(o))}
+func identify(name string, l medium.Label) []string {
+	return []string{"--name", name, "--addtag", uidTag + string(l.UID), "--addtag", labelTag + l.String()}
 }
 
-// create calls add, which returns the size of what it has created, unless the volume exists.
-func (l *Driver) create(ctx context.Context, v v1alpha1.Slice, manager v1alpha1.VolumeManager, add func(context.Context, *session, *metadata) (int64, error)) (storage.Device, error) {
+// create calls add, which returns size and extents of what it has created, unless the volume exists.
+func (l *Driver) create(ctx context.Context, v v1alpha1.Slice, manager v1alpha1.VolumeManager, add func(context.Context, *session, *metadata) (volume, error)) (storage.Device, error) {
 	s, err := l.open(ctx, v)
 	if err != nil {
 		return storage.Device{}, err
@@ -134,11 +135,16 @@ func (l *Driver) create(ctx context.Context, v v1alpha1.Slice, manager v1alpha1.
 				return storage.Device{}, err
 			}
 		}
-		size, err := add(ctx, s, m)
+		created, err := add(ctx, s, m)
 		if err != nil {
 			return storage.Device{}, err
 		}
-		return s.verified(volume{name: nameOf(v), size: size}, l.thin)
+		created.name = nameOf(v)
+		d, err := s.verified(created, l.thin)
+		if created.uuid = d.ID; err == nil {
+			s.remember(s.header(), m.added(created))
+		}
+		return d, err
 	})
 	return withOrigin(v, d), err
 }
@@ -162,13 +168,13 @@ func (l *Driver) Expand(ctx context.Context, v v1alpha1.Slice) (int64, error) {
 		if err := l.checkGrowth(ctx, m, v, more); err != nil {
 			return storage.Device{}, fmt.Errorf("expand logical volume %s from %d to %d bytes: %w", found.name, found.size, v.GetSize(), err)
 		}
-		var extents []string
+		var extents extent.Set
 		if !l.thin {
 			if extents, err = s.allocate(ctx, m, more); err != nil {
 				return storage.Device{}, err
 			}
 		}
-		if err := s.extend(ctx, found.name, v.GetSize(), extents...); err != nil {
+		if err := s.extend(ctx, found.name, v.GetSize(), s.operands(extents)...); err != nil {
 			return storage.Device{}, err
 		}
 		found.size = v.GetSize()
@@ -203,7 +209,10 @@ func (l *Driver) remove(ctx context.Context, beside v1alpha1.Slice, uuid, name s
 		if err := s.erase(ctx, m, found); err != nil {
 			return none, err
 		}
-		return none, s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+found.name)
+		if err = s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+found.name); err == nil {
+			s.remember(s.header(), m.removed(found))
+		}
+		return none, err
 	})
 	if errors.Is(err, errRemoved) {
 		return nil

@@ -5,7 +5,7 @@
 //   - lvm runs only on a drive whose label has the UUID that belongs to its serial number, and
 //     sees no other device, so neither the host's groups nor those inside volumes exist for it;
 //   - the group has a system ID of its own, which makes it foreign to the host's LVM;
-//   - every change starts from metadata that was read under the drive's lock;
+//   - every change starts from metadata that was found current under the drive's lock;
 //   - a linear volume only gets extents that were zeroed before, and a thin pool zeroes each block
 //     that it hands out;
 //   - lvm is never killed at a deadline, because it suspends devices while it works. What a
@@ -92,6 +92,7 @@ type driveState struct {
 	changes uint64 // under Host.mu
 	// settled is false, under Host.mu, while an lvm may have ended in the middle of a change.
 	settled bool
+	cached  cached // under Host.mu
 	// clean was zeroed by this process and not handed out since. It is guarded by the drive's lock.
 	clean extent.Set
 	// cleanIn is the group that clean belongs to.
@@ -182,7 +183,7 @@ func (s *session) lvm(ctx context.Context, name string, args ...string) ([]byte,
 		exit.Cmd = name + " " + strings.Join(args, " ") // without the settings
 	}
 	if err != nil {
-		s.state(s.drive.Serial, func(d *driveState) { d.settled = false })
+		s.state(s.drive.Serial, func(d *driveState) { d.settled, d.cached = false, cached{} })
 		return nil, fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
 	return res.Stdout, nil

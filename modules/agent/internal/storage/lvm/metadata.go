@@ -1,12 +1,10 @@
 package lvm
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -22,6 +20,8 @@ const (
 	managerTag = "distort.manager="
 	// uidTag has the UID of the object that a logical volume belongs to.
 	uidTag = "distort.uid="
+	// labelTag has its medium.Label.
+	labelTag = "distort.label="
 	// poolName is the logical volume that is the thin pool.
 	poolName = "pool"
 	// firstExtent is where extents begin. Before it is the metadata, with space for several
@@ -77,8 +77,12 @@ func (m *metadata) promised() (bytes int64) {
 
 // readChecked is read for a change. While no volume is active, others may have used the drive.
 func (s *session) readChecked(ctx context.Context) (*metadata, error) {
+	held := s.Mapper.Holds(s.drive.Name)
+	if m := s.recall(); m != nil && held {
+		return m, nil
+	}
 	m, err := s.read(ctx)
-	if err == nil && !s.Mapper.Holds(s.drive.Name) {
+	if err == nil && !held {
 		if found := s.Prober.Probe(ctx, s.drive); found.Verdict != media.VolumeGroup {
 			return nil, s.refusal(found)
 		}
@@ -102,6 +106,7 @@ func (s *session) read(ctx context.Context) (*metadata, error) {
 	if !media.HasOwnLabel(head, s.drive) {
 		return nil, fmt.Errorf("drive %q: %w", s.drive.Serial, errNoLabel)
 	}
+	header := s.header() // before the report, so that a change meanwhile makes it outdated
 	out, err := s.lvm(ctx, "fullreport", "--reportformat", "json", "--units", "b", "--nosuffix",
 		"--configreport", "vg", "--options", "vg_name,vg_uuid,vg_tags,vg_size,vg_extent_size,pv_count",
 		"--configreport", "pv", "--options", "pe_start,pv_in_use", "--binary",
@@ -118,19 +123,8 @@ func (s *session) read(ctx context.Context) (*metadata, error) {
 	if err != nil {
 		return nil, fmt.Errorf("drive %q: %w: %w", s.drive.Serial, storage.ErrDamaged, err)
 	}
+	s.remember(header, m)
 	return m, nil
-}
-
-// neverCommitted reports whether the header of the metadata area is intact and points to nothing.
-// vgcreate leaves that when it is killed after it has marked the label. Damage does not look so.
-func (s *session) neverCommitted() bool {
-	const (
-		magic               = " LVM2 x[5A%r0N*>"
-		magicAt, locationAt = 4, 40
-		locationBytes       = 24
-	)
-	header, err := s.Blocks.Read(s.drive.Path, int64(os.Getpagesize()), 4096)
-	return err == nil && bytes.HasPrefix(header[magicAt:], []byte(magic)) && bytes.HasPrefix(header[locationAt:], make([]byte, locationBytes))
 }
 
 // report is one group in the output of lvm fullreport.

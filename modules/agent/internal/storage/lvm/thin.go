@@ -12,7 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
-	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -36,23 +36,23 @@ func NewThin(cache client.Reader, drives inventory.Drives, host *Host) *Thin {
 
 // Create implements storage.Driver.
 func (t *Thin) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Source) (storage.Device, error) {
-	return t.create(ctx, v, v1alpha1.VolumeManagerLVMThin, func(ctx context.Context, s *session, m *metadata) (int64, error) {
+	return t.create(ctx, v, v1alpha1.VolumeManagerLVMThin, func(ctx context.Context, s *session, m *metadata) (volume, error) {
 		if err := t.checkCapacity(ctx, m, v, v.GetSize(), 0); err != nil {
-			return 0, err
+			return volume{}, err
 		}
-		args := append(identify(nameOf(v), v), "--type", "thin", "--yes")
+		args := append(identify(nameOf(v), medium.LabelOf(v)), "--type", "thin", "--yes")
 		if from == nil {
-			return v.GetSize(), s.change(ctx, "lvcreate", append(args, "--thinpool", poolName, "--virtualsize", bytesArg(v.GetSize()), "--", s.group)...)
+			return volume{size: v.GetSize()}, s.change(ctx, "lvcreate", append(args, "--thinpool", poolName, "--virtualsize", bytesArg(v.GetSize()), "--", s.group)...)
 		}
 		source, ok := m.find(sourceID(from), "")
 		if !ok {
-			return 0, fmt.Errorf("%w: drive %q has no logical volume %s", objects.ErrSourceGone, s.drive.Serial, sourceID(from))
+			return volume{}, fmt.Errorf("%w: drive %q has no logical volume %s", objects.ErrSourceGone, s.drive.Serial, sourceID(from))
 		}
 		err := s.change(ctx, "lvcreate", append(args, "--permission", "rw", "--setactivationskip", "n", "--", s.group+"/"+source.name)...)
 		if err == nil && source.size < v.GetSize() {
-			return v.GetSize(), s.extend(ctx, nameOf(v), v.GetSize())
+			return volume{size: v.GetSize()}, s.extend(ctx, nameOf(v), v.GetSize())
 		}
-		return source.size, err
+		return volume{size: source.size}, err
 	})
 }
 
@@ -69,7 +69,7 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 	if err != nil {
 		return storage.Snapshot{}, err
 	}
-	name := identity.SnapshotID(string(v1alpha1.OriginalUID(o)))
+	name := medium.Name(o)
 	taken, err := locked(ctx, s, func(ctx context.Context) (volume, error) {
 		m, of, err := s.existing(ctx, idOf(source), nameOf(source), objects.ErrSourceGone)
 		if err != nil {
@@ -91,7 +91,7 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 		if err != nil {
 			return volume{}, err
 		}
-		args := append(identify(name, o), "--type", "thin", "--yes", "--permission", "r", "--setactivationskip", "y", "--", s.group+"/"+of.name)
+		args := append(identify(name, medium.SnapshotLabelOf(o, source)), "--type", "thin", "--yes", "--permission", "r", "--setactivationskip", "y", "--", s.group+"/"+of.name)
 		if err := s.change(ctx, "lvcreate", args...); err != nil {
 			return volume{}, err
 		}
@@ -109,7 +109,7 @@ func (t *Thin) FindSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alp
 		return storage.Snapshot{}, err
 	}
 	return locked(ctx, s, func(ctx context.Context) (storage.Snapshot, error) {
-		_, found, err := s.existing(ctx, "", identity.SnapshotID(string(v1alpha1.OriginalUID(o))), storage.ErrLost)
+		_, found, err := s.existing(ctx, "", medium.Name(o), storage.ErrLost)
 		return s.snapshotOf(found), err
 	})
 }
@@ -120,7 +120,7 @@ func (s *session) snapshotOf(v volume) storage.Snapshot {
 
 // DeleteSnapshot implements storage.Snapshotter.
 func (t *Thin) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1alpha1.Snapshot) error {
-	name := identity.SnapshotID(string(v1alpha1.OriginalUID(o)))
+	name := medium.Name(o)
 	t.taken.Delete(name)
 	return t.remove(ctx, source, o.Status.BackendGUID, name)
 }

@@ -68,9 +68,9 @@ func (s *session) zero(ctx context.Context, m *metadata, regions extent.Set) (er
 	}
 }
 
-// allocate chooses free extents, clean ones first, and zeroes them. It returns them as operands of
-// lvcreate and lvextend. Zeroing them afterwards would let a host read old data in between.
-func (s *session) allocate(ctx context.Context, m *metadata, bytes int64) ([]string, error) {
+// allocate chooses free extents, clean ones first, and zeroes them. Zeroing them afterwards would let
+// a host read old data in between.
+func (s *session) allocate(ctx context.Context, m *metadata, bytes int64) (extent.Set, error) {
 	if free := m.free.Size(); free < bytes {
 		return nil, fmt.Errorf("%w %q: %d bytes are needed, and %d are free", storage.ErrNoSpace, s.drive.Serial, bytes, free)
 	}
@@ -81,9 +81,13 @@ func (s *session) allocate(ctx context.Context, m *metadata, bytes int64) ([]str
 		return nil, err
 	}
 	*clean = clean.Minus(chosen...)
-	var operands []string
-	for _, r := range chosen {
+	return chosen, nil
+}
+
+// operands name extents for lvcreate and lvextend.
+func (s *session) operands(extents extent.Set) (operands []string) {
+	for _, r := range extents {
 		operands = append(operands, fmt.Sprintf("%s:%d-%d", s.drive.Path, (r.Start-firstExtent)/capacity.Unit, (r.End-firstExtent)/capacity.Unit-1))
 	}
-	return operands, nil
+	return operands
 }

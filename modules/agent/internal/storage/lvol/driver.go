@@ -20,6 +20,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 )
@@ -54,7 +55,7 @@ func (l *Driver) Drive(ctx context.Context, serial string) (inventory.Drive, err
 	return d, nil
 }
 
-func nameOf(v v1alpha1.Slice) string { return identity.ExternalID(string(v1alpha1.OriginalUID(v))) }
+func nameOf(v v1alpha1.Slice) string { return medium.Name(v) }
 
 func idOf(v v1alpha1.Slice) string { return drive.ID(drive.Partition(v)) }
 
@@ -158,6 +159,9 @@ func (l *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Sou
 		if err := checkCapacity(ctx, store, p.Spec.Size, nil); err != nil {
 			return lvol.Volume{}, err
 		}
+		if err := l.host.WriteLabel(ctx, store, nameOf(p), medium.LabelOf(p).String()); err != nil {
+			return lvol.Volume{}, err
+		}
 		thin := p.Spec.TargetOptions != nil && p.Spec.TargetOptions.Thin
 		return l.host.Volumes.Ensure(ctx, lvol.Spec{StoreUUID: store.UUID, Name: nameOf(p), SizeBytes: uint64(p.Spec.Size), Thin: thin, Zero: true})
 	})
@@ -229,11 +233,12 @@ func (l *Driver) Delete(ctx context.Context, v v1alpha1.Slice) error {
 // remove deletes the volume or snapshot with this UUID, or by its name if no UUID was recorded.
 func (l *Driver) remove(ctx context.Context, serial, uuid, name string) error {
 	return l.host.Change(ctx, serial, func(ctx context.Context, store spdkdrive.Store) error {
-		found, ok := store.Find(uuid, name)
-		if !ok {
-			return nil
+		if found, ok := store.Find(uuid, name); ok {
+			if err := l.host.Volumes.Delete(ctx, found.UUID); err != nil {
+				return classify(err)
+			}
 		}
-		return classify(l.host.Volumes.Delete(ctx, found.UUID))
+		return l.host.DeleteLabel(ctx, store, name)
 	})
 }
 
@@ -275,11 +280,18 @@ func (l *Driver) Release(ctx context.Context, serial string) (bool, error) {
 func (*Driver) Invalidate(string) {}
 
 // Manages implements drive.Driver.
-func (*Driver) Manages(d inventory.Drive, _ media.Verdict) bool { return d.Bdev != "" }
+func (*Driver) Manages(d inventory.Drive, found media.Verdict) bool {
+	return d.Bdev != "" || found == media.Store
+}
 
 // List implements drive.Driver.
 func (l *Driver) List(ctx context.Context, d inventory.Drive, _ media.Verdict) (drive.Contents, error) {
 	return l.host.Contents(ctx, d)
+}
+
+// Describe implements drive.Driver.
+func (l *Driver) Describe(ctx context.Context, d inventory.Drive, volumes []drive.Volume) ([]v1alpha1.Orphan, error) {
+	return l.host.Describe(ctx, d, volumes)
 }
 
 // Changes implements drive.Driver.

@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 )
@@ -20,7 +21,7 @@ func (l *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	if _, err := l.Drive(ctx, drive.Serial(source)); err != nil {
 		return storage.Snapshot{}, err
 	}
-	name := identity.SnapshotID(string(v1alpha1.OriginalUID(s)))
+	name := medium.Name(s)
 	d, err := l.change(ctx, source, func(ctx context.Context, store spdkdrive.Store) (lvol.Volume, error) {
 		of, err := sourceIn(store, idOf(source))
 		if err != nil {
@@ -29,6 +30,9 @@ func (l *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 		if _, taken := store.Find("", name); !taken {
 			if err := checkCapacity(ctx, store, int64(of.SizeBytes), drive.PendingBeside(l.cache, drive.Partition(source))); err != nil {
 				return lvol.Volume{}, fmt.Errorf("reserve capacity for what may be overwritten: %w", err)
+			}
+			if err := l.host.WriteLabel(ctx, store, name, medium.SnapshotLabelOf(s, source).String()); err != nil {
+				return lvol.Volume{}, err
 			}
 		}
 		return l.host.Volumes.Snapshot(ctx, of.UUID, name)
@@ -41,7 +45,7 @@ func (l *Driver) FindSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1a
 	if _, err := l.Drive(ctx, drive.Serial(source)); err != nil {
 		return storage.Snapshot{}, err
 	}
-	name := identity.SnapshotID(string(v1alpha1.OriginalUID(s)))
+	name := medium.Name(s)
 	d, err := l.change(ctx, source, func(_ context.Context, store spdkdrive.Store) (lvol.Volume, error) {
 		found, ok := store.Find("", name)
 		if !ok {
@@ -64,7 +68,7 @@ func (l *Driver) DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	if err != nil {
 		return err
 	}
-	return l.remove(ctx, d.Serial, s.Status.BackendGUID, identity.SnapshotID(string(v1alpha1.OriginalUID(s))))
+	return l.remove(ctx, d.Serial, s.Status.BackendGUID, medium.Name(s))
 }
 
 // copy creates a volume with the content of a snapshot or of another volume. It shares no clusters
@@ -105,6 +109,9 @@ func (l *Driver) clone(ctx context.Context, store spdkdrive.Store, p *v1alpha1.N
 	}
 	if err := checkCapacity(ctx, store, max(needed, int64(of.SizeBytes)), nil); err != nil {
 		return lvol.Volume{}, fmt.Errorf("copy %s: %w", of.Name, err)
+	}
+	if err := l.host.WriteLabel(ctx, store, nameOf(p), medium.LabelOf(p).String()); err != nil {
+		return lvol.Volume{}, err
 	}
 	if !of.Snapshot {
 		if of, err = l.host.Volumes.Snapshot(ctx, of.UUID, temporary); err != nil {

@@ -69,6 +69,9 @@ func (s Spec) options() []string {
 		hidden = "canmount=noauto"
 	}
 	args := []string{"-o", UIDProperty + "=" + s.UID, "-o", hidden}
+	if s.Label != "" {
+		args = append(args, "-o", labelProperty+"="+s.Label)
+	}
 	if s.Thin {
 		args = append(args, "-o", thinProperty+"=on")
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -150,6 +151,7 @@ func (d *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Sou
 	if err != nil {
 		return storage.Device{}, err
 	}
+	t.spec.Label = medium.LabelOf(v).String()
 	var created Volume
 	switch {
 	case t.IsImported():

@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -19,6 +20,13 @@ func snapshotSpecOf(s *v1alpha1.Snapshot) SnapshotSpec {
 	if s.Spec.Group != nil {
 		spec.Group = s.Spec.Group.ID
 	}
+	return spec
+}
+
+// labelled is snapshotSpecOf for one that is to be taken.
+func labelled(s *v1alpha1.Snapshot, source v1alpha1.Slice) SnapshotSpec {
+	spec := snapshotSpecOf(s)
+	spec.Label = medium.SnapshotLabelOf(s, source).String()
 	return spec
 }
 
@@ -32,7 +40,7 @@ func (d *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	if err != nil {
 		return storage.Snapshot{}, err
 	}
-	got, err := d.ZFS.Snapshot(ctx, t.pool, t.spec, t.Status.DatasetGUID, snapshotSpecOf(s))
+	got, err := d.ZFS.Snapshot(ctx, t.pool, t.spec, t.Status.DatasetGUID, labelled(s, source))
 	if errors.Is(err, ErrNotFound) {
 		err = storage.Mark(objects.ErrSourceGone, err)
 	}
@@ -77,7 +85,7 @@ func (d *Driver) CreateSnapshotGroup(ctx context.Context, sources []v1alpha1.Sli
 		if !ok || v.Spec.PoolGUID != t.Spec.PoolGUID {
 			return nil, storage.Mark(storage.ErrUnsupported, fmt.Errorf("%s is not on pool %s, and only snapshots of one pool are atomic", objects.Name(source), t.pool))
 		}
-		members = append(members, Member{d.specOf(v), v.Status.DatasetGUID, snapshotSpecOf(snapshots[i])})
+		members = append(members, Member{d.specOf(v), v.Status.DatasetGUID, labelled(snapshots[i], source)})
 	}
 	got, err := d.ZFS.SnapshotGroup(ctx, t.pool, members)
 	if errors.Is(err, ErrNotFound) {

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/distort-io/distort/modules/api/medium"
 )
 
 // SnapshotSpec is a snapshot that should exist.
@@ -20,11 +22,15 @@ type SnapshotSpec struct {
 	// Group is the ID of its group, if it has one. One command takes a whole group and can set only
 	// one UIDProperty, which is then this ID.
 	Group string
+	// Label is written when it is taken.
+	Label string
 }
 
 // owns reports whether a snapshot of this name says that it is the spec's.
 func (s SnapshotSpec) owns(got Snapshot) bool {
-	return got.UID == s.UID || s.Group != "" && got.UID == s.Group
+	// A recovered member of a group has no Group.
+	_, labelled := medium.ParseLabel(got.Label, s.ID)
+	return got.UID == s.UID || s.Group != "" && got.UID == s.Group || labelled && got.UID != ""
 }
 
 // Snapshot is a snapshot that exists.
@@ -35,6 +41,8 @@ type Snapshot struct {
 	GUID string
 	// UID of the object that it says it belongs to; "" when it does not say so.
 	UID string
+	// Label is empty for one of an earlier release.
+	Label string
 	// SizeBytes is that of the volume when the snapshot was taken.
 	SizeBytes int64
 	CreatedAt time.Time
@@ -49,7 +57,7 @@ type Snapshot struct {
 const sizeProperty = "distort:size"
 
 // snapshotProperties are what is read of a snapshot.
-const snapshotProperties = "guid,volsize,creation,defer_destroy,clones," + sizeProperty + "," + UIDProperty
+const snapshotProperties = "guid,volsize,creation,defer_destroy,clones," + sizeProperty + "," + labelProperty + "," + UIDProperty
 
 // DependantsError is what keeps a volume: snapshots that no other volume of DISTORT can
 // take over. It is an ErrDependants.
@@ -87,6 +95,9 @@ func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s 
 			return Snapshot{}, err
 		}
 		args := []string{"snapshot", "-o", UIDProperty + "=" + s.UID}
+		if s.Label != "" {
+			args = append(args, "-o", labelProperty+"="+s.Label)
+		}
 		if v.Filesystem {
 			args = append(args, "-o", sizeProperty+"="+strconv.FormatInt(v.SizeBytes, 10))
 		}
@@ -195,7 +206,7 @@ func (m *Manager) snapshots(ctx context.Context, p Pool, args ...string) ([]Snap
 	}
 	var out []Snapshot
 	for _, d := range found {
-		s := Snapshot{Name: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Deferred: d.values["defer_destroy"] == "on"}
+		s := Snapshot{Name: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Label: d.values[labelProperty], Deferred: d.values["defer_destroy"] == "on"}
 		if clones := d.values["clones"]; clones != "" && clones != "-" {
 			s.Clones = strings.Split(clones, ",")
 		}

@@ -31,7 +31,9 @@ func (m *Manager) SnapshotGroup(ctx context.Context, p Pool, members []Member) (
 			}
 		}
 		for i := 0; err == nil && i < len(got); i++ {
-			err = m.recordSize(ctx, p, members[i], &got[i])
+			if err = m.recordSize(ctx, p, members[i], &got[i]); err == nil && got[i].Label != members[i].Snapshot.Label {
+				_, err = m.run(ctx, "zfs", "set", labelProperty+"="+members[i].Snapshot.Label, got[i].Name)
+			}
 		}
 		return got, err
 	})

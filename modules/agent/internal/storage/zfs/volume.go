@@ -24,6 +24,8 @@ type Spec struct {
 	ID string
 	// UID of the object that it belongs to.
 	UID string
+	// Label is written when it is created.
+	Label string
 	// SizeBytes is a multiple of capacity.Unit.
 	SizeBytes int64
 	// BlockSize is its volblocksize in bytes; 0 means ZFS's default.
@@ -73,6 +75,8 @@ type Volume struct {
 	GUID string
 	// UID of the object that it says it belongs to; "" when it does not say so.
 	UID string
+	// Label is empty for one of an earlier release.
+	Label string
 	// Filesystem is false for a zvol.
 	Filesystem bool
 	// SizeBytes of a filesystem is what it may hold and, unless it is thin, has reserved.
@@ -99,7 +103,7 @@ func (p Pool) holds(name string) bool {
 
 // properties are what is read of a dataset, in this order.
 const properties = "type,guid,available,volsize,volblocksize,referenced,refquota,refreservation,compression,encryptionroot,keystatus,used,written," +
-	thinProperty + "," + UIDProperty
+	thinProperty + "," + labelProperty + "," + UIDProperty
 
 // dataset is one dataset with its properties as ZFS prints them.
 type dataset struct {
@@ -122,7 +126,7 @@ func (m *Manager) get(ctx context.Context, args ...string) ([]dataset, error) {
 		if len(out) == 0 || out[len(out)-1].name != f[0] {
 			out = append(out, dataset{name: f[0], values: map[string]string{}})
 		}
-		if (f[1] == UIDProperty || f[1] == thinProperty) && f[3] != "local" {
+		if (f[1] == UIDProperty || f[1] == thinProperty || f[1] == labelProperty) && f[3] != "local" {
 			// A parent's property says nothing about the zvol itself.
 			f[2] = ""
 		}
@@ -134,7 +138,7 @@ func (m *Manager) get(ctx context.Context, args ...string) ([]dataset, error) {
 // volume is the dataset as a volume.
 func (d dataset) volume() (Volume, error) {
 	v := Volume{
-		Dataset: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Compression: d.values["compression"],
+		Dataset: d.name, GUID: d.values["guid"], UID: d.values[UIDProperty], Label: d.values[labelProperty], Compression: d.values["compression"],
 		Filesystem: d.values["type"] == "filesystem", Locked: d.values["keystatus"] == "unavailable",
 		EncryptionRoot: strings.TrimPrefix(d.values["encryptionroot"], "-"), Thin: d.values[thinProperty] == "on",
 	}

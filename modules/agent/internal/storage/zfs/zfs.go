@@ -31,6 +31,9 @@ import (
 // UIDProperty is the user property that says whose a zvol is.
 const UIDProperty = "distort:volume-uid"
 
+// labelProperty has the medium.Label of a volume or snapshot.
+const labelProperty = "distort:label"
+
 // commandTimeout bounds one start of a program. The slowest one that was seen to
 // succeed took some seconds.
 const commandTimeout = time.Minute
@@ -61,6 +64,7 @@ type Devices interface {
 // Blocks reads block devices past all caches; blockdev.Host does.
 type Blocks interface {
 	IsZero(ctx context.Context, path string, offset, length int64) (bool, error)
+	Read(path string, offset int64, n int) ([]byte, error)
 }
 
 // Config is what a Manager needs. All fields but Wait are required.

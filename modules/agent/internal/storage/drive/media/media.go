@@ -31,15 +31,17 @@ const (
 	Damaged Verdict = "Damaged"
 	// Foreign: signatures that DISTORT did not write.
 	Foreign Verdict = "Foreign"
-	// Blobstore: SPDK's format of logical volume stores and nothing else. Whose it is,
-	// only SPDK can tell: the store's name is inside.
+	// Blobstore: SPDK's format of logical volume stores and nothing else.
 	Blobstore Verdict = "Blobstore"
+	// Store: a Blobstore with the name that DISTORT gives the store on exactly this drive. Only a
+	// node with SPDK tells the two apart.
+	Store Verdict = "Store"
 	// Unreadable: the tools could not tell.
 	Unreadable Verdict = "Unreadable"
 )
 
 // Ours reports whether DISTORT has written the drive's layout, and that is intact.
-func (v Verdict) Ours() bool { return v == Distort || v == VolumeGroup }
+func (v Verdict) Ours() bool { return v == Distort || v == VolumeGroup || v == Store }
 
 // Signature is something a tool recognised on the drive.
 type Signature struct {
@@ -70,6 +72,8 @@ type Finding struct {
 	Signatures []Signature
 	// Message says what was found and why it has this verdict, for a condition.
 	Message string
+	// StoreName is that of the logical volume store in a Blobstore, if it can be read.
+	StoreName string
 	// Err is why the drive is Unreadable.
 	Err error
 }
@@ -97,10 +101,6 @@ type Prober struct {
 func NewProber(run command.Runner, kernel Kernel, blocks Blocks) *Prober {
 	return &Prober{run: run, kernel: kernel, blocks: blocks}
 }
-
-// blobstore starts a drive with SPDK's format (spdk_bs_super_block). Neither blkid
-// nor wipefs knows it: to them such a drive is blank.
-const blobstore = "SPDKBLOB"
 
 // Probe examines the whole drive. It reads the medium, so it may take as long as
 // the drive does.
@@ -134,7 +134,11 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	if strings.HasPrefix(string(head), blobstore) {
 		sigs = append(sigs, Signature{Type: blobstore})
 	}
-	return judge(d, low, sigs, parts)
+	found := judge(d, low, sigs, parts)
+	if found.Verdict == Blobstore {
+		found.StoreName = p.storeName(d, head)
+	}
+	return found
 }
 
 func unreadable(err error) Finding {

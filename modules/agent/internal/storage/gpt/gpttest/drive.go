@@ -152,8 +152,9 @@ func (d *Drive) Read(path string, offset int64, n int) ([]byte, error) {
 	}
 	out := make([]byte, n)
 	copy(out, d.blocks[offset])
-	if d.head != nil && offset == 0 {
-		copy(out, d.head())
+	if d.head != nil {
+		head := d.head()
+		copy(out, head[min(offset, int64(len(head))):])
 	}
 	return out, nil
 }

@@ -34,6 +34,13 @@ func (d *Drive) SetSignatures(sigs ...Signature) {
 // SetHead puts first bytes on the medium that no tool knows.
 func (d *Drive) SetHead(text string) { d.HeadFrom(func() string { return text }) }
 
+// SetBlock puts bytes on the medium that Read returns for this offset.
+func (d *Drive) SetBlock(offset int64, data []byte) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.blocks[offset] = data
+}
+
 // HeadFrom has the first bytes come from somebody who writes to the drive without the
 // kernel.
 func (d *Drive) HeadFrom(head func() string) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,6 +33,9 @@ func parse(args []string) call {
 			return c
 		case slices.Contains([]string{"yes", "force", "norestorefile", "refresh", "nosuffix", "binary"}, name):
 			c.options[name] = ""
+		case name == "addtag" && c.options[name] != "":
+			i++
+			c.options[name] += "," + args[i]
 		default:
 			i++
 			c.options[name] = args[i]
@@ -60,17 +64,33 @@ func (h *Host) lvm(_ context.Context, args []string, _ string) (stdout, stderr s
 		err = fmt.Errorf("the fake was not restricted to its drive: %q", args)
 	case args[0] == "fullreport":
 		stdout, err = h.fullreport()
+	case args[0] == "lvs" && c.operands[0] == h.group:
+		stdout, err = h.lvsOfGroup()
 	case args[0] == "lvs":
 		stdout, err = h.lvs()
 	case change == nil:
 		err = fmt.Errorf("the fake does not know %q", args)
 	default:
 		err = change(c)
+		h.commit(args[0], c)
 	}
 	if err != nil {
 		return "", err.Error(), exitFailed
 	}
 	return stdout, "", 0
+}
+
+// commit changes the header of the metadata area as LVM does, for each command but an activation.
+func (h *Host) commit(command string, c call) {
+	if _, activation := c.options["activate"]; activation || command == "lvchange" {
+		return
+	}
+	h.commits++
+	header := fmt.Appendf(nil, "%-40s%d", "     LVM2 x[5A%r0N*>", h.commits)
+	if h.group == "" {
+		header = nil
+	}
+	h.drive.SetBlock(int64(os.Getpagesize()), header)
 }
 
 func (h *Host) pvcreate(c call) error {
@@ -153,6 +173,7 @@ func (h *Host) take(c call, bytes int64) (extent.Set, error) {
 
 func (h *Host) lvcreate(c call) (err error) {
 	v := &Volume{Name: c.options["name"], SizeBytes: cmp.Or(c.bytes("size"), c.bytes("virtualsize")), skip: c.options["setactivationskip"] == "y"}
+	v.tags = slices.Sorted(strings.SplitSeq(c.options["addtag"], ","))
 	switch kind := c.options["type"]; {
 	case h.volumes[v.Name] != nil:
 		err = fmt.Errorf("  Logical Volume %q already exists", v.Name)
@@ -165,7 +186,7 @@ func (h *Host) lvcreate(c call) (err error) {
 	case v.SizeBytes == 0:
 		var of *Volume
 		if of, err = h.named(c); err == nil {
-			v.SizeBytes, v.Writes = of.SizeBytes, of.Writes
+			v.SizeBytes, v.Writes, v.origin = of.SizeBytes, of.Writes, of.Name
 		}
 	}
 	if err != nil {

@@ -27,6 +27,9 @@ type Volume struct {
 	// extents are in bytes from the start of the drive; a thin volume has none.
 	extents         extent.Set
 	skip, suspended bool
+	tags            []string
+	// origin is what it is a snapshot or copy of.
+	origin string
 	// unsent is true if the pool lacks the volume.
 	unsent bool
 }
@@ -45,7 +48,7 @@ type Host struct {
 	poolSuspended  bool
 	dataPercent    int
 	open           map[string]bool
-	uuids          int
+	uuids, commits int
 }
 
 // NewHost adds the program lvm to those of the drive.

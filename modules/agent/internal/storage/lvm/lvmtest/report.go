@@ -58,6 +58,18 @@ func (h *Host) fullreport() (string, error) {
 	return printed(r)
 }
 
+func (h *Host) lvsOfGroup() (string, error) {
+	r := Report{}
+	for _, v := range h.sorted() {
+		row := Row{"lv_name": v.Name, "lv_tags": strings.Join(v.tags, ","), "origin": ""}
+		if h.volumes[v.origin] != nil {
+			row["origin"] = v.origin
+		}
+		r["lv"] = append(r["lv"], row)
+	}
+	return printed(r)
+}
+
 func (h *Host) lvs() (string, error) {
 	pool := h.volumes[poolName]
 	if pool == nil {

@@ -276,12 +276,15 @@ func (h *Host) release(ctx context.Context, serial string) (bool, error) {
 			return false, err
 		}
 	}
-	store, err := h.store(ctx, d)
-	if err != nil && !errors.Is(err, storage.ErrForeign) {
+	store, err := h.contents(ctx, d)
+	if err != nil && !errors.Is(err, storage.ErrForeign) || len(store.Volumes) > 0 {
 		return false, err
 	}
-	if store != nil {
+	if store.UUID != "" {
 		h.changed(serial)
+		if err := h.deleteParts(ctx, store.labels); err != nil {
+			return false, fmt.Errorf("drive %q: %w", serial, err)
+		}
 		switch err := h.Volumes.DeleteStore(ctx, store.UUID); {
 		case errors.Is(err, lvol.ErrInUse):
 			return false, nil

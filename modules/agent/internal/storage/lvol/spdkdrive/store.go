@@ -3,7 +3,6 @@ package spdkdrive
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
@@ -15,6 +14,8 @@ type Store struct {
 	lvol.Store
 	// Volumes are all that it holds, snapshots included.
 	Volumes []lvol.Volume
+	// labels are the parts of their labels.
+	labels []lvol.Volume
 }
 
 // Find returns the volume or snapshot with this UUID, or where none was recorded yet
@@ -46,7 +47,17 @@ func (h *Host) contents(ctx context.Context, d inventory.Drive) (Store, error) {
 		return Store{}, err
 	}
 	all, err := h.Volumes.List(ctx)
-	return Store{*store, slices.DeleteFunc(all, func(v lvol.Volume) bool { return v.StoreUUID != store.UUID })}, err
+	out := Store{Store: *store}
+	for _, v := range all {
+		switch {
+		case v.StoreUUID != store.UUID:
+		case IsLabel(v.Name):
+			out.labels = append(out.labels, v)
+		default:
+			out.Volumes = append(out.Volumes, v)
+		}
+	}
+	return out, err
 }
 
 // Change runs change as the only one of the drive's store, and gives it what the store

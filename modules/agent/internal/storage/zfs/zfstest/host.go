@@ -272,6 +272,9 @@ func (h *Host) IsZero(_ context.Context, path string, _, _ int64) (bool, error) 
 	return false, errors.New("open " + path + ": no such file or directory")
 }
 
+// Read implements zfs.Blocks: every zvol reads zero.
+func (*Host) Read(_ string, _ int64, n int) ([]byte, error) { return make([]byte, n), nil }
+
 // find returns a dataset and its pool; nil when there is none.
 func (h *Host) find(name string) (*pool, *dataset) {
 	first, _, _ := strings.Cut(name, "/")

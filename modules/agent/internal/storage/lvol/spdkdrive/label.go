@@ -1,0 +1,78 @@
+package spdkdrive
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
+)
+
+// SPDK stores nothing of a caller's but names. So a medium.Label is in the names of thin logical
+// volumes that are never written, take no cluster and count for nothing:
+//
+//	l-<the last ten digits of the volume's name>-<number of the part><count of parts>-<part>
+//
+// They are created before their volume or snapshot, and deleted after it.
+const (
+	labelPrefix = "l-"
+	labelDigits = 10
+	partBytes   = 47
+	maxParts    = 0xf
+)
+
+// IsLabel reports whether the logical volume with this name is a part of a label.
+func IsLabel(name string) bool { return strings.HasPrefix(name, labelPrefix) }
+
+func labelStart(name string) string { return labelPrefix + name[max(0, len(name)-labelDigits):] + "-" }
+
+func (s Store) partsOf(name string) []lvol.Volume {
+	start := labelStart(name)
+	return slices.DeleteFunc(slices.Clone(s.labels), func(v lvol.Volume) bool { return !strings.HasPrefix(v.Name, start) })
+}
+
+// Label returns the label of the volume or snapshot with this name; nothing unless all parts are there.
+func (s Store) Label(name string) string {
+	parts := s.partsOf(name)
+	slices.SortFunc(parts, func(a, b lvol.Volume) int { return strings.Compare(a.Name, b.Name) })
+	var label strings.Builder
+	for i, v := range parts {
+		part, ok := strings.CutPrefix(v.Name, fmt.Sprintf("%s%x%x-", labelStart(name), i+1, len(parts)))
+		if !ok {
+			return ""
+		}
+		label.WriteString(part)
+	}
+	return label.String()
+}
+
+// WriteLabel adds the parts that are missing. It runs within Change.
+func (h *Host) WriteLabel(ctx context.Context, s Store, name, label string) error {
+	parts := slices.Collect(slices.Chunk([]byte(label), partBytes))
+	if len(parts) > maxParts {
+		return fmt.Errorf("%w: the label of %s has %d bytes, and SPDK's names hold %d", storage.ErrInvalid, name, len(label), maxParts*partBytes)
+	}
+	for i, part := range parts {
+		spec := lvol.Spec{StoreUUID: s.UUID, Name: fmt.Sprintf("%s%x%x-%s", labelStart(name), i+1, len(parts), part), SizeBytes: 1, Thin: true}
+		if _, err := h.Volumes.Ensure(ctx, spec); err != nil {
+			return fmt.Errorf("write the label of %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// DeleteLabel deletes what there is of a label. It runs within Change.
+func (h *Host) DeleteLabel(ctx context.Context, s Store, name string) error {
+	return h.deleteParts(ctx, s.partsOf(name))
+}
+
+func (h *Host) deleteParts(ctx context.Context, parts []lvol.Volume) error {
+	for _, v := range parts {
+		if err := h.Volumes.Delete(ctx, v.UUID); err != nil {
+			return fmt.Errorf("delete a label: %w", err)
+		}
+	}
+	return nil
+}
