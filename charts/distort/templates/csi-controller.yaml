@@ -120,6 +120,7 @@ spec:
           args:
             - --csi-address=/csi/private/csi.sock
             - --http-endpoint=:8085
+            - --extra-create-metadata
             {{- include "distort.sidecarElection" . | nindent 12 }}
             - --timeout={{ .Values.csiController.timeout }}
             - --worker-threads={{ .Values.csiController.workerThreads }}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
@@ -33,6 +34,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	metrics.Paths(s.PathStates)
 	p.group.Go(func() error {
 		s.Resume(ctx)
+		s.WatchFenced(ctx, attachment.Reader{Client: c, Namespace: o.Namespace, NodeID: o.NodeID})
 		return nil
 	})
 	p.group.Go(func() error {

@@ -59,6 +59,7 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 		if err != nil {
 			return err
 		}
+		o.Annotations = request.Requested(want.RequestedBy)
 		describeSource(o, source)
 		o.Spec.RequestFingerprint = fingerprint
 		return nil

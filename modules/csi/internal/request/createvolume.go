@@ -38,6 +38,8 @@ type CreateVolume struct {
 	// Name is the request's, ObjectName that of the object it becomes.
 	Name       string
 	ObjectName string
+	// RequestedBy is the claim, as "namespace/name", if the sidecar names it.
+	RequestedBy string
 	// Size in bytes, a multiple of capacity.Unit.
 	Size int64
 	// Padding is what Size has beyond the request, so that the filesystem fits.
@@ -125,8 +127,8 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		return CreateVolume{}, err
 	}
 	return CreateVolume{
-		Source: source,
-		Name:   r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size + padding, Padding: padding,
+		Source: source, RequestedBy: requester(r.GetParameters(), "pvc"),
+		Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size + padding, Padding: padding,
 		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Context: p.context, filesystemOpen: open, mountFlags: flags,

@@ -96,7 +96,8 @@ func TestParseCreateVolumeReadsEverything(t *testing.T) {
 	}
 	got.Name, got.ObjectName = "", ""
 	want := request.CreateVolume{
-		Size: 308 << 20, Kind: v1alpha1.KindNVMePartition, Backend: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition, Transport: v1alpha1.TransportTCP,
+		RequestedBy: "default/data",
+		Size:        308 << 20, Kind: v1alpha1.KindNVMePartition, Backend: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition, Transport: v1alpha1.TransportTCP,
 		// The wider of both modes.
 		Access:   request.Access{Type: v1alpha1.AccessMount, Mode: v1alpha1.ReadWriteOnce, Filesystem: v1alpha1.XFS},
 		Topology: &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{"a", "b"}, Preferred: []v1alpha1.DomainName{"b"}},

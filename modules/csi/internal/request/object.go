@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -14,7 +15,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 	if err != nil {
 		return nil, err
 	}
-	named, filesystem := metav1.ObjectMeta{Name: c.ObjectName}, cmp.Or(c.inherited, c.Access.Filesystem)
+	named, filesystem := metav1.ObjectMeta{Name: c.ObjectName, Annotations: Requested(c.RequestedBy)}, cmp.Or(c.inherited, c.Access.Filesystem)
 	if c.Kind == v1alpha1.KindVolume {
 		v := &v1alpha1.Volume{ObjectMeta: named, Spec: v1alpha1.VolumeSpec{
 			Type:               v1alpha1.VolumeBlock,
@@ -60,4 +61,22 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		RequestFingerprint: fingerprint,
 		Topology:           c.Topology,
 	}}, nil
+}
+
+// requester is the object of this kind that a sidecar with --extra-create-metadata names in the
+// parameters, as "namespace/name"; empty without one.
+func requester(parameters map[string]string, kind string) string {
+	namespace, name := parameters[sidecarPrefix+kind+"/namespace"], parameters[sidecarPrefix+kind+"/name"]
+	if len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) > 0 {
+		return ""
+	}
+	return namespace + "/" + name
+}
+
+// Requested returns the annotations of an object with this requester.
+func Requested(by string) map[string]string {
+	if by == "" {
+		return nil
+	}
+	return map[string]string{v1alpha1.RequestedByAnnotation: by}
 }

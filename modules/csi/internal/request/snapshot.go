@@ -23,6 +23,8 @@ type CreateSnapshot struct {
 	ObjectName string
 	// Source is the volume.
 	Source handle.Handle
+	// RequestedBy is the VolumeSnapshot, as "namespace/name", if the sidecar names it.
+	RequestedBy string
 }
 
 // ParseCreateSnapshot validates the request; its errors are ErrInvalid or
@@ -38,7 +40,7 @@ func ParseCreateSnapshot(r *csi.CreateSnapshotRequest, namespace string) (Create
 		return CreateSnapshot{}, err
 	}
 	source, err := ParseVolumeID(r.GetSourceVolumeId(), namespace)
-	return CreateSnapshot{Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Source: source}, err
+	return CreateSnapshot{Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Source: source, RequestedBy: requester(r.GetParameters(), "volumesnapshot")}, err
 }
 
 func checkSnapshotParameters(parameters map[string]string) error {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -53,6 +54,17 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) error {
 			return fmt.Errorf("disconnect %s: %w: %s: %w", nqn, ErrBusy, strings.Join(append(left, pending...), "; "), err)
 		}
 	}
+}
+
+// Drop removes these paths of a subsystem, unless they have come back.
+func (i *Initiator) Drop(ctx context.Context, nqn string, paths []Path) error {
+	controllers, err := i.sysfs.controllers(nqn)
+	for _, c := range controllers {
+		if c.state != stateLive && slices.ContainsFunc(paths, func(p Path) bool { return p.Controller == c.name && p.HostNQN == c.hostNQN }) {
+			err = errors.Join(err, i.set(ctx, c, deleteAttribute, "1"))
+		}
+	}
+	return err
 }
 
 // delete starts the removal. Its outcome is what sysfs shows, not what the
