@@ -26,7 +26,7 @@ func effectsInCode(t *testing.T) []string {
 	t.Helper()
 	var effects []string
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() && entry.Name() == "prune" {
+		if err == nil && entry.IsDir() && entry.Name() == "admin" {
 			return filepath.SkipDir // of the plugin, which is no part of the manager
 		}
 		if err != nil || entry.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {

@@ -88,8 +88,8 @@ func choose(claim *v1alpha1.NVMeDeviceClaim, devices []*v1alpha1.NVMeDevice, own
 
 // keep decides for a claim that owns a device, or several by two managers that
 // bound at once. A drive that is not seen keeps its claim, and a drive that was
-// moved to another node takes its claim along once it is empty: partitions do
-// not move with it.
+// moved to another node takes its claim along once its partitions are gone or have
+// followed it.
 func keep(claim *v1alpha1.NVMeDeviceClaim, owned, devices []*v1alpha1.NVMeDevice, owners map[types.UID]string, holders []placement.Holder) verdict {
 	mine := owned[0]
 	for _, device := range owned[1:] {
@@ -113,7 +113,7 @@ func keep(claim *v1alpha1.NVMeDeviceClaim, owned, devices []*v1alpha1.NVMeDevice
 			len(elsewhere)+1, nodesOf(append(elsewhere, mine)))
 	case !vacant(mine, holders):
 		v.reason = v1alpha1.ReasonDriveMoved
-		v.message += fmt.Sprintf("; the drive is in %s now, and cannot be used there while it holds partitions of node %s: %s",
+		v.message += fmt.Sprintf("; the drive is in %s now, and cannot be used there while it holds partitions of node %s: %s; kubectl distort move %[2]s moves them",
 			nodesOf(elsewhere), mine.Spec.NodeName, listed(keysOf(holders)))
 	default:
 		there := choose(claim, devices, owners, nil)

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
-	"github.com/distort-io/distort/modules/manager/internal/prune"
+	"github.com/distort-io/distort/modules/manager/internal/admin/prune"
 )
 
 func newPrune(o *options) *cobra.Command {

@@ -6,8 +6,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/admin/prune"
 	"github.com/distort-io/distort/modules/manager/internal/binding"
-	"github.com/distort-io/distort/modules/manager/internal/prune"
 )
 
 func TestPruneDeletesOnlyWhatIsNamedAndUnused(t *testing.T) {

@@ -66,7 +66,8 @@ no answer from the API server.`,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},
 	}
 	o.bind(root.PersistentFlags())
-	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o), newVersion())
+	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o),
+		newRecover(o), newMove(o), newAbandon(o), newVersion())
 	return root
 }
 

@@ -167,9 +167,8 @@ func (l *Ledger) leaseSeen(lease *coordinationv1.Lease) {
 	})
 }
 
-// partitionSeen records a placement. As a placement never changes once it is
-// made, an older state of the partition, or one that was read out of order,
-// undoes nothing.
+// partitionSeen records a placement. Only a move changes one, and only the watch reports it, so
+// nothing that is read out of order undoes it.
 func (l *Ledger) partitionSeen(p *v1alpha1.NVMePartition) {
 	l.apply(func() Change { return l.locate(p) })
 }
@@ -180,9 +179,13 @@ func (l *Ledger) locate(p *v1alpha1.NVMePartition) Change {
 	}
 	l.noteRestored(p)
 	at := locationOf(p)
+	before := l.placed[p.UID]
 	change := l.undecide(p.UID)
-	change.Reasons = l.placed[p.UID] == nil // it may be what another one waits for as its source
+	change.Reasons = before == nil // it may be what another one waits for as its source
 	l.put(at)
+	if before != nil && before.drive != at.drive {
+		change.merge(l.vacated(before.drive))
+	}
 	delete(l.waiting, p.UID)
 	delete(l.sent, p.UID)
 	// Where it is placed it has to count, and elsewhere it must not be reserved.
@@ -223,15 +226,21 @@ func (l *Ledger) forget(uid types.UID) Change {
 		l.gone[uid] = struct{}{}
 	}
 	if at := l.remove(uid); at != nil {
-		for _, device := range l.on(at.drive) {
-			change.merge(l.rebuildDrive(device))
-			change.Devices = append(change.Devices, device.Name) // for its allocation summary, even if nothing is freed
-		}
-		change.Released = append(change.Released, at.drive.Serial)
+		change.merge(l.vacated(at.drive))
 	}
 	for _, name := range reserved {
 		change.merge(l.rebuildDrive(l.devices[name]))
 		change.Devices = append(change.Devices, name)
+	}
+	return change
+}
+
+// vacated is what follows when a partition has left a drive.
+func (l *Ledger) vacated(drive DriveID) Change {
+	change := Change{Released: []string{drive.Serial}}
+	for _, device := range l.on(drive) {
+		change.merge(l.rebuildDrive(device))
+		change.Devices = append(change.Devices, device.Name) // for its allocation summary, even if nothing is freed
 	}
 	return change
 }

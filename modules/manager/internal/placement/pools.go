@@ -301,6 +301,8 @@ func (l *Ledger) volumeSeen(v *v1alpha1.Volume) {
 		delete(l.sent, v.UID)
 		if old := l.pools.placed[v.UID]; old != nil && *old == *s {
 			return change
+		} else if old != nil && old.pool != s.pool {
+			change.merge(l.forgetVolume(v.UID)) // it has moved
 		}
 		l.pools.placed[v.UID] = s
 		if l.pools.byPool[s.pool] == nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/admin"
 	"github.com/distort-io/distort/modules/manager/internal/binding"
 )
 
@@ -82,14 +83,5 @@ func Choose(found []Volume, names []string) ([]Volume, error) {
 
 // Destroy confirms the deletion of the volume and its data, and starts it.
 func (v Volume) Destroy(ctx context.Context, c client.Client) error {
-	uid := v.object.GetUID()
-	confirm := fmt.Appendf(nil, `{"metadata":{"uid":%q,"annotations":{%q:%[1]q}}}`, uid, v1alpha1.ConfirmDeleteAnnotation)
-	err := c.Patch(ctx, v.object, client.RawPatch(client.Merge.Type(), confirm))
-	if err == nil {
-		err = c.Delete(ctx, v.object, client.Preconditions{UID: &uid})
-	}
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("delete %s %s: %w", v.Kind, v.Name, err)
-	}
-	return nil
+	return admin.Destroy(ctx, c, v.object)
 }

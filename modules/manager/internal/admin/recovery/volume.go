@@ -1,0 +1,176 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+const raw, nfs = "raw", "nfs"
+
+// volume plans the objects of a volume.
+func (p *planner) volume(i *Item) {
+	existing := p.PersistentVolume(p.handleOf(i))
+	if i.Orphan.Label == "" {
+		p.assume(i, existing)
+	}
+	v := p.newVolume(i)
+	if i.object, i.fronted = v, existing != nil; i.Refusal == "" {
+		i.Format = formatOf(v)
+	}
+	if existing != nil {
+		if ref := existing.Spec.ClaimRef; ref != nil {
+			i.ReservedFor = ref.Namespace + "/" + ref.Name
+		}
+		i.Note = "it keeps PersistentVolume " + existing.Name
+		return
+	}
+	if slices.ContainsFunc(p.PersistentVolumes, func(pv corev1.PersistentVolume) bool { return pv.Name == i.Name }) {
+		i.Refusal = "another PersistentVolume has its name"
+	}
+	i.front = p.newPersistentVolume(v, p.reserve(i))
+}
+
+func formatOf(v v1alpha1.Slice) string {
+	if v.GetTransport() == v1alpha1.TransportNFS {
+		return nfs
+	}
+	return cmp.Or(string(v.GetFilesystem()), raw)
+}
+
+// assume fills in the label of a volume that has none: from its PersistentVolume, the options, and what
+// its agent has read, in this order.
+func (p *planner) assume(i *Item, pv *corev1.PersistentVolume) {
+	l, zfs := &i.label, ptr.Deref(i.Orphan.ZFS, v1alpha1.ZFSOrphan{})
+	l.Transport, l.AccessMode, i.Note = p.Transport, v1alpha1.ReadWriteOnce, "it has no label"
+	filesystem := cmp.Or(p.Filesystem, i.Orphan.Filesystem)
+	if zfs.Type == v1alpha1.VolumeFilesystem {
+		l.Transport, l.AccessMode, filesystem = v1alpha1.TransportNFS, v1alpha1.ReadWriteMany, v1alpha1.NoFilesystem
+		l.NFSExport = &v1alpha1.NFSExport{CIDRs: []string{"0.0.0.0/0", "::/0"}}
+	}
+	if pv != nil {
+		if l.AccessMode = v1alpha1.AccessMode(pv.Spec.AccessModes[0]); slices.Contains(pv.Spec.AccessModes, corev1.ReadWriteMany) {
+			l.AccessMode = v1alpha1.ReadWriteMany
+		}
+		switch named := pv.Spec.CSI.FSType; {
+		case l.NFSExport != nil, ptr.Deref(pv.Spec.VolumeMode, "") == corev1.PersistentVolumeBlock:
+			filesystem = v1alpha1.NoFilesystem
+		case named != "", filesystem == v1alpha1.NoFilesystem:
+			filesystem = strings.ToLower(named)
+		}
+	}
+	if filesystem != v1alpha1.NoFilesystem {
+		l.Filesystem = v1alpha1.FilesystemType(filesystem)
+	}
+	switch {
+	case zfs.Encrypted && p.EncryptionSecret == "":
+		i.Refusal = "it is encrypted and has no label; name it with --encryption-secret"
+	case filesystem == "":
+		i.Refusal = "its filesystem is not known; name it with --filesystem"
+	}
+	if zfs.Encrypted {
+		l.EncryptionSecret = p.EncryptionSecret
+	}
+}
+
+// reserve chooses the claim. A PersistentVolume without one would go to anybody.
+func (p *planner) reserve(i *Item) *corev1.ObjectReference {
+	key := i.label.RequestedBy
+	if p.reserved[key] {
+		i.Note = "another volume is reserved for its claim " + key.String()
+	}
+	if key.Name == "" || p.reserved[key] {
+		key = types.NamespacedName{Namespace: cmp.Or(key.Namespace, p.ClaimNamespace), Name: i.Name}
+	}
+	p.reserved[key], i.ReservedFor = true, key.String()
+	ref := &corev1.ObjectReference{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: key.Namespace, Name: key.Name}
+	for _, c := range p.PersistentVolumeClaims {
+		switch {
+		case client.ObjectKeyFromObject(&c) != key:
+		case c.Spec.VolumeName == i.Name:
+			ref.UID = c.UID // a claim that was bound before takes nothing else
+		case c.Spec.VolumeName != "":
+			i.Note = "its claim is bound to another volume, and gets this one when it is created again"
+		}
+	}
+	return ref
+}
+
+// metaOf makes the object a restored one, whose data is looked for and never created.
+func (p *planner) metaOf(i *Item) metav1.ObjectMeta {
+	h := p.handleOf(i)
+	m := metav1.ObjectMeta{Namespace: h.Namespace, Name: h.Name, Finalizers: []string{v1alpha1.SliceFinalizer}, Annotations: map[string]string{
+		v1alpha1.HandleAnnotation: h.String(), v1alpha1.RecoveredAnnotation: i.Orphan.Name + "/" + i.Orphan.ID, v1alpha1.DeletionProtectionAnnotation: "true",
+	}}
+	if by := i.label.RequestedBy; by.Name != "" {
+		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
+	}
+	return m
+}
+
+// noRequest is a fingerprint that no request has.
+var noRequest = strings.Repeat("0", 64)
+
+func (p *planner) newVolume(i *Item) v1alpha1.Slice {
+	o, l := i.Orphan, i.label
+	if o.ZFS != nil {
+		v := &v1alpha1.Volume{ObjectMeta: p.metaOf(i), Spec: v1alpha1.VolumeSpec{
+			Type: o.ZFS.Type, Capacity: max(o.Size, capacity.Unit), Transport: l.Transport.Protocol(), AccessMode: l.AccessMode, FSType: l.Filesystem,
+			VolBlockSize: o.ZFS.VolBlockSize, Thin: o.ZFS.Thin, NFSExport: l.NFSExport,
+			Provenance: v1alpha1.ProvenanceDynamic, DeletionPolicy: v1alpha1.DeletionDelete, RequestFingerprint: noRequest,
+			OwnerNode: i.Node, PoolGUID: o.ZFS.PoolGUID, NetworkDomain: p.Domain(i.Node, p.DefaultDomain),
+		}}
+		if l.EncryptionSecret != "" {
+			v.Spec.Encryption = &v1alpha1.Encryption{SecretName: l.EncryptionSecret}
+		}
+		return v
+	}
+	b := backend.Named(backend.Name(o.Backend))
+	v := &v1alpha1.NVMePartition{ObjectMeta: p.metaOf(i), Spec: v1alpha1.NVMePartitionSpec{
+		Size: o.Size, TargetBackend: b.Target, VolumeManager: b.VolumeManager, Transport: l.Transport,
+		AccessMode: l.AccessMode, AccessType: v1alpha1.AccessBlock, Filesystem: l.Filesystem, RequestFingerprint: noRequest,
+		NodeName: i.Node, ParentDeviceSerialNumber: i.Location, ClaimRef: i.claim,
+	}}
+	if l.Filesystem != "" {
+		v.Spec.AccessType = v1alpha1.AccessMount
+	}
+	return v
+}
+
+func volumeModeOf(v v1alpha1.Slice) corev1.PersistentVolumeMode {
+	if v.GetAccessType() == v1alpha1.AccessBlock {
+		return corev1.PersistentVolumeBlock
+	}
+	return corev1.PersistentVolumeFilesystem
+}
+
+// newPersistentVolume has no class: Kubernetes binds one that is reserved to a claim of any.
+func (p *planner) newPersistentVolume(v v1alpha1.Slice, claim *corev1.ObjectReference) *corev1.PersistentVolume {
+	domain := corev1.NodeSelectorRequirement{Key: p.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{string(p.Domain(v.GetTargetNode(), p.DefaultDomain))}}
+	return &corev1.PersistentVolume{
+		// With the annotation, external-provisioner deletes the volume if the policy is changed to Delete.
+		ObjectMeta: metav1.ObjectMeta{Name: v.GetName(), Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": v1alpha1.DriverName}},
+		Spec: corev1.PersistentVolumeSpec{
+			Capacity:    corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(v.GetSize(), resource.BinarySI)},
+			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.PersistentVolumeAccessMode(v.GetAccessMode())},
+			VolumeMode:  new(volumeModeOf(v)), ClaimRef: claim, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
+			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
+				Driver: v1alpha1.DriverName, VolumeHandle: v1alpha1.HandleOf(v).String(), FSType: string(v.GetFilesystem()),
+			}},
+			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
+				NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{domain}}},
+			}},
+		},
+	}
+}
