@@ -25,10 +25,7 @@ var outOfService = corev1.Taint{Key: corev1.TaintNodeOutOfService, Value: "nodes
 // Evacuate moves the product's controllers, which run anywhere, away from a node
 // that is about to lose its power. Its own pods of DaemonSets stay.
 func (f *Flow) Evacuate(ctx context.Context, node string) error {
-	cordon := func(ctx context.Context, off bool) error {
-		return f.changeNode(ctx, node, func(n *corev1.Node) { n.Spec.Unschedulable = off })
-	}
-	if err := cordon(ctx, true); err != nil {
+	if err := f.CordonNode(ctx, node, true); err != nil {
 		return err
 	}
 	before, err := f.controllers(ctx)
@@ -60,7 +57,12 @@ func (f *Flow) Evacuate(ctx context.Context, node string) error {
 	if err != nil {
 		return err
 	}
-	return cordon(ctx, false)
+	return f.CordonNode(ctx, node, false)
+}
+
+// CordonNode keeps the scheduler from using a node, or lets it again.
+func (f *Flow) CordonNode(ctx context.Context, node string, on bool) error {
+	return f.changeNode(ctx, node, func(n *corev1.Node) { n.Spec.Unschedulable = on })
 }
 
 // controllers are the product's pods of Deployments.

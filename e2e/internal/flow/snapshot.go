@@ -71,6 +71,21 @@ func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1
 	return snapshot, nil
 }
 
+// BindSnapshot makes the VolumeSnapshot that a VolumeSnapshotContent is reserved for, and waits until
+// it is ready. Deleting it deletes the snapshot.
+func (f *Flow) BindSnapshot(ctx context.Context, name, content string) error {
+	policy := client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"deletionPolicy":"Delete"}}`))
+	if err := f.client.Patch(ctx, snapshotObject("VolumeSnapshotContent", "", content), policy); err != nil {
+		return fmt.Errorf("change VolumeSnapshotContent %s: %w", content, err)
+	}
+	object := snapshotObject("VolumeSnapshot", f.Namespace, name)
+	object.Object["spec"] = map[string]any{"source": map[string]any{"volumeSnapshotContentName": content}}
+	if err := f.client.Create(ctx, object); err != nil {
+		return fmt.Errorf("make VolumeSnapshot %s: %w", name, err)
+	}
+	return f.waitReadyToUse(ctx, object)
+}
+
 // DeleteSnapshot deletes a VolumeSnapshot and waits until it, its content and the
 // Snapshot behind it are gone.
 func (f *Flow) DeleteSnapshot(ctx context.Context, name string) error {

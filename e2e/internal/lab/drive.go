@@ -1,7 +1,11 @@
 package lab
 
 import (
+	"context"
+	"errors"
 	"fmt"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
@@ -18,6 +22,53 @@ func (l *Lab) Unplug(name, serial string) error {
 // Plug puts a drive back into its slot, with what was on it.
 func (l *Lab) Plug(name, serial string) error {
 	return l.driveCommand(name, serial, "device_add", func(d guest.Drive) any { return d })
+}
+
+// Lend pulls a drive out of its guest and puts it into the spare slot of another. The first guest must
+// not boot until TakeBack.
+func (l *Lab) Lend(ctx context.Context, name, serial, to string) error {
+	if err := l.Unplug(name, serial); err != nil {
+		return err
+	}
+	// The emulator refuses until the guest has let the drive go.
+	var refusal error
+	err := wait.PollUntilContextTimeout(ctx, guestPoll, guestTimeout, true, func(context.Context) (bool, error) {
+		refusal = l.driveCommand(name, serial, "blockdev-del", func(d guest.Drive) any { return map[string]string{"node-name": d.Medium} })
+		return refusal == nil, nil
+	})
+	if err != nil {
+		return errors.Join(err, refusal)
+	}
+	return l.insert(name, serial, to)
+}
+
+// TakeBack returns a lent drive to its guest, once the other one is off.
+func (l *Lab) TakeBack(name, serial string) error { return l.insert(name, serial, name) }
+
+func (l *Lab) insert(owner, serial, into string) error {
+	node, err := l.node(owner)
+	if err != nil {
+		return err
+	}
+	drive, err := guest.FindDrive(node, serial)
+	if err != nil {
+		return err
+	}
+	if into != owner {
+		drive.Slot = guest.SpareSlot
+	}
+	monitor, err := l.monitor(into)
+	if err != nil {
+		return err
+	}
+	defer monitor.close()
+	if err := monitor.run("blockdev-add", map[string]any{
+		"driver": "raw", "node-name": drive.Medium, "cache": map[string]bool{"no-flush": true},
+		"file": map[string]string{"driver": "file", "filename": l.DriveFile(owner, serial)},
+	}); err != nil {
+		return fmt.Errorf("drive %s: %w", serial, err)
+	}
+	return monitor.run("device_add", drive)
 }
 
 // DriveFile returns the host's file behind a drive of a guest.

@@ -11,8 +11,8 @@ import (
 // second is a benchmark.
 var notInTurn = []string{"mainflow", "speed"}
 
-// byTest is the suite that is too long for one run of CI: each of its tests has its own turn.
-const byTest = "pools"
+// byTest are the suites that are too long for one run of CI: each of their tests has its own turn.
+var byTest = []string{"pools", "restore"}
 
 // hashDigits of a commit choose its suite.
 const hashDigits = 7
@@ -28,10 +28,13 @@ func OfCommit(repo, commit string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	tests, err := testsOf(filepath.Join(repo, "e2e"), byTest)
-	if err != nil {
-		return "", err
+	for _, long := range byTest {
+		tests, err := testsOf(filepath.Join(repo, "e2e"), long)
+		if err != nil {
+			return "", err
+		}
+		names = append(names, tests...)
 	}
-	names = slices.DeleteFunc(append(names, tests...), func(name string) bool { return name == byTest || slices.Contains(notInTurn, name) })
+	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(byTest, name) || slices.Contains(notInTurn, name) })
 	return names[number%uint64(len(names))], nil
 }

@@ -1,15 +1,12 @@
 package restore
 
 import (
-	"context"
+	"testing"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -20,56 +17,60 @@ var backedUp = []schema.GroupVersionKind{
 	v1alpha1.GroupVersion.WithKind("NVMePartition"), v1alpha1.GroupVersion.WithKind("Volume"),
 	v1alpha1.GroupVersion.WithKind("StorageNode"), v1alpha1.GroupVersion.WithKind("NVMeDeviceClaim"),
 	{Version: "v1", Kind: "PersistentVolume"}, {Version: "v1", Kind: "PersistentVolumeClaim"},
-}
-
-func list(w *world.World, kinds []schema.GroupVersionKind) (all []unstructured.Unstructured) {
-	for _, kind := range kinds {
-		objects := &unstructured.UnstructuredList{}
-		objects.SetGroupVersionKind(kind)
-		w.Must(w.Client().List(w.T.Context(), objects))
-		all = append(all, objects.Items...)
-	}
-	return all
+	{Group: "snapshot.storage.k8s.io", Version: "v1", Kind: "VolumeSnapshotContent"}, {Group: "storage.k8s.io", Version: "v1", Kind: "StorageClass"},
 }
 
 // backUp reads the objects, and drops what a backup tool does not restore.
-func backUp(w *world.World) []unstructured.Unstructured {
-	all := list(w, backedUp)
+func (s *story) backUp() (all []unstructured.Unstructured) {
+	for _, kind := range backedUp {
+		objects := &unstructured.UnstructuredList{}
+		objects.SetGroupVersionKind(kind)
+		s.Must(s.Client().List(s.T.Context(), objects))
+		all = append(all, objects.Items...)
+	}
 	for _, o := range all {
-		for _, field := range [][]string{{"status"}, {"metadata", "uid"}, {"metadata", "resourceVersion"}, {"metadata", "managedFields"}} {
-			unstructured.RemoveNestedField(o.Object, field...)
+		if handle, found, _ := unstructured.NestedString(o.Object, "status", "snapshotHandle"); found {
+			s.Must(unstructured.SetNestedStringMap(o.Object, map[string]string{"snapshotHandle": handle}, "spec", "source"))
+		}
+		unstructured.RemoveNestedField(o.Object, "status")
+		for _, field := range []string{"uid", "resourceVersion", "managedFields"} {
+			unstructured.RemoveNestedField(o.Object, "metadata", field)
+			unstructured.RemoveNestedField(o.Object, "spec", "volumeSnapshotRef", field)
+			if o.GetKind() == "PersistentVolume" {
+				unstructured.RemoveNestedField(o.Object, "spec", "claimRef", field)
+			}
 		}
 		for _, key := range []string{"pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller"} {
 			unstructured.RemoveNestedField(o.Object, "metadata", "annotations", key)
 		}
-		if o.GetKind() == "PersistentVolume" {
-			unstructured.RemoveNestedField(o.Object, "spec", "claimRef", "uid")
-			unstructured.RemoveNestedField(o.Object, "spec", "claimRef", "resourceVersion")
-		}
 	}
 	return all
 }
 
-// lose removes those objects and DISTORT's kinds while none of its programs runs.
-func lose(w *world.World) {
-	ctx := w.T.Context()
-	w.Must(flow.Eventually(ctx, "DISTORT's pods are gone", world.Patience, func(context.Context) (string, error) {
-		for _, pod := range list(w, []schema.GroupVersionKind{{Version: "v1", Kind: "Pod"}}) {
-			if pod.GetNamespace() == v1alpha1.DefaultNamespace {
-				return pod.GetName(), nil
-			}
+func TestObjectsAreRestoredFromABackup(t *testing.T) {
+	s, ctx := begin(t, "e2e-restore", "partition", "lvm", "thin", "zvol", "dataset"), t.Context()
+	s.restoreSnapshot("copy", "thin")
+
+	t.Log("the backup has attachments to one node, which end after it; one volume lacks its handle, as in the first release")
+	backup := s.backUp()
+	for _, o := range backup {
+		if manager, _, _ := unstructured.NestedString(o.Object, "spec", "volumeManager"); manager == "partition" {
+			o.SetAnnotations(nil)
 		}
-		return "", nil
-	}))
-	for _, o := range list(w, backedUp) {
-		w.Must(client.IgnoreNotFound(w.Client().Delete(ctx, &o)))
-		w.Must(flow.Eventually(ctx, o.GetName()+" is gone", world.Patience, func(ctx context.Context) (string, error) {
-			err := w.Client().Patch(ctx, &o, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"finalizers":null}}`)))
-			if apierrors.IsNotFound(err) {
-				return "", nil
-			}
-			return "it is there", err
-		}))
 	}
-	w.Must(w.DeleteKinds(ctx))
+
+	t.Log("etcd is wiped, DISTORT is installed again, and the objects are restored")
+	s.wipeEtcd()
+	for _, o := range backup {
+		s.Must(client.IgnoreAlreadyExists(s.Client().Create(ctx, &o))) // the chart has its own classes
+	}
+	for _, o := range backup {
+		if name, found, _ := unstructured.NestedString(o.Object, "spec", "volumeSnapshotRef", "name"); found {
+			s.Must(s.BindSnapshot(ctx, name, o.GetName()))
+		}
+	}
+	s.start(nodeB, s.volumes...)
+	s.check(s.volumes...)
+	s.checkWhole(s.thin, s.zvol)
+	s.end(storage)
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -43,6 +44,18 @@ func (r *Runner) Start(ctx context.Context, c *Credentials) error {
 	if err := c.writeKubeconfigs(); err != nil {
 		return err
 	}
+	return r.start(ctx, c)
+}
+
+// StartEmpty is Start without what etcd had, with the credentials that were made in that directory.
+func (r *Runner) StartEmpty(ctx context.Context, credentials string) error {
+	if err := os.RemoveAll(filepath.Join(r.Dir, "etcd")); err != nil {
+		return fmt.Errorf("wipe etcd: %w", err)
+	}
+	return r.start(ctx, &Credentials{dir: credentials})
+}
+
+func (r *Runner) start(ctx context.Context, c *Credentials) error {
 	if err := r.startAll(storage(c, filepath.Join(r.Dir, "etcd"))); err != nil {
 		return err
 	}

@@ -29,6 +29,12 @@ func FindDrive(node layout.Node, serial string) (Drive, error) {
 	return Drive{Driver: "nvme", ID: "drive-" + serial, Medium: serial, Serial: serial, Slot: fmt.Sprintf("slot%d", i)}, nil
 }
 
+// SpareSlot is an empty root port of every guest, for a drive of another.
+const SpareSlot = "spare"
+
+// spareChassis is a number that no slot of a drive has.
+const spareChassis = "100"
+
 // arguments are those of the emulator's command line. A root port of its own
 // makes a drive removable; its medium is a block device that stays when the
 // drive is pulled out.

@@ -68,7 +68,7 @@ func (m Machine) Arguments() []string {
 		args = append(args, "-drive", "if=none,cache=unsafe,format=raw,id="+serial+",file="+escape(m.DriveFile(serial)),
 			"-device", "virtio-blk-pci,drive="+serial+",serial="+serial)
 	}
-	return args
+	return append(args, "-device", "pcie-root-port,id="+SpareSlot+",chassis="+spareChassis)
 }
 
 // kernelCommandLine: interface names stay eth0 and a panic ends the machine. The

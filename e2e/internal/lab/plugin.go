@@ -13,12 +13,17 @@ import (
 // Explain prints which boundary each volume that is not well did not pass, in the
 // words of kubectl distort.
 func (l *Lab) Explain(ctx context.Context, out io.Writer, flags ...string) error {
+	return l.Plugin(ctx, out, append([]string{"explain", "--all"}, flags...)...)
+}
+
+// Plugin runs kubectl distort. That it has found something, exit code 1, is no error.
+func (l *Lab) Plugin(ctx context.Context, out io.Writer, args ...string) error {
 	state, err := l.State()
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, filepath.Join(state.Artifacts[prepare.StepProduct], prepare.Explainer), "explain", "--all", "--kubeconfig", l.Kubeconfig())
-	cmd.Args = append(cmd.Args, flags...)
+	cmd := exec.CommandContext(ctx, filepath.Join(state.Artifacts[prepare.StepProduct], prepare.Explainer), "--kubeconfig", l.Kubeconfig())
+	cmd.Args = append(cmd.Args, args...)
 	cmd.Stdout, cmd.Stderr = out, out
 	err = cmd.Run()
 	const broken = 1
