@@ -179,6 +179,9 @@ func TestAgentTakesNothing(t *testing.T) {
 	denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { o.(*v1alpha1.Volume).Spec.Capacity *= 2 }))
 	denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { annotate(o, v1alpha1.ConfirmDeleteAnnotation, string(o.GetUID())) }))
 	denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { annotate(o, v1alpha1.AbandonDataAnnotation, string(o.GetUID())) }))
+	for _, key := range []string{v1alpha1.MovingAnnotation, v1alpha1.RecoveredAnnotation} {
+		denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { annotate(o, key, "x") }))
+	}
 	unplaced := made(t, volumeOn("", "takes-unplaced"))
 	denied(t, "distort-agent-volumes", patch(unplaced, func(o client.Object) { controllerutil.AddFinalizer(o, v1alpha1.SliceFinalizer) }))
 

@@ -5,7 +5,7 @@ refused. `of` is the node that an object belongs to; the object before the chang
 is checked too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
-{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
+{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
 {{- range $policy := list
   (dict "name" "drives" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "nvmedevices" "nvmedevices/status")
