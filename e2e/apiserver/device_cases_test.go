@@ -84,6 +84,8 @@ func partitionRefusals() []refusal {
 		keep("spec", "source is immutable", cloned, func(p *aPartition) { p.Spec.Source = nil }),
 		keep("spec", setOnce, placedPartition, func(p *aPartition) { p.Spec.NodeName = "storage-b" }),
 		keep("spec", setOnce, placedPartition, func(p *aPartition) { p.Spec.ParentDeviceSerialNumber = "OTHER" }),
+		keep("spec", setOnce, placedPartition, func(p *aPartition) { p.Spec.MovedFrom, p.Spec.NodeName = "storage-c", "storage-b" }),
+		keep("spec", setOnce, placedPartition, func(p *aPartition) { p.Spec.MovedFrom, p.Spec.ParentDeviceSerialNumber = p.Spec.NodeName, "OTHER" }),
 		keep("spec", setOnce, placedPartition, func(p *aPartition) { p.Spec.ClaimRef.UID = uidB }),
 		keep("spec", setOnce, placedPartition, func(p *aPartition) {
 			p.Spec.NodeName, p.Spec.ParentDeviceSerialNumber, p.Spec.ClaimRef = "", "", nil
@@ -165,6 +167,7 @@ func deviceAcceptances() []acceptance {
 			p.Spec.Topology = &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{"rack-1"}, Preferred: []v1alpha1.DomainName{"rack-1"}}
 		}),
 		allow("placed once", partition, place),
+		allow("moved", placedPartition, func(p *aPartition) { p.Spec.MovedFrom, p.Spec.NodeName = p.Spec.NodeName, "storage-b" }),
 		allow("grown", placedPartition, func(p *aPartition) { p.Spec.Size = 128 * mib }),
 		accept("of a partition", attachment),
 		accept("of a volume", attachment, func(a *aAttachment) { a.Spec.VolumeRef = volumeRef() }),

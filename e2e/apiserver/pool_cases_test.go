@@ -118,6 +118,7 @@ func snapshotRefusals() []refusal {
 	return []refusal{
 		keep("spec", immutable, snapshot, func(s *aSnapshot) { s.Spec.Source.UID = uidA }),
 		keep("spec", immutable, snapshot, func(s *aSnapshot) { s.Spec.NodeName = "storage-b" }),
+		keep("spec", immutable, snapshot, func(s *aSnapshot) { s.Spec.MovedFrom, s.Spec.NodeName = "storage-c", "storage-b" }),
 		keep("spec", immutable, snapshot, func(s *aSnapshot) { s.Spec.RequestFingerprint = fingerprintB }),
 		refuse("a partition without namespace", "spec.source", namespaceRule, snapshot, func(s *aSnapshot) { s.Spec.Source.Kind = v1alpha1.KindNVMePartition }),
 		refuse("an unknown kind of source", "spec.source.kind", "Unsupported value", snapshot, func(s *aSnapshot) { s.Spec.Source.Kind = "PersistentVolume" }),
@@ -162,6 +163,9 @@ func poolAcceptances() []acceptance {
 		accept("cloned", blockVolume, func(v *aVolume) { v.Spec.SourceVolume = ptr.To(volumeRef()) }),
 		accept("imported", importedVolume),
 		allow("placed once", blockVolume, placeVolume),
+		allow("moved", placedVolume, func(v *aVolume) { v.Spec.MovedFrom, v.Spec.OwnerNode = v.Spec.OwnerNode, "storage-b" }),
+		allow("moved", snapshot, func(s *aSnapshot) { s.Spec.MovedFrom, s.Spec.NodeName = s.Spec.NodeName, "storage-b" }),
+		allow("moved", blockImport, func(i *aImport) { i.Spec.MovedFrom, i.Spec.OwnerNode = i.Spec.OwnerNode, "storage-b" }),
 		allow("grown", placedVolume, func(v *aVolume) { v.Spec.Capacity += 4 * mib }),
 		allow("retained", blockVolume, func(v *aVolume) { v.Spec.DeletionPolicy = v1alpha1.DeletionRetain }),
 		accept("of a volume", snapshot),

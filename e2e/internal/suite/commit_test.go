@@ -17,8 +17,9 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	Must(t, err)
 	all, err := choose(filepath.Join(root, "e2e"), nil)
 	Must(t, err)
-	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups")))
-	chosen := map[string]bool{"mainflow": true, "speed": true, "pools": true}
+	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups",
+		"restore/TestMediaMoveAndANodeIsLost", "restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup")))
+	chosen := map[string]bool{"mainflow": true, "speed": true, "pools": true, "restore": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)
 		name, err := OfCommit(root, short)
