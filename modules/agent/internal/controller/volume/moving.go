@@ -50,11 +50,20 @@ func (r *Reconciler) reportNewAddress(s *scope) {
 		return
 	}
 	remedy := "delete its VolumeAttachments, and then restart the pods that use it"
-	if c := meta.FindStatusCondition(s.volume.GetConditions(), v1alpha1.ConditionExported); c != nil && c.Reason == v1alpha1.ReasonMoving {
+	if len(s.exported.Hosts)+len(s.exported.Share.Clients) == 0 {
+		// A move ends the attachments, and leaves the volume unexported until this node can serve it.
+		if movedFrom(s.volume) == "" || meta.IsStatusConditionTrue(s.volume.GetConditions(), v1alpha1.ConditionExported) {
+			return
+		}
 		remedy = "restart the pods that used it"
-	} else if len(s.exported.Hosts)+len(s.exported.Share.Clients) == 0 {
-		return
 	}
 	r.Recorder.Eventf(s.volume, nil, corev1.EventTypeWarning, "AddressChanged", "Export",
 		"Volume is served at %s and no longer at %s; %s", s.exported.Portals[0].Address, before[0].Address, remedy)
+}
+
+func movedFrom(v v1alpha1.Slice) string {
+	if p, ok := v.(*v1alpha1.NVMePartition); ok {
+		return p.Spec.MovedFrom
+	}
+	return v.(*v1alpha1.Volume).Spec.MovedFrom
 }

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -63,6 +66,20 @@ func TestAnEventSaysWhatToDoAboutANewAddress(t *testing.T) {
 		if !strings.Contains(got, step.want) || step.want == "" && got != "" {
 			t.Errorf("at %v the event is %q, want %q", step.addresses, got, step.want)
 		}
+	}
+}
+
+// The new node may fail before it exports, for instance until the claim has followed the drive.
+func TestAMovedVolumeGetsTheEventAfterAFailure(t *testing.T) {
+	w, a, p := scenario.Exported(t)
+	p.Spec.MovedFrom = "old"
+	w.Must(w.API.Update(t.Context(), p))
+	meta.SetStatusCondition(&p.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDeviceMissing})
+	p.Status.Portals[0].Address = "10.0.0.99"
+	w.Must(w.API.Status().Update(t.Context(), p))
+	a.MustSettle()
+	if got := strings.Join(a.Events(), "\n"); !strings.Contains(got, "no longer at 10.0.0.99; restart the pods") {
+		t.Errorf("the events are %q", got)
 	}
 }
 
