@@ -8,10 +8,15 @@ import (
 	"os/signal"
 	"syscall"
 
+	"k8s.io/klog/v2"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
 	"github.com/distort-io/distort/modules/csi/internal/app"
 )
 
 func main() {
+	// klog may only be set before any goroutine reads it. This logger forwards to the one that app sets.
+	klog.SetLogger(log.Log)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	code := app.Main(ctx, os.Args[1:], os.Getenv, os.Stderr)
 	stop()

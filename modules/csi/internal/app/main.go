@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/pflag"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/klog/v2"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
@@ -45,8 +44,6 @@ func Main(ctx context.Context, args []string, getenv func(string) string, stderr
 		return 2
 	}
 	log := logr.FromSlogHandler(slog.NewJSONHandler(stderr, &slog.HandlerOptions{Level: o.LogLevel}))
-	// The libraries have one global logger each.
-	klog.SetLogger(log)
 	ctrllog.SetLogger(log)
 	if err := run(ctx, o, log); err != nil {
 		log.Error(err, "distort-csi ends")

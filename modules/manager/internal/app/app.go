@@ -18,7 +18,6 @@ import (
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
-	"k8s.io/klog/v2"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -54,7 +53,6 @@ const flushTimeout = 3 * time.Second
 func Run(ctx context.Context, o Options) error {
 	logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: o.LogLevel}))
 	ctrl.SetLogger(logger)
-	klog.SetLogger(logger.WithName("client-go"))
 	cfg, err := restConfig(o)
 	if err != nil {
 		return err
