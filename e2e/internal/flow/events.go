@@ -8,13 +8,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // eventTimeout is how long an expected Event may take: kubelet tells of a failed
 // mount only after it tried.
 const eventTimeout = 3 * time.Minute
 
-// WaitEvent waits until an Event about an object of the flow's namespace, or of none, has
+// WaitEvent waits until an Event about an object of the flow's namespace, of DISTORT's or of none, has
 // that reason and a message with all of the parts, and returns the message.
 func (f *Flow) WaitEvent(ctx context.Context, kind, name, reason string, parts ...string) (message string, err error) {
 	what := fmt.Sprintf("Event %s about %s %s says %q", reason, kind, name, parts)
@@ -26,7 +28,7 @@ func (f *Flow) WaitEvent(ctx context.Context, kind, name, reason string, parts .
 		}
 		var seen []string
 		for _, event := range events.Items {
-			if in := event.InvolvedObject.Namespace; in != "" && in != f.Namespace {
+			if in := event.InvolvedObject.Namespace; in != "" && in != f.Namespace && in != v1alpha1.DefaultNamespace {
 				continue
 			}
 			if event.Reason == reason && containsAll(event.Message, parts) {
