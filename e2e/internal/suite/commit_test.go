@@ -18,7 +18,8 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	all, err := choose(filepath.Join(root, "e2e"), nil)
 	Must(t, err)
 	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups",
-		"restore/TestMediaMoveAndANodeIsLost", "restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup")))
+		"restore/TestAStorageNodeGetsAnotherAddress", "restore/TestMediaMoveAndANodeIsLost",
+		"restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup")))
 	chosen := map[string]bool{"mainflow": true, "speed": true, "pools": true, "restore": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)
