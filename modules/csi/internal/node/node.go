@@ -50,6 +50,7 @@ type Filesystems interface {
 	Bind(ctx context.Context, source, target string, readOnly bool) error
 	SetReadOnly(ctx context.Context, device string, readOnly bool) error
 	BindDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string) error
+	Abandon(ctx context.Context, path string) error
 	Unmount(ctx context.Context, target string) error
 	Quiesce(ctx context.Context, device string, is func(blockdev.Number) bool, dir string) error
 	Flush(ctx context.Context, device string) error

@@ -68,5 +68,10 @@ func (h *Host) unmount(ctx context.Context, m Mount) error {
 	if err := plain(patient); ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
 		return err
 	}
-	return h.calls.Do(ctx, "abandon "+m.Path, func() error { return h.mounter.Abandon(m.Path) })
+	return h.Abandon(ctx, m.Path)
+}
+
+// Abandon detaches an NFS mount without asking its server, and fails the calls that wait for that.
+func (h *Host) Abandon(ctx context.Context, path string) error {
+	return h.calls.Do(ctx, "abandon "+path, func() error { return h.mounter.Abandon(path) })
 }
