@@ -108,7 +108,8 @@ func TestMediaMoveAndANodeIsLost(t *testing.T) {
 	for _, o := range s.orphans(len(pooled) + 1) {
 		erase = append(erase, o.Name)
 	}
-	if served := s.On(nodeB, "ls /sys/kernel/config/nvmet/subsystems; exportfs"); served != "" {
+	// The entry in /etc/exports.d has survived, but serves only what is mounted at its path.
+	if served := s.On(nodeB, "ls /sys/kernel/config/nvmet/subsystems; exportfs -v | grep '(' | grep -v mountpoint || true; grep vol- /proc/mounts || true"); served != "" {
 		t.Errorf("node %s serves %s", nodeB, served)
 	}
 	s.mustDistort(erase...)

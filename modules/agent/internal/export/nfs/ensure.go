@@ -3,6 +3,7 @@ package nfs
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ func (s *Server) Ensure(ctx context.Context, v export.Volume) (export.Result, er
 	dir := pathOf(v.UID)
 	var r export.Result
 	err = s.paths.Do(ctx, dir, func(ctx context.Context) (err error) {
-		if r.Created, err = s.mount(ctx, v); err != nil {
+		if r.Created, err = s.mount(ctx, v, want); err != nil {
 			return err
 		}
 		if r.Changes, err = s.serve(ctx, dir, want); err != nil || !r.Created {
@@ -49,7 +50,7 @@ func (s *Server) EnsureAll(ctx context.Context, each time.Duration, all []export
 }
 
 // mount makes sure that the dataset is at its path, and reports whether it was not.
-func (s *Server) mount(ctx context.Context, v export.Volume) (mounted bool, err error) {
+func (s *Server) mount(ctx context.Context, v export.Volume, want []entry) (mounted bool, err error) {
 	dir := pathOf(v.UID)
 	all, err := s.mounts()
 	if err != nil {
@@ -60,6 +61,9 @@ func (s *Server) mount(ctx context.Context, v export.Volume) (mounted bool, err 
 		return false, fmt.Errorf("%s is mounted there", m.source)
 	}
 	if !there {
+		if err := s.dropStale(ctx, dir, want); err != nil {
+			return false, err
+		}
 		if err := s.node.MakeDir(dir); err != nil {
 			return false, err
 		}
@@ -73,6 +77,18 @@ func (s *Server) mount(ctx context.Context, v export.Volume) (mounted bool, err 
 		err = s.node.Chmod(dir, 0o777)
 	}
 	return !there, err
+}
+
+// dropStale removes the entries of attachments that ended while the node was off. They serve nothing
+// until the dataset is mounted, and would then admit a fenced host.
+func (s *Server) dropStale(ctx context.Context, dir string, want []entry) error {
+	text, err := s.read(fileOf(dir))
+	recorded := parseEntries(text)
+	kept := slices.DeleteFunc(slices.Clone(recorded), func(e entry) bool { return !slices.ContainsFunc(want, e.servedBy) })
+	if err == nil && len(kept) < len(recorded) {
+		_, err = s.serve(ctx, dir, kept)
+	}
+	return err
 }
 
 // serve makes the entries of a directory exactly these: in its file first, so that no

@@ -2,6 +2,7 @@ package nfs_test
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"syscall"
@@ -201,4 +202,26 @@ func TestDatasetIsRestoredAsADatasetOnly(t *testing.T) {
 	if left := append(w.Unfinished(), w.Leaks()...); len(left) > 0 || s.Status.Size != scenario.VolumeSize {
 		t.Errorf("the snapshot has %d bytes; %v", s.Status.Size, left)
 	}
+}
+
+// The attachment is gone without the agent's doing, as after kubectl distort abandon.
+func TestAnEntryThatOutlivedItsAttachmentGoesBeforeTheMount(t *testing.T) {
+	w, _, _ := datasetShared(t)
+	at := scenario.Mounter(w, 0)
+	w.Reload(at)
+	at.Finalizers = nil
+	w.Must(w.API.Update(t.Context(), at))
+	w.Delete(at)
+	fenced, other := w.Open(0), w.Open(1)
+	w.Node.Reboot()
+	if fenced() == nil {
+		t.Error("the dataset is served before the agent has mounted it")
+	}
+	before := len(w.Node.NFS.Calls())
+	w.Boot().MustSettle()
+	ran := fmt.Sprint(w.Node.NFS.Calls()[before:])
+	if unexport := strings.Index(ran, "exportfs -u"); unexport < 0 || unexport > strings.Index(ran, "mount --internal-only") || fenced() == nil {
+		t.Errorf("the agent ran %s", ran)
+	}
+	w.Must(other())
 }
