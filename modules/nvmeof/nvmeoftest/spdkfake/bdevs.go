@@ -15,6 +15,7 @@ type bdev struct {
 	limited              bool // a limit was set while nobody had it open
 	file                 string
 	medium               *medium // of a file
+	unmapZeroes          bool
 	lvol                 *lvol
 	controller           *controller
 	nsid                 uint64 // on the controller
@@ -46,9 +47,7 @@ func (p *process) bdev(name string) *bdev {
 func (p *process) register(b *bdev) {
 	p.bdevs = append(p.bdevs, b)
 	p.note("bdev_register", b.name)
-	if b.medium != nil && b.medium.store != nil {
-		p.load(b, b.medium.store)
-	}
+	p.examine(b)
 }
 
 // unregister takes a bdev away from all who have it.
@@ -62,6 +61,7 @@ func (p *process) unregister(b *bdev) {
 		sub.namespaces = slices.DeleteFunc(sub.namespaces, func(n *namespace) bool { return n.bdev == b })
 	}
 	p.bdevs = slices.DeleteFunc(p.bdevs, func(x *bdev) bool { return x == b })
+	p.toExamine = slices.DeleteFunc(p.toExamine, func(name string) bool { return name == b.name })
 	p.note("bdev_unregister", b.name)
 }
 
@@ -97,7 +97,7 @@ func (b *bdev) show() any {
 	case b.controller != nil:
 		driver["nvme"], driver["mp_policy"] = b.showNVMe(), "active_passive"
 	case b.file != "":
-		driver["aio"] = map[string]any{"filename": b.file, "block_size_override": true, "readonly": false, "fallocate": false, "nowait": false}
+		driver["aio"] = map[string]any{"filename": b.file, "block_size_override": true, "readonly": false, "fallocate": b.unmapZeroes, "nowait": false}
 	}
 	out := map[string]any{
 		"name": b.name, "aliases": aliases, "product_name": b.product, "block_size": b.blockSize, "num_blocks": b.numBlocks,
@@ -178,6 +178,17 @@ func mallocCreate(x *call) {
 	x.create(&bdev{name: name, product: "Malloc disk", uuid: in.UUID, blockSize: in.BlockSize, numBlocks: in.NumBlocks})
 }
 
+func nullCreate(x *call) {
+	var in struct {
+		Name      string `json:"name"`
+		NumBlocks uint64 `json:"num_blocks"`
+		BlockSize uint64 `json:"block_size"`
+	}
+	if x.decode(&in) {
+		x.create(&bdev{name: in.Name, product: "Null disk", blockSize: in.BlockSize, numBlocks: in.NumBlocks})
+	}
+}
+
 // create registers a bdev that its maker has made.
 func (x *call) create(b *bdev) {
 	p := x.server.process
@@ -213,7 +224,7 @@ func aioCreate(x *call) {
 	case !powerOfTwo(in.BlockSize) || in.BlockSize < 512: // of a regular file it cannot be found out
 		x.refuse(errInval)
 	default:
-		x.create(&bdev{name: in.Name, product: "AIO disk", uuid: in.UUID, blockSize: in.BlockSize, numBlocks: m.size / in.BlockSize, file: in.File, medium: m})
+		x.create(&bdev{name: in.Name, product: "AIO disk", uuid: in.UUID, blockSize: in.BlockSize, numBlocks: m.size / in.BlockSize, file: in.File, medium: m, unmapZeroes: in.Fallocate})
 	}
 }
 

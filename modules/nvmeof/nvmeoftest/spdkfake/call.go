@@ -44,7 +44,9 @@ type call struct {
 	method string
 	params []byte
 	object string // that it changes
-	reply  func(result any, err *rpcError)
+	// cut is true if the process ends before it answers.
+	cut   bool
+	reply func(result any, err *rpcError)
 }
 
 func (x *call) ok(result any)                 { x.finish(result, nil) }

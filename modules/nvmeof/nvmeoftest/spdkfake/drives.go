@@ -1,6 +1,8 @@
 package spdkfake
 
 import (
+	"encoding/base64"
+	"encoding/binary"
 	"slices"
 	"strings"
 )
@@ -12,6 +14,8 @@ type Drive struct {
 	Bytes                  uint64
 	// Namespaces are the NSIDs; nil is 1 alone.
 	Namespaces []uint64
+	// UnmapKeepsData is a drive that does not promise zeros after a deallocation.
+	UnmapKeepsData bool
 	// Bound reports whether the drive is bound to a driver that gives it to SPDK; nil:
 	// always.
 	Bound func() bool
@@ -119,7 +123,7 @@ func attachController(x *call) {
 	p.controllers = append(p.controllers, c)
 	var names []string
 	for _, nsid := range c.drive.Namespaces {
-		b := &bdev{name: c.bdev(nsid), product: "NVMe disk", uuid: s.newUUID(), blockSize: 512, numBlocks: c.drive.Bytes / 512, controller: c, nsid: nsid}
+		b := &bdev{name: c.bdev(nsid), product: "NVMe disk", uuid: s.newUUID(), blockSize: 512, numBlocks: c.drive.Bytes / 512, controller: c, nsid: nsid, unmapZeroes: !c.drive.UnmapKeepsData}
 		if nsid == 1 {
 			b.medium = c.drive.medium
 		}
@@ -175,6 +179,31 @@ func getNVMeControllers(x *call) {
 		return
 	}
 	x.ok(all)
+}
+
+// sendCommand answers every command as Identify Namespace, with NSZE and DLFEAT.
+func sendCommand(x *call) {
+	var in struct {
+		Name      string `json:"name"`
+		Type      string `json:"cmd_type"`
+		Direction string `json:"data_direction"`
+		Command   string `json:"cmdbuf"`
+		Length    uint64 `json:"data_len"`
+	}
+	if !x.decode(&in) {
+		return
+	}
+	b := x.server.process.bdev(in.Name + "n1")
+	if b == nil {
+		x.refuse(rpcError{codeParams, errInval.Message})
+		return
+	}
+	data := make([]byte, 4096)
+	binary.LittleEndian.PutUint64(data, b.numBlocks)
+	if b.unmapZeroes {
+		data[33] = 1
+	}
+	x.ok(map[string]string{"cpl": base64.URLEncoding.EncodeToString(make([]byte, 16)), "data": base64.URLEncoding.EncodeToString(data)})
 }
 
 func (b *bdev) showNVMe() []any {

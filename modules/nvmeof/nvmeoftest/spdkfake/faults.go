@@ -12,7 +12,8 @@ const (
 	// RestartBefore ends the target instead of carrying the call out, and starts it
 	// again: it has forgotten everything but what is on files.
 	RestartBefore
-	// RestartAfter is RestartBefore after the call was carried out, before its answer.
+	// RestartAfter is RestartBefore after the call was carried out, before its answer. A deleted
+	// volume is then gone from the metadata, and its clusters are not cleared.
 	RestartAfter
 	// Stall leaves the call alone for ever: no effect, no answer.
 	Stall
@@ -70,6 +71,7 @@ func (f *faults) meet(s *Server, x *call, run func()) {
 	case KillAfter:
 		x.reply = func(any, *rpcError) { end(kill) }
 	case RestartAfter:
+		x.cut = true
 		x.reply = func(any, *rpcError) { end(s.restart) }
 	case Late:
 		x.reply = func(result any, err *rpcError) {

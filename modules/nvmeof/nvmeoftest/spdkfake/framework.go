@@ -63,7 +63,7 @@ func getReactors(x *call) {
 		threads = append(threads, map[string]any{"name": name, "id": i + 1, "cpumask": "1", "elapsed": 1})
 	}
 	x.ok(map[string]any{"tick_rate": 2600000000, "pid": os.Getpid(), "reactors": []any{map[string]any{"lcore": 0, "numa_id": 0, "tid": 6488,
-		"busy": 1, "idle": 1, "in_interrupt": false, "irq": 0, "sys": 1, "usr": 1, "lw_threads": threads}}})
+		"busy": 1, "idle": 1, "in_interrupt": x.server.opts.interrupts, "irq": 0, "sys": 1, "usr": 1, "lw_threads": threads}}})
 }
 
 func startInit(x *call) {
@@ -77,12 +77,6 @@ func waitInit(x *call) {
 	if x.none() {
 		p := x.server.process
 		x.when(func() bool { return p.initialised }, func() { x.ok(true) })
-	}
-}
-
-func waitExamine(x *call) {
-	if x.none() {
-		x.ok(true)
 	}
 }
 
@@ -131,8 +125,9 @@ func getConfig(x *call) {
 
 func bdevOptions(x *call) {
 	var in struct {
-		Pool  uint64 `json:"bdev_io_pool_size,omitempty"`
-		Cache uint64 `json:"bdev_io_cache_size,omitempty"`
+		Pool    uint64 `json:"bdev_io_pool_size,omitempty"`
+		Cache   uint64 `json:"bdev_io_cache_size,omitempty"`
+		Examine *bool  `json:"bdev_auto_examine,omitempty"`
 	}
 	if !x.decode(&in) {
 		return
@@ -140,6 +135,9 @@ func bdevOptions(x *call) {
 	if in.Cache > 0 && in.Pool < in.Cache {
 		x.fail(codeParams, fmt.Sprintf("Pool size %d too small for cache size %d", in.Pool, in.Cache))
 		return
+	}
+	if in.Examine != nil {
+		x.server.process.manualExamine = !*in.Examine
 	}
 	x.ok(true)
 }

@@ -1,6 +1,9 @@
 package spdkfake
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // lvol is a volume or snapshot. clusters is the size of its blob.
 type lvol struct {
@@ -12,6 +15,13 @@ type lvol struct {
 	parent         *lvol
 	deleting       bool
 	writes         []Write
+	// zero is the clear method write_zeroes; any other leaves clearing to the device's unmap.
+	zero bool
+	// forgotten is a snapshot that was loaded without a clone: SPDK takes it for a read-only volume.
+	forgotten bool
+	contents
+	// medium is the volume as a place for another store.
+	medium medium
 }
 
 func (l *lvol) alias() string { return l.store.name + "/" + l.name }
@@ -28,11 +38,11 @@ func (l *lvol) clones() []string {
 
 func (l *lvol) show() any {
 	out := map[string]any{"lvol_store_uuid": l.store.uuid, "base_bdev": l.store.base.name, "thin_provision": l.thin,
-		"num_allocated_clusters": l.allocated, "snapshot": l.snapshot, "clone": l.parent != nil, "esnap_clone": false}
+		"num_allocated_clusters": l.allocated, "snapshot": l.snapshot && !l.forgotten, "clone": l.parent != nil, "esnap_clone": false}
 	if l.parent != nil {
 		out["base_snapshot"] = l.parent.name
 	}
-	if l.snapshot {
+	if l.snapshot && !l.forgotten {
 		out["clones"] = l.clones()
 	}
 	return out
@@ -48,7 +58,7 @@ func (st *store) lvol(name string) *lvol {
 // show registers the bdev of a volume.
 func (p *process) show(l *lvol) {
 	p.register(&bdev{name: l.uuid, product: "Logical Volume", uuid: l.uuid, blockSize: l.store.base.blockSize,
-		numBlocks: l.clusters * l.store.cluster / l.store.base.blockSize, lvol: l, writes: l.writes})
+		numBlocks: l.clusters * l.store.cluster / l.store.base.blockSize, lvol: l, medium: &l.medium, writes: l.writes})
 }
 
 func lvolCreate(x *call) {
@@ -90,7 +100,7 @@ func lvolCreate(x *call) {
 	if st == nil {
 		return
 	}
-	l := &lvol{store: st, uuid: x.server.newUUID(), name: in.Name, thin: in.Thin, clusters: st.clusters(in.Size)}
+	l := &lvol{store: st, uuid: x.server.newUUID(), name: in.Name, thin: in.Thin, clusters: st.clusters(in.Size), zero: in.Clear == "write_zeroes"}
 	if !in.Thin {
 		l.allocated = l.clusters
 	}
@@ -101,7 +111,9 @@ func lvolCreate(x *call) {
 		x.refuse(errInval)
 	case st.lvol(in.Name) != nil:
 		x.refuse(errExists)
-	case l.allocated > st.free():
+	case st.usedPages() >= st.pages:
+		x.finish(nil, later(codeParams, errNoMem))
+	case l.allocated > st.free(), st.usedPages()+l.pages() > st.pages:
 		x.fail(codeParams, "No space left on device")
 	default:
 		x.made(l)
@@ -109,6 +121,9 @@ func lvolCreate(x *call) {
 }
 
 func (x *call) made(l *lvol) {
+	if !l.thin && !l.snapshot {
+		l.allocateAll()
+	}
 	l.store.lvols = append(l.store.lvols, l)
 	x.server.process.show(l)
 	x.ok(l.uuid)
@@ -171,6 +186,9 @@ func (x *call) resize(l *lvol, clusters uint64) {
 	}
 	shrink := clusters < l.clusters
 	l.clusters, l.allocated = clusters, allocated
+	if !l.thin {
+		l.allocateAll()
+	}
 	if shrink && b.claim != "" {
 		// It is refused after the clusters are gone, and the bdev does not know.
 		x.fail(codeParams, "Device or resource busy")
@@ -180,82 +198,9 @@ func (x *call) resize(l *lvol, clusters uint64) {
 	x.ok(true)
 }
 
-func lvolSnapshot(x *call) {
-	var in struct {
-		Origin string `json:"lvol_name"`
-		Name   string `json:"snapshot_name"`
-	}
-	if !x.decode(&in) {
-		return
-	}
-	l := x.lvolNamed(in.Origin)
-	switch {
-	case l == nil:
-	case l.snapshot:
-		x.finish(nil, later(codeParams, errInval))
-	case l.store.lvol(in.Name) != nil:
-		x.finish(nil, later(codeParams, errExists))
-	case !validName(in.Name):
-		x.refuse(errInval)
-	default:
-		snap := &lvol{store: l.store, uuid: x.server.newUUID(), name: in.Name, snapshot: true, thin: l.thin,
-			clusters: l.clusters, allocated: l.allocated, parent: l.parent, writes: slices.Clone(l.writes)}
-		l.thin, l.allocated, l.parent = true, 0, snap
-		x.made(snap)
-	}
-}
-
-func lvolClone(x *call) {
-	var in struct {
-		Snapshot string `json:"snapshot_name"`
-		Name     string `json:"clone_name"`
-	}
-	if !x.decode(&in) {
-		return
-	}
-	snap := x.lvolNamed(in.Snapshot)
-	switch {
-	case snap == nil:
-	case !snap.snapshot:
-		x.finish(nil, later(codeParams, errInval))
-	case snap.store.lvol(in.Name) != nil:
-		x.finish(nil, later(codeParams, errExists))
-	case !validName(in.Name):
-		x.refuse(errInval)
-	default:
-		x.made(&lvol{store: snap.store, uuid: x.server.newUUID(), name: in.Name, thin: true, clusters: snap.clusters, parent: snap, writes: slices.Clone(snap.writes)})
-	}
-}
-
 // nameParams names a volume.
 type nameParams struct {
 	Name string `json:"name"`
-}
-
-// lvolDetach is inflate and decouple_parent.
-func lvolDetach(inflate bool) func(*call) {
-	return func(x *call) {
-		var in nameParams
-		if !x.decode(&in) {
-			return
-		}
-		l := x.lvolNamed(in.Name)
-		switch {
-		case l == nil:
-			return
-		case inflate && l.clusters-l.allocated > l.store.free():
-			x.fail(codeParams, "No space left on device")
-			return
-		case inflate:
-			l.allocated, l.thin, l.parent = l.clusters, false, nil
-		case l.parent == nil:
-			x.finish(nil, later(codeParams, errInval))
-			return
-		default:
-			l.allocated, l.parent = min(l.clusters, l.allocated+l.parent.allocated), l.parent.parent
-		}
-		x.ok(true)
-	}
 }
 
 func lvolRename(x *call) {
@@ -316,7 +261,13 @@ func lvolDelete(x *call) {
 		}
 		if len(clones) == 1 {
 			heir := l.store.lvol(clones[0])
+			heir.inherit(l)
 			heir.allocated, heir.parent = min(heir.clusters, heir.allocated+l.allocated), l.parent
+		}
+		if x.cut || !l.zero && !l.store.base.unmapZeroes {
+			for _, i := range slices.Sorted(maps.Keys(l.data)) {
+				l.store.leave(l.data[i])
+			}
 		}
 		l.store.lvols = slices.DeleteFunc(l.store.lvols, func(o *lvol) bool { return o == l })
 		x.ok(true)
@@ -343,7 +294,7 @@ func getLvols(x *call) {
 	for _, st := range stores {
 		for _, l := range st.lvols {
 			all = append(all, map[string]any{"alias": l.alias(), "uuid": l.uuid, "name": l.name, "is_thin_provisioned": l.thin,
-				"is_snapshot": l.snapshot, "is_clone": l.parent != nil, "is_esnap_clone": false, "is_degraded": false,
+				"is_snapshot": l.snapshot && !l.forgotten, "is_clone": l.parent != nil, "is_esnap_clone": false, "is_degraded": false,
 				"num_allocated_clusters": l.allocated, "lvs": map[string]string{"name": st.name, "uuid": st.uuid}})
 		}
 	}

@@ -47,6 +47,9 @@ func init() { // not initialised in place, because getMethods reads it
 		"bdev_get_bdevs":        {run: getBdevs},
 		"bdev_get_iostat":       {run: getIostat},
 		"bdev_wait_for_examine": {run: waitExamine},
+		"bdev_examine":          {run: examineBdev},
+		"bdev_null_create":      {run: nullCreate, object: bdev},
+		"bdev_null_delete":      {run: deleteBdev, object: bdev},
 		"bdev_malloc_create":    {run: mallocCreate, object: bdev},
 		"bdev_malloc_delete":    {run: deleteBdev, object: bdev},
 		"bdev_aio_create":       {run: aioCreate, object: bdev},
@@ -58,6 +61,7 @@ func init() { // not initialised in place, because getMethods reads it
 
 		"bdev_nvme_attach_controller": {run: attachController, object: key("drive", "name")},
 		"bdev_nvme_detach_controller": {run: detachController, object: key("drive", "name")},
+		"bdev_nvme_send_cmd":          {run: sendCommand},
 		"bdev_nvme_get_controllers":   {run: getNVMeControllers},
 
 		"bdev_lvol_create_lvstore":  {run: storeCreate, object: store},
@@ -71,6 +75,7 @@ func init() { // not initialised in place, because getMethods reads it
 		"bdev_lvol_clone":           {run: lvolClone, object: volume},
 		"bdev_lvol_inflate":         {run: lvolDetach(true), object: volume},
 		"bdev_lvol_decouple_parent": {run: lvolDetach(false), object: volume},
+		"bdev_lvol_set_parent":      {run: lvolSetParent, object: volume},
 		"bdev_lvol_rename":          {run: lvolRename, object: volume},
 		"bdev_lvol_set_read_only":   {run: lvolReadOnly, object: volume},
 		"bdev_lvol_delete":          {run: lvolDelete, object: volume},

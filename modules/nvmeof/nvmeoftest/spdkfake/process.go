@@ -9,16 +9,19 @@ import (
 type process struct {
 	initialised bool
 	iobuf       pools
-	bdevs       []*bdev // in the order of their making
-	stores      []*store
-	controllers []*controller
-	transports  []string
-	subsystems  []*subsystem // by NQN
-	noDiscovery bool         // the discovery subsystem was deleted
-	mallocs     int
-	notes       []note
-	waiting     []*waiting
-	changing    map[string]*call // by object
+	// With manualExamine only the bdevs in toExamine are searched for a store.
+	manualExamine bool
+	toExamine     []string
+	bdevs         []*bdev // in the order of their making
+	stores        []*store
+	controllers   []*controller
+	transports    []string
+	subsystems    []*subsystem // by NQN
+	noDiscovery   bool         // the discovery subsystem was deleted
+	mallocs       int
+	notes         []note
+	waiting       []*waiting
+	changing      map[string]*call // by object
 }
 
 // note is an entry of notify_get_notifications.
@@ -31,8 +34,8 @@ type note struct {
 // pools are how many I/O buffers there are.
 type pools struct{ small, large uint64 }
 
-func newProcess(initialised bool, iobuf pools) *process {
-	return &process{initialised: initialised, iobuf: iobuf, changing: map[string]*call{}}
+func newProcess(o options) *process {
+	return &process{initialised: !o.waitForRPC, iobuf: o.iobuf, manualExamine: o.manualExamine, changing: map[string]*call{}}
 }
 
 func (p *process) note(kind, ctx string) {

@@ -27,14 +27,16 @@ type Server struct {
 }
 
 type options struct {
-	major, minor int
-	commit       string
-	waitForRPC   bool
-	transports   []string
-	addresses    []string // nil: every address is local
-	occupied     map[wireAddress]bool
-	hostTimeout  time.Duration
-	iobuf        pools
+	major, minor  int
+	commit        string
+	waitForRPC    bool
+	manualExamine bool
+	interrupts    bool
+	transports    []string
+	addresses     []string // nil: every address is local
+	occupied      map[wireAddress]bool
+	hostTimeout   time.Duration
+	iobuf         pools
 }
 
 // Option changes a new Server.
@@ -47,6 +49,12 @@ func WithVersion(major, minor int) Option {
 
 // WithWaitForRPC starts the process before its framework is initialised.
 func WithWaitForRPC() Option { return func(o *options) { o.waitForRPC = true } }
+
+// WithManualExamine starts the process with bdev_auto_examine off.
+func WithManualExamine() Option { return func(o *options) { o.manualExamine = true } }
+
+// WithInterrupts starts the process with --interrupt-mode.
+func WithInterrupts() Option { return func(o *options) { o.interrupts = true } }
 
 // WithTransports says which transports were built in, such as "TCP". Without this
 // option it is TCP and RDMA.
@@ -73,7 +81,7 @@ func Start(socket string, opts ...Option) (*Server, error) {
 		opt(&o)
 	}
 	s := &Server{socket: socket, opts: o, files: map[string]*medium{}, conns: map[*conn]bool{}}
-	s.process = newProcess(!o.waitForRPC, o.iobuf)
+	s.process = newProcess(o)
 	if err := s.listen(); err != nil {
 		return nil, err
 	}
@@ -152,7 +160,7 @@ func (s *Server) restart() {
 	for _, m := range s.files {
 		m.crashed()
 	}
-	s.process = newProcess(!s.opts.waitForRPC, s.opts.iobuf)
+	s.process = newProcess(s.opts)
 }
 
 // AddFile makes a file of this size for bdev_aio_create, and grows one that exists.

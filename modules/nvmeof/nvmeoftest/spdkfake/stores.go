@@ -1,6 +1,9 @@
 package spdkfake
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // store is an lvstore. It is on its medium; a process has loaded it or not.
 type store struct {
@@ -8,8 +11,10 @@ type store struct {
 	cluster    uint64
 	block      uint64
 	total      uint64
+	pages      uint64 // of metadata
 	lvols      []*lvol
-	base       *bdev // while loaded
+	residue    []blocks // what free clusters still hold
+	base       *bdev    // while loaded
 	making     bool
 }
 
@@ -17,6 +22,7 @@ const (
 	defaultCluster = 4 << 20
 	minCluster     = 4096  // one page of metadata
 	mostClusters   = 32728 // that a store can grow to; measured
+	maskPages      = 4     // the super block, and what says which pages, clusters and IDs are used
 	mib            = 1 << 20
 )
 
@@ -26,6 +32,17 @@ func (st *store) free() uint64 {
 		free -= min(free, l.allocated)
 	}
 	return free
+}
+
+// pages are those of metadata that the volume takes: one, and its extent pages.
+func (l *lvol) pages() uint64 { return 1 + (l.allocated+pageClusters-1)/pageClusters }
+
+func (st *store) usedPages() uint64 {
+	used := uint64(1) // the store's name
+	for _, l := range st.lvols {
+		used += l.pages()
+	}
+	return used
 }
 
 func (st *store) show() any {
@@ -61,9 +78,9 @@ func (m *medium) crashed() {
 	if m.store == nil {
 		return
 	}
-	m.store.lvols = slices.DeleteFunc(m.store.lvols, func(l *lvol) bool { return l.deleting })
+	m.store.lvols = slices.DeleteFunc(m.store.lvols, func(l *lvol) bool { return l.deleting || !l.reload() })
 	for _, l := range m.store.lvols {
-		l.deleting = false
+		l.forgotten = l.snapshot && len(l.clones()) == 0
 	}
 }
 
@@ -94,6 +111,7 @@ func storeCreate(x *call) {
 		Name    string `json:"lvs_name"`
 		Cluster uint64 `json:"cluster_sz,omitempty"`
 		Clear   string `json:"clear_method,omitempty"`
+		Ratio   uint64 `json:"num_md_pages_per_cluster_ratio,omitempty"` // per cent
 	}
 	if !x.decode(&in) {
 		return
@@ -116,7 +134,9 @@ func storeCreate(x *call) {
 	case b.blockSize*b.numBlocks < 2*in.Cluster:
 		x.finish(nil, later(codeParams, errInval))
 	default:
-		st := &store{uuid: x.server.newUUID(), name: in.Name, cluster: in.Cluster, total: b.blockSize*b.numBlocks/in.Cluster - 1, block: b.blockSize, base: b, making: true}
+		clusters := b.blockSize * b.numBlocks / in.Cluster
+		pages := cmp.Or(in.Ratio, 100) * clusters / 100
+		st := &store{uuid: x.server.newUUID(), name: in.Name, cluster: in.Cluster, total: clusters - 1 - (pages+maskPages)*minCluster/in.Cluster, pages: pages, block: b.blockSize, base: b, making: true}
 		p.stores = append(p.stores, st) // the name is taken at once, the bdev when it was cleared
 		x.next(func() {
 			st.making = false

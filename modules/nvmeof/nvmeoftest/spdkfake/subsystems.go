@@ -110,6 +110,9 @@ func getSubsystems(x *call) {
 	x.ok(all)
 }
 
+// maxSubsystems is SPDK's default without the discovery subsystem.
+const maxSubsystems = 1023
+
 func createSubsystem(x *call) {
 	var in struct {
 		NQN           string `json:"nqn"`
@@ -129,7 +132,7 @@ func createSubsystem(x *call) {
 		maxNamespaces: cmp.Or(in.MaxNamespaces, 32), minCntlid: cmp.Or(in.MinCntlid, 1), maxCntlid: cmp.Or(in.MaxCntlid, 65519),
 		allowAny: in.AllowAny, starting: true}
 	switch {
-	case !validNQN(in.NQN), p.subsystem(in.NQN) != nil:
+	case !validNQN(in.NQN), p.subsystem(in.NQN) != nil, len(p.subsystems) >= maxSubsystems:
 		x.fail(codeInternal, "Unable to create subsystem "+in.NQN)
 	case len(in.Serial) > 20, len(in.Model) > 40:
 		x.refuse(badParams)
