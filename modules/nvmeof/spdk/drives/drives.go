@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/distort-io/distort/modules/nvmeof"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/internal/wire"
@@ -103,6 +104,9 @@ func (d *Drives) attach(ctx context.Context, name, address string) (Drive, error
 		return Drive{}, err
 	}
 	if found == nil {
+		if err := d.examineWhenThere(ctx, name+"n1"); err != nil {
+			return Drive{}, err
+		}
 		refused := writer.Call(ctx, "bdev_nvme_attach_controller", struct {
 			Name      string `json:"name"`
 			Transport string `json:"trtype"`
@@ -115,7 +119,32 @@ func (d *Drives) attach(ctx context.Context, name, address string) (Drive, error
 			return Drive{}, errors.Join(refused, err)
 		}
 	}
-	return *found, d.client.Call(ctx, "bdev_wait_for_examine", nil, nil)
+	return *found, d.Examined(ctx)
+}
+
+// examineWhenThere has a target with bdev_auto_examine off look for a store on the bdev, once that is
+// there. One that examines everything answers EINVAL.
+func (d *Drives) examineWhenThere(ctx context.Context, bdev string) error {
+	err := d.client.Call(ctx, "bdev_examine", struct {
+		Name string `json:"name"`
+	}{bdev}, nil)
+	if errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EEXIST) {
+		return nil
+	}
+	return err
+}
+
+// Examined waits until SPDK has loaded the stores of all drives that are attached. Before that, a drive
+// is listed and its store is not.
+func (d *Drives) Examined(ctx context.Context) error {
+	return d.client.Call(ctx, "bdev_wait_for_examine", nil, nil)
+}
+
+// Interrupts reports whether the target waits for interrupts. It then takes only drives that are bound
+// to vfio-pci.
+func (d *Drives) Interrupts(ctx context.Context) (bool, error) {
+	all, err := wire.Reactors(ctx, d.client)
+	return slices.ContainsFunc(all, func(r wire.Reactor) bool { return r.Interrupts }), err
 }
 
 func (d *Drives) at(ctx context.Context, address string) (*Drive, error) {

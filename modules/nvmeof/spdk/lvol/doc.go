@@ -9,5 +9,5 @@
 // volume that is exported although it answers an error, it deletes one under a host
 // that is writing, and two changes of one volume at once crash it. So this package
 // never sends a smaller size, deletes only what nobody exports, and makes one change
-// of a store at a time.
+// of a store at a time. [NewIsolated] also keeps the data of one volume from the next.
 package lvol

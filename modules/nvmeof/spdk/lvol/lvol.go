@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -32,7 +33,8 @@ var (
 // Volumes are the stores and volumes of one target. All methods may be called from
 // many goroutines.
 type Volumes struct {
-	client *rpc.Client
+	client   *rpc.Client
+	isolated bool
 }
 
 // New returns the stores and volumes behind the client, which must be the one that
@@ -62,8 +64,10 @@ func (v Volume) DevicePath() string { return spdk.DevicePath(v.UUID) }
 
 func volume(b wire.Bdev) Volume {
 	l := b.Driver.Lvol
+	// SPDK loads a snapshot without clones as a volume that cannot be written.
+	readOnly := b.Supports.Write != nil && !*b.Supports.Write
 	return Volume{UUID: b.UUID, Name: b.Alias(), StoreUUID: l.StoreUUID, SizeBytes: b.Size(), Thin: l.Thin,
-		Snapshot: l.Snapshot, Origin: l.BaseSnapshot, Claimed: b.Claimed, Limits: b.Limits}
+		Snapshot: l.Snapshot || readOnly, Origin: l.BaseSnapshot, Claimed: b.Claimed, Limits: b.Limits}
 }
 
 // Get reads the volume with this UUID. It answers ErrNotFound if there is none.
@@ -81,8 +85,13 @@ func (v *Volumes) Get(ctx context.Context, uuid string) (Volume, error) {
 	return *found, nil
 }
 
-// List reads all volumes of all stores.
+// List reads all volumes of all stores, but for this package's own, whose names begin with "nvmeof.".
 func (v *Volumes) List(ctx context.Context) ([]Volume, error) {
+	all, err := v.listAll(ctx)
+	return slices.DeleteFunc(all, isOwn), err
+}
+
+func (v *Volumes) listAll(ctx context.Context) ([]Volume, error) {
 	all, err := wire.Bdevs(ctx, v.client)
 	if err != nil {
 		return nil, err
@@ -136,6 +145,8 @@ func meaning(err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOSPC):
 		return fmt.Errorf("%w: %w", ErrNoSpace, err)
+	case errors.Is(err, syscall.ENOMEM):
+		return fmt.Errorf("%w: its metadata has no page for another volume, or the target has no memory: %w", ErrNoSpace, err)
 	case errors.Is(err, syscall.ENODEV):
 		return fmt.Errorf("%w: %w", ErrNotFound, err)
 	case errors.Is(err, syscall.EBUSY):

@@ -39,7 +39,13 @@ type StoreSpec struct {
 	// Zero writes zeros to the whole device when the store is made. Otherwise volumes
 	// may have what was there before.
 	Zero bool
+	// MetadataPages is at least how many a new store has; 0 is one for each cluster. A volume takes one,
+	// and another for each 512 clusters of its own. After a crash SPDK reads all of them, one by one.
+	MetadataPages uint64
 }
+
+// ClusterBytes is the size of a cluster in a store that EnsureStore creates.
+const ClusterBytes = 4 << 20
 
 // StoreName returns the name of the store on a device.
 func StoreName(device string) string { return "lvs_" + device }
@@ -105,11 +111,13 @@ func (v *Volumes) ensureStore(ctx context.Context, name string, spec StoreSpec) 
 	case bdev.Claimed:
 		return Store{}, fmt.Errorf("%w: bdev %s is claimed", ErrInUse, spec.Bdev)
 	}
+	clusters := max(1, bdev.Size()/ClusterBytes)
 	refused := writer.Call(ctx, "bdev_lvol_create_lvstore", struct {
-		Bdev  string `json:"bdev_name"`
-		Name  string `json:"lvs_name"`
-		Clear string `json:"clear_method,omitempty"`
-	}{spec.Bdev, name, clearMethod(spec.Zero)}, nil)
+		Bdev    string `json:"bdev_name"`
+		Name    string `json:"lvs_name"`
+		Clear   string `json:"clear_method,omitempty"`
+		Percent uint64 `json:"num_md_pages_per_cluster_ratio,omitempty"`
+	}{spec.Bdev, name, clearMethod(spec.Zero), roundUp(100*spec.MetadataPages, clusters) / clusters}, nil)
 	found, err = v.findStore(ctx, name, spec)
 	if found == nil && refused != nil {
 		return Store{}, errors.Join(meaning(refused), err)
@@ -171,6 +179,9 @@ func (v *Volumes) deleteStore(ctx context.Context, store Store) error {
 	}
 	if i := slices.IndexFunc(all, func(x Volume) bool { return x.StoreUUID == store.UUID }); i >= 0 {
 		return fmt.Errorf("%w: it has volume %s", ErrInUse, all[i].Name)
+	}
+	if err := (&change{v: v, ctx: ctx, store: store, writer: writer}).forget(); err != nil {
+		return err
 	}
 	refused := writer.Call(ctx, "bdev_lvol_delete_lvstore", struct {
 		UUID string `json:"uuid"`

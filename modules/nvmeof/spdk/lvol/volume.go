@@ -7,7 +7,6 @@ import (
 
 	"github.com/distort-io/distort/modules/nvmeof"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/internal/wire"
-	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
 
 // Spec is a volume that should exist.
@@ -52,7 +51,7 @@ func (v *Volumes) Ensure(ctx context.Context, spec Spec) (Volume, error) {
 	return v.inStore(ctx, spec.StoreUUID, spec.Name, func(c *change) (*Volume, error) {
 		found, err := c.recorded(spec)
 		if err == nil && found == nil {
-			found, err = c.create(spec)
+			found, err = c.createIsolated(spec)
 		}
 		if err != nil {
 			return nil, err
@@ -77,56 +76,6 @@ func (v *Volumes) Grow(ctx context.Context, uuid string, sizeBytes uint64) (Volu
 			return nil, fmt.Errorf("%w: a snapshot cannot grow", ErrConflict)
 		}
 		return c.grow(now, sizeBytes)
-	})
-}
-
-// change is one change of a store while it has the turn.
-type change struct {
-	v      *Volumes
-	ctx    context.Context
-	store  Store
-	writer *rpc.Change
-}
-
-// inStore runs body as the only change of the store. what is for the error.
-func (v *Volumes) inStore(ctx context.Context, storeUUID, what string, body func(*change) (*Volume, error)) (Volume, error) {
-	store, err := v.store(ctx, storeUUID)
-	if err != nil {
-		return Volume{}, err
-	}
-	if store == nil {
-		return Volume{}, fmt.Errorf("store %s: %w", storeUUID, ErrNotFound)
-	}
-	writer, err := v.client.Begin(ctx, wire.ObjectStore(store.Name))
-	if err != nil {
-		return Volume{}, err
-	}
-	defer writer.End()
-	out, err := body(&change{v: v, ctx: ctx, store: *store, writer: writer})
-	if err != nil {
-		return Volume{}, fmt.Errorf("volume %s in store %s: %w", what, store.Name, err)
-	}
-	return *out, nil
-}
-
-// ofVolume runs body as the only change of the volume and of its store. The volume
-// is read when that is so.
-func (v *Volumes) ofVolume(ctx context.Context, uuid string, body func(*change, Volume) (*Volume, error)) (Volume, error) {
-	now, err := v.Get(ctx, uuid)
-	if err != nil {
-		return Volume{}, err
-	}
-	return v.inStore(ctx, now.StoreUUID, now.Name, func(c *change) (*Volume, error) {
-		giveBack, err := c.writer.Also(ctx, wire.ObjectBdev(uuid))
-		if err != nil {
-			return nil, err
-		}
-		defer giveBack()
-		now, err := v.Get(ctx, uuid)
-		if err != nil {
-			return nil, err
-		}
-		return body(c, now)
 	})
 }
 

@@ -17,17 +17,19 @@ var deadlines = map[string]time.Duration{
 	"bdev_lvol_resize":          2 * time.Minute,
 	"bdev_lvol_snapshot":        2 * time.Minute,
 	"bdev_lvol_clone":           2 * time.Minute,
-	"bdev_lvol_delete":          5 * time.Minute,
+	"bdev_lvol_set_parent":      2 * time.Minute,
 	"bdev_lvol_grow_lvstore":    2 * time.Minute,
 	"bdev_lvol_inflate":         time.Hour,
 	"bdev_lvol_decouple_parent": time.Hour,
-	// They clear a whole device.
-	"bdev_lvol_create_lvstore": 10 * time.Minute,
+	// They may write zeros to a whole device.
+	"bdev_lvol_delete":         24 * time.Hour,
+	"bdev_lvol_create_lvstore": 24 * time.Hour,
 	"bdev_lvol_delete_lvstore": 10 * time.Minute,
-	// They read what is on devices, and load it.
+	// They read what is on devices, and load it. After a crash that took 15 s for each TiB of a store
+	// with SPDK's default of metadata.
 	"bdev_aio_create":             2 * time.Minute,
-	"bdev_wait_for_examine":       5 * time.Minute,
-	"bdev_nvme_attach_controller": time.Minute,
+	"bdev_wait_for_examine":       time.Hour,
+	"bdev_nvme_attach_controller": time.Hour,
 	"bdev_nvme_detach_controller": time.Minute,
 	"framework_start_init":        time.Minute,
 	"framework_wait_init":         time.Minute,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/nvmeof"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/internal/wire"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
 
@@ -145,16 +146,12 @@ func answers(ctx context.Context, client *rpc.Client) error {
 
 // Reactors returns the cores that a target polls on.
 func Reactors(ctx context.Context, client *rpc.Client) (map[int]bool, error) {
-	var got struct {
-		Reactors []struct {
-			Core int `json:"lcore"`
-		} `json:"reactors"`
-	}
-	if err := client.Call(ctx, "framework_get_reactors", nil, &got); err != nil {
+	all, err := wire.Reactors(ctx, client)
+	if err != nil {
 		return nil, err
 	}
 	out := map[int]bool{}
-	for _, r := range got.Reactors {
+	for _, r := range all {
 		out[r.Core] = true
 	}
 	return out, nil

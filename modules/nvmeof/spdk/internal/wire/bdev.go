@@ -18,12 +18,15 @@ type Bdev struct {
 	BlockSize uint64   `json:"block_size"`
 	NumBlocks uint64   `json:"num_blocks"`
 	// Claimed is true if something has it: an export, an lvstore.
-	Claimed bool   `json:"claimed"`
-	Limits  Limits `json:"assigned_rate_limits"`
-	Driver  struct {
-		Lvol *Lvol     `json:"lvol"`
-		AIO  *struct{} `json:"aio"`
-		NVMe []NVMe    `json:"nvme"` // one for each path
+	Claimed  bool   `json:"claimed"`
+	Limits   Limits `json:"assigned_rate_limits"`
+	Supports struct {
+		Write *bool `json:"write"`
+	} `json:"supported_io_types"`
+	Driver struct {
+		Lvol *Lvol  `json:"lvol"`
+		AIO  *AIO   `json:"aio"`
+		NVMe []NVMe `json:"nvme"` // one for each path
 	} `json:"driver_specific"`
 }
 
@@ -43,6 +46,16 @@ type Lvol struct {
 	Thin         bool   `json:"thin_provision"`
 	Snapshot     bool   `json:"snapshot"`
 	BaseSnapshot string `json:"base_snapshot"`
+	// Clones are the names of what is based on a snapshot.
+	Clones []string `json:"clones"`
+	// Allocated is the count of its own clusters; nil before v24.05.
+	Allocated *uint64 `json:"num_allocated_clusters"`
+}
+
+// AIO is what a bdev says of itself if it is a file or a block device of the kernel.
+type AIO struct {
+	// Fallocate is true if an unmap punches a hole.
+	Fallocate bool `json:"fallocate"`
 }
 
 // NVMe is what a bdev says of itself if it is a namespace of a drive.
