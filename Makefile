@@ -168,8 +168,8 @@ fence-model: ## Check the attachment protocol exhaustively, deeper than make tes
 
 .PHONY: conformance
 conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and a real nvmf_tgt where there is one
-	$(GO_TEST) -count=1 -v -run 'Conforms|TestReal|TestFakeAnswers' \
-	  ./modules/nvmeof/kernel ./modules/nvmeof/spdk/... ./modules/nvmeof/nvmeoftest/spdkfake
+	$(GO_TEST) -count=1 -v -run 'Conforms|TestReal|TestFakeAnswers' ./modules/nvmeof/kernel ./modules/nvmeof/nvmeoftest/spdkfake
+	$(GO_TEST) -count=1 -v -timeout 1h ./modules/nvmeof/spdk/...
 
 .PHONY: trace-test
 trace-test: ## Take a volume through its life with the real programs and check their spans (part of make test)

@@ -122,13 +122,24 @@ func (s *session) create(want nvmeof.Subsystem) (*wire.Subsystem, error) {
 		done: func(sub *wire.Subsystem) bool { return sub != nil },
 	})
 	if err != nil {
-		return nil, err
+		return nil, s.explainLimit(err)
 	}
 	sub, err := s.read()
 	if err == nil && sub == nil {
 		err = fmt.Errorf("read back: %w", nvmeof.ErrNotFound)
 	}
 	return sub, err
+}
+
+// defaultSubsystems is how many a target has capacity for, that for discovery included.
+const defaultSubsystems = 1024
+
+// explainLimit adds the likely cause to a refused creation, for which SPDK gives none.
+func (s *session) explainLimit(refused error) error {
+	if all, err := wire.Subsystems(s.ctx, s.t.client); err == nil && len(all) >= defaultSubsystems-1 {
+		return fmt.Errorf("the target is full: it holds %d subsystems, that for discovery included, unless nvmf_set_max_subsystems raised that before its start: %w", defaultSubsystems, refused)
+	}
+	return refused
 }
 
 // checkIdentity refuses what a subsystem cannot change. It comes after the fence

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/nvmeof"
+	"github.com/distort-io/distort/modules/nvmeof/internal/realspdk"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest/spdkfake"
 	"github.com/distort-io/distort/modules/nvmeof/spdk"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
@@ -186,5 +187,38 @@ func TestGrowthIsShown(t *testing.T) {
 	}
 	if err := c.Call(t.Context(), "bdev_get_bdevs", raw(`{"name":"F"}`), &got); err != nil || got[0].Blocks != 4096 {
 		t.Errorf("%v, %v", got, err)
+	}
+}
+
+func TestARefusedListenerCostsNoneThatWorks(t *testing.T) {
+	fake := start(t, spdkfake.WithTransports("TCP"))
+	want := export(hostOld)
+	ensure(t, target(t, fake), want)
+	for _, refused := range []string{"rdma://127.0.0.1:4420", "tcp://192.0.2.1:4420"} {
+		want.Listeners = []nvmeof.Listener{mustListener(refused)}
+		if _, err := target(t, fake).Ensure(t.Context(), want); err == nil {
+			t.Fatalf("%s was accepted", refused)
+		}
+		if _, err := fake.Connect(hostOld, volume, portA); err != nil {
+			t.Errorf("after %s was refused: %v", refused, err)
+		}
+	}
+}
+
+func TestAFullTargetIsNamed(t *testing.T) {
+	for name, open := range map[string]func(*testing.T) string{
+		"fake": func(t *testing.T) string { return start(t).Socket() },
+		"real": func(t *testing.T) string { return realspdk.Start(t).Socket() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := rpc.New(open(t))
+			defer c.Close()
+			for i := range 1023 {
+				call(t, c, "nvmf_create_subsystem", fmt.Sprintf(`{"nqn":"%s-%d"}`, volume, i))
+			}
+			if _, err := spdk.New(c).Ensure(t.Context(), export(hostOld)); err == nil || !strings.Contains(err.Error(), "the target is full: it holds 1024 subsystems") {
+				t.Error(err)
+			}
+		})
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/netip"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -59,18 +58,16 @@ type listenerParams struct {
 	Address wire.Address `json:"listen_address"`
 }
 
-// ensureListeners makes the subsystem reachable on the wanted listeners and on no
-// other. Wrong ones go first, because they may hold an address that is wanted.
+// ensureListeners makes the subsystem reachable on the wanted listeners and on no other. Wrong ones go
+// last, so that a listener that is refused costs none that works, unless they hold a wanted address.
 func (s *session) ensureListeners(sub wire.Subsystem, want nvmeof.Subsystem) error {
 	have := map[nvmeof.Listener]bool{}
+	var wrong []wire.Address
 	for _, a := range sub.Listeners {
-		l, ok := port(a).Listener()
-		if ok && slices.Contains(want.Listeners, l) {
+		if l, ok := port(a).Listener(); ok && slices.Contains(want.Listeners, l) {
 			have[l] = true
-			continue
-		}
-		if err := s.removeListener(a); err != nil {
-			return err
+		} else {
+			wrong = append(wrong, a)
 		}
 	}
 	for _, l := range want.Listeners {
@@ -80,11 +77,34 @@ func (s *session) ensureListeners(sub wire.Subsystem, want nvmeof.Subsystem) err
 		if err := s.ensureTransport(l.Transport); err != nil {
 			return err
 		}
+		var err error
+		if wrong, err = s.removeListeners(wrong, func(a wire.Address) bool { return holds(a, l) }); err != nil {
+			return err
+		}
 		if err := s.addListener(l); err != nil {
 			return err
 		}
 	}
-	return nil
+	_, err := s.removeListeners(wrong, func(wire.Address) bool { return true })
+	return err
+}
+
+// holds reports whether a listener keeps another from binding: one of them has every address of a port.
+func holds(a wire.Address, l nvmeof.Listener) bool {
+	have, ok := port(a).Listener()
+	return !ok || have.Transport == l.Transport && have.Port == l.Port && (have.Address.IsUnspecified() || l.Address.IsUnspecified())
+}
+
+// removeListeners removes some, and returns the others.
+func (s *session) removeListeners(all []wire.Address, which func(wire.Address) bool) (left []wire.Address, _ error) {
+	for _, a := range all {
+		if !which(a) {
+			left = append(left, a)
+		} else if err := s.removeListener(a); err != nil {
+			return nil, err
+		}
+	}
+	return left, nil
 }
 
 func (s *session) removeListener(a wire.Address) error {
@@ -132,52 +152,4 @@ func explain(ctx context.Context, l nvmeof.Listener, refused error) error {
 		return fmt.Errorf("%w: no rdma device has this address: %w", nvmeof.ErrTransportUnavailable, refused)
 	}
 	return refused
-}
-
-// objectTransports is the name of all transports for their writers.
-const objectTransports = "transports"
-
-// ensureTransport makes the transport, once. SPDK ignores parameters of it that it
-// does not know, so none are given.
-func (s *session) ensureTransport(t nvmeof.Transport) error {
-	giveBack, err := s.writer.Also(s.ctx, objectTransports)
-	if err != nil {
-		return err
-	}
-	defer giveBack()
-	if has, err := s.hasTransport(t); err != nil || has {
-		return err
-	}
-	err = s.do(effect{
-		change: nvmeof.Change{Action: nvmeof.ActionCreate, Object: "transport " + string(t)},
-		method: "nvmf_create_transport",
-		params: struct {
-			Type string `json:"trtype"`
-		}{trtype(t)},
-		done: func(*wire.Subsystem) bool {
-			has, err := s.hasTransport(t)
-			return err == nil && has
-		},
-	})
-	var refused *rpc.Error
-	if errors.As(err, &refused) {
-		return fmt.Errorf("%w: %w", nvmeof.ErrTransportUnavailable, err)
-	}
-	return err
-}
-
-func (s *session) hasTransport(t nvmeof.Transport) (bool, error) {
-	all, err := transports(s.ctx, s.t.client)
-	return slices.ContainsFunc(all, func(have transport) bool { return strings.EqualFold(have.Type, trtype(t)) }), err
-}
-
-// transport is one entry of nvmf_get_transports.
-type transport struct {
-	Type string `json:"trtype"`
-}
-
-func transports(ctx context.Context, client *rpc.Client) ([]transport, error) {
-	var all []transport
-	err := client.Call(ctx, "nvmf_get_transports", nil, &all)
-	return all, err
 }

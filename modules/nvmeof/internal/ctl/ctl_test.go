@@ -272,6 +272,12 @@ func TestSPDKTarget(t *testing.T) {
 	if code, _, stderr := m.run(append(exportArgs("none", "--nqn", nqn+"-2"), where...)...); code != ctl.ExitFailure || !strings.Contains(stderr, "none") {
 		t.Errorf("bdev that is not there: exit %d, %s", code, stderr)
 	}
+	if out := m.mustRun(append([]string{"list"}, where...)...); strings.Contains(out, nqn+"-2") {
+		t.Errorf("the refused export has left a subsystem:\n%s", out)
+	}
+	if again := m.mustRun(append(exportArgs("/bdev/Malloc0"), where...)...); !strings.HasSuffix(out, again) {
+		t.Errorf("with the path that list prints: %q, want the end of %q", again, out)
+	}
 	m.mustRun(append([]string{"unexport", nqn}, where...)...)
 	if len(m.kernel.Trace()) > 0 {
 		t.Error("the kernel's target was changed")

@@ -30,14 +30,14 @@ with other hosts to replace them (those that leave are fenced first).
 Without --uuid the identity is derived from NQN and DEVICE, so that an export
 made again is the same disk to its hosts; give DEVICE by a stable path such as
 /dev/disk/by-id/... for that. With --target spdk, DEVICE is the name of a bdev,
-which for a logical volume is its UUID.`,
+which for a logical volume is its UUID, or the path that list prints.`,
 		Example: `  nvmeofctl export /dev/disk/by-id/nvme-X --nqn nqn.2026-02.com.example:disk1 \
       --host nqn.2014-08.org.nvmexpress:uuid:07b7028d-b822-404b-9cde-ee475895701b \
       --listen tcp://10.0.0.1:4420 --listen tcp://[fd00::1]:4420`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			device := args[0]
-			if a.where.Kind == KindSPDK {
+			if _, listed := spdk.BdevOf(device); a.where.Kind == KindSPDK && !listed {
 				device = spdk.DevicePath(device)
 			}
 			want, err := f.subsystem(device)
@@ -104,6 +104,12 @@ func (a *app) export(ctx context.Context, target nvmeof.Target, want nvmeof.Subs
 		}
 	}
 	report, err := target.Ensure(ctx, want)
+	if err != nil && report.Created {
+		if _, left := target.Remove(ctx, want.NQN); left == nil {
+			return err
+		}
+		err = fmt.Errorf("%w; nvmeofctl unexport %s removes what is left", err, want.NQN)
+	}
 	a.print(report)
 	if err != nil {
 		return err
