@@ -134,7 +134,11 @@ func (r *rig) restartDuring(n int, do func() error) error {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- do() }()
-	time.Sleep(time.Millisecond << n)
+	select {
+	case <-time.After(time.Millisecond << n):
+	case err := <-ended:
+		ended <- err
+	}
 	r.real.Restart()
 	err := <-ended
 	r.attach()
