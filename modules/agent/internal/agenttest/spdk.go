@@ -28,7 +28,7 @@ import (
 
 // NewSPDKNode is NewNode for a node whose volumes are SPDK's. The drive is the
 // kernel's at first. Close ends it.
-func NewSPDKNode(t testing.TB, name, serial string, size int64) *Node {
+func NewSPDKNode(t testing.TB, name, serial string, size int64, opts ...spdkfake.Option) *Node {
 	t.Helper()
 	n := NewNode(name, serial, size)
 	dir, err := os.MkdirTemp("", "spdk") // a socket's path is short
@@ -36,7 +36,7 @@ func NewSPDKNode(t testing.TB, name, serial string, size int64) *Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	if n.SPDK, err = spdkfake.Start(filepath.Join(dir, "s")); err != nil {
+	if n.SPDK, err = spdkfake.Start(filepath.Join(dir, "s"), append(opts, spdkfake.WithManualExamine())...); err != nil {
 		t.Fatal(err)
 	}
 	n.Sysfs = pcitest.New()
@@ -106,9 +106,10 @@ func (n *Node) Target() nvmeof.Target {
 	return kernel.New(n.Kernel, kernel.WithDebugFS(n.Kernel.Debug()))
 }
 
-// SPDKVolumes are SPDK's volumes and snapshots, without the parts of their labels.
+// SPDKVolumes are SPDK's volumes and snapshots, without the parts of their labels, and without the marker
+// of a deletion whose end nobody saw. That has no cluster, and stays until SPDK's next start.
 func (n *Node) SPDKVolumes() []spdkfake.Lvol {
-	return slices.DeleteFunc(n.SPDK.Lvols(), func(l spdkfake.Lvol) bool { return spdkdrive.IsLabel(l.Name) })
+	return slices.DeleteFunc(n.SPDK.Lvols(), func(l spdkfake.Lvol) bool { return spdkdrive.IsLabel(l.Name) || l.Name == "nvmeof.deleting" })
 }
 
 // VolumeSizes are the sizes in bytes of the volumes on the drive, by UUID.

@@ -71,60 +71,6 @@ func deviceOf(v v1alpha1.Slice, store lvol.Store, found lvol.Volume) storage.Dev
 	}
 }
 
-// Find implements storage.Driver.
-func (l *Driver) Find(ctx context.Context, v v1alpha1.Slice) (storage.Device, error) {
-	d, err := l.Drive(ctx, drive.Serial(v))
-	if err != nil {
-		return storage.Device{}, err
-	}
-	found, err := l.get(ctx, drive.Partition(v))
-	if err != nil || found.ID != "" {
-		return found, err
-	}
-	// The drive may not be attached to SPDK yet.
-	var attached storage.Device
-	err = l.host.Read(ctx, d.Serial, func(ctx context.Context) (err error) {
-		attached, err = l.get(ctx, drive.Partition(v))
-		return err
-	})
-	switch {
-	case err != nil:
-		return storage.Device{}, err
-	case attached.ID == "":
-		return storage.Device{}, fmt.Errorf("%w: drive %q has no logical volume %s %s", storage.ErrLost, d.Serial, nameOf(v), idOf(v))
-	}
-	return attached, nil
-}
-
-// get reads the volume by its recorded UUID, or else by its name. The zero Device means that SPDK
-// does not show it.
-func (l *Driver) get(ctx context.Context, p *v1alpha1.NVMePartition) (storage.Device, error) {
-	if b := p.Status.Backend; idOf(p) != "" {
-		found, err := l.host.Volumes.Get(ctx, b.LvolUUID)
-		switch {
-		case errors.Is(err, lvol.ErrNotFound):
-			return storage.Device{}, nil
-		case err != nil:
-			return storage.Device{}, err
-		case found.StoreUUID != b.LvstoreUUID:
-			return storage.Device{}, fmt.Errorf("%w: logical volume %s is in store %s, recorded is %s", storage.ErrConflict, found.UUID, found.StoreUUID, b.LvstoreUUID)
-		}
-		return deviceOf(p, lvol.Store{Name: b.LvstoreName, UUID: b.LvstoreUUID}, found), nil
-	}
-	stores, err := l.host.Volumes.Stores(ctx)
-	i := slices.IndexFunc(stores, func(s lvol.Store) bool { return s.Name == spdkdrive.StoreName(drive.Serial(p)) })
-	if i < 0 {
-		return storage.Device{}, err
-	}
-	all, err := l.host.Volumes.List(ctx)
-	for _, found := range all {
-		if found.StoreUUID == stores[i].UUID && found.Name == nameOf(p) {
-			return deviceOf(p, stores[i], found), nil
-		}
-	}
-	return storage.Device{}, err
-}
-
 // change runs do as the only change of the store on the volume's drive, and describes the logical
 // volume that do returns.
 func (l *Driver) change(ctx context.Context, v v1alpha1.Slice, do func(context.Context, spdkdrive.Store) (lvol.Volume, error)) (storage.Device, error) {

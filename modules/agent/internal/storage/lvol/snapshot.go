@@ -77,12 +77,12 @@ func (l *Driver) copy(ctx context.Context, p *v1alpha1.NVMePartition, from *obje
 	temporary := identity.CopyID(string(v1alpha1.OriginalUID(p)))
 	_, err := l.change(ctx, p, func(ctx context.Context, store spdkdrive.Store) (v lvol.Volume, err error) {
 		v, begun := store.Find("", nameOf(p))
-		if !begun {
-			if v, err = l.clone(ctx, store, p, from, temporary); err != nil {
-				return lvol.Volume{}, err
-			}
+		if begun && (!v.Thin || v.Origin != "") {
+			v, err = l.host.Volumes.Inflate(ctx, v.UUID)
+		} else {
+			v, err = l.copySource(ctx, store, p, from, temporary)
 		}
-		if v, err = l.host.Volumes.Inflate(ctx, v.UUID); err != nil {
+		if err != nil {
 			return lvol.Volume{}, err
 		}
 		// Under the same lock, so that no other volume finds the snapshot's capacity taken.
@@ -94,9 +94,8 @@ func (l *Driver) copy(ctx context.Context, p *v1alpha1.NVMePartition, from *obje
 	return l.expand(ctx, p, nil)
 }
 
-// clone creates the volume as a clone of its source. A source that is a volume is cloned through a
-// snapshot with the name temporary.
-func (l *Driver) clone(ctx context.Context, store spdkdrive.Store, p *v1alpha1.NVMePartition, from *objects.Source, temporary string) (of lvol.Volume, err error) {
+// copySource copies a source that is a volume through a snapshot with the name temporary.
+func (l *Driver) copySource(ctx context.Context, store spdkdrive.Store, p *v1alpha1.NVMePartition, from *objects.Source, temporary string) (of lvol.Volume, err error) {
 	of, taken := store.Find("", temporary)
 	if !taken {
 		if of, err = sourceIn(store, sourceID(from)); err != nil {
@@ -107,7 +106,8 @@ func (l *Driver) clone(ctx context.Context, store spdkdrive.Store, p *v1alpha1.N
 	if !of.Snapshot {
 		needed = max(needed, 2*int64(of.SizeBytes)) // its hosts keep writing while it is copied
 	}
-	if err := checkCapacity(ctx, store, max(needed, int64(of.SizeBytes)), nil); err != nil {
+	begun, _ := store.Find("", nameOf(p))
+	if err := checkCapacity(ctx, store, max(needed, int64(of.SizeBytes))-int64(begun.SizeBytes), nil); err != nil {
 		return lvol.Volume{}, fmt.Errorf("copy %s: %w", of.Name, err)
 	}
 	if err := l.host.WriteLabel(ctx, store, nameOf(p), medium.LabelOf(p).String()); err != nil {
@@ -118,7 +118,7 @@ func (l *Driver) clone(ctx context.Context, store spdkdrive.Store, p *v1alpha1.N
 			return lvol.Volume{}, err
 		}
 	}
-	return l.host.Volumes.Clone(ctx, of.UUID, nameOf(p))
+	return l.host.Volumes.Copy(ctx, of.UUID, nameOf(p))
 }
 
 // deleteTemporary lists the volumes again, because the snapshot may be newer than store.

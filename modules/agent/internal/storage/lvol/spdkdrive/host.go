@@ -78,7 +78,7 @@ func New(c Config) (*Host, error) {
 		return nil, errors.New("drives of SPDK: kernel, bus, prober, client and known must all be set")
 	}
 	return &Host{
-		Config: c, Volumes: lvol.New(c.Client), spdk: drives.New(c.Client), locks: lock.New("drive"), changes: map[string]uint64{},
+		Config: c, Volumes: lvol.NewIsolated(c.Client), spdk: drives.New(c.Client), locks: lock.New("drive"), changes: map[string]uint64{},
 	}, nil
 }
 

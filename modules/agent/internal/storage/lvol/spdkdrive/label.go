@@ -48,6 +48,14 @@ func (s Store) Label(name string) string {
 	return label.String()
 }
 
+// Labelled reports whether the volume has a part of a label. It does not wait for changes of the drive.
+func (h *Host) Labelled(ctx context.Context, v lvol.Volume) (bool, error) {
+	all, err := h.Volumes.List(ctx)
+	return slices.ContainsFunc(all, func(l lvol.Volume) bool {
+		return l.StoreUUID == v.StoreUUID && strings.HasPrefix(l.Name, labelStart(v.Name))
+	}), err
+}
+
 // WriteLabel adds the parts that are missing. It runs within Change.
 func (h *Host) WriteLabel(ctx context.Context, s Store, name, label string) error {
 	parts := slices.Collect(slices.Chunk([]byte(label), partBytes))

@@ -24,6 +24,9 @@ func (h *Host) Read(ctx context.Context, serial string, read func(context.Contex
 		if _, err := h.open(ctx, serial); err != nil {
 			return err
 		}
+		if err := h.spdk.Examined(ctx); err != nil {
+			return err
+		}
 		if err := read(ctx); err != nil {
 			return err
 		}
@@ -95,11 +98,24 @@ func (h *Host) prepare(ctx context.Context, serial string) (lvol.Store, error) {
 // create makes the store on a drive of which it is known that it is blank.
 func (h *Host) create(ctx context.Context, d inventory.Drive) (lvol.Store, error) {
 	h.changed(d.Serial)
-	store, err := h.Volumes.EnsureStore(ctx, lvol.StoreSpec{Device: Device(d.Serial), Bdev: d.Bdev, Zero: true})
+	store, err := h.Volumes.EnsureStore(ctx, lvol.StoreSpec{Device: Device(d.Serial), Bdev: d.Bdev, Zero: true, MetadataPages: metadataPages(d.SizeBytes)})
 	if err != nil {
 		return lvol.Store{}, fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
 	return store, nil
+}
+
+// metadataPages are enough for a full drive of the smallest volumes, up to a count. They stay within the
+// 1 % of a drive that is not allocatable, and on a large drive are far fewer than SPDK's default, all of
+// which it would read after a crash.
+func metadataPages(driveBytes int64) uint64 {
+	const (
+		mostVolumes     = 4096 // snapshots included
+		pagesEach       = 8    // its own, its last extent page, and the parts of a usual label
+		clustersPerPage = 512
+	)
+	clusters := uint64(driveBytes) / lvol.ClusterBytes
+	return pagesEach*min(clusters, mostVolumes) + clusters/clustersPerPage
 }
 
 // store returns DISTORT's store on a drive that SPDK has; nil if it has none.
@@ -108,7 +124,17 @@ func (h *Host) store(ctx context.Context, d inventory.Drive) (*lvol.Store, error
 	if err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(all, func(s lvol.Store) bool { return s.Bdev == d.Bdev })
+	onDrive := func(s lvol.Store) bool { return s.Bdev == d.Bdev }
+	if !slices.ContainsFunc(all, onDrive) {
+		// SPDK may still be loading it for a call that has given up.
+		if err = h.spdk.Examined(ctx); err == nil {
+			all, err = h.Volumes.Stores(ctx)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	i := slices.IndexFunc(all, onDrive)
 	if i < 0 {
 		return nil, h.still(ctx, d.Serial)
 	}
@@ -143,6 +169,9 @@ func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error)
 			err = fmt.Errorf("%w: %w", storage.ErrBusy, err)
 		}
 		if err == nil {
+			if refused := h.takes(ctx, driver); refused != nil {
+				return inventory.Drive{}, fmt.Errorf("drive %q: %w", serial, refused)
+			}
 			err = h.Bus.Bind(d.PCIAddress, driver)
 		}
 		if err != nil {
@@ -164,6 +193,18 @@ func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error)
 		was = ""
 	}
 	return inventory.Drive{}, h.back(serial, d.PCIAddress, was, err)
+}
+
+// takes refuses a driver with which SPDK would only answer "Operation not permitted".
+func (h *Host) takes(ctx context.Context, driver string) error {
+	if driver != pci.UIO {
+		return nil
+	}
+	interrupts, err := h.spdk.Interrupts(ctx)
+	if interrupts {
+		return storage.Mark(storage.ErrUnavailable, errors.New("SPDK's interrupt mode needs an IOMMU, and the drive is in no IOMMU group: enable the IOMMU, or set spdk.interruptMode to false"))
+	}
+	return err
 }
 
 // back gives a drive that could not be opened back to the kernel, if that had it.
