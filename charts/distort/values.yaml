@@ -143,9 +143,9 @@ spdk:
   # MiB of huge pages.
   memoryMiB: 512
   # Queues that hosts are expected to have at a node in all: up to 9 for each volume in
-  # use. A managed target is not started where its buffers would not do, and an external
-  # one gets no volumes.
-  queues: 576
+  # use. 512 MiB hold 124, and 1024 MiB hold 764. A target whose memory or buffers would
+  # not do gets no new volumes.
+  queues: 117
   # Wait for interrupts instead of polling.
   interruptMode: false
   # How a new version replaces external targets.

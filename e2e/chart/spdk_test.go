@@ -22,18 +22,18 @@ func TestSPDKModes(t *testing.T) {
 		"none": {never: []string{"--spdk-"}},
 		"external": {
 			values: []string{"--set", "spdk.mode=external,spdk.coreMask=0x3,spdk.memoryMiB=1024,images.spdk.repository=registry.example/spdk,images.spdk.tag=v26.05"},
-			agent:  []string{"--spdk-socket=" + spdkSocket, "--spdk-queues=576"}, never: []string{"--spdk-target", "--spdk-core-mask"},
-			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-m", "0x3", "-s", "1024"},
+			agent:  []string{"--spdk-socket=" + spdkSocket, "--spdk-memory=1024", "--spdk-queues=117"}, never: []string{"--spdk-target", "--spdk-core-mask"},
+			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-c", "/etc/distort-spdk/config.json", "-m", "0x3", "-s", "1024"},
 		},
 		"external, in interrupt mode": {
 			values: []string{"--set", "spdk.mode=external,spdk.interruptMode=true,images.spdk.repository=registry.example/spdk,images.spdk.tag=v26.05"},
 			agent:  []string{"--spdk-socket=" + spdkSocket},
-			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-m", "0x1", "-s", "512", "--interrupt-mode"},
+			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-c", "/etc/distort-spdk/config.json", "-m", "0x1", "-s", "512", "--interrupt-mode"},
 		},
 		"managed": {
 			values: []string{"--set", "spdk.mode=managed,spdk.interruptMode=true"},
 			agent: []string{"--spdk-socket=" + spdkSocket, "--spdk-target=/usr/local/bin/nvmf_tgt", "--spdk-core-mask=0x1", "--spdk-memory=512",
-				"--spdk-queues=576", "--spdk-interrupt-mode=true"},
+				"--spdk-queues=117", "--spdk-interrupt-mode=true"},
 			pages: "512Mi",
 		},
 	} {

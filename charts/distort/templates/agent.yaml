@@ -62,12 +62,12 @@ spec:
             {{- end }}
             {{- if ne .Values.spdk.mode "none" }}
             - --spdk-socket={{ include "distort.spdkSocket" . }}
+            - --spdk-memory={{ .Values.spdk.memoryMiB }}
             - --spdk-queues={{ .Values.spdk.queues }}
             {{- end }}
             {{- if eq .Values.spdk.mode "managed" }}
             - --spdk-target={{ .Values.spdk.target }}
             - --spdk-core-mask={{ .Values.spdk.coreMask }}
-            - --spdk-memory={{ .Values.spdk.memoryMiB }}
             - --spdk-interrupt-mode={{ .Values.spdk.interruptMode }}
             {{- end }}
             {{- with .Values.agent.extraArgs }}

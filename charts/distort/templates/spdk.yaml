@@ -1,5 +1,18 @@
 {{- if eq .Values.spdk.mode "external" }}
 {{- $args := dict "root" . "component" "spdk" "values" .Values.agent }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "distort.name" "spdk" }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "distort.labels" $args | nindent 4 }}
+data:
+  # SPDK would look for a store inside every volume, and claim one in which it finds one.
+  # The agent has it examine the drives.
+  config.json: |
+    {"subsystems": [{"subsystem": "bdev", "config": [{"method": "bdev_set_options", "params": {"bdev_auto_examine": false}}]}]}
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -45,6 +58,8 @@ spec:
             - {{ .Values.spdk.target }}
             - -r
             - {{ include "distort.spdkSocket" . }}
+            - -c
+            - /etc/distort-spdk/config.json
             - -m
             - {{ .Values.spdk.coreMask | quote }}
             - -s
@@ -63,12 +78,14 @@ spec:
             - {name: dev, mountPath: /dev}
             - {name: sys, mountPath: /sys}
             - {name: socket, mountPath: {{ include "distort.spdkFolder" . }}}
+            - {name: config, mountPath: /etc/distort-spdk, readOnly: true}
             - {name: tmp, mountPath: /var/tmp}
             - {name: dpdk, mountPath: /var/run/dpdk}
       volumes:
         - {name: dev, hostPath: {path: /dev, type: Directory}}
         - {name: sys, hostPath: {path: /sys, type: Directory}}
         - {name: socket, hostPath: {path: {{ include "distort.spdkFolder" . }}, type: DirectoryOrCreate}}
+        - {name: config, configMap: {name: {{ include "distort.name" "spdk" }}}}
         - {name: tmp, emptyDir: {}}
         - {name: dpdk, emptyDir: {}}
 {{- end }}

@@ -107,7 +107,7 @@ func Defaults(getenv func(string) string) Options {
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
 		SPDK: SPDKOptions{
 			Socket: getenv("DISTORT_SPDK_SOCKET"), Target: getenv("DISTORT_SPDK_TARGET"),
-			Plan: spdkdrive.Plan{CoreMask: "0x1", MemoryMiB: 512, SmallBuffers: 8192, LargeBuffers: 1024, Queues: 576},
+			Plan: spdkdrive.Plan{CoreMask: "0x1", MemoryMiB: 512, SmallBuffers: 8192, LargeBuffers: 1024, Queues: 117},
 		},
 	}
 	if o.Namespace == "" {
@@ -149,10 +149,10 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.SPDK.Socket, "spdk-socket", o.SPDK.Socket, "RPC socket of an SPDK target, which then serves volumes of backend spdk (DISTORT_SPDK_SOCKET); with --spdk-target "+defaultSPDKSocket+" unless given")
 	flags.StringVar(&o.SPDK.Target, "spdk-target", o.SPDK.Target, "path of an nvmf_tgt that the agent starts and keeps running (DISTORT_SPDK_TARGET)")
 	flags.StringVar(&o.SPDK.Plan.CoreMask, "spdk-core-mask", o.SPDK.Plan.CoreMask, "CPUs of that target, in hexadecimal")
-	flags.IntVar(&o.SPDK.Plan.MemoryMiB, "spdk-memory", o.SPDK.Plan.MemoryMiB, "MiB of huge pages that it takes")
+	flags.IntVar(&o.SPDK.Plan.MemoryMiB, "spdk-memory", o.SPDK.Plan.MemoryMiB, "MiB of huge pages that it takes; for a target that somebody else runs, what that has")
 	flags.IntVar(&o.SPDK.Plan.SmallBuffers, "spdk-small-buffers", o.SPDK.Plan.SmallBuffers, "its small I/O buffers, of 8 KiB")
 	flags.IntVar(&o.SPDK.Plan.LargeBuffers, "spdk-large-buffers", o.SPDK.Plan.LargeBuffers, "its large I/O buffers, of 132 KiB")
-	flags.IntVar(&o.SPDK.Plan.Queues, "spdk-queues", o.SPDK.Plan.Queues, "queues of all hosts that are expected, the admin queues included; a target whose I/O buffers would not do gets no volumes")
+	flags.IntVar(&o.SPDK.Plan.Queues, "spdk-queues", o.SPDK.Plan.Queues, "queues of all hosts that are expected, the admin queues included; a target whose memory or I/O buffers would not do gets no new volumes")
 	flags.BoolVar(&o.SPDK.InterruptMode, "spdk-interrupt-mode", false, "have it wait for events instead of polling")
 	flags.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress, "address of /healthz and /readyz, 0 for none")
 	flags.StringVar(&o.MetricsBindAddress, "metrics-bind-address", o.MetricsBindAddress, "address of /metrics, 0 for none")
@@ -167,6 +167,9 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	if o.SPDK.Target != "" && o.SPDK.Socket == "" {
 		o.SPDK.Socket = defaultSPDKSocket
 	}
+	if o.SPDK.Target == "" && o.SPDK.Socket != "" && !flags.Changed("spdk-memory") {
+		o.SPDK.Plan.MemoryMiB = 0
+	}
 	return o, errors.Join(o.Validate(), refuseUnused(flags, o))
 }
 
@@ -174,13 +177,15 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 // somebody else runs and only the agent's own can have.
 func refuseUnused(flags *pflag.FlagSet, o Options) error {
 	var errs []error
-	for _, name := range []string{"spdk-core-mask", "spdk-memory", "spdk-small-buffers", "spdk-large-buffers", "spdk-interrupt-mode"} {
+	for _, name := range []string{"spdk-core-mask", "spdk-small-buffers", "spdk-large-buffers", "spdk-interrupt-mode"} {
 		if flags.Changed(name) && o.SPDK.Target == "" {
 			errs = append(errs, fmt.Errorf("--%s %s: %w", name, flags.Lookup(name).Value, errManagedOnly))
 		}
 	}
-	if flags.Changed("spdk-queues") && o.SPDK.Socket == "" {
-		errs = append(errs, fmt.Errorf("--spdk-queues %d: needs --spdk-socket or --spdk-target", o.SPDK.Plan.Queues))
+	for _, name := range []string{"spdk-memory", "spdk-queues"} {
+		if flags.Changed(name) && o.SPDK.Socket == "" {
+			errs = append(errs, fmt.Errorf("--%s %s: needs --spdk-socket or --spdk-target", name, flags.Lookup(name).Value))
+		}
 	}
 	return errors.Join(errs...)
 }
@@ -247,6 +252,9 @@ func (o SPDKOptions) validate() []error {
 	if o.Socket != "" {
 		count("spdk-queues", o.Plan.Queues)
 	}
+	if o.Target != "" || o.Plan.MemoryMiB != 0 {
+		count("spdk-memory", o.Plan.MemoryMiB)
+	}
 	if o.Target == "" {
 		return errs
 	}
@@ -256,7 +264,6 @@ func (o SPDKOptions) validate() []error {
 	if _, err := supervisor.Cores(o.Plan.CoreMask); err != nil {
 		errs = append(errs, fmt.Errorf("--spdk-core-mask %q: must be a hexadecimal number above zero, such as 0x3", o.Plan.CoreMask))
 	}
-	count("spdk-memory", o.Plan.MemoryMiB)
 	count("spdk-small-buffers", o.Plan.SmallBuffers)
 	count("spdk-large-buffers", o.Plan.LargeBuffers)
 	return errs

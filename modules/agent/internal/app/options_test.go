@@ -28,7 +28,7 @@ func TestDefaultsComeFromThePod(t *testing.T) {
 		ConfigfsRoot: "/sys/kernel/config", SysfsRoot: "/sys", ProcfsRoot: "/proc", DevRoot: "/dev",
 		TCPAddresses: []string{"10.0.0.1"}, TCPPort: 4420, RDMAPort: 4421, ScanInterval: time.Minute, CheckInterval: time.Minute,
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
-		SPDK: app.SPDKOptions{Plan: spdkdrive.Plan{CoreMask: "0x1", MemoryMiB: 512, SmallBuffers: 8192, LargeBuffers: 1024, Queues: 576}},
+		SPDK: app.SPDKOptions{Plan: spdkdrive.Plan{CoreMask: "0x1", MemoryMiB: 512, SmallBuffers: 8192, LargeBuffers: 1024, Queues: 117}},
 	}
 	if diff := cmp.Diff(want, o); diff != "" {
 		t.Errorf("options (-want +got):\n%s", diff)
@@ -66,7 +66,7 @@ func TestSPDKFlags(t *testing.T) {
 	if _, err := app.Parse([]string{"--node-name=a", "--spdk-socket=/run/s", "--spdk-queues=0"}, env(nil)); err == nil || !strings.Contains(err.Error(), "--spdk-queues 0") {
 		t.Errorf("an external target without queues: %v", err)
 	}
-	if err != nil || external.SPDK.Socket != "/run/s" || external.SPDK.Target != "" {
+	if err != nil || external.SPDK.Socket != "/run/s" || external.SPDK.Target != "" || external.SPDK.Plan.MemoryMiB != 0 {
 		t.Errorf("%+v, %v", external.SPDK, err)
 	}
 	for _, bad := range []string{"--spdk-core-mask=3", "--spdk-memory=0", "--spdk-queues=-1", "--spdk-small-buffers=0"} {

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -30,8 +31,10 @@ type SPDK struct {
 	Run func(context.Context) error
 	// Refused is why the target is not run although it should be.
 	Refused error
-	// Plan is what a target that somebody else runs must have capacity for.
+	// Plan is what the target must have capacity for.
 	Plan spdkdrive.Plan
+	// MountTable is the file that lists the agent's mounts.
+	MountTable string
 
 	// ended is why a target that was run is not any more.
 	ended atomic.Pointer[error]
@@ -42,7 +45,7 @@ func openSPDK(o Options, kernel spdkdrive.Kernel, logger logr.Logger) (*SPDK, er
 	if o.SPDK.Socket == "" {
 		return nil, nil
 	}
-	s := &SPDK{Client: rpc.New(o.SPDK.Socket), Bus: pci.New(pci.OS(o.SysfsRoot)), Kernel: kernel, Plan: o.SPDK.Plan}
+	s := &SPDK{Client: rpc.New(o.SPDK.Socket), Bus: pci.New(pci.OS(o.SysfsRoot)), Kernel: kernel, Plan: o.SPDK.Plan, MountTable: "/proc/self/mounts"}
 	if o.SPDK.Target == "" {
 		return s, nil
 	}
@@ -67,7 +70,10 @@ func (o SPDKOptions) target() supervisor.Config {
 		Options: []supervisor.Option{{Method: "iobuf_set_options", Params: struct {
 			Small int `json:"small_pool_count"`
 			Large int `json:"large_pool_count"`
-		}{o.Plan.SmallBuffers, o.Plan.LargeBuffers}}},
+		}{o.Plan.SmallBuffers, o.Plan.LargeBuffers}}, {Method: "bdev_set_options", Params: struct {
+			// SPDK would look for a store inside every volume, and claim one in which it finds one.
+			AutoExamine bool `json:"bdev_auto_examine"`
+		}{false}}},
 	}
 	if o.InterruptMode {
 		c.Args = append(c.Args, "--interrupt-mode")
@@ -88,21 +94,28 @@ func (s *SPDK) condition(ctx context.Context) metav1.Condition {
 	}
 	version, err := s.Client.Version(ctx)
 	if err != nil {
+		c.Reason, c.Message = v1alpha1.ReasonTargetUnavailable, err.Error()+s.missingHugetlbfs()
+		return c
+	}
+	switch err := s.Plan.AdmitRunning(ctx, s.Client); {
+	case errors.Is(err, spdkdrive.ErrRefused):
+		c.Reason, c.Message = v1alpha1.ReasonAdmissionRefused, err.Error()
+		return c
+	case err != nil:
 		c.Reason, c.Message = v1alpha1.ReasonTargetUnavailable, err.Error()
 		return c
 	}
-	if s.Run == nil {
-		switch err := s.Plan.AdmitRunning(ctx, s.Client); {
-		case errors.Is(err, spdkdrive.ErrRefused):
-			c.Reason, c.Message = v1alpha1.ReasonAdmissionRefused, err.Error()
-			return c
-		case err != nil:
-			c.Reason, c.Message = v1alpha1.ReasonTargetUnavailable, err.Error()
-			return c
-		}
-	}
 	c.Status, c.Reason, c.Message = metav1.ConditionTrue, v1alpha1.ReasonTargetAnswers, "SPDK "+version.String()
 	return c
+}
+
+// missingHugetlbfs names a cause that a target which never comes up says only in its log. Agent and
+// target both have the node's /dev.
+func (s *SPDK) missingHugetlbfs() string {
+	if mounts, err := os.ReadFile(s.MountTable); err != nil || bytes.Contains(mounts, []byte(" hugetlbfs ")) {
+		return ""
+	}
+	return "; SPDK does not start without hugetlbfs, and none is mounted: mount it at /dev/hugepages on the node, and restart the pod"
 }
 
 // run runs the target, if that is the agent's. That it cannot be run is no end of the

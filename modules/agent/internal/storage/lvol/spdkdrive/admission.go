@@ -14,7 +14,7 @@ import (
 type Plan struct {
 	// CoreMask are the cores that it runs on, such as 0x3.
 	CoreMask string
-	// MemoryMiB is what it takes of huge pages.
+	// MemoryMiB is what it takes of huge pages; 0 if that is not known.
 	MemoryMiB int
 	// SmallBuffers and LargeBuffers are its pools of I/O buffers.
 	SmallBuffers, LargeBuffers int
@@ -75,6 +75,27 @@ func (p Plan) Admit(bus *pci.Bus) error {
 		refuse("%d MiB of huge pages are wanted and %d MiB are free; reserve more on the node (vm.nr_hugepages)", p.MemoryMiB, free>>20)
 	}
 	return errors.Join(errs...)
+}
+
+// What a target of v26.05 takes of its memory besides the buffers. The first two are measured with
+// 512 to 1,024 MiB and TCP queues of 128 entries, which took 0.77 MiB each. RDMA's is from the source:
+// a shared receive queue of 4,096 capsules of 4 KiB on each core, and its requests.
+const (
+	runningMiB     = 192
+	queueKiB       = 820
+	rdmaMiBPerCore = 24
+)
+
+// memory refuses more queues than the memory holds with both transports in use. A target resets the
+// connection of a queue that does not fit.
+func (p Plan) memory(cores int) error {
+	buffers := ceilMiB(p.SmallBuffers*smallBuffer + p.LargeBuffers*largeBuffer)
+	queues := ceilMiB(p.Queues * queueKiB << 10)
+	if need := buffers + runningMiB + cores*rdmaMiBPerCore + queues; p.MemoryMiB > 0 && p.MemoryMiB < need {
+		return fmt.Errorf("%w: %d MiB are less than %d MiB: %d queues take %d MiB, the buffers %d MiB, RDMA %d MiB and everything else %d MiB; raise spdk.memoryMiB or lower spdk.queues",
+			ErrRefused, p.MemoryMiB, need, p.Queues, queues, buffers, cores*rdmaMiBPerCore, runningMiB)
+	}
+	return nil
 }
 
 // pools refuses pools of I/O buffers that are too small for the queues, with so many

@@ -8,9 +8,8 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof/spdk/supervisor"
 )
 
-// AdmitRunning reports whether a target that somebody else runs has the buffers for the
-// queues that are expected, and shows the arithmetic if it does not. A target that
-// does not know the question is taken as it is; its memory and cores it has already.
+// AdmitRunning reports whether a running target has the buffers and the memory for the queues that are
+// expected, and shows the arithmetic if it does not. One that does not tell its buffers is taken as it is.
 func (p Plan) AdmitRunning(ctx context.Context, client *rpc.Client) error {
 	cores, err := supervisor.Reactors(ctx, client)
 	if err != nil {
@@ -34,7 +33,7 @@ func (p Plan) AdmitRunning(ctx context.Context, client *rpc.Client) error {
 	for _, o := range options {
 		if o.Method == "iobuf_set_options" {
 			p.SmallBuffers, p.LargeBuffers = o.Params.Small, o.Params.Large
-			return p.pools(len(cores))
+			return errors.Join(p.pools(len(cores)), p.memory(len(cores)))
 		}
 	}
 	return nil

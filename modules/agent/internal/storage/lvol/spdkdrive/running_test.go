@@ -51,3 +51,24 @@ func TestARunningTargetNeedsBuffersForTheQueues(t *testing.T) {
 		})
 	}
 }
+
+func TestARunningTargetNeedsMemoryForTheQueues(t *testing.T) {
+	server, err := spdkfake.Start(filepath.Join(t.TempDir(), "s"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	client := rpc.New(server.Socket())
+	defer client.Close()
+	for plan, says := range map[spdkdrive.Plan]string{
+		{MemoryMiB: 512, Queues: 124}:  "",
+		{MemoryMiB: 512, Queues: 125}:  "512 MiB are less than 513 MiB",
+		{MemoryMiB: 1024, Queues: 764}: "",
+		{MemoryMiB: 512, Queues: 576}:  "512 MiB are less than 874 MiB: 576 queues take 462 MiB",
+	} {
+		err := plan.AdmitRunning(t.Context(), client)
+		if (err == nil) != (says == "") || err != nil && (!errors.Is(err, spdkdrive.ErrRefused) || !strings.Contains(err.Error(), says)) {
+			t.Errorf("%+v: %v, want %q", plan, err, says)
+		}
+	}
+}
