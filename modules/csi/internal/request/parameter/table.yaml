@@ -61,7 +61,7 @@
 - name: thin-provision
   type: boolean
   backends: [spdk, zfs]
-  text: Allocates space when it is first written. The volume still counts with its whole size, unless its ZFS pool is overcommitted.
+  text: Allocates space when it is first written. The volume still counts with its whole size, unless its ZFS pool is overcommitted. SPDK ignores it on a drive that does not promise zeros after a discard.
 - name: rw-ios-per-sec
   type: integer
   backends: [spdk]
