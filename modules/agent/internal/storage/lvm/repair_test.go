@@ -102,7 +102,7 @@ func damagedMetadata(e *env) {
 	_, err = e.of(p).Find(e.Context(), p)
 	e.want(err, storage.ErrDamaged)
 	e.administer("lvconvert", "--repair", "--yes", group+"/pool")
-	e.administer("lvremove", "--yes", group+"/pool_meta0")
+	e.administer("lvremove", "--yes", "--select", "lv_name =~ '^(pool_meta|lvol)[0-9]+$'", group)
 	if d := e.find(p); e.dirty(d) != 8*mib || e.pool().Fault != "" {
 		e.Errorf("after the repair %d bytes of 8 MiB are left, in pool %+v", e.dirty(d), e.pool())
 	}
