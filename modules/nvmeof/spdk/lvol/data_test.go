@@ -151,6 +151,21 @@ func TestAKilledDeletionLeavesNoData(t *testing.T) {
 	})
 }
 
+// A write that is cut off after its copy leaves data in the lowest free cluster. A discard without
+// isolation puts it there too, and at a known moment.
+func TestTheNextClustersAreClearedAfterARestartWithSnapshots(t *testing.T) {
+	onBoth(t, false, func(r *rig) {
+		r.got(r.v.Snapshot(r.Context(), r.create("v", mib, false).UUID, "s"))
+		thin := r.got(r.plain.Ensure(r.Context(), lvol.Spec{StoreUUID: r.store, Name: "thin", SizeBytes: mib, Thin: true}))
+		r.write(thin, data{0: "secret"})
+		r.use(thin, func(c consumer) { r.must(c.Discard(1, 0, mib)) })
+		r.restart()
+		if left := r.residue(r.v); len(left) > 0 {
+			r.Errorf("a new volume reads %v", left)
+		}
+	})
+}
+
 func TestThinVolumesStayThinWhereUnmapZeroes(t *testing.T) {
 	onBoth(t, true, func(r *rig) {
 		v := r.create("v", 2*mib, true)
