@@ -14,7 +14,7 @@ const storage = "storage"
 // TestDrivers runs the suites of the agent's drivers on a loop device.
 func TestDrivers(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), storage)
-	_, err := guest.Output(t.Context(), "modprobe", "--all", "loop", "dm-thin-pool")
+	_, err := guest.Output(t.Context(), "modprobe", "--all", "loop", "dm-thin-pool", "dm-delay")
 	suite.Must(t, err)
 	// The kills take long, so a run takes every fourth point.
 	stride := "DISTORT_TEST_LVM_STRIDE=" + cmp.Or(os.Getenv("DISTORT_TEST_LVM_STRIDE"), "4")

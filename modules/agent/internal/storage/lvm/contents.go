@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
@@ -32,10 +33,22 @@ func (s *session) contents(ctx context.Context) (drive.Contents, error) {
 	for _, v := range m.volumes {
 		c.Volumes = append(c.Volumes, drive.Volume{UUID: v.uuid, Name: v.name, SizeBytes: v.size, StoreUUID: m.uuid})
 	}
-	if m.manager == v1alpha1.VolumeManagerLVMThin {
-		c.Group.Pool, err = s.pool(ctx)
+	if m.manager != v1alpha1.VolumeManagerLVMThin {
+		return c, nil
+	}
+	if c.Group.Pool, err = s.pool(ctx); c.Group.Pool != nil && c.Group.Pool.Full && c.Group.Pool.DataPercent < 100 {
+		c.Group.Pool, err = s.commitPool(ctx)
 	}
 	return c, err
+}
+
+// commitPool lets a full pool see the space that has been freed. It does that only when it commits, and
+// the end of a slow discard causes no commit. dmsetup status does; lvs does not.
+func (s *session) commitPool(ctx context.Context) (*drive.ThinPool, error) {
+	if _, err := s.Runner.Run(context.WithoutCancel(ctx), command.New("dmsetup", "status", "--", s.mappingName(poolName)+"-tpool")); err != nil {
+		return nil, fmt.Errorf("drive %q: %w", s.drive.Serial, err)
+	}
+	return s.pool(ctx)
 }
 
 // lvs reads these fields of a logical volume, or of all of a group.

@@ -22,6 +22,7 @@ import (
 // TestRepairsOnTheRunningHost breaks a real thin pool, and follows docs/operations/lvm.md.
 func TestRepairsOnTheRunningHost(t *testing.T) {
 	newMachine := realMachines(t)
+	t.Run("full data", func(t *testing.T) { fullData(newEnv(t, newMachine(t))) })
 	t.Run("full metadata", func(t *testing.T) { fullMetadata(newEnv(t, newMachine(t))) })
 	t.Run("damaged metadata", func(t *testing.T) { damagedMetadata(newEnv(t, newMachine(t))) })
 	t.Run("lost drive", func(t *testing.T) { lostDrive(newEnv(t, newMachine(t))) })
@@ -54,6 +55,28 @@ func message(control *os.File, device, text string) error {
 		return errno
 	}
 	return nil
+}
+
+// fullData frees a full pool by a discard that takes longer than the second after which the pool commits.
+func fullData(e *env) {
+	h, pool := shell{e.T}, identity.VolumeGroup(serial)+"-pool"
+	e.changeDevice(func(s *v1alpha1.NVMeDeviceStatus) { s.OvercommitRatio = 2 })
+	d := e.create(e.volume(thin, "a", driveSize), nil)
+	h.run("sh", "-c", `! dd if=/dev/zero of="$0" bs=4M oflag=direct`, d.Path)
+	if !e.pool().Full {
+		e.Fatalf("the pool is %+v", e.pool())
+	}
+	table := strings.Fields(h.run("dmsetup", "table", pool+"_tdata"))
+	h.run("dmsetup", "reload", pool+"_tdata", "--table", fmt.Sprintf("0 %s delay %[2]s 0 %[2]s 3000 %[2]s 0", table[1], table[3]+" "+table[4]))
+	h.run("dmsetup", "resume", pool+"_tdata")
+	h.run("blkdiscard", "--length", "64M", d.Path)
+	if status := h.run("dmsetup", "status", "--noflush", pool+"-tpool"); !strings.Contains(status, "out_of_data_space") {
+		e.Log("this kernel has noticed the free space by itself: " + status)
+	}
+	if p := e.pool(); p.Full {
+		e.Errorf("after the discard the pool is %+v", p)
+	}
+	e.must(writeAt(d, 0))
 }
 
 func fullMetadata(e *env) {

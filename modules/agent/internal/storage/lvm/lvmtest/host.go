@@ -47,6 +47,7 @@ type Host struct {
 	hidden         extent.Set // the pool's parts
 	poolSuspended  bool
 	dataPercent    int
+	outOfData      bool
 	open           map[string]bool
 	uuids, commits int
 }
@@ -55,6 +56,7 @@ type Host struct {
 func NewHost(drive *gpttest.Drive) *Host {
 	h := &Host{drive: drive, volumes: map[string]*Volume{}, open: map[string]bool{}}
 	drive.Runner().Add("lvm", h.lvm)
+	drive.Runner().Add("dmsetup", h.dmsetup)
 	return h
 }
 
@@ -196,11 +198,23 @@ func (h *Host) SetOpen(paths map[string]bool) {
 	h.open = paths
 }
 
-// Fill sets how much of the thin pool's data space is in use.
+// Fill sets how much of the thin pool's data space is in use. A pool that has run full stays out of
+// data space until its next commit.
 func (h *Host) Fill(percent int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.dataPercent = percent
+	h.dataPercent, h.outOfData = percent, h.outOfData || percent == 100
+}
+
+// dmsetup has only the status of the pool, for the commit that it causes. It prints nothing.
+func (h *Host) dmsetup(_ context.Context, args []string, _ string) (stdout, stderr string, code int) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if !slices.Equal(args, []string{"status", "--", h.mappingName(poolName) + "-tpool"}) {
+		return "", fmt.Sprintf("the fake has no dmsetup %q", args), 1
+	}
+	h.outOfData = h.dataPercent == 100
+	return "", "", 0
 }
 
 // Reboot deactivates everything.

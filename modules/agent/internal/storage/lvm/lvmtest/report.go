@@ -79,7 +79,7 @@ func (h *Host) lvs() (string, error) {
 	if pool.Path != "" {
 		row["data_percent"], row["metadata_percent"], row["lv_check_needed"] = fmt.Sprintf("%d.00", h.dataPercent), "10.94", ""
 	}
-	if pool.Path != "" && h.dataPercent == 100 {
+	if pool.Path != "" && h.outOfData {
 		row["lv_health_status"] = "out_of_data"
 	}
 	return printed(Report{"lv": {row}})
