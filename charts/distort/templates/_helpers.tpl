@@ -139,9 +139,14 @@ readinessProbe:
 {{- define "distort.sidecar" -}}
 ports:
   - {name: {{ .port }}, containerPort: {{ .number }}}
+# A sidecar opens its port only when the driver has answered, which is late on a busy node.
+startupProbe:
+  httpGet: {path: /healthz/leader-election, port: {{ .port }}}
+  periodSeconds: 5
+  timeoutSeconds: 5
+  failureThreshold: 120
 livenessProbe:
   httpGet: {path: /healthz/leader-election, port: {{ .port }}}
-  initialDelaySeconds: 10
   periodSeconds: 20
   timeoutSeconds: 5
   failureThreshold: 6
