@@ -135,8 +135,10 @@ func (b Builder) buildImage(ctx context.Context, recipe Recipe, scratch string) 
 	}
 	images, programs := make([]v1.Image, len(bases)), make([]string, len(bases))
 	for i, arch := range b.Architectures {
-		if programs[i], err = b.compile(ctx, recipe, arch, scratch); err != nil {
-			return v1.Hash{}, err
+		if recipe.compiled() {
+			if programs[i], err = b.compile(ctx, recipe, arch, scratch); err != nil {
+				return v1.Hash{}, err
+			}
 		}
 		if images[i], err = b.addProgram(bases[i], recipe, programs[i]); err != nil {
 			return v1.Hash{}, err

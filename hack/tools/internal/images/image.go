@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
+	"errors"
 	"io"
 	"os"
 	"time"
@@ -62,26 +63,31 @@ func (b Builder) baseImage(recipe Recipe, arch string) (v1.Image, error) {
 }
 
 // addProgram returns the image that runs the program on the base.
-func (b Builder) addProgram(base v1.Image, recipe Recipe, program string) (v1.Image, error) {
-	content, err := os.ReadFile(program)
-	if err != nil {
-		return nil, err
+func (b Builder) addProgram(image v1.Image, recipe Recipe, program string) (v1.Image, error) {
+	var layers [][]byte
+	if recipe.spdk != nil {
+		layers = append(layers, recipe.spdk)
 	}
-	var buffer bytes.Buffer
-	files := tar.NewWriter(&buffer)
-	if err := writeFile(files, recipe.entrypoint()[1:], 0o755, content); err != nil {
-		return nil, err
+	if recipe.compiled() {
+		content, err := os.ReadFile(program)
+		if err != nil {
+			return nil, err
+		}
+		var buffer bytes.Buffer
+		files := tar.NewWriter(&buffer)
+		if err := errors.Join(writeFile(files, recipe.entrypoint()[1:], 0o755, content), files.Close()); err != nil {
+			return nil, err
+		}
+		layers = append(layers, buffer.Bytes())
 	}
-	if err := files.Close(); err != nil {
-		return nil, err
-	}
-	layer, err := b.newLayer(buffer.Bytes())
-	if err != nil {
-		return nil, err
-	}
-	image, err := mutate.AppendLayers(base, layer)
-	if err != nil {
-		return nil, err
+	for _, content := range layers {
+		layer, err := b.newLayer(content)
+		if err != nil {
+			return nil, err
+		}
+		if image, err = mutate.AppendLayers(image, layer); err != nil {
+			return nil, err
+		}
 	}
 	return mutate.Config(image, v1.Config{Entrypoint: []string{recipe.entrypoint()}, User: recipe.User, Env: []string{searchPath}})
 }

@@ -11,7 +11,7 @@ import (
 // checkSource fails unless the source has the programs of the recipes.
 func (b Builder) checkSource() error {
 	for _, recipe := range b.Recipes {
-		if _, err := os.Stat(filepath.Join(b.Source, "modules", recipe.Module, "cmd", recipe.Name())); err != nil {
+		if _, err := os.Stat(filepath.Join(b.Source, "modules", recipe.Module, "cmd", recipe.Name())); err != nil && recipe.compiled() {
 			return fmt.Errorf("source %s is not the root of a checkout of DISTORT: %w", b.Source, err)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/hack/tools/internal/baselayer"
+	"github.com/distort-io/distort/hack/tools/internal/spdklayer"
 )
 
 // Recipe describes the image of a module's program.
@@ -15,6 +16,22 @@ type Recipe struct {
 	User string
 	// Packages are the Debian packages whose tools the program runs.
 	Packages []string
+	// spdk is the layer with SPDK's target, if the image has one.
+	spdk []byte
+}
+
+// spdkModule is the image that has SPDK's target and no program of ours.
+const spdkModule = "spdk"
+
+// WithSPDK adds the layer to the agent's image, for spdk.mode managed, and an image of its own, for external.
+func WithSPDK(recipes []Recipe, layer []byte) []Recipe {
+	recipes = slices.Concat(recipes, []Recipe{{Module: spdkModule, User: "0:0"}})
+	for i, r := range recipes {
+		if r.Module == "agent" || r.Module == spdkModule {
+			recipes[i].Packages, recipes[i].spdk = slices.Concat(r.Packages, []string{spdklayer.Shell}), layer
+		}
+	}
+	return recipes
 }
 
 // Recipes returns the recipes of all images.
@@ -29,7 +46,14 @@ func Recipes() []Recipe {
 // Name is the name of the program and of its image.
 func (r Recipe) Name() string { return "distort-" + r.Module }
 
-func (r Recipe) entrypoint() string { return "/usr/bin/" + r.Name() }
+func (r Recipe) compiled() bool { return r.Module != spdkModule }
+
+func (r Recipe) entrypoint() string {
+	if !r.compiled() {
+		return spdklayer.Target
+	}
+	return "/usr/bin/" + r.Name()
+}
 
 func (r Recipe) base() baselayer.Base { return baselayer.Base{Name: r.Name(), Packages: r.Packages} }
 

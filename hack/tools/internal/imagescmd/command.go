@@ -3,24 +3,28 @@ package imagescmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
+	"slices"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/mod/semver"
 
 	"github.com/distort-io/distort/hack/tools/internal/baselayer"
 	"github.com/distort-io/distort/hack/tools/internal/images"
+	"github.com/distort-io/distort/hack/tools/internal/spdklayer"
 )
 
 // archiveRegistry names the images in archives unless the user names them. No such registry exists.
 const archiveRegistry = "distort.local"
 
 type flags struct {
-	registry, output, source, platforms, release string
-	modules                                      []string
-	basesOnly, refreshBases                      bool
+	registry, output, source, platforms, release, spdkDir string
+	modules                                               []string
+	basesOnly, refreshBases                               bool
 }
 
 // New is the root command.
@@ -37,7 +41,7 @@ cached in ${DISTORT_CACHE:-~/.cache/distort}/images.`,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			builder, err := f.builder(cmd.ErrOrStderr())
+			builder, err := f.builder(cmd.Context(), cmd.ErrOrStderr())
 			if err != nil {
 				return err
 			}
@@ -59,18 +63,21 @@ cached in ${DISTORT_CACHE:-~/.cache/distort}/images.`,
 	set.StringVar(&f.platforms, "platforms", "", "build for this `LIST` of linux/amd64 and linux/arm64 (default: the host's architecture)")
 	set.StringSliceVar(&f.modules, "modules", nil, "build only this `LIST` of manager, agent and csi")
 	set.StringVar(&f.release, "release", "", "publish this `VERSION`: tag the images with it, attach SBOMs, and keep its bases in the registry")
+	set.StringVar(&f.spdkDir, "spdk-dir", "", "pack the nvmf_tgt that is built or installed in this `DIR` into the agent's image and into one of its own")
 	set.BoolVar(&f.basesOnly, "bases-only", false, "only download the bases into the cache")
 	set.BoolVar(&f.refreshBases, "refresh-bases", false, "replace the cached bases with today's Debian packages")
 	return cmd
 }
 
-func (f flags) builder(log io.Writer) (images.Builder, error) {
+func (f flags) builder(ctx context.Context, log io.Writer) (images.Builder, error) {
 	b := images.Builder{Source: f.source, Output: f.output, Release: f.release, RefreshBases: f.refreshBases, Log: log}
 	switch {
 	case f.registry == "" && f.output == "" && !f.basesOnly:
 		return b, errors.New("the images have no destination: set REGISTRY=registry.example.com/team (--registry) to push them, or OUTPUT=DIR (--output) to write archives")
 	case f.release != "" && f.output != "":
 		return b, errors.New("--release needs a registry and cannot be combined with --output")
+	case f.release != "" && f.spdkDir != "":
+		return b, errors.New("--release cannot be combined with --spdk-dir: a release has no SPDK")
 	case f.release != "" && semver.Canonical(f.release) != f.release:
 		return b, fmt.Errorf("--release %q is not a version such as v0.1.0", f.release)
 	}
@@ -83,6 +90,16 @@ func (f flags) builder(log io.Writer) (images.Builder, error) {
 	}
 	if b.Recipes, err = images.SelectRecipes(f.modules); err != nil {
 		return b, err
+	}
+	if f.spdkDir != "" {
+		if !slices.Equal(b.Architectures, []string{runtime.GOARCH}) {
+			return b, fmt.Errorf("PLATFORMS %q: with SPDK_DIR it must be this machine's, linux/%s", f.platforms, runtime.GOARCH)
+		}
+		layer, err := spdklayer.Pack(ctx, f.spdkDir)
+		if err != nil {
+			return b, err
+		}
+		b.Recipes = images.WithSPDK(b.Recipes, layer)
 	}
 	b.Bases, err = baselayer.CacheFromEnvironment(log)
 	return b, err
