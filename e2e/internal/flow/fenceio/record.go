@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -39,6 +40,19 @@ func (r Record) encode(block []byte) {
 }
 
 var errTorn = errors.New("a block is torn or foreign")
+
+// Decode reads the records of consecutive slots.
+func Decode(blocks []byte) ([]Record, error) {
+	var records []Record
+	for block := range slices.Chunk(blocks, BlockSize) {
+		r, err := decode(block)
+		if err != nil {
+			return nil, fmt.Errorf("slot %d: %w", len(records), err)
+		}
+		records = append(records, r)
+	}
+	return records, nil
+}
 
 // decode reads a block.
 func decode(block []byte) (Record, error) {

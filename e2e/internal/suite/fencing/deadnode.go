@@ -1,4 +1,4 @@
-package fence
+package fencing
 
 import (
 	"testing"
@@ -15,17 +15,18 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// TestPodOfADeadNodeStartsElsewhereWithItsData takes a node's power away and puts
+// PodOfADeadNodeStartsElsewhereWithItsData takes a node's power away and puts
 // it out of service, which detaches its volumes without a word to it. When it is
 // back, it is refused what it had, and works.
-func TestPodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
+func (b Backend) PodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
 	const name, file, mib = "fence-dead", flow.DataDir + "/file", 2
-	l, f, guests, done := open(t)
+	r, done := b.open(t)
+	l, f, guests := r.lab, r.flow, r.guests
 	defer done()
 	ctx := t.Context()
 	older, newer := layout.Consumers()[0], layout.Consumers()[1]
 	suite.Must(t, f.Evacuate(ctx, older))
-	s := setUp(t, f, guests, volume{name: name, transport: "tcp", filesystem: true})
+	s := r.setUp(t, volume{name: name, transport: "tcp", filesystem: true})
 	pod, err := f.CreateSet(ctx, flow.Pod{Name: name, Image: prepare.WorkloadImage, Claim: name, Node: older})
 	suite.Must(t, err)
 	suite.Must(t, f.WaitRunning(ctx, pod, older, powerTimeout))
@@ -58,7 +59,7 @@ func TestPodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
 	s.waitRefused(ctx, older)
 	check()
 
-	again := setUp(t, f, guests, volume{name: name + "-again", transport: "tcp", filesystem: true})
+	again := r.setUp(t, volume{name: name + "-again", transport: "tcp", filesystem: true})
 	_, err = f.StartPod(ctx, flow.Pod{Name: again.name, Image: prepare.WorkloadImage, Claim: again.name, Node: older})
 	suite.Must(t, err)
 	_, err = f.WriteFile(ctx, again.name, file, mib)
@@ -69,15 +70,16 @@ func TestPodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
 	s.tearDown(ctx)
 }
 
-// TestForcedTakeoverOfADeadNode takes a volume over that Kubernetes has not
+// ForcedTakeoverOfADeadNode takes a volume over that Kubernetes has not
 // detached, with an administrator's permission and not without.
-func TestForcedTakeoverOfADeadNode(t *testing.T) {
-	l, f, guests, done := open(t)
+func (b Backend) ForcedTakeoverOfADeadNode(t *testing.T) {
+	r, done := b.open(t)
+	l, f, guests := r.lab, r.flow, r.guests
 	defer done()
 	ctx := t.Context()
 	older, newer := layout.Consumers()[0], layout.Consumers()[1]
 	suite.Must(t, f.Evacuate(ctx, older))
-	s := setUp(t, f, guests, volume{name: "fence-force", transport: "tcp"})
+	s := r.setUp(t, volume{name: "fence-force", transport: "tcp"})
 	stop := s.writeFrom(ctx, older, "old")
 	defer stop()
 	held := s.held(ctx, older)

@@ -1,4 +1,4 @@
-package fence
+package fencing
 
 import (
 	"context"
@@ -8,13 +8,13 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
-// The host that stays writes through one descriptor, and ends at its first error. Its
-// controller is never reset, which the kernel would log.
-func TestTheOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
-	_, f, guests, done := open(t)
+// TheOtherHostOfASharedVolumeNoticesNothing: the host that stays writes through one descriptor, and
+// ends at its first error. Its controller is never reset, which the kernel would log.
+func (b Backend) TheOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
+	r, done := b.open(t)
 	defer done()
 	ctx := t.Context()
-	s := setUp(t, f, guests, volume{name: "fence-shared", transport: "tcp", shared: true})
+	s := r.setUp(t, volume{name: "fence-shared", transport: "tcp", shared: true})
 	leaves, stays := layout.Consumers()[0], layout.Consumers()[1]
 	s.attach(ctx, stays)
 	device, err := s.connect(ctx, stays)

@@ -1,4 +1,4 @@
-package fence
+package fencing
 
 import (
 	"bytes"
@@ -19,15 +19,16 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// TestStorageNodeWithoutPowerReleasesNothing detaches a host while its storage node
+// StorageNodeWithoutPowerReleasesNothing detaches a host while its storage node
 // is off: nothing is answered and the condition says which proof is missing. When
 // the node is back, the host is not served once before it is revoked.
-func TestStorageNodeWithoutPowerReleasesNothing(t *testing.T) {
-	l, f, guests, done := open(t)
+func (b Backend) StorageNodeWithoutPowerReleasesNothing(t *testing.T) {
+	r, done := b.open(t)
+	l, f, guests := r.lab, r.flow, r.guests
 	defer done()
 	ctx := t.Context()
 	suite.Must(t, f.Evacuate(ctx, storage))
-	s := setUp(t, f, guests, volume{name: "fence-silent", transport: "tcp"})
+	s := r.setUp(t, volume{name: "fence-silent", transport: "tcp"})
 	older, newer := layout.Consumers()[0], layout.Consumers()[1]
 	stop := s.writeFrom(ctx, older, "old")
 	defer stop()

@@ -1,4 +1,4 @@
-package fence
+package fencing
 
 import (
 	"bytes"
@@ -15,7 +15,6 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/flow/fenceio"
-	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
@@ -29,26 +28,26 @@ const (
 	watched = 4 * time.Second
 )
 
-// TestOldHostNeverWritesAfterTheNew repeats takeovers with random timing, of a host
+// OldHostNeverWritesAfterTheNew repeats takeovers with random timing, of a host
 // that is connected and of one that is cut off from the network and comes back
 // while the new host writes. The transports take turns beside each other: each cut
 // is of one of them.
-func TestOldHostNeverWritesAfterTheNew(t *testing.T) {
-	_, f, guests, done := open(t)
+func (b Backend) OldHostNeverWritesAfterTheNew(t *testing.T) {
+	r, done := b.open(t)
 	defer done()
 	t.Run("over", func(t *testing.T) {
 		for _, transport := range []string{"tcp", "rdma"} {
 			t.Run(transport, func(t *testing.T) {
 				t.Parallel()
-				takeOver(t, f, guests, transport)
+				r.takeOver(t, transport)
 			})
 		}
 	})
 }
 
 // takeOver repeats takeovers of a volume over one transport.
-func takeOver(t *testing.T, f *flow.Flow, guests map[string]*guestexec.Client, transport string) {
-	s := setUp(t, f, guests, volume{name: "fence-" + transport, transport: transport})
+func (r rig) takeOver(t *testing.T, transport string) {
+	s := r.setUp(t, volume{name: "fence-" + transport, transport: transport})
 	began := time.Now()
 	for round := range rounds(t) {
 		for _, cutOff := range []bool{false, true} {
@@ -79,7 +78,7 @@ func (s *stage) takeover(ctx context.Context, round int, cutOff bool) {
 	s.t.Helper()
 	nodes := layout.Consumers()
 	older, newer := nodes[round%2], nodes[1-round%2]
-	name := fmt.Sprintf("%d-cut-%t", round, cutOff)
+	name := fmt.Sprintf("%s-%d-cut-%t", s.portal.Transport, round, cutOff)
 	oldName, newName := "old-"+name, "new-"+name
 
 	stop := s.writeFrom(ctx, older, oldName)
@@ -141,6 +140,9 @@ func (s *stage) writeFrom(ctx context.Context, node, name string) (stop func()) 
 	s.must(err)
 	stop = s.background(ctx, node, "write", s.subsystem(node), name)
 	s.must(flow.Eventually(ctx, node+" writes", time.Minute, func(ctx context.Context) (string, error) {
+		if !s.locate(name) {
+			return "the drive has none of its records", nil
+		}
 		return missing(s.records(ctx), name), nil
 	}))
 	return stop
