@@ -1,5 +1,5 @@
 # Images are named by an exact tag or by a digest, which wins; `latest` is refused.
-# For spdk.mode external add `spdk`, an image with nvmf_tgt, in the same form: SPDK publishes none.
+# For spdk.mode external add `spdk`, an image with nvmf_tgt, in the same form: `make images SPDK_DIR=…` builds one.
 images:
   # distort-manager.
   manager: {repository: ghcr.io/distort-io/distort-manager, tag: v0.1.0, digest: ""}

@@ -76,6 +76,9 @@ func TestSPDKModes(t *testing.T) {
 			if c := pod.Containers[0]; !slices.Equal(c.Command, tc.target) {
 				t.Errorf("the target is started as %v, want %v", c.Command, tc.target)
 			}
+			if len(pod.InitContainers) != 1 || !slices.Equal(pod.InitContainers[0].Command, []string{"modprobe", "vfio-pci"}) {
+				t.Errorf("vfio-pci is not loaded before the target starts: %+v", pod.InitContainers)
+			}
 			if target.Spec.UpdateStrategy.Type != appsv1.OnDeleteDaemonSetStrategyType {
 				t.Errorf("targets are replaced by %s", target.Spec.UpdateStrategy.Type)
 			}

@@ -50,6 +50,22 @@ spec:
       # It listens on the node's addresses.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
+      {{- if .Values.agent.loadModules }}
+      # A target that has started without this module never takes a drive through it.
+      initContainers:
+        - name: load-vfio
+          image: {{ include "distort.image" (dict "root" . "name" "agent") }}
+          imagePullPolicy: {{ .Values.images.pullPolicy }}
+          command: [modprobe, vfio-pci]
+          resources:
+            requests: {cpu: 10m}
+            limits: {memory: 128Mi}
+          securityContext:
+            privileged: true
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - {name: modules, mountPath: /lib/modules, readOnly: true}
+      {{- end }}
       containers:
         - name: nvmf-tgt
           image: {{ include "distort.image" (dict "root" . "name" "spdk") }}
@@ -84,6 +100,9 @@ spec:
       volumes:
         - {name: dev, hostPath: {path: /dev, type: Directory}}
         - {name: sys, hostPath: {path: /sys, type: Directory}}
+        {{- if .Values.agent.loadModules }}
+        - {name: modules, hostPath: {path: /lib/modules, type: Directory}}
+        {{- end }}
         - {name: socket, hostPath: {path: {{ include "distort.spdkFolder" . }}, type: DirectoryOrCreate}}
         - {name: config, configMap: {name: {{ include "distort.name" "spdk" }}}}
         - {name: tmp, emptyDir: {}}

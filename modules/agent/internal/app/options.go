@@ -87,7 +87,8 @@ type SPDKOptions struct {
 func (o Options) modules() []string {
 	all := []string{"nvmet", "nvmet-tcp", "nvmet-rdma", "loop", "dm-mod", "dm-thin-pool"}
 	if o.SPDK.Socket != "" {
-		all = append(all, pci.VFIO, pci.UIO)
+		// SPDK reaches RDMA adapters through rdma_ucm.
+		all = append(all, pci.VFIO, pci.UIO, "rdma_ucm")
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
@@ -108,6 +109,9 @@ func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error)
 	}
 	var refused *rpc.Error
 	let := errors.As(err, &refused) // without an answer SPDK may have it, and the kernel would wait for it
+	if errors.Is(err, syscall.ENODEV) {
+		err = fmt.Errorf("%w; the target's log has the cause. If the target has started before the module %s was loaded, restart it", err, pci.VFIO)
+	}
 	if err == nil {
 		err = fmt.Errorf("%w: the drive at PCI %s has the serial number %q", inventory.ErrNotFound, d.PCIAddress, attached.Serial)
 		detached := h.spdk.Detach(ctx, attached.Name)
