@@ -30,6 +30,11 @@ ifdef KUBERNETES
 export DISTORT_KUBERNETES := $(KUBERNETES)
 endif
 
+# A built or installed SPDK, for the images, the lab and the conformance suite.
+ifdef SPDK_DIR
+export DISTORT_SPDK_DIR := $(shell realpath -m "$(SPDK_DIR:~/%=$(HOME)/%)")
+endif
+
 ##@ General
 
 .PHONY: help
@@ -46,11 +51,11 @@ demo: preflight $(BIN)/lab ## A PVC becomes a mounted NVMe-oF volume in a lab of
 
 # Only the values go to the standard output.
 .PHONY: images
-images: ## Build the images and print their Helm values (REGISTRY=host/path pushes, OUTPUT=dir writes archives; PLATFORMS=, REFRESH=1)
-	@go run ./hack/tools/cmd/images --registry="$(REGISTRY)" --output="$(OUTPUT:~/%=$(HOME)/%)" --platforms="$(PLATFORMS)" $(if $(REFRESH),--refresh-bases)
+images: ## Build the images and print their Helm values (REGISTRY=host/path pushes, OUTPUT=dir writes archives; SPDK_DIR=dir adds SPDK; PLATFORMS=, REFRESH=1)
+	@go run ./hack/tools/cmd/images --registry="$(REGISTRY)" --output="$(OUTPUT:~/%=$(HOME)/%)" --platforms="$(PLATFORMS)" --spdk-dir="$(DISTORT_SPDK_DIR)" $(if $(REFRESH),--refresh-bases)
 
 .PHONY: e2e
-e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some of them; KUBERNETES=1.31: on that version)
+e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some of them; KUBERNETES=1.31: on that version; SPDK_DIR=dir: spdk too)
 	$(BIN)/lab e2e $(if $(SUITES),--suites=$(SUITES))
 
 .PHONY: e2e-upstream
@@ -167,9 +172,14 @@ fence-model: ## Check the attachment protocol exhaustively, deeper than make tes
 	FENCE_MODEL_DEEP=1 go test -count=1 -v -timeout 60m -run TestFenceModel ./modules/agent/internal/controller/attachment/fencemodel
 
 .PHONY: conformance
-conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and a real nvmf_tgt where there is one
+ifdef SPDK_DIR
+conformance: export PATH := $(DISTORT_SPDK_DIR)/build/bin:$(DISTORT_SPDK_DIR)/bin:$(PATH)
+conformance: export LD_LIBRARY_PATH := $(DISTORT_SPDK_DIR)/build/lib:$(DISTORT_SPDK_DIR)/dpdk/build/lib:$(DISTORT_SPDK_DIR)/lib$(LD_LIBRARY_PATH:%=:%)
+endif
+conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and the real nvmf_tgt of SPDK_DIR or PATH (STEPS=5000: that many random steps)
 	$(GO_TEST) -count=1 -v -run 'Conforms|TestReal|TestFakeAnswers' ./modules/nvmeof/kernel ./modules/nvmeof/nvmeoftest/spdkfake
 	$(GO_TEST) -count=1 -v -timeout 1h ./modules/nvmeof/spdk/...
+	$(if $(STEPS),go test -count=1 -v -timeout 3h -run RandomSequences ./modules/nvmeof/spdk/lvol -steps $(STEPS))
 
 .PHONY: trace-test
 trace-test: ## Take a volume through its life with the real programs and check their spans (part of make test)

@@ -117,7 +117,7 @@ func contextOf(kubeconfig string) (string, error) {
 // furnishForUpstream starts the lab unless it runs, and gives it the suite's images, tools and storage.
 func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, backend string) error {
 	if backend == "spdk" {
-		return errors.New("--backend spdk: the lab has no SPDK target; set KUBECONFIG to a cluster that has one")
+		return errors.New("--backend spdk: this command does not set up SPDK in the lab; set KUBECONFIG to a cluster that has a target")
 	}
 	_, down := l.State()
 	p := plan{storageNodes: 1}

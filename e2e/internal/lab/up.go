@@ -127,6 +127,7 @@ func (l *Lab) startGuest(ctx context.Context, rec *record, made prepare.Artifact
 // boot starts the emulator and waits until the guest is what its spec says.
 func (l *Lab) boot(ctx context.Context, rec *record, machine guest.Machine) error {
 	machine.Accelerator = rec.state.Accelerator
+	machine.SPDK = machine.Node.Role == layout.Storage && prepare.HasSPDK(rec.state.Artifacts)
 	program, args := machine.Emulator()
 	name := machine.Node.Name
 	var id process.Identity

@@ -7,9 +7,9 @@ import (
 	"strconv"
 )
 
-// notInTurn are the suites that no commit chooses: every commit runs the first, and the
-// second is a benchmark.
-var notInTurn = []string{"mainflow", "speed"}
+// notInTurn are the suites that no commit chooses: every commit runs the first, the
+// second is a benchmark, and CI has no target for the third.
+var notInTurn = []string{"mainflow", "speed", "spdk"}
 
 // byTest are the suites that are too long for one run of CI: each of their tests has its own turn.
 var byTest = []string{"pools", "restore"}

@@ -191,7 +191,9 @@ func TestAHostWithMountedVolumesGoesDownAndComesBack(t *testing.T) {
 func TestDriveIsPulledAndComesBack(t *testing.T) {
 	l, f, done := open(t)
 	defer done()
+	suite.Must(t, f.Cordon(t.Context(), layout.SPDKDrive(), true)) // which may not be removable
 	v := inUse(t, f, "pulled", "tcp")
+	suite.Must(t, f.Cordon(t.Context(), layout.SPDKDrive(), false))
 	suite.Must(t, f.DeletePod(t.Context(), v.name))
 	bound, err := f.WaitBound(t.Context(), v.name, time.Now())
 	suite.Must(t, err)

@@ -14,7 +14,7 @@ type Drive struct {
 	Driver string `json:"driver"`
 	ID     string `json:"id"`
 	// Medium is the name of the block device behind it.
-	Medium string `json:"drive"`
+	Medium string `json:"drive,omitempty"`
 	Serial string `json:"serial"`
 	// Slot is the root port that it is in.
 	Slot string `json:"bus"`
@@ -38,14 +38,23 @@ const spareChassis = "100"
 // arguments are those of the emulator's command line. A root port of its own
 // makes a drive removable; its medium is a block device that stays when the
 // drive is pulled out.
-func (d Drive) arguments(number int, file string) []string {
+//
+// The namespace that QEMU 7.2 adds by itself fails every Copy command, which the controller
+// offers and by which SPDK copies on write. So a drive for SPDK has a namespace device.
+func (d Drive) arguments(number int, file string, spdk bool) []string {
+	medium := d.Medium
+	var namespace []string
+	if spdk {
+		// As JSON too, or it would be created before its controller.
+		namespace, d.Medium = []string{"-device", fmt.Sprintf(`{"driver":"nvme-ns","drive":%q,"bus":%q}`, medium, d.ID)}, ""
+	}
 	device, err := json.Marshal(d)
 	if err != nil {
 		panic(err) // strings can always be marshalled
 	}
-	return []string{
+	return append([]string{
 		"-device", fmt.Sprintf("pcie-root-port,id=%s,chassis=%d", d.Slot, number+1),
-		"-blockdev", "driver=raw,cache.no-flush=on,node-name=" + d.Medium + ",file.driver=file,file.filename=" + escape(file),
+		"-blockdev", "driver=raw,cache.no-flush=on,node-name=" + medium + ",file.driver=file,file.filename=" + escape(file),
 		"-device", string(device),
-	}
+	}, namespace...)
 }

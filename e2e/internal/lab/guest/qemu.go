@@ -38,18 +38,34 @@ type Machine struct {
 	// Console receives the serial console, Monitor is the path of the control
 	// socket (QMP).
 	Console, Monitor string
+	// SPDK gives it an IOMMU, huge pages and a second CPU.
+	SPDK bool
 }
+
+// What a machine has for SPDK: the chart's default of huge pages, and memory for them and the target.
+// With the IOMMU's default width of addresses SPDK cannot map its memory. Interrupts are not
+// remapped under KVM. A second CPU stays offline until a managed target needs it.
+const (
+	spdkMiB        = 768
+	spdkIOMMU      = "intel-iommu,aw-bits=48"
+	spdkParameters = " maxcpus=1 hugepages=256 intel_iommu=on iommu=pt vfio_iommu_type1.allow_unsafe_interrupts=1"
+)
 
 // Arguments is the emulator's command line.
 //
 // Without romfile= the firmware of the network card waits for a network boot.
 // cache=unsafe leaves flushing to the host, which survives the guest.
 func (m Machine) Arguments() []string {
-	args := append(m.Accelerator.arguments(),
-		"-name", m.Node.Name, "-m", strconv.Itoa(m.Node.MemoryMiB),
+	args, memory, parameters := m.Accelerator.arguments(), m.Node.MemoryMiB, kernelCommandLine+clockParameter()
+	if m.SPDK {
+		// The IOMMU must be the first device.
+		args, memory, parameters = append(args, "-smp", "2", "-device", spdkIOMMU), memory+spdkMiB, parameters+spdkParameters
+	}
+	args = append(args,
+		"-name", m.Node.Name, "-m", strconv.Itoa(memory),
 		"-chardev", "file,id=console,append=on,path="+escape(m.Console), "-serial", "chardev:console",
 		"-qmp", "unix:"+m.Monitor+",server=on,wait=off",
-		"-kernel", m.Kernel, "-initrd", m.Initrd, "-append", kernelCommandLine+clockParameter(),
+		"-kernel", m.Kernel, "-initrd", m.Initrd, "-append", parameters,
 		"-netdev", "tap,id=net0,ifname="+m.Tap+",script=no,downscript=no",
 		"-device", "virtio-net-pci,netdev=net0,romfile=,mac="+m.Node.MAC(),
 		"-device", "virtio-rng-pci",
@@ -62,7 +78,7 @@ func (m Machine) Arguments() []string {
 		if err != nil {
 			panic(err) // serial is one of the node's
 		}
-		args = append(args, drive.arguments(i, m.DriveFile(serial))...)
+		args = append(args, drive.arguments(i, m.DriveFile(serial), m.SPDK && serial == layout.SPDKDrive())...)
 	}
 	for _, serial := range m.Node.Disks {
 		args = append(args, "-drive", "if=none,cache=unsafe,format=raw,id="+serial+",file="+escape(m.DriveFile(serial)),

@@ -149,5 +149,9 @@ func Drives() []string {
 	return serials
 }
 
+// SPDKDrive returns the serial of the drive that is fit for SPDK, in a lab that has SPDK. It cannot
+// be pulled out and put back there.
+func SPDKDrive() string { return Drives()[drivesPerNode-1] }
+
 // Consumers returns the names of the two consumers.
 func Consumers() [2]string { return [2]string{"consumer-1", "consumer-2"} }

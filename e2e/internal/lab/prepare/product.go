@@ -20,16 +20,33 @@ const (
 	ReleasedChart = "chart"
 )
 
+// EnvSPDK names the folder of an SPDK that is packed into the product's images.
+const EnvSPDK = "DISTORT_SPDK_DIR"
+
+// HasSPDK reports whether the product's images were built with SPDK.
+func HasSPDK(made Artifacts) bool {
+	_, err := os.Stat(filepath.Join(made[StepProduct], "distort-spdk.oci.tar"))
+	return made[StepProduct] != "" && err == nil
+}
+
 // productStep builds the images of this checkout as `make images` does.
 func productStep() Step {
 	return Step{
 		Name: StepProduct, Summary: "images of this checkout, and kubectl-distort", Lane: LaneCompile, Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			return imageRecipe(w, "product 4").Files(w.Repo, "go.work", "go.work.sum").
+			key := imageRecipe(w, "product 4")
+			if dir := os.Getenv(EnvSPDK); dir != "" {
+				resolved, err := filepath.EvalSymlinks(dir)
+				if err != nil {
+					return "", fmt.Errorf("SPDK_DIR %q: must be a built or installed SPDK: %w", dir, err)
+				}
+				key.String("spdk", resolved).Tree(resolved, "nvmf_tgt", "*.so.*")
+			}
+			return key.Files(w.Repo, "go.work", "go.work.sum").
 				Tree(filepath.Join(w.Repo, "modules"), "*.go", "go.mod", "go.sum").Sum()
 		},
 		Build: func(ctx context.Context, w *Workshop, dir string) error {
-			if err := buildImages(ctx, w, w.Repo, dir); err != nil {
+			if err := buildImages(ctx, w, w.Repo, dir, os.Getenv(EnvSPDK)); err != nil {
 				return err
 			}
 			return w.buildProgram(ctx, filepath.Join(dir, Explainer), "./modules/manager/cmd/"+Explainer)
@@ -65,7 +82,7 @@ func releasedStep() Step {
 			if err := w.Run.In(source).Run(ctx, "tar", "--extract", "--file", archive); err != nil {
 				return err
 			}
-			if err := buildImages(ctx, w, source, dir); err != nil {
+			if err := buildImages(ctx, w, source, dir, ""); err != nil {
 				return err
 			}
 			return os.Rename(filepath.Join(source, "charts", "distort"), filepath.Join(dir, ReleasedChart))
@@ -76,12 +93,12 @@ func releasedStep() Step {
 // imageRecipe starts a key with the code that makes images.
 func imageRecipe(w *Workshop, recipe string) *cache.Key {
 	key := cache.NewKey(recipe)
-	for _, pkg := range []string{"baselayer", "images", "imagescmd"} {
+	for _, pkg := range []string{"baselayer", "images", "imagescmd", "spdklayer"} {
 		key.Tree(filepath.Join(w.Repo, "hack", "tools", "internal", pkg), "*.go")
 	}
 	return key
 }
 
-func buildImages(ctx context.Context, w *Workshop, source, dir string) error {
-	return w.compiler().In(w.Repo).RunOnNetwork(ctx, "go", "run", "-trimpath", "./hack/tools/cmd/images", "--output", dir, "--registry", registry, "--source", source)
+func buildImages(ctx context.Context, w *Workshop, source, dir, spdk string) error {
+	return w.compiler().In(w.Repo).RunOnNetwork(ctx, "go", "run", "-trimpath", "./hack/tools/cmd/images", "--output", dir, "--registry", registry, "--source", source, "--spdk-dir", spdk)
 }

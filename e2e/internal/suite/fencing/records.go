@@ -45,7 +45,7 @@ const clusterBytes = 4 << 20
 // readDrive reads the records at an offset of the file behind the emulated drive.
 func (s *stage) readDrive(offset int64, slots int) ([]fenceio.Record, error) {
 	s.t.Helper()
-	drive, err := os.Open(s.lab.DriveFile(storage, layout.Drives()[0]))
+	drive, err := os.Open(s.lab.DriveFile(storage, layout.SPDKDrive()))
 	s.must(err)
 	defer drive.Close()
 	blocks := make([]byte, slots*fenceio.BlockSize)

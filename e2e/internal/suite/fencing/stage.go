@@ -68,6 +68,9 @@ func (b Backend) open(t *testing.T) (r rig, done func()) {
 	}
 	install(t, guests)
 	drives := layout.Drives()[:1]
+	if b == SPDK {
+		drives = []string{layout.SPDKDrive()}
+	}
 	suite.Must(t, f.ClaimDrives(t.Context(), drives))
 	return rig{backend: b, lab: l, flow: f, guests: guests}, func() {
 		if t.Failed() {

@@ -19,6 +19,7 @@ var systemMounts = []struct{ kind, target, data string }{
 	{"devpts", "/dev/pts", "mode=620,ptmxmode=666"},
 	{"tmpfs", "/dev/shm", ""},
 	{"mqueue", "/dev/mqueue", ""},
+	{"hugetlbfs", "/dev/hugepages", ""},
 	{"tmpfs", "/tmp", ""},
 	{"cgroup2", "/sys/fs/cgroup", ""},
 }
