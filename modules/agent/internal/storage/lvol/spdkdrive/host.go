@@ -16,6 +16,7 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
@@ -67,6 +68,7 @@ type Host struct {
 	locks *lock.Locks
 	// setup is held shared while a drive is between kernel and SPDK.
 	setup sync.RWMutex
+	moves atomic.Uint64
 
 	mu      sync.Mutex
 	changes map[string]uint64
@@ -103,18 +105,27 @@ func StoreName(serial string) string { return lvol.StoreName(Device(serial)) }
 // Scan is Kernel.Scan with the drives that SPDK has. A drive that is between both is
 // waited for.
 func (h *Host) Scan(ctx context.Context) inventory.Scan {
-	scan := h.adopt(ctx, h.Kernel.Scan(ctx))
-	if len(scan.Functions) > 0 {
-		h.settled()
-		scan = h.adopt(ctx, h.Kernel.Scan(ctx))
+	const tries = 3
+	for try := 1; ; try++ {
+		before := h.settled()
+		if scan := h.adopt(ctx, h.Kernel.Scan(ctx)); h.moves.Load() == before || try == tries {
+			return scan
+		}
 	}
-	return scan
 }
 
-// settled waits until no drive is between kernel and SPDK.
-func (h *Host) settled() {
+// settled waits until no drive is between kernel and SPDK, and returns the number of moves so far.
+func (h *Host) settled() uint64 {
 	h.setup.Lock()
 	defer h.setup.Unlock()
+	return h.moves.Load()
+}
+
+// move says that a drive is between kernel and SPDK until done is called.
+func (h *Host) move() (done func()) {
+	h.setup.RLock()
+	h.moves.Add(1)
+	return h.setup.RUnlock
 }
 
 // adopt adds those drives of SPDK's that the kernel shows as functions only. Where

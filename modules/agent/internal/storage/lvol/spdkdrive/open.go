@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
@@ -79,8 +82,7 @@ func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error)
 	if d.NamedPath != "" {
 		return inventory.Drive{}, fmt.Errorf("drive %q: %w: SPDK needs a PCIe NVMe drive, and this is the block device %s", serial, storage.ErrForeign, d.NamedPath)
 	}
-	h.setup.RLock()
-	defer h.setup.RUnlock()
+	defer h.move()()
 	if err := h.unused(d); err != nil {
 		return inventory.Drive{}, err
 	}
@@ -203,10 +205,15 @@ func (h *Host) unused(d inventory.Drive) error {
 	return nil
 }
 
-// giveBack detaches the drive and lets the kernel have it.
+// The kernel starts a controller after it has been bound, and shows the drive only then.
+const (
+	probeTime = 15 * time.Second
+	probePoll = 100 * time.Millisecond
+)
+
+// giveBack detaches the drive, and waits a while for the kernel to show it.
 func (h *Host) giveBack(ctx context.Context, d inventory.Drive) error {
-	h.setup.RLock()
-	defer h.setup.RUnlock()
+	defer h.move()()
 	h.changed(d.Serial)
 	if err := h.spdk.Detach(ctx, d.Controller); err != nil {
 		return fmt.Errorf("drive %q: %w", d.Serial, err)
@@ -214,5 +221,10 @@ func (h *Host) giveBack(ctx context.Context, d inventory.Drive) error {
 	if err := h.Bus.Bind(d.PCIAddress, pci.NVMe); err != nil {
 		return fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
+	// A drive that takes longer is reported as missing until it is there.
+	_ = wait.PollUntilContextTimeout(ctx, probePoll, probeTime, true, func(ctx context.Context) (bool, error) {
+		found, err := h.Kernel.Scan(ctx).Find(d.Serial)
+		return err == nil && found.State == inventory.StateLive, nil
+	})
 	return nil
 }
