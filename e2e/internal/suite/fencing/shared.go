@@ -8,8 +8,8 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
-// TheOtherHostOfASharedVolumeNoticesNothing: the host that stays writes through one descriptor, and
-// ends at its first error. Its controller is never reset, which the kernel would log.
+// TheOtherHostOfASharedVolumeNoticesNothing lets the host that stays write through one descriptor, and
+// end at its first error. Its controller is never reset, which the kernel would log.
 func (b Backend) TheOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
 	r, done := b.open(t)
 	defer done()
