@@ -20,7 +20,7 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups",
 		"restore/TestAStorageNodeGetsAnotherAddress", "restore/TestMediaMoveAndANodeIsLost",
 		"restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup")))
-	chosen := map[string]bool{"mainflow": true, "speed": true, "pools": true, "restore": true}
+	chosen := map[string]bool{"mainflow": true, "speed": true, "spdk": true, "pools": true, "restore": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)
 		name, err := OfCommit(root, short)
