@@ -177,6 +177,8 @@ conformance: export PATH := $(DISTORT_SPDK_DIR)/build/bin:$(DISTORT_SPDK_DIR)/bi
 conformance: export LD_LIBRARY_PATH := $(DISTORT_SPDK_DIR)/build/lib:$(DISTORT_SPDK_DIR)/dpdk/build/lib:$(DISTORT_SPDK_DIR)/lib$(LD_LIBRARY_PATH:%=:%)
 endif
 conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and the real nvmf_tgt of SPDK_DIR or PATH (STEPS=5000: that many random steps)
+	@[ -z "$(DISTORT_SPDK_DIR)" ] || [ -x "$(DISTORT_SPDK_DIR)/build/bin/nvmf_tgt" ] || [ -x "$(DISTORT_SPDK_DIR)/bin/nvmf_tgt" ] || \
+	  { echo 'SPDK_DIR "$(SPDK_DIR)": must be a built or installed SPDK, with build/bin/nvmf_tgt or bin/nvmf_tgt in it' >&2; exit 1; }
 	$(GO_TEST) -count=1 -v -run 'Conforms|TestReal|TestFakeAnswers' ./modules/nvmeof/kernel ./modules/nvmeof/nvmeoftest/spdkfake
 	$(GO_TEST) -count=1 -v -timeout 1h ./modules/nvmeof/spdk/...
 	$(if $(STEPS),go test -count=1 -v -timeout 3h -run RandomSequences ./modules/nvmeof/spdk/lvol -steps $(STEPS))
