@@ -32,6 +32,11 @@ func Diff(want Subsystem, got State) []Difference {
 	}
 	d.compare("allowAnyHost", "false", fmt.Sprint(got.AllowAnyHost))
 	d.sets("allowedHosts", set(want.AllowedHosts), set(got.AllowedHosts))
+	for _, host := range slices.Sorted(maps.Keys(want.Keys)) {
+		wanted, is := want.Keys[host].State(), got.Keys[host]
+		d.compare("keys["+host+"].host", string(wanted.Host), string(is.Host))
+		d.compare("keys["+host+"].controller", string(wanted.Controller), string(is.Controller))
+	}
 	d.sets("listeners", listenerSet(want.Listeners), portSet(got.Ports))
 
 	have := map[uint32]NamespaceState{}

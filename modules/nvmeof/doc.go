@@ -15,6 +15,6 @@
 // suite for implementations of Target.
 //
 // Every value that comes from outside has one strict grammar and one parser,
-// here: ParseNQN, ParseListener, ParseUUID, ParseNGUID. Validation errors name
-// the field, the value and the rule.
+// here: ParseNQN, ParseListener, ParseUUID, ParseNGUID, ParseSecret. Validation errors
+// name the field, the value and the rule.
 package nvmeof

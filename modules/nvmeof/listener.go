@@ -30,9 +30,15 @@ type Listener struct {
 	Transport Transport  `json:"transport"`
 	Address   netip.Addr `json:"address"`
 	Port      uint16     `json:"port"`
+	// TLS makes a TCP listener of the kernel accept TLS 1.3 alone. The pre-shared keys are those in
+	// the kernel's keyring .nvme, and tlshd must run on the host. SPDK does not support it.
+	TLS bool `json:"tls,omitempty"`
 }
 
-// ParseListener reads "tcp://10.0.0.1:4420" or "rdma://[fd00::1]:4421": a
+// tlsSuffix follows the transport of a listener with TLS.
+const tlsSuffix = "+tls"
+
+// ParseListener reads "tcp://10.0.0.1:4420", "tcp+tls://10.0.0.1:4422" or "rdma://[fd00::1]:4421": a
 // transport, a canonical unicast address (IPv6 in brackets, no zone) and a
 // decimal port. It is the inverse of Listener.String.
 func ParseListener(s string) (Listener, error) {
@@ -62,7 +68,8 @@ func ParseListener(s string) (Listener, error) {
 	if (text != host) != addr.Is6() {
 		return Listener{}, invalid("listener", s, "IPv6 addresses, and only they, must be in brackets")
 	}
-	l := Listener{Transport: Transport(scheme), Address: addr, Port: uint16(port)}
+	transport, tls := strings.CutSuffix(scheme, tlsSuffix)
+	l := Listener{Transport: Transport(transport), Address: addr, Port: uint16(port), TLS: tls}
 	if rule := l.brokenRule(); rule != "" {
 		return Listener{}, invalid("listener", s, rule)
 	}
@@ -79,7 +86,11 @@ func (l Listener) Family() Family {
 
 // String returns the form that ParseListener reads.
 func (l Listener) String() string {
-	return string(l.Transport) + "://" + netip.AddrPortFrom(l.Address, l.Port).String()
+	scheme := string(l.Transport)
+	if l.TLS {
+		scheme += tlsSuffix
+	}
+	return scheme + "://" + netip.AddrPortFrom(l.Address, l.Port).String()
 }
 
 // brokenRule returns the first rule that l breaks, or "".
@@ -92,6 +103,8 @@ func (l Listener) brokenRule() string {
 	switch {
 	case l.Transport != TCP && l.Transport != RDMA:
 		return "transport must be tcp or rdma"
+	case l.TLS && l.Transport != TCP:
+		return "transport must be tcp for TLS"
 	case !a.IsValid():
 		return "address must be set"
 	case a.Zone() != "":

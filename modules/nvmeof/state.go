@@ -16,6 +16,8 @@ type State struct {
 	AllowedHosts []string         `json:"allowedHosts"` // sorted
 	Namespaces   []NamespaceState `json:"namespaces"`   // sorted by NSID
 	Ports        []Port           `json:"ports"`        // sorted by ID, those that serve this subsystem
+	// Keys are those of the allowed hosts that must authenticate, by NQN.
+	Keys map[string]KeyState `json:"keys,omitempty"`
 	// ConnectedHosts are the hosts that have a controller now, sorted. It is nil
 	// where the target does not show them: most kernels do not.
 	ConnectedHosts []string `json:"connectedHosts,omitempty"`
@@ -40,6 +42,8 @@ type Port struct {
 	Family    string `json:"family"`
 	Address   string `json:"address"`
 	Service   string `json:"service"`
+	// TLS is true if the port accepts nothing but TLS.
+	TLS bool `json:"tls,omitempty"`
 }
 
 // Listener returns the port as a Listener; ok is false if it is none that this
@@ -53,12 +57,12 @@ func (p Port) Listener() (l Listener, ok bool) {
 	if err != nil {
 		return Listener{}, false
 	}
-	l = Listener{Transport: Transport(p.Transport), Address: addr, Port: uint16(service)}
+	l = Listener{Transport: Transport(p.Transport), Address: addr, Port: uint16(service), TLS: p.TLS}
 	return l, l.brokenRule() == "" && p.Family == string(l.Family())
 }
 
 // PortOf returns the words with which the kernel describes the listener.
 func PortOf(id uint16, l Listener) Port {
 	return Port{ID: id, Transport: string(l.Transport), Family: string(l.Family()),
-		Address: l.Address.String(), Service: strconv.Itoa(int(l.Port))}
+		Address: l.Address.String(), Service: strconv.Itoa(int(l.Port)), TLS: l.TLS}
 }

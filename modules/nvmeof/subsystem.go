@@ -17,6 +17,12 @@ type Subsystem struct {
 	// AllowedHosts are the NQNs of the hosts that may connect. None means
 	// nobody; there is no way to say "any host".
 	AllowedHosts []string `json:"allowedHosts"`
+	// Keys are the DH-HMAC-CHAP secrets of allowed hosts, by NQN. A host is never admitted before
+	// its keys are in place. New keys apply to new connections; Target.Revoke ends the others. A
+	// host without an entry keeps what the target has for it.
+	//
+	// The kernel has one pair for each host, whatever the subsystem.
+	Keys map[string]HostKeys `json:"-"`
 	// Listeners are the addresses on which the subsystem can be reached. They
 	// are shared among subsystems.
 	Listeners []Listener `json:"listeners"`

@@ -51,6 +51,7 @@ func (s Subsystem) Validate() error {
 		add(at(field, err))
 		add(seen.check(field, host))
 	}
+	errs = append(errs, s.validateKeys()...)
 	for i, l := range s.Listeners {
 		field := fmt.Sprintf("listeners[%d]", i)
 		if rule := l.brokenRule(); rule != "" {

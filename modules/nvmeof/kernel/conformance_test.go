@@ -27,7 +27,7 @@ func TestModelKernelConforms(t *testing.T) {
 			k := nvmeoftest.NewKernel(append(options, nvmeoftest.WithDevices(devices...),
 				nvmeoftest.WithAddresses(netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("fd00::1")))...)
 			nvmeoftest.RunConformance(t, nvmeoftest.Env{
-				Target: kernel.New(k, kernel.WithDebugFS(k.Debug())), FS: k, Devices: devices, Listeners: listeners,
+				Target: kernel.New(k, kernel.WithDebugFS(k.Debug())), FS: k, Keys: true, Devices: devices, Listeners: listeners,
 				Connect: func(host, nqn string, l nvmeof.Listener) (func() error, error) {
 					c, err := k.Connect(host, nqn, l)
 					return func() error { k.Disconnect(c); return nil }, err
@@ -48,6 +48,7 @@ func TestRealKernelConforms(t *testing.T) {
 	fs := kernel.OS(root)
 	nvmeoftest.RunConformance(t, nvmeoftest.Env{
 		Target: kernel.New(fs, kernel.WithDebugFS(kernel.OS(kernel.DebugRoot))), FS: fs, Connect: connectFabrics,
+		Keys: true, ConnectWithKeys: connectWithKeys,
 		Devices:   strings.Split(os.Getenv(envDevices), ","),
 		Listeners: parseListeners(t, os.Getenv(envListeners)),
 	})

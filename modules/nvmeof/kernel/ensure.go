@@ -3,6 +3,7 @@ package kernel
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/distort-io/distort/modules/nvmeof"
@@ -43,6 +44,12 @@ func (s *session) ensure(want nvmeof.Subsystem, report *nvmeof.Report) error {
 		}
 	}
 	report.Created = sub == nil
+	// While a fence has them unlinked, another call may sweep hosts up with their keys.
+	keys := map[string]hostKeys{}
+	if sub != nil {
+		maps.Copy(keys, sub.keys)
+	}
+	maps.Copy(keys, keysOf(want))
 	if report.Fenced, err = s.fenceStrangers(&sub, want); err != nil {
 		return err
 	}
@@ -58,7 +65,7 @@ func (s *session) ensure(want nvmeof.Subsystem, report *nvmeof.Report) error {
 		return err
 	}
 	if err := s.share(func() error {
-		if err := s.admit(sub, want.AllowedHosts); err != nil {
+		if err := s.admit(sub, want.AllowedHosts, keys); err != nil {
 			return err
 		}
 		ports, err := s.t.readPorts()

@@ -12,6 +12,10 @@ import (
 // connectFabrics connects this machine's own initiator (module nvme-tcp or
 // nvme-rdma) as a host.
 func connectFabrics(host, nqn string, l nvmeof.Listener) (func() error, error) {
+	return connectWithKeys(host, nqn, l, nvmeof.HostKeys{})
+}
+
+func connectWithKeys(host, nqn string, l nvmeof.Listener, keys nvmeof.HostKeys) (func() error, error) {
 	f, err := os.OpenFile("/dev/nvme-fabrics", os.O_RDWR, 0)
 	if err != nil {
 		return nil, err
@@ -19,7 +23,13 @@ func connectFabrics(host, nqn string, l nvmeof.Listener) (func() error, error) {
 	defer f.Close()
 	options := fmt.Sprintf("transport=%s,traddr=%s,trsvcid=%d,nqn=%s,hostnqn=%s,hostid=%s,nr_io_queues=1,reconnect_delay=1,ctrl_loss_tmo=1",
 		l.Transport, l.Address, l.Port, nqn, host, nvmeof.DeriveUUID(host))
-	if _, err := f.WriteString(options); err != nil {
+	secrets := ""
+	for option, secret := range map[string]nvmeof.Secret{"dhchap_secret": keys.Host, "dhchap_ctrl_secret": keys.Controller} {
+		if !secret.IsZero() {
+			secrets += "," + option + "=" + secret.Reveal()
+		}
+	}
+	if _, err := f.WriteString(options + secrets); err != nil {
 		return nil, fmt.Errorf("connect %s: %w", options, err)
 	}
 	answer := make([]byte, 256)

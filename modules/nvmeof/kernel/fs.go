@@ -43,3 +43,12 @@ type FS interface {
 	// is the namespace's.
 	AwaitDevice(path string)
 }
+
+// PrivateFS is an FS that can keep secrets; OS and nvmeoftest.Kernel are. configfs shows a host's keys
+// to every user, so without it the target takes no keys.
+type PrivateFS interface {
+	// MakePrivate closes a directory to all but root, and marks it as this library's.
+	MakePrivate(path string) error
+	// IsPrivate reports whether MakePrivate was called for a directory.
+	IsPrivate(path string) (bool, error)
+}

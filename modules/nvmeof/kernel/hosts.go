@@ -9,16 +9,23 @@ import (
 	"syscall"
 )
 
-// admit links the hosts that are not on the allow-list yet.
-func (s *session) admit(sub *subsystem, hosts []string) error {
+// admit gives the hosts their keys, and then links those that are not on the allow-list yet.
+func (s *session) admit(sub *subsystem, hosts []string, keys map[string]hostKeys) error {
 	linked := slices.Collect(maps.Values(sub.hostLinks))
 	for _, host := range hosts {
-		if slices.Contains(linked, host) {
-			continue
+		dir, listed := join("hosts", host), slices.Contains(linked, host)
+		if !listed {
+			if err := s.mkdir(dir); err != nil && !errors.Is(err, fs.ErrExist) {
+				return err
+			}
 		}
-		dir := join("hosts", host)
-		if err := s.mkdir(dir); err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
+		if k, has := keys[host]; has {
+			if err := s.setKeys(host, k); err != nil {
+				return fmt.Errorf("set the keys of host %s: %w", host, err)
+			}
+		}
+		if listed {
+			continue
 		}
 		name := host
 		for sub.hostLinks[name] != "" {
@@ -32,15 +39,13 @@ func (s *session) admit(sub *subsystem, hosts []string) error {
 	return nil
 }
 
-// forgetHost removes a host's directory unless a subsystem links it or it
-// carries a key, which somebody put there.
+// forgetHost removes a host's directory, and with it its keys, unless a subsystem links it or
+// somebody else has given it a key.
 func (s *session) forgetHost(host string) error {
-	dir := join("hosts", host)
-	r := reader{t: s.t}
-	if key := r.optional(join(dir, "dhchap_key")); r.err != nil || key != "" {
-		return r.err
+	if foreign, err := s.t.hasForeignKey(host); err != nil || foreign {
+		return err
 	}
-	err := s.rmdir(dir)
+	err := s.rmdir(join("hosts", host))
 	if errors.Is(err, syscall.EBUSY) || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -51,6 +51,26 @@ func (f osFS) Rmdir(path string) error {
 	return f.do("rmdir", path, unix.Rmdir)
 }
 
+// privateMode has the sticky bit as a mark: it means nothing where only the owner can write.
+const privateMode = fs.ModeSticky | 0o700
+
+func (f osFS) MakePrivate(path string) error {
+	full, err := f.resolve("chmod", path)
+	if err != nil {
+		return err
+	}
+	return os.Chmod(full, privateMode)
+}
+
+func (f osFS) IsPrivate(path string) (bool, error) {
+	full, err := f.resolve("stat", path)
+	if err != nil {
+		return false, err
+	}
+	info, err := os.Stat(full)
+	return err == nil && info.Mode() == fs.ModeDir|privateMode, err
+}
+
 func (f osFS) Remove(path string) error {
 	return f.do("unlink", path, unix.Unlink)
 }

@@ -1,7 +1,10 @@
 package kernel
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"syscall"
 
 	"github.com/distort-io/distort/modules/nvmeof"
 )
@@ -139,18 +142,40 @@ func (s *session) makePort(ports []port, l nvmeof.Listener) (port, error) {
 			return port{}, err
 		}
 		want := nvmeof.PortOf(uint16(id), l)
-		for _, a := range []struct{ attr, from, to string }{
-			{"addr_trtype", p.Transport, want.Transport},
-			{"addr_adrfam", p.Family, want.Family},
-			{"addr_traddr", p.Address, want.Address},
-			{"addr_trsvcid", p.Service, want.Service},
-		} {
-			if err := s.set(join(p.dir, a.attr), a.from, a.to); err != nil {
-				return port{}, err
-			}
+		if err := s.configurePort(p, want); err != nil {
+			return port{}, err
 		}
 		p.Port = want
 		return p, nil
 	}
 	return port{}, fmt.Errorf("%w: no free port ID from %d to %d", nvmeof.ErrBusy, s.t.ports.first, s.t.ports.last)
+}
+
+// What addr_tsas and addr_treq read on a port that accepts TLS alone.
+const (
+	tls13       = "tls1.3"
+	tlsRequired = "required"
+)
+
+// configurePort writes what differs. addr_tsas means TLS only while the transport is TCP.
+func (s *session) configurePort(p port, want nvmeof.Port) error {
+	type setting struct{ attr, from, to string }
+	var all []setting
+	if p.TLS && !want.TLS {
+		all = append(all, setting{"addr_tsas", tls13, "none"})
+	}
+	all = append(all, setting{"addr_trtype", p.Transport, want.Transport})
+	if want.TLS && !p.TLS {
+		all = append(all, setting{"addr_tsas", "none", tls13}, setting{"addr_treq", "", tlsRequired})
+	}
+	all = append(all, setting{"addr_adrfam", p.Family, want.Family}, setting{"addr_traddr", p.Address, want.Address}, setting{"addr_trsvcid", p.Service, want.Service})
+	for _, a := range all {
+		err := s.set(join(p.dir, a.attr), a.from, a.to)
+		if a.to == tls13 && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.EINVAL)) {
+			return fmt.Errorf("%w: TLS needs a kernel with CONFIG_NVME_TARGET_TCP_TLS: %w", nvmeof.ErrUnsupported, err)
+		} else if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -21,6 +21,7 @@ type subsystem struct {
 	nvmeof.State
 	dir        string
 	hostLinks  map[string]string // link name -> host NQN
+	keys       map[string]hostKeys
 	namespaces []namespace
 	passthru   bool
 }
@@ -157,6 +158,9 @@ func (t *Target) readSubsystem(nqn string, ports []port) (*subsystem, error) {
 			sub.Ports = append(sub.Ports, p.Port)
 		}
 	}
+	if r.err == nil {
+		r.err = t.readKeys(sub)
+	}
 	if r.err == nil && t.debug != nil {
 		sub.ConnectedHosts, r.err = t.connected(nqn)
 	}
@@ -235,6 +239,7 @@ func (t *Target) readPort(name string) (port, error) {
 			Service:   r.attr(join(dir, "addr_trsvcid")),
 		},
 	}
+	p.TLS = r.optional(join(dir, "addr_tsas")) == tls13 && r.attr(join(dir, "addr_treq")) == tlsRequired
 	return p, r.err
 }
 

@@ -10,7 +10,7 @@ import (
 // Remove implements nvmeof.Target. The subsystem goes in the order of the fence,
 // so that nothing is in flight to the devices when Remove answers. At the end it
 // sweeps up what serves nobody: ports within the range of IDs, and hosts without
-// a link and without a key. A call that was killed half way leaves such things,
+// a link and without somebody else's key. A call that was killed half way leaves such things,
 // and only a sweep finds them.
 func (t *Target) Remove(ctx context.Context, nqn string) (nvmeof.Report, error) {
 	if _, err := nvmeof.ParseNQN(nqn); err != nil {

@@ -92,7 +92,7 @@ func (s *session) putBack(old *subsystem, without string) (leftDisabled []uint32
 	}
 	hosts := slices.DeleteFunc(slices.Clone(old.AllowedHosts), func(h string) bool { return h == without })
 	return leftDisabled, s.share(func() error {
-		if err := s.admit(sub, hosts); err != nil {
+		if err := s.admit(sub, hosts, old.keys); err != nil {
 			return err
 		}
 		if err := s.serveAgain(old); err != nil {

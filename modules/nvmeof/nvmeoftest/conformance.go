@@ -30,6 +30,10 @@ type Env struct {
 	// Connect connects a host to a subsystem, and disconnect ends that. Without it
 	// the tests that need a connected host are skipped with that reason.
 	Connect func(hostNQN, subsystemNQN string, l nvmeof.Listener) (disconnect func() error, err error)
+	// Keys says that the target takes keys. Without it their tests are skipped.
+	Keys bool
+	// ConnectWithKeys is Connect for a host that authenticates; it may be nil.
+	ConnectWithKeys func(hostNQN, subsystemNQN string, l nvmeof.Listener, keys nvmeof.HostKeys) (disconnect func() error, err error)
 }
 
 const (
@@ -52,6 +56,7 @@ func RunConformance(t *testing.T, env Env) {
 	t.Run("revoke", s.revoke)
 	t.Run("revalidate", s.revalidate)
 	t.Run("connected", s.connected)
+	t.Run("keys", s.keys)
 	t.Run("refusals", s.refusals)
 	t.Run("repairs", s.repairs)
 }

@@ -113,7 +113,7 @@ func (k *Kernel) Effects() int {
 
 // Trace returns the effects that the kernel carried out since the last call,
 // one line each: "mkdir PATH", "write PATH VALUE", "symlink LINK TARGET",
-// "unlink PATH", "rmdir PATH".
+// "unlink PATH", "rmdir PATH", "chmod PATH".
 func (k *Kernel) Trace() []string {
 	k.mu.Lock()
 	defer k.mu.Unlock()

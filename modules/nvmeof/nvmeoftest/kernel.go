@@ -20,6 +20,8 @@ type Kernel struct {
 	rdmaDevice bool
 	occupied   map[nvmeof.Listener]bool
 
+	noAuthentication bool
+
 	connections  []*connection
 	lastID       uint16
 	holdTeardown bool

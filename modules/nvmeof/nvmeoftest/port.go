@@ -11,6 +11,7 @@ import (
 
 type port struct {
 	trtype, adrfam, traddr, trsvcid string
+	tsas, treq                      string
 	inlineData, queueSize           string
 	enabled                         bool // has at least one subsystem
 }
@@ -19,16 +20,22 @@ func (k *Kernel) makePort(name string) (*dir, error) {
 	if _, err := strconv.ParseUint(name, 10, 16); err != nil {
 		return nil, syscall.EINVAL
 	}
-	p, d := &port{inlineData: "-1", queueSize: "-1"}, newDir()
+	p, d := &port{treq: "not specified", inlineData: "-1", queueSize: "-1"}, newDir()
 	d.object = p
-	d.attrs["addr_trtype"] = p.attr(&p.trtype, "rdma", "fc", "tcp", "loop", "pci")
+	d.attrs["addr_trtype"] = p.attr(&p.trtype, "rdma", "fc", "tcp", "loop", "pci").then(func() {
+		p.tsas = map[string]string{"tcp": "none", "rdma": "connected"}[p.trtype]
+	})
 	d.attrs["addr_adrfam"] = p.attr(&p.adrfam, "pcie", "ipv4", "ipv6", "ib", "fc", "pci", "loop")
 	d.attrs["addr_traddr"] = p.attr(&p.traddr)
 	d.attrs["addr_trsvcid"] = p.attr(&p.trsvcid)
-	d.attrs["addr_treq"] = fixedAttr("not specified")
-	d.attrs["addr_tsas"] = attr{show: func() string {
-		return map[string]string{"tcp": "none", "rdma": "connected"}[p.trtype]
-	}}
+	d.attrs["addr_treq"] = p.attr(&p.treq, "not specified", "required", "not required")
+	d.attrs["addr_tsas"] = p.attr(&p.tsas, "none", "tls1.3").then(func() {
+		if p.tsas == "none" {
+			p.treq = "not specified"
+		} else if p.treq == "not specified" {
+			p.treq = "required"
+		}
+	})
 	d.attrs["param_pi_enable"] = fixedAttr("0")
 	d.attrs["param_inline_data_size"] = attr{show: func() string { return p.inlineData }}
 	d.attrs["param_max_queue_size"] = attr{show: func() string { return p.queueSize }}
@@ -94,7 +101,7 @@ func (p *port) listener() (nvmeof.Listener, bool) {
 	if err != nil {
 		return nvmeof.Listener{}, false
 	}
-	return nvmeof.Listener{Transport: nvmeof.Transport(p.trtype), Address: addr, Port: uint16(service)}, true
+	return nvmeof.Listener{Transport: nvmeof.Transport(p.trtype), Address: addr, Port: uint16(service), TLS: p.tsas == "tls1.3"}, true
 }
 
 // listen answers what binding the port's address answers.

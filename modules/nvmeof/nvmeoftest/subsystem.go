@@ -19,24 +19,11 @@ type subsystem struct {
 	discovered bool
 }
 
-type host struct{ key string }
-
 func (k *Kernel) newRoot() *dir {
 	root := newDir()
 	root.attrs["discovery_nqn"] = fixedAttr(nvmeof.DiscoveryNQN)
 	hosts := newDir()
-	hosts.make = func(string) (*dir, error) {
-		h, d := &host{}, newDir()
-		d.object = h
-		d.attrs["dhchap_key"] = attr{
-			show:  func() string { return h.key },
-			store: func(v string) error { h.key = v; return nil },
-		}
-		d.attrs["dhchap_ctrl_key"] = fixedAttr("")
-		d.attrs["dhchap_hash"] = fixedAttr("hmac(sha256)")
-		d.attrs["dhchap_dhgroup"] = fixedAttr("null")
-		return d, nil
-	}
+	hosts.make = k.makeHost
 	subsystems := newDir()
 	subsystems.make = k.makeSubsystem
 	ports := newDir()

@@ -12,13 +12,14 @@ import (
 // or links come and go is in its functions; nil means that the kernel has no
 // such operation there (EPERM).
 type dir struct {
-	name   string
-	parent *dir
-	fixed  bool // made by the kernel together with its parent
-	dirs   map[string]*dir
-	attrs  map[string]attr
-	links  map[string]*dir
-	users  int // links that point here
+	name    string
+	parent  *dir
+	fixed   bool // made by the kernel together with its parent
+	dirs    map[string]*dir
+	attrs   map[string]attr
+	links   map[string]*dir
+	private bool
+	users   int // links that point here
 
 	make    func(name string) (*dir, error)
 	allow   func(target *dir) error
@@ -32,6 +33,17 @@ type dir struct {
 type attr struct {
 	show  func() string
 	store func(value string) error
+}
+
+// then adds what a store does besides.
+func (a attr) then(do func()) attr {
+	return attr{show: a.show, store: func(v string) error {
+		err := a.store(v)
+		if err == nil {
+			do()
+		}
+		return err
+	}}
 }
 
 func newDir() *dir {

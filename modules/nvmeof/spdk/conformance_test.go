@@ -17,7 +17,7 @@ func TestFakeConforms(t *testing.T) {
 			fake := start(t, spdkfake.WithVersion(version[0], version[1]))
 			c := client(t, fake)
 			nvmeoftest.RunConformance(t, nvmeoftest.Env{
-				Target:    spdk.New(c),
+				Target: spdk.New(c, spdk.WithKeyDir(keyDir(t))), Keys: true,
 				Devices:   []string{diskA, diskB},
 				Listeners: []nvmeof.Listener{portA, portB, mustListener("rdma://127.0.0.1:4421")},
 				Damage:    damage(c, "B"),

@@ -17,12 +17,15 @@ func (t *Target) Ensure(ctx context.Context, want nvmeof.Subsystem) (nvmeof.Repo
 	if err := want.Validate(); err != nil {
 		return nvmeof.Report{}, err
 	}
-	if want.SharedNamespaces || want.Inaccessible {
-		return nvmeof.Report{}, fmt.Errorf("ensure %s: %w: sharedNamespaces and inaccessible need the kernel target", want.NQN, nvmeof.ErrUnsupported)
+	if want.SharedNamespaces || want.Inaccessible || slices.ContainsFunc(want.Listeners, func(l nvmeof.Listener) bool { return l.TLS }) {
+		return nvmeof.Report{}, fmt.Errorf("ensure %s: %w: sharedNamespaces, inaccessible and TLS need the kernel target", want.NQN, nvmeof.ErrUnsupported)
 	}
 	return change(ctx, t, want.NQN, func(s *session) (nvmeof.Report, error) {
 		var report nvmeof.Report
 		err := s.ensure(want, &report)
+		if err == nil {
+			err = s.pruneKeys()
+		}
 		report.Changes = s.changes
 		if err != nil {
 			err = fmt.Errorf("ensure %s: %w", want.NQN, err)
@@ -32,6 +35,9 @@ func (t *Target) Ensure(ctx context.Context, want nvmeof.Subsystem) (nvmeof.Repo
 }
 
 func (s *session) ensure(want nvmeof.Subsystem, report *nvmeof.Report) error {
+	if err := s.writeKeyFiles(want.Keys); err != nil {
+		return err
+	}
 	sub, err := s.read()
 	if err != nil {
 		return err
@@ -58,7 +64,7 @@ func (s *session) ensure(want nvmeof.Subsystem, report *nvmeof.Report) error {
 	if err := checkIdentity(*sub, want); err != nil {
 		return err
 	}
-	if err := s.admit(*sub, want.AllowedHosts); err != nil {
+	if err := s.admit(*sub, want); err != nil {
 		return err
 	}
 	if err := s.ensureListeners(*sub, want); err != nil {

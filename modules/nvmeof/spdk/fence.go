@@ -26,6 +26,9 @@ func (t *Target) Revoke(ctx context.Context, nqn, hostNQN string) (nvmeof.Eviden
 	return change(ctx, t, nqn, func(s *session) (nvmeof.Evidence, error) {
 		e := nvmeof.Evidence{NQN: nqn, Hosts: []string{hostNQN}}
 		err := s.revoke(&e)
+		if err == nil {
+			err = s.pruneKeys()
+		}
 		if err != nil {
 			err = fmt.Errorf("revoke %s on %s: %w", hostNQN, nqn, err)
 		}

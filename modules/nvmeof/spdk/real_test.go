@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/distort-io/distort/modules/nvmeof"
@@ -18,7 +19,7 @@ func TestRealTargetConforms(t *testing.T) {
 	realspdk.AIO(t, client, dir, aio, 16<<20)
 	realspdk.Malloc(t, client, spare)
 	nvmeoftest.RunConformance(t, nvmeoftest.Env{
-		Target:    spdk.New(client),
+		Target: spdk.New(client, spdk.WithKeyDir(filepath.Join(dir, "keys"))), Keys: true,
 		Devices:   []string{spdk.DevicePath(aio), spdk.DevicePath(spare)},
 		Listeners: freeListeners(t),
 		Damage:    damage(client, spare),

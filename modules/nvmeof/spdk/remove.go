@@ -14,6 +14,9 @@ import (
 func (t *Target) Remove(ctx context.Context, nqn string) (nvmeof.Report, error) {
 	return change(ctx, t, nqn, func(s *session) (nvmeof.Report, error) {
 		err := s.remove()
+		if err == nil {
+			err = s.pruneKeys()
+		}
 		if err != nil {
 			err = fmt.Errorf("remove %s: %w", nqn, err)
 		}

@@ -17,6 +17,12 @@ func state(sub wire.Subsystem) nvmeof.State {
 	s := nvmeof.State{NQN: sub.NQN, Serial: sub.Serial, Model: sub.Model, AllowAnyHost: sub.AllowAnyHost}
 	for _, h := range sub.Hosts {
 		s.AllowedHosts = append(s.AllowedHosts, h.NQN)
+		if h.Key != "" {
+			if s.Keys == nil {
+				s.Keys = map[string]nvmeof.KeyState{}
+			}
+			s.Keys[h.NQN] = keyState(sub.NQN, h)
+		}
 	}
 	slices.Sort(s.AllowedHosts)
 	for _, ns := range sub.Namespaces {

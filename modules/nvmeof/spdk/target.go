@@ -17,6 +17,7 @@ import (
 type Target struct {
 	client *rpc.Client
 	now    func() time.Time
+	keyDir string
 }
 
 var _ nvmeof.Target = (*Target)(nil)

@@ -32,7 +32,7 @@ func run() int {
 
 func target(where ctl.Where) nvmeof.Target {
 	if where.Kind == ctl.KindSPDK {
-		return spdk.New(rpc.New(where.Socket))
+		return spdk.New(rpc.New(where.Socket), spdk.WithKeyDir(spdk.KeyDirBeside(where.Socket)))
 	}
 	return kernel.New(kernel.OS(where.Root))
 }

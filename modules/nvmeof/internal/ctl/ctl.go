@@ -92,7 +92,7 @@ func (a *app) command() *cobra.Command {
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		RunE: func(*cobra.Command, []string) error {
-			return errors.New("a command is required: export, list or unexport")
+			return errors.New("a command is required: export, list, unexport or gen-key")
 		},
 	}
 	root.SetOut(a.Out)
@@ -108,7 +108,7 @@ func (a *app) command() *cobra.Command {
 		return nil
 	}
 	root.PersistentFlags().DurationVar(&a.timeout, "timeout", 30*time.Second, "give up after this time; a device that does not answer blocks its export")
-	root.AddCommand(a.exportCommand(), a.listCommand(), a.unexportCommand())
+	root.AddCommand(a.exportCommand(), a.listCommand(), a.unexportCommand(), a.genKeyCommand())
 	return root
 }
 

@@ -16,6 +16,7 @@ import (
 type exportFlags struct {
 	nqn, serial, model, uuid string
 	hosts, listen            []string
+	keys, controllerKeys     []string
 }
 
 func (a *app) exportCommand() *cobra.Command {
@@ -51,7 +52,9 @@ which for a logical volume is its UUID, or the path that list prints.`,
 	}
 	cmd.Flags().StringVar(&f.nqn, "nqn", "", "NQN of the subsystem (required)")
 	cmd.Flags().StringSliceVar(&f.hosts, "host", nil, "NQN of a host that may connect (required, repeatable)")
-	cmd.Flags().StringSliceVar(&f.listen, "listen", nil, "listener, tcp://ADDRESS:PORT or rdma://ADDRESS:PORT, IPv6 in brackets (required, repeatable)")
+	cmd.Flags().StringSliceVar(&f.listen, "listen", nil, "listener, tcp://ADDRESS:PORT, tcp+tls://ADDRESS:PORT or rdma://ADDRESS:PORT, IPv6 in brackets (required, repeatable)")
+	cmd.Flags().StringArrayVar(&f.keys, "key-file", nil, "file with the DH-HMAC-CHAP secret that a host must prove to have: once for all hosts, or once for each --host")
+	cmd.Flags().StringArrayVar(&f.controllerKeys, "ctrl-key-file", nil, "likewise, the secret that the target proves to have")
 	cmd.Flags().StringVar(&f.uuid, "uuid", "", "UUID of the namespace (default: derived from NQN and DEVICE)")
 	cmd.Flags().StringVar(&f.serial, "serial", "", "serial number (default: derived from NQN)")
 	cmd.Flags().StringVar(&f.model, "model", "", "model number (default: the target's)")
@@ -89,6 +92,10 @@ func (f exportFlags) subsystem(device string) (nvmeof.Subsystem, error) {
 			return s, fmt.Errorf("--listen: %w", err)
 		}
 		s.Listeners = append(s.Listeners, l)
+	}
+	var err error
+	if s.Keys, err = f.readKeys(); err != nil {
+		return s, err
 	}
 	return s, s.Validate()
 }

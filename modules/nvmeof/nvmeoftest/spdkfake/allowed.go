@@ -12,20 +12,23 @@ type hostParams struct {
 
 func addHost(x *call) {
 	var in struct {
-		NQN  string  `json:"nqn"`
-		Host string  `json:"host"`
-		PSK  *string `json:"psk,omitempty"`
+		NQN           string  `json:"nqn"`
+		Host          string  `json:"host"`
+		PSK           *string `json:"psk,omitempty"`
+		Key           string  `json:"dhchap_key,omitempty"`
+		ControllerKey string  `json:"dhchap_ctrlr_key,omitempty"`
 	}
 	if !x.decode(&in) {
 		return
 	}
-	sub := x.usable(in.NQN)
+	sub, keys := x.usable(in.NQN), hostKeys{in.Key, in.ControllerKey}
 	switch {
-	case sub == nil:
-	case in.PSK != nil, !validNQN(in.Host), slices.Contains(sub.hosts, in.Host): // the fake has no keys
+	case sub == nil, !x.known(keys):
+	case in.PSK != nil, !validNQN(in.Host), slices.Contains(sub.hosts, in.Host): // the fake has no TLS
 		x.refuse(internal)
 	default:
 		sub.hosts = slices.Insert(sub.hosts, 0, in.Host)
+		sub.keys[in.Host] = keys
 		x.ok(true)
 	}
 }

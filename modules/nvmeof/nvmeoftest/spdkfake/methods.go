@@ -80,6 +80,10 @@ func init() { // not initialised in place, because getMethods reads it
 		"bdev_lvol_set_read_only":   {run: lvolReadOnly, object: volume},
 		"bdev_lvol_delete":          {run: lvolDelete, object: volume},
 
+		"keyring_file_add_key":    {run: addKey},
+		"keyring_file_remove_key": {run: removeKey},
+		"nvmf_subsystem_set_keys": {run: setKeys, object: subsystem},
+
 		"nvmf_create_transport":          {run: createTransport, object: key("transport", "trtype")},
 		"nvmf_get_transports":            {run: getTransports},
 		"nvmf_get_stats":                 {run: nvmfStats},

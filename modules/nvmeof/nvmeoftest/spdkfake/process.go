@@ -16,6 +16,7 @@ type process struct {
 	stores        []*store
 	controllers   []*controller
 	transports    []string
+	keys          []string
 	subsystems    []*subsystem // by NQN
 	noDiscovery   bool         // the discovery subsystem was deleted
 	mallocs       int

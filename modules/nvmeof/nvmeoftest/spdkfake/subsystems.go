@@ -3,6 +3,7 @@ package spdkfake
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -13,7 +14,8 @@ type subsystem struct {
 	maxNamespaces        uint64
 	minCntlid, maxCntlid uint64
 	allowAny             bool
-	hosts                []string      // the newest first
+	hosts                []string // the newest first
+	keys                 map[string]hostKeys
 	listeners            []wireAddress // the newest first
 	namespaces           []*namespace  // by NSID
 	starting, destroying bool
@@ -65,7 +67,9 @@ func (sub *subsystem) show(s *Server) any {
 		listeners = append(listeners, l)
 	}
 	for _, h := range sub.hosts {
-		hosts = append(hosts, map[string]string{"nqn": h})
+		shown := map[string]string{"nqn": h, "dhchap_key": sub.keys[h].host, "dhchap_ctrlr_key": sub.keys[h].controller}
+		maps.DeleteFunc(shown, func(_, v string) bool { return v == "" })
+		hosts = append(hosts, shown)
 	}
 	for _, n := range sub.namespaces {
 		shown := map[string]any{"nsid": n.nsid, "bdev_name": n.bdev.name, "name": n.bdev.name, "nguid": n.nguid, "uuid": n.uuid}
@@ -130,7 +134,7 @@ func createSubsystem(x *call) {
 	p := x.server.process
 	sub := &subsystem{nqn: in.NQN, serial: cmp.Or(in.Serial, strings.Repeat("0", 20)), model: cmp.Or(in.Model, "SPDK bdev Controller"),
 		maxNamespaces: cmp.Or(in.MaxNamespaces, 32), minCntlid: cmp.Or(in.MinCntlid, 1), maxCntlid: cmp.Or(in.MaxCntlid, 65519),
-		allowAny: in.AllowAny, starting: true}
+		allowAny: in.AllowAny, starting: true, keys: map[string]hostKeys{}}
 	switch {
 	case !validNQN(in.NQN), p.subsystem(in.NQN) != nil, len(p.subsystems) >= maxSubsystems:
 		x.fail(codeInternal, "Unable to create subsystem "+in.NQN)

@@ -25,6 +25,9 @@ type Subsystem struct {
 // Host is one entry of an allow-list.
 type Host struct {
 	NQN string `json:"nqn"`
+	// Key and ControllerKey are names in SPDK's keyring.
+	Key           string `json:"dhchap_key"`
+	ControllerKey string `json:"dhchap_ctrlr_key"`
 }
 
 // Namespace is one namespace.
