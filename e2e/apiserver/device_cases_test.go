@@ -17,7 +17,7 @@ type (
 
 func refusals() []refusal {
 	return slices.Concat(inventoryRefusals(), partitionRefusals(), attachmentRefusals(),
-		storageNodeRefusals(), volumeRefusals(), snapshotRefusals(), importRefusals())
+		storageNodeRefusals(), volumeRefusals(), snapshotRefusals(), importRefusals(), securityRefusals())
 }
 
 func acceptances() []acceptance { return slices.Concat(deviceAcceptances(), poolAcceptances()) }

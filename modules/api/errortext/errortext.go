@@ -9,6 +9,10 @@ const (
 	TargetRefused = "target refused the connection"
 	// TargetUnreachable: no portal of the target answers.
 	TargetUnreachable = "target is unreachable"
+	// KeyRejected: node and target do not have the same keys for the attachment.
+	KeyRejected = "authentication failed"
+	// PassphraseRefused: the passphrase of an encrypted volume is missing or wrong.
+	PassphraseRefused = "refused to unlock the volume"
 	// NFSServer: the NFS server refuses the mount or does not answer.
 	NFSServer = "NFS server does not serve the mount"
 	// HostUnsupported: the node lacks a kernel module or an option.

@@ -22,6 +22,12 @@ func DeviceName(node, serial string) string {
 	return readable(node, maxNodePrefix) + "-" + hex32(purposeDevice, node, serial)[:16]
 }
 
+// SpareDeviceName is the name of that object when another node's has DeviceName. Nodes whose names begin alike
+// may create the same names; this one has the node's whole name, and only its agent may create it.
+func SpareDeviceName(node, serial string) string {
+	return node + "." + hex32(purposeDevice, node, serial)[:16]
+}
+
 // VolumeName is the name of the object made for the CSI request name (CSI spec,
 // CreateVolumeRequest.name): the request's name itself where it is a short DNS
 // label, as external-provisioner's are, else a hash of it.

@@ -22,7 +22,7 @@ type Label struct {
 	Name string
 	// Created is in seconds since 1970.
 	Created int64
-	// Transport, AccessMode and Filesystem of a snapshot are those of its source. A raw volume and a
+	// Transport, AccessMode, Filesystem and Security of a snapshot are those of its source. A raw volume and a
 	// dataset have no Filesystem.
 	Transport  v1alpha1.Transport
 	AccessMode v1alpha1.AccessMode
@@ -36,12 +36,17 @@ type Label struct {
 	EncryptionSecret string
 	// NFSExport is written as its access mode, its root squash and its networks, joined by commas.
 	NFSExport *v1alpha1.NFSExport
+	// Security is written as its authentication, "tls" and "luks", as far as they are set, joined by dots.
+	Security v1alpha1.Security
 }
 
 const (
 	version   = "1"
 	separator = "_"
-	fields    = 13
+	fields    = 14
+	// exportField is the only one that is no word.
+	exportField = 12
+	tls, luks   = "tls", "luks"
 )
 
 var (
@@ -56,6 +61,7 @@ func LabelOf(v v1alpha1.Slice) Label {
 	l := Label{
 		UID: v1alpha1.OriginalUID(v), Name: v.GetName(), Created: max(0, v.GetCreationTimestamp().Unix()),
 		Transport: v.GetTransport(), AccessMode: v.GetAccessMode(), Filesystem: v.GetFilesystem(), RequestedBy: requester(v.GetAnnotations()),
+		Security: v1alpha1.SecurityOf(v),
 	}
 	if v, ok := v.(*v1alpha1.Volume); ok {
 		if l.NFSExport = v.Spec.NFSExport; v.Spec.Encryption != nil {
@@ -71,6 +77,7 @@ func SnapshotLabelOf(s *v1alpha1.Snapshot, source v1alpha1.Slice) Label {
 		UID: v1alpha1.OriginalUID(s), Name: s.Name, Created: max(0, s.CreationTimestamp.Unix()),
 		Transport: source.GetTransport(), AccessMode: source.GetAccessMode(), Filesystem: source.GetFilesystem(),
 		RequestedBy: requester(s.Annotations), SourceUID: v1alpha1.OriginalUID(source), SourceName: source.GetName(),
+		Security: v1alpha1.SecurityOf(source),
 	}
 }
 
@@ -90,6 +97,7 @@ func (l Label) String() string {
 	return strings.TrimRight(strings.Join([]string{
 		version, string(l.UID), l.Name, strconv.FormatInt(l.Created, 10), string(l.Transport), string(l.AccessMode), string(l.Filesystem),
 		l.RequestedBy.Namespace, l.RequestedBy.Name, string(l.SourceUID), l.SourceName, l.EncryptionSecret, strings.Join(export, ","),
+		securityText(l.Security),
 	}, separator), separator)
 }
 
@@ -98,20 +106,44 @@ func (l Label) String() string {
 func ParseLabel(text, name string) (Label, bool) {
 	f := append(strings.Split(text, separator), make([]string, fields)...)[:fields]
 	created, err := strconv.ParseInt(f[3], 10, 64)
-	export := f[fields-1]
+	export := f[exportField]
 	switch {
 	case f[0] != version, err != nil, name != identity.ExternalID(f[1]) && name != identity.SnapshotID(f[1]),
-		slices.ContainsFunc(f[:fields-1], func(s string) bool { return !word.MatchString(s) }), export != "" && !nfsExport.MatchString(export):
+		slices.ContainsFunc(f[:exportField], func(s string) bool { return !word.MatchString(s) }), export != "" && !nfsExport.MatchString(export):
 		return Label{}, false
 	}
 	l := Label{
 		UID: types.UID(f[1]), Name: f[2], Created: created,
 		Transport: v1alpha1.Transport(f[4]), AccessMode: v1alpha1.AccessMode(f[5]), Filesystem: v1alpha1.FilesystemType(f[6]),
 		RequestedBy: types.NamespacedName{Namespace: f[7], Name: f[8]}, SourceUID: types.UID(f[9]), SourceName: f[10], EncryptionSecret: f[11],
+		Security: parseSecurity(f[13]),
 	}
 	if export != "" {
 		e := strings.Split(export, ",")
 		l.NFSExport = &v1alpha1.NFSExport{AccessMode: v1alpha1.NFSAccessMode(e[0]), RootSquash: new(e[1] == "true"), CIDRs: e[2:]}
 	}
 	return l, true
+}
+
+func securityText(s v1alpha1.Security) string {
+	words := []string{string(s.Authentication)}
+	if s.TLS {
+		words = append(words, tls)
+	}
+	if s.Encrypted {
+		words = append(words, luks)
+	}
+	return strings.TrimPrefix(strings.Join(words, "."), ".")
+}
+
+// parseSecurity ignores words that a later version may add.
+func parseSecurity(text string) (s v1alpha1.Security) {
+	for word := range strings.SplitSeq(text, ".") {
+		switch mode := v1alpha1.Authentication(word); mode {
+		case v1alpha1.AuthenticationRequired, v1alpha1.AuthenticationPreferred, v1alpha1.AuthenticationOff:
+			s.Authentication = mode
+		}
+		s.TLS, s.Encrypted = s.TLS || word == tls, s.Encrypted || word == luks
+	}
+	return s
 }

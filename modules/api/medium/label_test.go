@@ -31,8 +31,13 @@ func TestLabels(t *testing.T) {
 	}}
 	source := partition("shop/db", v1alpha1.XFS)
 	source.UID = other
+	secure, encrypted := partition("", ""), partition("", "")
+	secure.Spec.Security = v1alpha1.Security{Authentication: v1alpha1.AuthenticationRequired, TLS: true, Encrypted: true}
+	encrypted.Spec.Security.Encrypted = true
 	const start = "1_" + uid + "_pvc-1_1772366400_"
 	for text, l := range map[string]medium.Label{
+		start + "tcp_ReadWriteOnce________required.tls.luks":                      medium.LabelOf(secure),
+		start + "tcp_ReadWriteOnce________luks":                                   medium.LabelOf(encrypted),
 		start + "tcp_ReadWriteOnce_ext4_shop_db.0":                                medium.LabelOf(partition("shop/db.0", v1alpha1.Ext4)),
 		start + "tcp_ReadWriteOnce":                                               medium.LabelOf(partition("shop/d_b", "")),
 		start + "nfs_ReadWriteMany__shop_db___key_ro,false,10.0.0.0/24,fd00::/64": medium.LabelOf(dataset),

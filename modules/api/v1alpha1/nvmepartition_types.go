@@ -209,6 +209,8 @@ type VolumeSource struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.targetOptions) || !has(self.targetOptions.thin) || self.targetBackend == 'spdk'",message="targetOptions.thin needs targetBackend spdk"
 // +kubebuilder:validation:XValidation:rule="!has(self.rateLimits) || self.targetBackend == 'spdk'",message="rateLimits needs targetBackend spdk"
 // +kubebuilder:validation:XValidation:rule="self.volumeManager == 'partition' || self.targetBackend == 'kernel'",message="volumeManager lvm and lvm-thin need targetBackend kernel"
+// +kubebuilder:validation:XValidation:rule="has(self.security) == has(oldSelf.security) && (!has(self.security) || self.security == oldSelf.security)",message="security is immutable"
+// +kubebuilder:validation:XValidation:rule="!has(self.security) || !has(self.security.tls) || !self.security.tls || (self.transport == 'tcp' && self.targetBackend == 'kernel')",message="security.tls needs transport tcp and targetBackend kernel"
 type NVMePartitionSpec struct {
 	// Size in bytes, a multiple of 4 MiB. It may grow; a growth that was not
 	// possible is withdrawn by setting it back, at most to
@@ -231,6 +233,9 @@ type NVMePartitionSpec struct {
 	// RateLimits of a logical volume. They may change while it is in use.
 	// +optional
 	RateLimits RateLimits `json:"rateLimits,omitempty,omitzero"`
+	// Security is how the volume is protected on the fabric and at rest.
+	// +optional
+	Security Security `json:"security,omitempty,omitzero"`
 	// AccessMode is who may use the volume at once.
 	AccessMode AccessMode `json:"accessMode"`
 	// AccessType is how a pod sees the volume.

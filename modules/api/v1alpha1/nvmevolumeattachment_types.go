@@ -1,6 +1,8 @@
 package v1alpha1
 
 import (
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -72,6 +74,13 @@ type NVMeVolumeAttachmentSpec struct {
 	// NVMe-oF when the node's plugin has the feature unique-nqns.
 	// +optional
 	UniqueNQNs bool `json:"uniqueNQNs,omitempty"`
+	// Authentication is that of the volume, or the driver's default. Attachments of datasets, and those that an
+	// older version made, have none.
+	// +optional
+	Authentication Authentication `json:"authentication,omitempty"`
+	// HostPublicKey is what the node had published when it was attached.
+	// +optional
+	HostPublicKey PublicKey `json:"hostPublicKey,omitempty"`
 	// ClientAddresses are those of the host to which a dataset is exported; volumes
 	// over NVMe-oF have none.
 	// +kubebuilder:validation:MaxItems=8
@@ -103,8 +112,8 @@ type RevocationEvidence struct {
 	Agent string `json:"agent"`
 }
 
-// NVMeVolumeAttachmentStatus is written by distort-agent, but for Filesystem and
-// for the reason StorageNodeSilent.
+// NVMeVolumeAttachmentStatus is written by distort-agent, but for Filesystem, HostPublicKey and
+// the reason StorageNodeSilent.
 type NVMeVolumeAttachmentStatus struct {
 	// ObservedAttachmentID is the attachment that the conditions speak of.
 	// +optional
@@ -123,6 +132,14 @@ type NVMeVolumeAttachmentStatus struct {
 	// +optional
 	SubsystemNQN string `json:"subsystemNQN,omitempty"`
 
+	// TargetPublicKey is the storage node's, if the target demands authentication. Both nodes derive
+	// the attachment's secrets from their own private key and the other's public one.
+	// +optional
+	TargetPublicKey PublicKey `json:"targetPublicKey,omitempty"`
+	// HostPublicKey replaces that of the spec. distort-csi on the node writes it when it has lost its key.
+	// +optional
+	HostPublicKey PublicKey `json:"hostPublicKey,omitempty"`
+
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`
@@ -131,7 +148,7 @@ type NVMeVolumeAttachmentStatus struct {
 	// copies it back to the volume.
 	// +optional
 	Filesystem *FilesystemStatus `json:"filesystem,omitempty"`
-	// Conditions are AccessReady and Retained.
+	// Conditions are AccessReady, Authenticated and Retained.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -151,6 +168,7 @@ type NVMeVolumeAttachmentStatus struct {
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="AccessReady")].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="AccessReady")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Authenticated",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Authenticated")].status`
 type NVMeVolumeAttachment struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
@@ -158,6 +176,11 @@ type NVMeVolumeAttachment struct {
 	Spec NVMeVolumeAttachmentSpec `json:"spec"`
 	// +optional
 	Status NVMeVolumeAttachmentStatus `json:"status,omitempty"`
+}
+
+// HostPublicKey is the node's key that is in force.
+func (a *NVMeVolumeAttachment) HostPublicKey() PublicKey {
+	return cmp.Or(a.Status.HostPublicKey, a.Spec.HostPublicKey)
 }
 
 // NVMeVolumeAttachmentList is a list of NVMeVolumeAttachment.

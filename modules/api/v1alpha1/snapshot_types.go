@@ -27,7 +27,7 @@ const (
 )
 
 // SnapshotSpec is written by distort-csi, and changes only by a move.
-// +kubebuilder:validation:XValidation:rule="self.source == oldSelf.source && self.requestFingerprint == oldSelf.requestFingerprint && has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group == oldSelf.group) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom == oldSelf.nodeName)",message="the spec of a snapshot is immutable"
+// +kubebuilder:validation:XValidation:rule="self.source == oldSelf.source && has(self.encrypted) == has(oldSelf.encrypted) && self.requestFingerprint == oldSelf.requestFingerprint && has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group == oldSelf.group) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom == oldSelf.nodeName)",message="the spec of a snapshot is immutable"
 type SnapshotSpec struct {
 	// Source is the volume.
 	Source VolumeReference `json:"source"`
@@ -39,6 +39,9 @@ type SnapshotSpec struct {
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	// +kubebuilder:validation:MaxLength=64
 	RequestFingerprint string `json:"requestFingerprint"`
+	// Encrypted: the source has security.encrypted, and so must what is restored from the snapshot.
+	// +optional
+	Encrypted bool `json:"encrypted,omitempty"`
 	// Group is set if the snapshot is taken at the same instant as others.
 	// +optional
 	Group *SnapshotGroup `json:"group,omitempty"`

@@ -191,6 +191,9 @@ type Adoption struct {
 // +kubebuilder:validation:XValidation:rule="has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption) || self.encryption == oldSelf.encryption)",message="encryption is immutable"
 // +kubebuilder:validation:XValidation:rule="has(self.adopts) == has(oldSelf.adopts) && (!has(self.adopts) || self.adopts == oldSelf.adopts)",message="adopts is immutable"
 // +kubebuilder:validation:XValidation:rule="(self.provenance == 'Imported') == has(self.adopts) && has(self.adopts) == (self.capacity == 0)",message="provenance Imported needs adopts and capacity 0, and Dynamic neither"
+// +kubebuilder:validation:XValidation:rule="has(self.security) == has(oldSelf.security) && (!has(self.security) || self.security == oldSelf.security)",message="security is immutable"
+// +kubebuilder:validation:XValidation:rule="!has(self.security) || self.type == 'block'",message="security needs type block"
+// +kubebuilder:validation:XValidation:rule="!has(self.security) || !has(self.security.tls) || !self.security.tls || self.transport == 'nvme-tcp'",message="security.tls needs transport nvme-tcp"
 type VolumeSpec struct {
 	// Type of the volume.
 	Type VolumeType `json:"type"`
@@ -243,6 +246,9 @@ type VolumeSpec struct {
 	// Encryption names the key of a volume that ZFS encrypts.
 	// +optional
 	Encryption *Encryption `json:"encryption,omitempty"`
+	// Security is how the volume is protected on the fabric and at rest.
+	// +optional
+	Security Security `json:"security,omitempty,omitzero"`
 	// Pool is the name that the pool must have on which the volume is placed; absent
 	// means any.
 	// +kubebuilder:validation:Pattern=`^[A-Za-z][A-Za-z0-9_.:-]*$`

@@ -174,6 +174,31 @@ spec:
                 maxLength: 64
                 pattern: ^[0-9a-f]{64}$
                 type: string
+              security:
+                description: Security is how the volume is protected on the fabric
+                  and at rest.
+                properties:
+                  authentication:
+                    description: Authentication of its attachments; absent means the
+                      driver's default at the time of each.
+                    enum:
+                    - required
+                    - preferred
+                    - "off"
+                    type: string
+                  encrypted:
+                    description: |-
+                      Encrypted has the node that uses the volume encrypt it with LUKS2. The sizes in the object then include
+                      16 MiB for the header.
+                    type: boolean
+                  tls:
+                    description: TLS encrypts its connections over TCP.
+                    type: boolean
+                type: object
+                x-kubernetes-validations:
+                - message: tls needs authentication required
+                  rule: '!has(self.tls) || !self.tls || (has(self.authentication)
+                    && self.authentication == ''required'')'
               size:
                 description: |-
                   Size in bytes, a multiple of 4 MiB. It may grow; a growth that was not
@@ -363,6 +388,12 @@ spec:
               rule: '!has(self.rateLimits) || self.targetBackend == ''spdk'''
             - message: volumeManager lvm and lvm-thin need targetBackend kernel
               rule: self.volumeManager == 'partition' || self.targetBackend == 'kernel'
+            - message: security is immutable
+              rule: has(self.security) == has(oldSelf.security) && (!has(self.security)
+                || self.security == oldSelf.security)
+            - message: security.tls needs transport tcp and targetBackend kernel
+              rule: '!has(self.security) || !has(self.security.tls) || !self.security.tls
+                || (self.transport == ''tcp'' && self.targetBackend == ''kernel'')'
           status:
             description: |-
               NVMePartitionStatus is written by distort-agent, but for condition

@@ -35,6 +35,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.conditions[?(@.type=="Authenticated")].status
+      name: Authenticated
+      priority: 1
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -68,6 +72,15 @@ spec:
                 maxLength: 36
                 pattern: ^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$
                 type: string
+              authentication:
+                description: |-
+                  Authentication is that of the volume, or the driver's default. Attachments of datasets, and those that an
+                  older version made, have none.
+                enum:
+                - required
+                - preferred
+                - "off"
+                type: string
               clientAddresses:
                 description: |-
                   ClientAddresses are those of the host to which a dataset is exported; volumes
@@ -84,6 +97,12 @@ spec:
                   status.hostNQN names another one.
                 maxLength: 60
                 pattern: ^nqn\.2026-01\.io\.distort:host-[0-9a-f]{32}$
+                type: string
+              hostPublicKey:
+                description: HostPublicKey is what the node had published when it
+                  was attached.
+                maxLength: 44
+                pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
               nodeID:
                 description: NodeID is the CSI node ID of the host.
@@ -148,11 +167,11 @@ spec:
               rule: self == oldSelf
           status:
             description: |-
-              NVMeVolumeAttachmentStatus is written by distort-agent, but for Filesystem and
-              for the reason StorageNodeSilent.
+              NVMeVolumeAttachmentStatus is written by distort-agent, but for Filesystem, HostPublicKey and
+              the reason StorageNodeSilent.
             properties:
               conditions:
-                description: Conditions are AccessReady and Retained.
+                description: Conditions are AccessReady, Authenticated and Retained.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -254,6 +273,12 @@ spec:
                   spec.uniqueNQNs, or when an agent without that feature answered first.
                 maxLength: 223
                 type: string
+              hostPublicKey:
+                description: HostPublicKey replaces that of the spec. distort-csi
+                  on the node writes it when it has lost its key.
+                maxLength: 44
+                pattern: ^[A-Za-z0-9+/]{43}=$
+                type: string
               observedAttachmentID:
                 description: ObservedAttachmentID is the attachment that the conditions
                   speak of.
@@ -292,6 +317,13 @@ spec:
                   (identity.AttachmentNQN), as the kernel target has one for each node of a shared
                   volume. It is absent where the node connects to the volume's own subsystem.
                 maxLength: 223
+                type: string
+              targetPublicKey:
+                description: |-
+                  TargetPublicKey is the storage node's, if the target demands authentication. Both nodes derive
+                  the attachment's secrets from their own private key and the other's public one.
+                maxLength: 44
+                pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
             type: object
         required:

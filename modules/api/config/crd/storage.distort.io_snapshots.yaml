@@ -55,6 +55,10 @@ spec:
             description: SnapshotSpec is written by distort-csi, and changes only
               by a move.
             properties:
+              encrypted:
+                description: 'Encrypted: the source has security.encrypted, and so
+                  must what is restored from the snapshot.'
+                type: boolean
               group:
                 description: Group is set if the snapshot is taken at the same instant
                   as others.
@@ -138,10 +142,11 @@ spec:
             type: object
             x-kubernetes-validations:
             - message: the spec of a snapshot is immutable
-              rule: self.source == oldSelf.source && self.requestFingerprint == oldSelf.requestFingerprint
-                && has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group
-                == oldSelf.group) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom)
-                && self.movedFrom == oldSelf.nodeName)
+              rule: self.source == oldSelf.source && has(self.encrypted) == has(oldSelf.encrypted)
+                && self.requestFingerprint == oldSelf.requestFingerprint && has(self.group)
+                == has(oldSelf.group) && (!has(self.group) || self.group == oldSelf.group)
+                && (self.nodeName == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom
+                == oldSelf.nodeName)
           status:
             description: SnapshotStatus is written by distort-agent.
             properties:

@@ -239,6 +239,31 @@ spec:
                 maxLength: 64
                 pattern: ^[0-9a-f]{64}$
                 type: string
+              security:
+                description: Security is how the volume is protected on the fabric
+                  and at rest.
+                properties:
+                  authentication:
+                    description: Authentication of its attachments; absent means the
+                      driver's default at the time of each.
+                    enum:
+                    - required
+                    - preferred
+                    - "off"
+                    type: string
+                  encrypted:
+                    description: |-
+                      Encrypted has the node that uses the volume encrypt it with LUKS2. The sizes in the object then include
+                      16 MiB for the header.
+                    type: boolean
+                  tls:
+                    description: TLS encrypts its connections over TCP.
+                    type: boolean
+                type: object
+                x-kubernetes-validations:
+                - message: tls needs authentication required
+                  rule: '!has(self.tls) || !self.tls || (has(self.authentication)
+                    && self.authentication == ''required'')'
               sourceSnapshot:
                 description: SourceSnapshot is what the volume is restored from.
                 properties:
@@ -431,6 +456,14 @@ spec:
                 neither
               rule: (self.provenance == 'Imported') == has(self.adopts) && has(self.adopts)
                 == (self.capacity == 0)
+            - message: security is immutable
+              rule: has(self.security) == has(oldSelf.security) && (!has(self.security)
+                || self.security == oldSelf.security)
+            - message: security needs type block
+              rule: '!has(self.security) || self.type == ''block'''
+            - message: security.tls needs transport nvme-tcp
+              rule: '!has(self.security) || !has(self.security.tls) || !self.security.tls
+                || self.transport == ''nvme-tcp'''
           status:
             description: VolumeStatus is written by distort-agent.
             properties:
