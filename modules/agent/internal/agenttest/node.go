@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs/nfstest"
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/host/pci/pcitest"
@@ -21,6 +22,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvm/lvmtest"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs/zfstest"
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest"
@@ -45,6 +47,9 @@ type Node struct {
 	// SPDK and Sysfs are set where the node's volumes are SPDK's (NewSPDKNode).
 	SPDK  *spdkfake.Server
 	Sysfs *pcitest.Sysfs
+	// Key is that of the agents that boot from now on. Keyring is the kernel's.
+	Key     export.NodeKey
+	Keyring *nodekey.MemoryKeyring
 	// Sites collects where in the code effects came from; it may be nil.
 	Sites *Sites
 	// BeforeScan, if set, may hold up every scan of the drives.
@@ -71,7 +76,7 @@ type Node struct {
 func NewNode(name, serial string, size int64) *Node {
 	n := &Node{
 		Name: name, Serial: serial, address: "0000:00:04.0",
-		Kernel: nvmeoftest.NewKernel(), Drive: gpttest.NewDrive(serial, size), Pools: zfstest.NewHost(),
+		Kernel: nvmeoftest.NewKernel(), Drive: gpttest.NewDrive(serial, size), Pools: zfstest.NewHost(), Keyring: &nodekey.MemoryKeyring{},
 		uses: map[string]string{}, devices: map[string]inventory.DevNum{}, zvols: map[string]string{},
 		portals: []inventory.Portal{
 			{Fabric: inventory.FabricRoCEv2, Address: netip.MustParseAddr("10.0.1.1"), Interface: "eth1", Device: "rxe0", Port: 1, NUMANode: -1},
@@ -93,7 +98,7 @@ func (n *Node) Reboot() {
 		n.Sysfs.Reboot()
 		n.SPDK.Restart()
 	}
-	n.Kernel = nvmeoftest.NewKernel()
+	n.Kernel, n.Keyring = nvmeoftest.NewKernel(), &nodekey.MemoryKeyring{}
 	for _, p := range n.known() {
 		n.Drive.Unexport(p.Number)
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 	"github.com/distort-io/distort/modules/nvmeof/nvmeoftest"
+	"github.com/distort-io/distort/modules/nvmeof/spdk"
 )
 
 // ErrDead is what every call of a killed process answers: it has no more effect
@@ -57,7 +58,7 @@ type Process struct {
 func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	t.Helper()
 	p := &Process{writes: map[string]int{}, node: n, sites: n.Sites}
-	p.Target = kernel.New(&configfs{FS: n.Kernel, process: p}, kernel.WithDebugFS(n.Kernel.Debug()))
+	p.Target = kernel.New(&configfs{FS: n.Kernel, PrivateFS: n.Kernel, process: p}, kernel.WithDebugFS(n.Kernel.Debug()))
 	tables := n.Drive.Manager(t)
 	p.Manager = &manager{Partitioner: tables, node: n, process: p}
 	pools, err := zfs.New(zfs.Config{
@@ -68,7 +69,7 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 		t.Fatal(err)
 	}
 	p.ZFS = pools
-	host := app.Host{Hardware: n, Media: prober{p}, Manager: p.Manager, ZFS: pools, Target: p.Target, NFS: nfs.New(n.NFS)}
+	host := app.Host{Hardware: n, Media: prober{p}, Manager: p.Manager, ZFS: pools, Target: p.Target, NFS: nfs.New(n.NFS), Keyring: n.Keyring}
 	host.LVM, err = lvm.New(lvm.Config{
 		Runner: &programs{node: n, process: p, runner: n.Drive.Runner()}, Mapper: n.LVM, Prober: prober{p}, Tables: tables, Blocks: n.Drive,
 		LockDir: "/tmp", Step: gpttest.Step,
@@ -77,16 +78,17 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 		t.Fatal(err)
 	}
 	if n.SPDK != nil {
-		host.SPDK = &app.SPDK{Client: n.dial(), Bus: pci.New(n.Sysfs), Kernel: n}
+		host.SPDK = &app.SPDK{Client: n.dial(), Bus: pci.New(n.Sysfs), Kernel: n, KeyDir: spdk.KeyDirBeside(n.SPDK.Socket())}
 	}
 	if c != nil {
 		p.Client = &apiClient{Client: c, process: p}
 	}
-	p.Backends, err = app.NewBackends(host, app.Options{NodeName: n.Name, Namespace: Namespace, TCPPort: 4420, RDMAPort: 4421}, p.Client, p.Client)
+	p.Backends, err = app.NewBackends(host, app.Options{NodeName: n.Name, Namespace: Namespace, TCPPort: 4420, RDMAPort: 4421, TLSPort: 4422}, p.Client, p.Client)
 	if err != nil {
 		t.Fatal(err)
 	}
 	p.Exporter = export.NewExporter(p.Client, p.Exports, p.Portals, p.Hardware)
+	p.Exporter.UseKey(n.Key)
 	return p
 }
 
@@ -262,7 +264,12 @@ func kindOf(o client.Object) string {
 // configfs is the process's view of the kernel.
 type configfs struct {
 	kernel.FS
+	kernel.PrivateFS
 	process *Process
+}
+
+func (f *configfs) MakePrivate(path string) error {
+	return f.do(func() error { return f.PrivateFS.MakePrivate(path) })
 }
 
 func (f *configfs) do(op func() error) error {

@@ -175,6 +175,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 		return nil, err
 	}
 	exporter := export.NewExporter(c, node.Exports, node.Portals, node.Hardware)
+	exporter.UseKey(host.Key)
 	restore := export.NewRestore(exporter, node.Drivers, host.Placeholders)
 	delay := reconcileutil.Jittered(o.CheckInterval)
 	check := export.NewCheck(c, export.NewVerifier(exporter, node.Drivers), delay, audited)
@@ -225,7 +226,7 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 	}
 	reporter, err := report.New(report.Config{
 		VolumeManagers: managers, Recorder: mgr.GetEventRecorder(component),
-		SPDK: spdk, Client: mgr.GetClient(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
+		SPDK: spdk, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
 		Tables: drive.DriversIn(node.Drivers), Orphans: check.Orphans, Unseen: check.Unseen, Ready: gate.IsOpen,
 		TCPPort: o.TCPPort, RDMAPort: o.RDMAPort, Delay: reconcileutil.Jittered(o.ScanInterval),
 	})

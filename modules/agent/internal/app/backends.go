@@ -30,14 +30,14 @@ type Backends struct {
 // NewBackends registers the storage drivers and the targets that the host has. secrets reads
 // without a cache.
 func NewBackends(host Host, o Options, cache, secrets client.Reader) (Backends, error) {
-	b := Backends{Hardware: host.Hardware, Prober: host.Media, Drivers: storage.Registry{}, Exports: export.NewBackends(export.NewKernel(host.Target))}
+	b := Backends{Hardware: host.Hardware, Prober: host.Media, Drivers: storage.Registry{}, Exports: export.NewBackends(export.NewKernel(host.Target).WithKeyring(host.Keyring))}
 	if s := host.SPDK; s != nil {
 		drives, err := spdkdrive.New(spdkdrive.Config{Kernel: s.Kernel, Bus: s.Bus, Prober: host.Media, Client: s.Client, Known: objects.KnownDrives(cache)})
 		if err != nil {
 			return Backends{}, err
 		}
 		b.Hardware, b.Prober = drives, drives
-		b.Exports[v1alpha1.BackendSPDK] = export.NewSPDK(spdk.New(s.Client))
+		b.Exports[v1alpha1.BackendSPDK] = export.NewSPDK(spdk.New(s.Client, spdk.WithKeyDir(s.KeyDir)))
 		b.Drivers[backend.Lvol] = lvol.NewDriver(cache, drives)
 	}
 	b.Drivers[backend.GPT] = gpt.NewDriver(cache, b.Hardware, host.Manager)
@@ -46,7 +46,7 @@ func NewBackends(host Host, o Options, cache, secrets client.Reader) (Backends, 
 	}
 	b.Drivers[backend.ZFS] = &zfs.Driver{Owner: zfs.Owner{Client: cache, NodeName: o.NodeName, ZFS: host.ZFS}, Secrets: secrets, Namespace: o.Namespace}
 
-	b.Portals = export.NewHostPortals(b.Hardware, o.TCPPort, o.RDMAPort)
+	b.Portals = export.WithTLS(export.NewHostPortals(b.Hardware, o.TCPPort, o.RDMAPort), o.TLSPort)
 	if host.NFS != nil {
 		b.Exports[host.NFS.Name()], b.Portals = host.NFS, nfs.WithPortals(b.Portals, host.NFS)
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
 
@@ -41,6 +42,9 @@ type Host struct {
 	Manager  gpt.Partitioner
 	ZFS      *zfs.Manager
 	Target   export.KernelTarget
+	// Key authenticates hosts, and Keyring takes their keys for TLS.
+	Key     export.NodeKey
+	Keyring nodekey.Keyring
 	// Placeholders stand in for missing devices.
 	Placeholders export.Placeholders
 	// LVM, SPDK and NFS are nil on a node without them.
@@ -83,6 +87,12 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		return Host{}, err
 	}
 	host := Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
+	if host.Key, err = openKey(o.StateDir); err != nil {
+		return Host{}, err
+	} else if host.Key.Key == nil {
+		logger.Info("hosts are not authenticated", "reason", host.Key.Missing)
+	}
+	host.Keyring = nodekey.KernelKeyring{}
 	host.Placeholders = placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
 	if _, err := exec.LookPath("lvm"); err != nil {
 		logger.Info("volume managers lvm and lvm-thin are not available", "reason", err.Error())

@@ -49,8 +49,10 @@ type Options struct {
 	RDMAInterfaces, RDMANetworks, TCPNetworks []string
 	// UdevRulesDir is where the udev rules for volumes are installed; empty installs none.
 	UdevRulesDir string
-	// TCPPort and RDMAPort are the ports of the targets.
-	TCPPort, RDMAPort int32
+	// StateDir holds the node's key; empty: hosts are not authenticated.
+	StateDir string
+	// TCPPort, RDMAPort and TLSPort are the ports of the targets.
+	TCPPort, RDMAPort, TLSPort int32
 	// DeviceDeny lists drives that are never touched, by serial number or PCI address.
 	DeviceDeny []string
 	// BlockDevices are the paths of loop devices, virtio disks and SATA/SCSI disks that
@@ -103,8 +105,9 @@ func Defaults(getenv func(string) string) Options {
 	o := Options{
 		NodeName: getenv("NODE_NAME"), Namespace: getenv("POD_NAMESPACE"), KubeAPIQPS: 50, KubeAPIBurst: 100,
 		ConfigfsRoot: "/sys/kernel/config", SysfsRoot: "/sys", ProcfsRoot: "/proc", DevRoot: "/dev",
-		TCPPort: 4420, RDMAPort: 4421, ScanInterval: time.Minute, CheckInterval: time.Minute,
+		TCPPort: 4420, RDMAPort: 4421, TLSPort: 4422, ScanInterval: time.Minute, CheckInterval: time.Minute,
 		UdevRulesDir:           getenv("DISTORT_UDEV_RULES_DIR"),
+		StateDir:               getenv("DISTORT_STATE_DIR"),
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
 		SPDK: SPDKOptions{
 			Socket: getenv("DISTORT_SPDK_SOCKET"), Target: getenv("DISTORT_SPDK_TARGET"),
@@ -143,6 +146,8 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.UdevRulesDir, "udev-rules-dir", o.UdevRulesDir, "where the host's /etc/udev/rules.d is mounted, for rules that keep the host from activating what is inside volumes (DISTORT_UDEV_RULES_DIR)")
 	flags.Int32Var(&o.TCPPort, "tcp-port", o.TCPPort, "port of NVMe/TCP targets")
 	flags.Int32Var(&o.RDMAPort, "rdma-port", o.RDMAPort, "port of NVMe/RDMA targets")
+	flags.Int32Var(&o.TLSPort, "tls-port", o.TLSPort, "port of NVMe/TCP targets with TLS")
+	flags.StringVar(&o.StateDir, "state-dir", o.StateDir, "folder of the node's key, which must survive a reboot; without it hosts are not authenticated (DISTORT_STATE_DIR)")
 	flags.StringSliceVar(&o.DeviceDeny, "device-deny", o.DeviceDeny, "drive that is never touched, by serial number or PCI address; may be given again")
 	flags.StringSliceVar(&o.BlockDevices, "block-devices", o.BlockDevices, "further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and SATA/SCSI disks; comma-separated or given again")
 	flags.DurationVar(&o.ScanInterval, "scan-interval", o.ScanInterval, "longest time between two scans of the hardware; the shortest is half of it")
@@ -164,6 +169,10 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	}
 	if flags.NArg() > 0 {
 		return Options{}, fmt.Errorf("unexpected argument %q: distort-agent takes flags alone", flags.Arg(0))
+	}
+	// An installation that has given the default to another target keeps starting.
+	for !flags.Changed("tls-port") && (o.TLSPort == o.TCPPort || o.TLSPort == o.RDMAPort) {
+		o.TLSPort++
 	}
 	if o.SPDK.Target != "" && o.SPDK.Socket == "" {
 		o.SPDK.Socket = defaultSPDKSocket
@@ -220,7 +229,7 @@ func (o Options) Validate() error {
 		}
 	}
 	errs = append(errs, o.SPDK.validate()...)
-	for flag, port := range map[string]int32{"tcp-port": o.TCPPort, "rdma-port": o.RDMAPort} {
+	for flag, port := range map[string]int32{"tcp-port": o.TCPPort, "rdma-port": o.RDMAPort, "tls-port": o.TLSPort} {
 		if port < 1 || port > 65535 {
 			refuse("--%s %d: must be from 1 to 65535", flag, port)
 		}
@@ -228,6 +237,12 @@ func (o Options) Validate() error {
 	if o.TCPPort == o.RDMAPort {
 		// An RDMA device over Ethernet may listen on the same address.
 		refuse("--tcp-port and --rdma-port are both %d: they must differ", o.TCPPort)
+	}
+	if o.TLSPort == o.TCPPort || o.TLSPort == o.RDMAPort {
+		refuse("--tls-port %d: must differ from --tcp-port and --rdma-port", o.TLSPort)
+	}
+	if o.StateDir != "" && !filepath.IsAbs(o.StateDir) {
+		refuse("--state-dir %q: must be an absolute path", o.StateDir)
 	}
 	for flag, interval := range map[string]time.Duration{"scan-interval": o.ScanInterval, "check-interval": o.CheckInterval} {
 		if interval < minInterval {

@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvol/spdkdrive"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/nvmeof/spdk"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/supervisor"
 )
@@ -33,6 +34,8 @@ type SPDK struct {
 	Refused error
 	// Plan is what the target must have capacity for.
 	Plan spdkdrive.Plan
+	// KeyDir is a folder that the target sees too.
+	KeyDir string
 	// MountTable is the file that lists the agent's mounts.
 	MountTable string
 
@@ -46,7 +49,7 @@ func openSPDK(o Options, kernel spdkdrive.Kernel, logger logr.Logger) (*SPDK, er
 		return nil, nil
 	}
 	s := &SPDK{Client: rpc.New(o.SPDK.Socket), Bus: pci.New(pci.OS(o.SysfsRoot)), Kernel: kernel, Plan: o.SPDK.Plan, MountTable: "/proc/self/mounts"}
-	if o.SPDK.Target == "" {
+	if s.KeyDir = spdk.KeyDirBeside(o.SPDK.Socket); o.SPDK.Target == "" {
 		return s, nil
 	}
 	// Only root may speak with the target.

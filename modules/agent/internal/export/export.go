@@ -16,6 +16,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -36,6 +37,10 @@ type Volume struct {
 	// Dedicated are those of the Hosts that have a subsystem of their own
 	// (identity.AttachmentNQN). Only the kernel target has them.
 	Dedicated []string
+	// Keys are the secrets of those of the Hosts that must authenticate.
+	Keys map[string]nodekey.Secrets
+	// TLS: the portals accept nothing else. Only the kernel target can.
+	TLS bool
 	// Standby keeps hosts connected and their I/O queued while the volume's device is
 	// missing. DevicePath is then a placeholder of the same geometry, which no I/O reaches.
 	// Only the kernel target can.

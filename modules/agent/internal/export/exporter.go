@@ -43,6 +43,7 @@ type Exporter struct {
 	portals  Portals
 	drives   inventory.Drives
 	locks    *lock.Locks
+	key      NodeKey
 
 	// restore is asked before a portal is used; nil asks nobody.
 	restore *Restore
@@ -106,9 +107,10 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 	return Outcome{Result: result, Volume: v, Readmitted: known && onlyHosts(last, v)}, nil
 }
 
-// onlyHosts reports whether the volumes differ in their hosts and in nothing else.
+// onlyHosts reports whether the volumes differ in their hosts or keys, and in nothing else.
 func onlyHosts(a, b Volume) bool {
-	same := slices.Equal(a.Hosts, b.Hosts)
+	same := slices.Equal(a.Hosts, b.Hosts) && reflect.DeepEqual(a.Keys, b.Keys)
+	a.Keys = b.Keys
 	a.Hosts, a.Dedicated, a.Share.Clients, a.Share.Blank = b.Hosts, b.Dedicated, b.Share.Clients, b.Share.Blank
 	return !same && reflect.DeepEqual(a, b)
 }
@@ -153,7 +155,7 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 	if err != nil {
 		return Volume{}, err
 	}
-	portals, err := at.On(ctx, s.GetTransport())
+	portals, err := at.On(ctx, transportOf(s))
 	if err != nil {
 		return Volume{}, err
 	}
@@ -162,7 +164,10 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		// them, and the address may come back.
 		return Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
 	}
-	v := Volume{UID: v1alpha1.OriginalUID(s), DevicePath: devicePath, Portals: portals}
+	v := Volume{UID: v1alpha1.OriginalUID(s), DevicePath: devicePath, Portals: portals, TLS: v1alpha1.SecurityOf(s).TLS}
+	if attachments, v.Keys, err = e.withKeys(ctx, s, attachments); err != nil {
+		return Volume{}, err
+	}
 	v.Hosts, v.Dedicated = Hosts(s, attachments)
 	if dataset := datasetOf(s); dataset != nil {
 		v.Share = shareOf(dataset, attachments)

@@ -49,7 +49,7 @@ func (o observation) Differences(v Volume) ([]string, error) {
 			out = append(out, "there is no subsystem "+want.NQN)
 			continue
 		}
-		want.Listeners = keep(want.Listeners, v.Former, state)
+		want.Listeners = keep(want.Listeners, v.Former, v.TLS, state)
 		for _, d := range nvmeof.Diff(want, state) {
 			out = append(out, d.String())
 		}
@@ -65,7 +65,7 @@ func (o observation) Differences(v Volume) ([]string, error) {
 func (o observation) Serving(v Volume) bool {
 	wanted, err := subsystems(v)
 	return err == nil && !slices.ContainsFunc(wanted, func(want nvmeof.Subsystem) bool {
-		return len(keep(nil, v.Portals, o.ours[nqn(v.UID)][want.NQN])) < len(want.Listeners)
+		return len(keep(nil, v.Portals, v.TLS, o.ours[nqn(v.UID)][want.NQN])) < len(want.Listeners)
 	})
 }
 

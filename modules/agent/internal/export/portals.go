@@ -76,6 +76,36 @@ func (h *HostPortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.
 	return out, nil
 }
 
+// transportTLS selects the portals of volumes with TLS. Objects call it TCP.
+const transportTLS v1alpha1.Transport = "tcp+tls"
+
+// transportOf is what to ask Portals for.
+func transportOf(s v1alpha1.Slice) v1alpha1.Transport {
+	if v1alpha1.SecurityOf(s).TLS {
+		return transportTLS
+	}
+	return s.GetTransport()
+}
+
+// WithTLS adds the portals for TLS, which are those of TCP with another port.
+func WithTLS(others Portals, port int32) Portals { return tlsPortals{others, port} }
+
+type tlsPortals struct {
+	others Portals
+	port   int32
+}
+
+func (p tlsPortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.Portal, error) {
+	if t != transportTLS {
+		return p.others.On(ctx, t)
+	}
+	all, err := p.others.On(ctx, v1alpha1.TransportTCP)
+	for i := range all {
+		all[i].Port = p.port
+	}
+	return all, err
+}
+
 // oncePortals reads the portals of each transport once. After that it may be used concurrently.
 type oncePortals struct {
 	from Portals

@@ -80,7 +80,7 @@ func (r *Restore) Start(ctx context.Context) error {
 	}
 	seen := map[target]bool{}
 	for _, s := range all {
-		if t := (target{s.GetTargetBackend(), s.GetTransport()}); !seen[t] {
+		if t := (target{s.GetTargetBackend(), transportOf(s)}); !seen[t] {
 			seen[t] = true
 			errs = append(errs, r.prepare(ctx, s, readOnce(r.exporter.portals)))
 		}
@@ -97,7 +97,7 @@ func (r *Restore) prepare(ctx context.Context, s v1alpha1.Slice, at Portals) err
 	if err != nil {
 		return err
 	}
-	portals, err := at.On(ctx, s.GetTransport())
+	portals, err := at.On(ctx, transportOf(s))
 	if err != nil {
 		return err
 	}
@@ -121,8 +121,8 @@ func (r *Restore) prepare(ctx context.Context, s v1alpha1.Slice, at Portals) err
 			cancel()
 		}
 	})()
-	if err := r.together(work, backend, s.GetTransport(), at); err != nil {
-		return fmt.Errorf("restore the exports of backend %s over %s: %w", backend.Name(), s.GetTransport(), err)
+	if err := r.together(work, backend, transportOf(s), at); err != nil {
+		return fmt.Errorf("restore the exports of backend %s over %s: %w", backend.Name(), transportOf(s), err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -209,7 +209,7 @@ func (r *Restore) candidates(ctx context.Context, backend Backend, transport v1a
 	}
 	var out []*candidate
 	for _, s := range all {
-		if s.GetTargetBackend() != backend.Name() || s.GetTransport() != transport || !s.IsCarved() {
+		if s.GetTargetBackend() != backend.Name() || transportOf(s) != transport || !s.IsCarved() {
 			continue
 		}
 		v, err := r.exporter.desired(ctx, s, "", at)

@@ -32,7 +32,7 @@ func subsystems(v Volume) ([]nvmeof.Subsystem, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrInvalid, err)
 	}
-	listeners, err := listeners(v.Portals)
+	listeners, err := listeners(v.Portals, v.TLS)
 	if err != nil {
 		return nil, err
 	}
@@ -52,13 +52,18 @@ func subsystems(v Volume) ([]nvmeof.Subsystem, error) {
 		dedicated.NQN, dedicated.AllowedHosts = identity.AttachmentNQN(own.NQN, host), []string{host}
 		all = append(all, dedicated)
 	}
+	for i := range all {
+		if all[i].Keys, err = keysOf(v, all[i].AllowedHosts); err != nil {
+			return nil, err
+		}
+	}
 	return all, nil
 }
 
 // keep adds those of the former portals to the listeners that serve the subsystem
 // now.
-func keep(wanted []nvmeof.Listener, former []v1alpha1.Portal, now nvmeof.State) []nvmeof.Listener {
-	old, err := listeners(former)
+func keep(wanted []nvmeof.Listener, former []v1alpha1.Portal, tls bool, now nvmeof.State) []nvmeof.Listener {
+	old, err := listeners(former, tls)
 	if err != nil {
 		return wanted // they were never listened on
 	}
@@ -70,7 +75,7 @@ func keep(wanted []nvmeof.Listener, former []v1alpha1.Portal, now nvmeof.State) 
 	return wanted
 }
 
-func listeners(portals []v1alpha1.Portal) ([]nvmeof.Listener, error) {
+func listeners(portals []v1alpha1.Portal, tls bool) ([]nvmeof.Listener, error) {
 	var out []nvmeof.Listener
 	for _, p := range portals {
 		addr, err := netip.ParseAddr(p.Address)
@@ -80,7 +85,7 @@ func listeners(portals []v1alpha1.Portal) ([]nvmeof.Listener, error) {
 		if p.Port < 1 || p.Port > 65535 {
 			return nil, fmt.Errorf("%w: portal %s has port %d; it must be from 1 to 65535", ErrInvalid, p.Address, p.Port)
 		}
-		out = append(out, nvmeof.Listener{Transport: nvmeof.Transport(p.Transport), Address: addr, Port: uint16(p.Port)})
+		out = append(out, nvmeof.Listener{Transport: nvmeof.Transport(p.Transport), Address: addr, Port: uint16(p.Port), TLS: tls})
 	}
 	return out, nil
 }

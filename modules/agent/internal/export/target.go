@@ -10,7 +10,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof"
 )
@@ -23,6 +25,11 @@ type Target struct {
 	fresh  func(context.Context) (bool, error)
 	// names lists all subsystems; nil for a target that has no dedicated ones.
 	names func(context.Context) ([]string, error)
+	// keyring is nil for a target without TLS.
+	keyring nodekey.Keyring
+
+	probing *lock.Locks
+	probed  *probed
 }
 
 var _ Backend = (*Target)(nil)
@@ -36,7 +43,7 @@ type KernelTarget interface {
 // NewKernel returns the backend over the kernel's nvmet.
 func NewKernel(target KernelTarget) *Target {
 	return &Target{
-		name: v1alpha1.BackendKernel, source: "configfs", target: target, names: target.Names,
+		name: v1alpha1.BackendKernel, source: "configfs", target: target, names: target.Names, probing: lock.New("probe"),
 		fresh: func(context.Context) (bool, error) { return false, nil },
 	}
 }
@@ -50,7 +57,7 @@ type SPDKTarget interface {
 // NewSPDK returns the backend over SPDK's nvmf_tgt. The devices of its volumes are
 // bdevs, by spdk.DevicePath.
 func NewSPDK(target SPDKTarget) *Target {
-	return &Target{name: v1alpha1.BackendSPDK, source: "nvmf_subsystem_get_controllers", target: target, fresh: target.Fresh}
+	return &Target{name: v1alpha1.BackendSPDK, source: "nvmf_subsystem_get_controllers", target: target, fresh: target.Fresh, probing: lock.New("probe")}
 }
 
 // Name implements Backend.
@@ -61,7 +68,7 @@ func (t *Target) Fresh(ctx context.Context) (bool, error) { return t.fresh(ctx) 
 
 // Ensure implements Backend.
 func (t *Target) Ensure(ctx context.Context, v Volume) (Result, error) {
-	wanted, err := t.wanted(ctx, v)
+	wanted, err := t.prepare(ctx, v)
 	if err != nil {
 		return Result{}, err
 	}
@@ -96,7 +103,7 @@ func (t *Target) EnsureAll(ctx context.Context, each time.Duration, all []Volume
 	var place []int
 	for i, v := range all {
 		var wanted []nvmeof.Subsystem
-		wanted, errs[i] = t.wanted(ctx, v)
+		wanted, errs[i] = t.prepare(ctx, v)
 		want, place = append(want, wanted...), append(place, slices.Repeat([]int{i}, len(wanted))...)
 	}
 	for i, err := range t.target.EnsureAll(ctx, each, want) {
@@ -105,16 +112,20 @@ func (t *Target) EnsureAll(ctx context.Context, each time.Duration, all []Volume
 	return errs
 }
 
-// wanted are the volume's subsystems, with the former portals that each still listens on.
-func (t *Target) wanted(ctx context.Context, v Volume) ([]nvmeof.Subsystem, error) {
+// prepare returns the volume's subsystems, with the former portals that each still listens on, and installs
+// their TLS keys.
+func (t *Target) prepare(ctx context.Context, v Volume) ([]nvmeof.Subsystem, error) {
 	all, err := subsystems(v)
+	if err == nil {
+		err = t.syncPSKs(v, all)
+	}
 	if err != nil || len(v.Former) == 0 {
 		return all, err
 	}
 	for i, want := range all {
 		switch now, err := t.target.Inspect(ctx, want.NQN); {
 		case err == nil:
-			all[i].Listeners = keep(slices.Clip(want.Listeners), v.Former, now)
+			all[i].Listeners = keep(slices.Clip(want.Listeners), v.Former, v.TLS, now)
 		case !errors.Is(err, nvmeof.ErrNotFound):
 			return nil, err
 		}
@@ -175,11 +186,14 @@ func (t *Target) Remove(ctx context.Context, volume types.UID) error {
 			return err
 		}
 	}
-	return nil
+	return t.dropPSKs(nqn(volume), "")
 }
 
 // Revoke implements Backend. A dedicated subsystem is removed, which no other host notices.
 func (t *Target) Revoke(ctx context.Context, volume types.UID, host Host) (Evidence, error) {
+	if err := t.dropPSKs(nqn(volume), host.NQN); err != nil {
+		return Evidence{}, err
+	}
 	if host.Dedicated {
 		name := identity.AttachmentNQN(nqn(volume), host.NQN)
 		if _, err := t.target.Remove(ctx, name); err != nil {

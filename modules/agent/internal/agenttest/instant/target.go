@@ -92,6 +92,10 @@ func (*target) Revalidate(context.Context, string, uint32) error { return nil }
 
 func stateOf(s nvmeof.Subsystem) nvmeof.State {
 	state := nvmeof.State{NQN: s.NQN, Serial: s.Serial, Model: s.Model, AllowedHosts: slices.Sorted(slices.Values(s.AllowedHosts))}
+	state.Keys = map[string]nvmeof.KeyState{}
+	for host, keys := range s.Keys {
+		state.Keys[host] = keys.State()
+	}
 	for _, ns := range s.Namespaces {
 		state.Namespaces = append(state.Namespaces, nvmeof.NamespaceState{Namespace: ns, Enabled: true})
 	}

@@ -27,7 +27,7 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 		return ctrl.Result{}, err
 	}
 	began := time.Now()
-	f := r.grant(ctx, a, p)
+	auth, f := r.grant(ctx, a, p)
 	if f != nil && errors.Is(f, errOutdated) {
 		return ctrl.Result{}, nil
 	}
@@ -36,7 +36,7 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 			return ctrl.Result{}, err
 		}
 	}
-	if _, err := r.write(ctx, a, admission(a, p, f)); err != nil {
+	if _, err := r.write(ctx, a, admission(a, p, auth, f)); err != nil {
 		return ctrl.Result{}, err
 	}
 	r.trace(a, began, f)
@@ -49,12 +49,23 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 // change triggers the next one.
 var errOutdated = errors.New("attachment changed meanwhile")
 
-// grant makes the export exact with this attachment's host on its list. Nil
-// means that the target was read back with it.
-func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) *reconcileutil.Failure {
+// grant admits the attachment's host, with keys if it is to have them. Without a failure, the target was
+// read back so.
+func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) (export.Authentication, *reconcileutil.Failure) {
 	if f := refuse(a, p); f != nil {
-		return f
+		return export.Authentication{}, f
 	}
+	deciding, cancel := context.WithTimeout(ctx, targetTimeout)
+	defer cancel()
+	auth, err := r.Exporter.Authentication(deciding, p, a)
+	if err != nil {
+		return auth, fail(v1alpha1.ReasonGrantFailed, reconcileutil.Backoff, err)
+	}
+	return auth, r.ensure(ctx, a, p, auth)
+}
+
+// ensure makes the export exact. That also fences a host that is refused now and was admitted before.
+func (r *Reconciler) ensure(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, auth export.Authentication) *reconcileutil.Failure {
 	path, err := r.Drivers.Path(ctx, p)
 	if err != nil {
 		return fail(v1alpha1.ReasonVolumeNotExported, reconcileutil.Poll, err)
@@ -62,7 +73,7 @@ func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
 	outcome, err := r.Exporter.Ensure(ctx, p, path)
-	switch {
+	switch host := export.HostOf(p, a).NQN; {
 	case errors.Is(err, export.ErrGone):
 		return fail(v1alpha1.ReasonVolumeNotExported, reconcileutil.OnEvent, err)
 	case errors.Is(err, export.ErrNoPortal), errors.Is(err, export.ErrDeviceInUse):
@@ -71,7 +82,9 @@ func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.Terminal, err)
 	case err != nil:
 		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.Backoff, err)
-	case !slices.Contains(outcome.Hosts, export.HostOf(p, a).NQN):
+	case auth.Refused:
+		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.Poll, fmt.Errorf("the host must authenticate: %s", auth.Message))
+	case !slices.Contains(outcome.Hosts, host), outcome.Keys[host].IsZero() != auth.Secrets.IsZero():
 		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.OnEvent, errOutdated)
 	}
 	if len(outcome.Changes) > 0 {

@@ -62,6 +62,7 @@ func attachmentChanged() predicate.Predicate {
 			before, after := e.ObjectOld.(*v1alpha1.NVMeVolumeAttachment), e.ObjectNew.(*v1alpha1.NVMeVolumeAttachment)
 			return !equality.Semantic.DeepEqual(before.Finalizers, after.Finalizers) ||
 				!equality.Semantic.DeepEqual(before.Status.Filesystem, after.Status.Filesystem) ||
+				before.Status.HostPublicKey != after.Status.HostPublicKey ||
 				calledSilent(after) && !calledSilent(before)
 		}},
 	)

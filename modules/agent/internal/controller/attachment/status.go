@@ -37,8 +37,9 @@ func answer(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) v1alpha1.NVMeVol
 
 // admission is the status after admit; nil is success. The volume's format record
 // goes with it, for the node that is about to stage the volume.
-func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, f *reconcileutil.Failure) v1alpha1.NVMeVolumeAttachmentStatus {
+func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, auth export.Authentication, f *reconcileutil.Failure) v1alpha1.NVMeVolumeAttachmentStatus {
 	st := answer(a, p)
+	setAuthenticated(a, &st, auth, f == nil)
 	if f != nil {
 		setReady(a, &st, metav1.ConditionFalse, f.Reason, f.Error())
 		return st
@@ -48,6 +49,25 @@ func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, f *reconcileu
 	}
 	setReady(a, &st, metav1.ConditionTrue, v1alpha1.ReasonGranted, "the host was read back from the target's list")
 	return st
+}
+
+// setAuthenticated marks even a first answer that admits nobody, so that it is not taken for an older agent's.
+func setAuthenticated(a *v1alpha1.NVMeVolumeAttachment, st *v1alpha1.NVMeVolumeAttachmentStatus, auth export.Authentication, granted bool) {
+	c := metav1.Condition{
+		Type: v1alpha1.ConditionAuthenticated, Status: metav1.ConditionFalse, Reason: auth.Reason,
+		Message: reconcileutil.Truncate(auth.Message, reconcileutil.MaxMessage), ObservedGeneration: a.Generation,
+	}
+	switch {
+	case granted && auth.Reason != "", auth.Refused:
+		if st.TargetPublicKey = auth.PublicKey; auth.PublicKey != "" {
+			c.Status = metav1.ConditionTrue
+		}
+	case a.Spec.Authentication != "" && a.Status.ObservedAttachmentID == "":
+		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, v1alpha1.ReasonKeysPending, "the host is not admitted yet"
+	default:
+		return
+	}
+	meta.SetStatusCondition(&st.Conditions, c)
 }
 
 // revocation is the status of a deleting attachment: with its evidence, or with

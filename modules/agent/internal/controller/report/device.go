@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -87,7 +88,7 @@ func (r *Reporter) reportDrive(ctx context.Context, s *observation, have *v1alph
 			ObjectMeta: metav1.ObjectMeta{Name: identity.DeviceName(r.NodeName, s.serial)},
 			Spec:       s.spec(r.NodeName),
 		}
-		if err := r.Client.Create(ctx, have); err != nil {
+		if err := r.createDevice(ctx, have); err != nil {
 			return fmt.Errorf("create NVMeDevice %s for drive %q: %w", have.Name, s.serial, err)
 		}
 		if err := r.Client.Patch(ctx, have, untracked); err != nil {
@@ -105,6 +106,22 @@ func (r *Reporter) reportDrive(ctx context.Context, s *observation, have *v1alph
 		}
 	}
 	return r.reportConditions(ctx, s, have)
+}
+
+// createDevice takes the spare name if another node has the usual one. The cache cannot tell that from
+// an own object that it has not seen yet.
+func (r *Reporter) createDevice(ctx context.Context, d *v1alpha1.NVMeDevice) error {
+	err := r.Client.Create(ctx, d)
+	if !apierrors.IsAlreadyExists(err) || r.Live == nil {
+		return err
+	}
+	other := &v1alpha1.NVMeDevice{}
+	if unread := r.Live.Get(ctx, client.ObjectKeyFromObject(d), other); unread != nil || other.Spec.NodeName == r.NodeName {
+		return errors.Join(err, unread)
+	}
+	log.FromContext(ctx).Info("another node has taken the name of a drive's object", "device", d.Name, "takenBy", other.Spec.NodeName)
+	d.Name = identity.SpareDeviceName(r.NodeName, d.Spec.SerialNumber)
+	return r.Client.Create(ctx, d)
 }
 
 func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v1alpha1.NVMeDevice) error {

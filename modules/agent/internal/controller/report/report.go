@@ -64,12 +64,14 @@ type Lister interface {
 	Changes(serial string) uint64
 }
 
-// Config is what a Reporter needs. All fields but SPDK, VolumeManagers, Recorder, Delay and Now are
+// Config is what a Reporter needs. All fields but Live, SPDK, VolumeManagers, Recorder, Delay and Now are
 // required.
 type Config struct {
 	// Client reads from a cache that holds this node's objects and has
 	// volume.Indexes, and writes.
-	Client   client.Client
+	Client client.Client
+	// Live reads from the API server.
+	Live     client.Reader
 	NodeName string
 	Hardware Inventory
 	Media    Prober

@@ -126,7 +126,7 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 				return w.counted("patch "+sub, o, func() error { return c.SubResource(sub).Patch(ctx, o, p, opts...) })
 			},
 		}).Build()
-	r, err := New(Config{Client: c, NodeName: node, Hardware: w, Media: w, Tables: w, Ready: func() bool { return w.started },
+	r, err := New(Config{Client: c, Live: c, NodeName: node, Hardware: w, Media: w, Tables: w, Ready: func() bool { return w.started },
 		Orphans: func() ([]string, bool) { return w.audited, w.audited != nil }, Unseen: func() string { return w.unseen },
 		TCPPort: 4420, RDMAPort: 4421, Delay: func() time.Duration { return 45 * time.Second }, Now: func() time.Time { return w.clock }})
 	if err != nil {
@@ -356,6 +356,18 @@ func TestDrivesOfOtherNodesAreNotTouched(t *testing.T) {
 		if strings.HasSuffix(write, " other") {
 			t.Errorf("wrote %s", write)
 		}
+	}
+}
+
+func TestADriveWhoseNameAnotherNodeHasTakenGetsItsSpareName(t *testing.T) {
+	w := newWorld(t, &v1alpha1.NVMeDevice{ObjectMeta: metav1.ObjectMeta{Name: identity.DeviceName(node, "A")},
+		Spec: v1alpha1.NVMeDeviceSpec{NodeName: "storage-2", SerialNumber: "A", PCIAddress: "0000:00:01.0"}})
+	spare := identity.SpareDeviceName(node, "A")
+	if writes := w.report(t); !slices.Contains(writes, "create "+spare) || w.device(t, "A").Spec.NodeName != "storage-2" {
+		t.Errorf("wrote %q", writes)
+	}
+	if writes := w.report(t); len(writes) > 0 {
+		t.Errorf("then wrote %q", writes)
 	}
 }
 

@@ -10,15 +10,14 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/backend"
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // device reads the NVMeDevice of a drive without copying it; callers must not modify it.
 func (k *onDrive) device(ctx context.Context, serial string) (*v1alpha1.NVMeDevice, error) {
-	d, key := &v1alpha1.NVMeDevice{}, client.ObjectKey{Name: identity.DeviceName(k.NodeName, serial)}
-	if err := k.Client.Get(ctx, key, d, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("read NVMeDevice %s: %w", key.Name, err)
+	d, err := objects.Device(ctx, k.Client, k.NodeName, serial)
+	if err != nil {
+		return nil, err
 	}
 	return k.devices.Latest(d), nil
 }

@@ -6,20 +6,19 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/capacity"
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // deviceStatus is that of the volume's drive, as cached.
 func (l *Driver) deviceStatus(ctx context.Context, v v1alpha1.Slice) (*v1alpha1.NVMeDeviceStatus, error) {
-	d, key := &v1alpha1.NVMeDevice{}, client.ObjectKey{Name: identity.DeviceName(v.GetTargetNode(), drive.Serial(v))}
-	if err := l.cache.Get(ctx, key, d, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("read NVMeDevice %s: %w", key.Name, err)
+	d, err := objects.Device(ctx, l.cache, v.GetTargetNode(), drive.Serial(v))
+	if err != nil {
+		return nil, err
 	}
 	return &d.Status, nil
 }
