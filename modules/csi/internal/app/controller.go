@@ -39,10 +39,11 @@ func (p *parts) newController(ctx context.Context, o Options, config *rest.Confi
 	}
 	defaults := request.Defaults{Backend: v1alpha1.TargetBackend(o.DefaultBackend), SPDKCoreMask: o.SPDKCoreMask, TopologyKey: o.TopologyKey}
 	server, err := controller.New(ctx, controller.Options{
-		Namespace:     o.Namespace,
-		Defaults:      defaults,
-		DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain),
-		Cache:         informers, Client: reader, Live: live,
+		Namespace:      o.Namespace,
+		Defaults:       defaults,
+		DefaultDomain:  v1alpha1.DomainName(o.DefaultNetworkDomain),
+		Authentication: v1alpha1.Authentication(o.Authentication),
+		Cache:          informers, Client: reader, Live: live,
 	})
 	if err != nil {
 		return nil, err

@@ -20,6 +20,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/app"
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
@@ -28,6 +29,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop/looptest"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks/lukstest"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
@@ -89,12 +91,15 @@ func newHost(t *testing.T) *host {
 		return filesystemtest.Device{Medium: nqn, Number: number, Size: kernel.Size(path)}, found
 	})
 	h.Host = app.Host{
-		Initiator:   initiator.New(initiator.Options{Kernel: kernel, Sysfs: kernel.Sysfs(), Dev: kernel.Dev()}),
-		Filesystems: filesystem.New(h.filesystems.Options()),
-		Loops:       &looptest.Host{},
-		Records:     staging.New(t.TempDir()),
-		Commands:    h.commands,
-		HasModule:   func(context.Context, string) bool { return true },
+		Initiator:       initiator.New(initiator.Options{Kernel: kernel, Sysfs: kernel.Sysfs(), Dev: kernel.Dev()}),
+		Filesystems:     filesystem.New(h.filesystems.Options()),
+		Loops:           &looptest.Host{},
+		Crypt:           &lukstest.Host{},
+		Keyring:         &nodekey.MemoryKeyring{},
+		CanAuthenticate: func() bool { return true },
+		Records:         staging.New(t.TempDir()),
+		Commands:        h.commands,
+		HasModule:       func(context.Context, string) bool { return true },
 	}
 	return h
 }

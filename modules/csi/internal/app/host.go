@@ -6,11 +6,13 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
@@ -20,6 +22,10 @@ type Host struct {
 	Filesystems node.Filesystems
 	Loops       node.Loops
 	Records     node.Records
+	Crypt       luks.Host
+	Keyring     nodekey.Keyring
+	// CanAuthenticate reports whether the kernel's initiator has DH-HMAC-CHAP.
+	CanAuthenticate func() bool
 	// Commands loads kernel modules.
 	Commands command.Runner
 	// HasModule reports whether the kernel has or can load a module.
@@ -36,7 +42,11 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Filesystems: filesystem.New(filesystem.Options{}),
 		Loops:       loop.Linux{Sys: "/sys", Dev: "/dev"},
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
-		Commands:    command.Exec{},
-		HasModule:   hasModule,
+		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev"},
+		Keyring:     nodekey.KernelKeyring{},
+
+		CanAuthenticate: initiator.CanAuthenticate,
+		Commands:        command.Exec{},
+		HasModule:       hasModule,
 	}
 }

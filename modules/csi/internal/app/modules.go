@@ -13,8 +13,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
 )
 
-// fabricModules are the kernel's NVMe-oF initiator.
-var fabricModules = []string{"nvme-fabrics", "nvme-tcp", "nvme-rdma"}
+// fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes.
+var fabricModules = []string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt"}
 
 // moduleTimeout bounds one modprobe, which may wait for hardware.
 const moduleTimeout = 30 * time.Second

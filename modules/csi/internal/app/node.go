@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -12,8 +13,10 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/csi/internal/features"
 	"github.com/distort-io/distort/modules/csi/internal/node"
+	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatrecord"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -49,14 +52,23 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 	if err != nil {
 		return nil, err
 	}
-	announcer := features.NewAnnouncer(c, o.NodeID, moduleFeatures(ctx, host)...)
+	keys, public := node.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
+	if host.CanAuthenticate() {
+		if keys.Own, err = nodekey.Open(filepath.Join(o.pluginDir(), "node.key")); err != nil {
+			return nil, err
+		}
+		public = keys.Own.Public()
+	} else {
+		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH")
+	}
+	announcer := features.NewAnnouncer(c, o.NodeID, public, moduleFeatures(ctx, host)...)
 	p.group.Go(func() error {
 		announcer.Run(logr.NewContext(ctx, log))
 		return nil
 	})
 	return node.New(node.Options{
 		NodeID: o.NodeID, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup,
-		Initiator: host.Initiator, Filesystems: host.Filesystems, Loops: host.Loops, Records: host.Records,
+		Initiator: host.Initiator, Filesystems: host.Filesystems, Loops: host.Loops, Records: host.Records, Crypt: host.Crypt, Keys: keys,
 		Recorder: formatrecord.New(o.NodeID, c), Registering: announcer.Announce,
 		Log: log,
 	})

@@ -53,6 +53,7 @@ type Options struct {
 	Namespace            string
 	DefaultBackend       string
 	SPDKCoreMask         string
+	Authentication       string
 	TopologyKey          string
 	NetworkDomain        string
 	DefaultNetworkDomain string
@@ -85,6 +86,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.StringVar(&o.Namespace, "namespace", or(getenv("POD_NAMESPACE"), v1alpha1.DefaultNamespace), "namespace of the volume objects; default $POD_NAMESPACE")
 	f.StringVar(&o.DefaultBackend, "default-backend", string(v1alpha1.BackendKernel), "target-backend of a StorageClass that names none")
 	f.StringVar(&o.SPDKCoreMask, "spdk-core-mask", or(getenv("SPDK_CORE_MASK"), "0x1"), "core mask of the nodes' SPDK targets, which a StorageClass may repeat; default $SPDK_CORE_MASK (modes controller and all)")
+	f.StringVar(&o.Authentication, "authentication", getenv("DISTORT_AUTHENTICATION"), "authentication of volumes whose StorageClass names none: required, preferred or off; default $DISTORT_AUTHENTICATION, else preferred (modes controller and all)")
 	f.StringVar(&o.TopologyKey, "topology-key", v1alpha1.TopologyKey, "node label and CSI topology segment that hold a node's network domain")
 	f.StringVar(&o.NetworkDomain, "network-domain", "", "this node's network domain; default the value of its label (modes node and all)")
 	f.StringVar(&o.DefaultNetworkDomain, "default-network-domain", v1alpha1.DefaultNetworkDomain, "network domain of storage nodes that no StorageNode describes (modes controller and all)")
@@ -151,6 +153,9 @@ func (o Options) Validate() error {
 	}
 	if problems := validation.IsQualifiedName(o.TopologyKey); len(problems) > 0 {
 		wrong("topology-key", o.TopologyKey, strings.Join(problems, "; "))
+	}
+	if !slices.Contains([]v1alpha1.Authentication{"", v1alpha1.AuthenticationRequired, v1alpha1.AuthenticationPreferred, v1alpha1.AuthenticationOff}, v1alpha1.Authentication(o.Authentication)) {
+		wrong("authentication", o.Authentication, "want required, preferred or off")
 	}
 	if o.Mode.controller() {
 		if err := request.ValidateDomain(o.DefaultNetworkDomain); err != nil {

@@ -30,7 +30,7 @@ func (s *Server) GetCapacity(ctx context.Context, r *csi.GetCapacityRequest) (*c
 	}
 	return &csi.GetCapacityResponse{
 		AvailableCapacity: free.Total,
-		MaximumVolumeSize: wrapperspb.Int64(free.Largest),
+		MaximumVolumeSize: wrapperspb.Int64(max(0, free.Largest-want.Overhead)),
 		MinimumVolumeSize: wrapperspb.Int64(capacity.Unit),
 	}, nil
 }

@@ -37,7 +37,7 @@ func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerEx
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	return &csi.ControllerExpandVolumeResponse{CapacityBytes: p.GetActualSize(), NodeExpansionRequired: onNode}, nil
+	return &csi.ControllerExpandVolumeResponse{CapacityBytes: capacityOf(p), NodeExpansionRequired: onNode}, nil
 }
 
 // nodeExpands reports whether a node has something to do: to grow a filesystem,
@@ -58,6 +58,9 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 	sub := f.volumes.Subscribe(f.key(want.Volume.Name))
 	defer sub.Close()
 	p, err := s.existingVolume(ctx, want.Volume)
+	if err == nil {
+		want, err = want.Of(p)
+	}
 	if err == nil && want.Access != nil {
 		err = want.Access.Suits(p)
 	}
@@ -91,7 +94,7 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 
 // expandable refuses what no growth can help, before anything is changed.
 func expandable(p v1alpha1.Slice, limit int64) error {
-	switch allocated := p.GetActualSize(); {
+	switch allocated, header := p.GetActualSize(), v1alpha1.SecurityOf(p).Overhead(); {
 	case v1alpha1.Deleting(p):
 		return refusef(errState, "the volume is being deleted")
 	case p.IsImported():
@@ -99,7 +102,7 @@ func expandable(p v1alpha1.Slice, limit int64) error {
 	case allocated == 0:
 		return refusef(errNotYet, "the volume is not created yet: %s", progress(p))
 	case limit > 0 && allocated > limit:
-		return refusef(request.ErrOutOfRange, "the volume has %d bytes, more than limit_bytes %d", allocated, limit)
+		return refusef(request.ErrOutOfRange, "the volume has %d bytes, more than limit_bytes %d", allocated-header, limit-header)
 	}
 	if _, err := provisioned(p); err != nil {
 		return refusef(errState, "the volume is not healthy: %v", err)

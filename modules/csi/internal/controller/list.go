@@ -131,7 +131,12 @@ func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Vo
 func (s *Server) described(p v1alpha1.Slice, domain v1alpha1.DomainName) *csi.Volume {
 	return &csi.Volume{
 		VolumeId:           v1alpha1.HandleOf(p).String(),
-		CapacityBytes:      p.GetActualSize(),
+		CapacityBytes:      capacityOf(p),
 		AccessibleTopology: []*csi.Topology{{Segments: map[string]string{s.defaults.TopologyKey: string(domain)}}},
 	}
+}
+
+// capacityOf is how many bytes the volume's user has.
+func capacityOf(p v1alpha1.Slice) int64 {
+	return max(0, p.GetActualSize()-v1alpha1.SecurityOf(p).Overhead())
 }

@@ -86,6 +86,8 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 type registeredNode struct {
 	storagev1.CSINodeDriver
 	uniqueNQNs bool
+	// publicKey is empty for a node that cannot authenticate.
+	publicKey v1alpha1.PublicKey
 }
 
 // knownNode reads the node's CSINode, and refuses a node on which the driver does not run.
@@ -101,7 +103,7 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 	if err != nil || i < 0 {
 		return nil, refusef(errNotFound, "node %s: no CSINode says that driver %s runs there", nodeID, v1alpha1.DriverName)
 	}
-	return &registeredNode{n.Spec.Drivers[i], features.Has(&n, v1alpha1.FeatureUniqueNQNs)}, nil
+	return &registeredNode{n.Spec.Drivers[i], features.Has(&n, v1alpha1.FeatureUniqueNQNs), features.PublicKey(&n)}, nil
 }
 
 // hasSlot refuses one more volume on a node that has as many as it takes

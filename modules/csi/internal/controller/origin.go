@@ -30,6 +30,9 @@ func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
 		return s.laterOrigin(ctx, r.GetVolumeId(), tracing.End)
 	case *csi.ControllerExpandVolumeRequest:
 		want, err := request.ParseExpand(r, s.namespace)
+		if p := s.knownVolume(ctx, r.GetVolumeId()); err == nil && p != nil {
+			want, err = want.Of(p)
+		}
 		if err != nil {
 			return telemetry.Origin{}
 		}

@@ -125,7 +125,7 @@ func TestOnlyANodeThatAnnouncedItGetsUniqueNQNs(t *testing.T) {
 	const newer = "announcing-node"
 	h := newHarness(t, controlplanetest.Behaviour{})
 	server.Consumer(t, newer, 0)
-	announcer := features.NewAnnouncer(server.Client(), newer)
+	announcer := features.NewAnnouncer(server.Client(), newer, "")
 	go announcer.Run(t.Context())
 	announcer.Announce()
 	shows(h, types.NamespacedName{Name: newer}, func(n *storagev1.CSINode) bool { return features.Has(n, v1alpha1.FeatureUniqueNQNs) })

@@ -69,12 +69,18 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 		if v1alpha1.Deleting(a) {
 			return false, refusef(errBusy, "NVMeVolumeAttachment %s is being withdrawn", a.Name)
 		}
+		if refusedKeys(a, p) != nil {
+			return true, nil
+		}
 		return granted(a)
 	}))
 	if errors.Is(err, context.DeadlineExceeded) {
 		return nil, fmt.Errorf("%s: %w", access(latest), err)
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := s.checkKeys(ctx, a, p); err != nil {
 		return nil, err
 	}
 	return publishContext(p, a, want.Access)
@@ -118,6 +124,9 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 			}
 			a = s.newAttachmentFor(name, p, nodeID)
 			a.Spec.UniqueNQNs = node.uniqueNQNs && p.GetTransport() != v1alpha1.TransportNFS
+			if err := s.askForKeys(a, p, node); err != nil {
+				return nil, err
+			}
 			if a.Spec.ClientAddresses, err = s.clientAddresses(ctx, p, nodeID); err != nil {
 				return nil, err
 			}

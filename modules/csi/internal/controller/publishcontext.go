@@ -51,6 +51,9 @@ func describeDevice(c *publishcontext.Context, p v1alpha1.Slice, a *v1alpha1.NVM
 	uid := string(v1alpha1.OriginalUID(p))
 	c.Namespace = initiator.Identity{NQN: cmp.Or(a.Status.SubsystemNQN, p.GetNQN()), NSID: identity.NSID, UUID: identity.NamespaceUUID(uid), NGUID: identity.NamespaceNGUID(uid)}
 	c.FilesystemUUID, c.Zeroed, c.Imported = identity.FilesystemUUID(uid), p.IsZeroed(), p.IsImported()
+	security := v1alpha1.SecurityOf(p)
+	c.TargetKey, c.TLS, c.Encrypted = string(a.Status.TargetPublicKey), security.TLS, security.Encrypted
+	c.Zeroed = c.Zeroed && !c.Encrypted // zeros decrypt to noise
 	c.Recorded = recorded(p.GetFilesystemStatus(), a.Status.Filesystem)
 	portals := p.GetPortals()
 	for _, portal := range portals[:min(len(portals), publishcontext.MaxPortals)] {

@@ -29,6 +29,16 @@ func (s *Server) takeOver(ctx context.Context, held *v1alpha1.NVMeVolumeAttachme
 		return refusef(errState, "the volume is published to node %s (NVMeVolumeAttachment %s); its annotation %s is for node %q",
 			holder, held.Name, v1alpha1.ForceDetachAnnotation, permitted)
 	}
+	if err := s.deleteAttachment(ctx, held); err != nil {
+		return err
+	}
+	log.FromContext(ctx).Info("volume is taken over", "attachment", held.Name, "attachmentID", held.Spec.AttachmentID, "holder", holder)
+	return nil
+}
+
+// deleteAttachment asks for the deletion of an attachment, unless it has changed since it was read.
+func (s *Server) deleteAttachment(ctx context.Context, held *v1alpha1.NVMeVolumeAttachment) error {
+	held, holder := held.DeepCopy(), held.Spec.NodeID
 	uid, version := held.UID, held.ResourceVersion
 	unchanged := client.Preconditions{UID: &uid, ResourceVersion: &version}
 	if v1alpha1.DeletionProtected(held) {
@@ -42,8 +52,7 @@ func (s *Server) takeOver(ctx context.Context, held *v1alpha1.NVMeVolumeAttachme
 	case apierrors.IsConflict(err):
 		return refusef(errBusy, "NVMeVolumeAttachment %s of node %s has just changed", held.Name, holder)
 	case client.IgnoreNotFound(err) != nil:
-		return fmt.Errorf("take the volume over from node %s: %w", holder, err)
+		return fmt.Errorf("take the volume from node %s: %w", holder, err)
 	}
-	log.FromContext(ctx).Info("volume is taken over", "attachment", held.Name, "attachmentID", held.Spec.AttachmentID, "holder", holder)
 	return nil
 }

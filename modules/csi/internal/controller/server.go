@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -18,7 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
 
-// Options configure a Server. Every field is required but NewAttachmentID.
+// Options configure a Server. Every field is required but Authentication and NewAttachmentID.
 type Options struct {
 	// Namespace holds the objects of volumes and attachments that have one.
 	Namespace string
@@ -27,6 +28,8 @@ type Options struct {
 	// DefaultDomain is the network domain of a storage node that no StorageNode
 	// describes.
 	DefaultDomain v1alpha1.DomainName
+	// Authentication is that of volumes which name none; empty means preferred.
+	Authentication v1alpha1.Authentication
 	// Cache holds the informers of NVMePartition, Volume, NVMeVolumeAttachment,
 	// CSINode and of the inventory; CacheOptions says how to make it.
 	Cache cache.Cache
@@ -45,6 +48,7 @@ type Server struct {
 
 	namespace       string
 	defaults        request.Defaults
+	authentication  v1alpha1.Authentication
 	client          client.Client
 	live            client.Reader
 	inventory       *inventory.Inventory
@@ -67,7 +71,7 @@ func New(ctx context.Context, o Options) (*Server, error) {
 	}
 	o.Defaults.Namespace = o.Namespace
 	s := &Server{
-		namespace: o.Namespace, defaults: o.Defaults,
+		namespace: o.Namespace, defaults: o.Defaults, authentication: cmp.Or(o.Authentication, v1alpha1.AuthenticationPreferred),
 		client: o.Client, live: o.Live, newAttachmentID: o.NewAttachmentID,
 	}
 	if s.newAttachmentID == nil {

@@ -114,6 +114,7 @@ func checkSnapshotSource(field string, source v1alpha1.Slice) error {
 
 func describeSource(o *v1alpha1.Snapshot, source v1alpha1.Slice) {
 	o.Spec.Source, o.Spec.NodeName = source.GetReference(), source.GetTargetNode()
+	o.Spec.Encrypted = v1alpha1.SecurityOf(source).Encrypted
 	v1alpha1.CreateFor(o, source)
 }
 
@@ -258,7 +259,7 @@ func describeSnapshot(o *v1alpha1.Snapshot) *csi.Snapshot {
 	d := &csi.Snapshot{
 		SnapshotId:     v1alpha1.HandleOf(o).String(),
 		SourceVolumeId: handle.Handle{Kind: handle.Kind(source.Kind), Namespace: source.Namespace, Name: source.Name, UID: string(source.UID)}.String(),
-		SizeBytes:      o.Status.Size,
+		SizeBytes:      max(0, o.Status.Size-v1alpha1.Security{Encrypted: o.Spec.Encrypted}.Overhead()),
 		ReadyToUse:     o.Status.ReadyToUse,
 	}
 	if o.Spec.Group != nil {

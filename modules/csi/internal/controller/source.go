@@ -29,8 +29,11 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	case err != nil:
 	case c.backend != wanted:
 		err = refusef(request.ErrInvalid, "the class has %s: a copy stays with its source, which has %s", request.Selector(wanted), request.Selector(c.backend))
+	case c.encrypted != want.Security.Encrypted:
+		err = refusef(request.ErrInvalid, "parameter %s \"%t\": a copy is like its source, which has \"%t\"", request.ParameterEncrypted, want.Security.Encrypted, c.encrypted)
 	case want.Size < c.size:
-		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size, want.Size)
+		header := want.Security.Overhead()
+		err = refusef(request.ErrOutOfRange, "the source has %d bytes, asked for are %d", c.size-header, want.Size-header)
 	case c.pooled != nil && unlike(c.pooled, *want) != nil:
 		err = unlike(c.pooled, *want)
 	case c.filesystem == nil && want.Access.Filesystem != "" && want.Access.Mode == v1alpha1.ReadOnlyMany:
@@ -64,6 +67,8 @@ type content struct {
 	backend backend.Backend
 	// size in bytes.
 	size int64
+	// encrypted with LUKS.
+	encrypted bool
 	// filesystem is its format record, nil when there is none.
 	filesystem *v1alpha1.FilesystemStatus
 	// pooled is the Volume that it is, or is a snapshot of. Where that has gone it is nil,
@@ -86,7 +91,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		if err := s.client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, of); client.IgnoreNotFound(err) != nil {
 			return content{}, fmt.Errorf("read %s %s: %w", ref.Kind, ref.Name, err)
 		}
-		c := content{backend: backend.Of(of), size: snapshot.Status.Size, filesystem: snapshot.Status.Filesystem}
+		c := content{backend: backend.Of(of), size: snapshot.Status.Size, filesystem: snapshot.Status.Filesystem, encrypted: snapshot.Spec.Encrypted}
 		if v1alpha1.OriginalUID(of) == ref.UID {
 			c.pooled, _ = of.(*v1alpha1.Volume)
 		} else if ref.Kind == v1alpha1.KindNVMePartition {
@@ -105,7 +110,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 	case !v.IsCarved():
 		return content{}, refusef(errNotYet, "%s %s is not created yet", h.Kind, h.Name)
 	}
-	c := content{backend: backend.Of(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus()}
+	c := content{backend: backend.Of(v), size: v.GetActualSize(), filesystem: v.GetFilesystemStatus(), encrypted: v1alpha1.SecurityOf(v).Encrypted}
 	c.pooled, _ = v.(*v1alpha1.Volume)
 	return c, nil
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -23,17 +25,27 @@ func Has(node *storagev1.CSINode, feature string) bool {
 	return slices.Contains(strings.Split(node.Annotations[v1alpha1.NodeFeaturesAnnotation], ","), feature)
 }
 
-// Announcer writes the features of this plugin.
-type Announcer struct {
-	client client.Client
-	nodeID string
-	more   []string
-	due    chan struct{}
+// PublicKey returns the key that the node's plugin has published; empty without a usable one.
+func PublicKey(node *storagev1.CSINode) v1alpha1.PublicKey {
+	if text := node.Annotations[v1alpha1.PublicKeyAnnotation]; nodekey.CheckPublic(text) == nil {
+		return v1alpha1.PublicKey(text)
+	}
+	return ""
 }
 
-// NewAnnouncer returns the Announcer of a node; more are the features that depend on its host.
-func NewAnnouncer(c client.Client, nodeID string, more ...string) *Announcer {
-	return &Announcer{client: c, nodeID: nodeID, more: more, due: make(chan struct{}, 1)}
+// Announcer writes the features of this plugin.
+type Announcer struct {
+	client    client.Client
+	nodeID    string
+	more      []string
+	publicKey string
+	due       chan struct{}
+}
+
+// NewAnnouncer returns the Announcer of a node; more are the features that depend on its host. A node that
+// cannot authenticate has no publicKey.
+func NewAnnouncer(c client.Client, nodeID, publicKey string, more ...string) *Announcer {
+	return &Announcer{client: c, nodeID: nodeID, publicKey: publicKey, more: more, due: make(chan struct{}, 1)}
 }
 
 // Announce asks Run to write. It is due whenever kubelet registers the plugin, because the
@@ -54,8 +66,12 @@ const (
 // Run writes until it succeeds, each time that it is asked, until ctx ends.
 func (a *Announcer) Run(ctx context.Context) {
 	all := strings.Join(append([]string{v1alpha1.FeatureUniqueNQNs}, a.more...), ",")
+	key := "null" // removes one that was published under another kernel
+	if a.publicKey != "" {
+		key = strconv.Quote(a.publicKey)
+	}
 	patch := client.RawPatch(types.MergePatchType,
-		fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.NodeFeaturesAnnotation, all))
+		fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q,%q:%s}}}`, v1alpha1.NodeFeaturesAnnotation, all, v1alpha1.PublicKeyAnnotation, key))
 	var again <-chan time.Time
 	for pause := firstPause; ; {
 		select {
@@ -67,7 +83,7 @@ func (a *Announcer) Run(ctx context.Context) {
 		}
 		again = nil
 		if err := a.client.Patch(ctx, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: a.nodeID}}, patch); err != nil && ctx.Err() == nil {
-			log.FromContext(ctx).Error(err, "attachments of this node get no unique NQNs until its CSINode is annotated", "retryIn", pause.String())
+			log.FromContext(ctx).Error(err, "attachments of this node get no unique NQNs and no keys until its CSINode is annotated", "retryIn", pause.String())
 			again, pause = time.After(pause), min(2*pause, longestPause)
 		}
 	}

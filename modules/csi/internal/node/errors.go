@@ -12,6 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
@@ -55,7 +56,7 @@ func code(err error) codes.Code {
 	case is(filesystem.ErrOccupied):
 		// CSI: staged or published already, incompatible with the request.
 		return codes.AlreadyExists
-	case is(formatonce.ErrRefused), is(initiator.ErrForeign), is(initiator.ErrAmbiguous),
+	case is(formatonce.ErrRefused), is(luks.ErrPassphrase), is(luks.ErrHeader), is(initiator.ErrForeign), is(initiator.ErrAmbiguous),
 		is(initiator.ErrUnsupported), is(filesystem.ErrNotMounted), is(filesystem.ErrDamaged), is(filesystem.ErrInUse):
 		return codes.FailedPrecondition
 	case is(unix.EROFS):

@@ -62,7 +62,7 @@ func (s *Server) expand(ctx context.Context, r expandRequest) (int64, error) {
 	if r.servedAt(p.mount) {
 		return r.required, nil // the server has done it; kubelet may ask all the same
 	}
-	device, err := s.initiator.Resize(ctx, identityOf(r.volume), r.required)
+	device, err := s.resize(ctx, r.volume, r.required)
 	if err != nil {
 		return 0, err
 	}

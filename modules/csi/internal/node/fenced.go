@@ -135,5 +135,5 @@ func (s *Server) deadPaths(v volume, r staging.Record) []initiator.Path {
 	if slices.ContainsFunc(paths, initiator.Path.Live) {
 		return nil
 	}
-	return slices.DeleteFunc(paths, func(p initiator.Path) bool { return p.HostNQN != s.target(r).HostNQN })
+	return slices.DeleteFunc(paths, func(p initiator.Path) bool { return p.HostNQN != s.hostNQN(r) })
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop/looptest"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks/lukstest"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
@@ -50,6 +51,8 @@ type host struct {
 	kernel   *initiatortest.Kernel
 	fs       *filesystemtest.Host
 	loops    looptest.Host
+	crypt    lukstest.Host
+	keys     node.Keys
 	recorder *formatoncetest.Recorder
 	records  *records
 	dir      string
@@ -95,11 +98,15 @@ func newHost(t *testing.T) *host {
 		if l, found := h.loops.Resolve(path); found {
 			return filesystemtest.Device{Number: l.Number}, true
 		}
+		if m, medium, found := h.crypt.Resolve(path); found {
+			return filesystemtest.Device{Medium: plainOf(medium), Number: m.Number, Size: m.Size}, true
+		}
 		nqn, number, found := h.kernel.Resolve(path)
 		return filesystemtest.Device{Medium: nqn, Number: number, Size: h.kernel.Size(path)}, found
 	})
 	h.records = &records{Store: staging.New(filepath.Join(h.dir, "staged")), fault: h.effect}
 	h.kernel.Fault, h.fs.Fault, h.loops.Fault, h.recorder.Fault = h.effect, h.effect, h.effect, h.effect
+	h.useCrypt()
 	for _, u := range []string{uid, otherUID} {
 		h.must(h.kernel.Export(exported(u)))
 	}
@@ -173,7 +180,7 @@ func (h *host) server() *node.Server {
 	s, err := node.New(node.Options{
 		NodeID: nodeID, Topology: map[string]string{"topology.storage.distort.io/network-domain": "a"}, MaxVolumes: 32, FSGroup: h.fsGroup,
 		Initiator:   h.initiator(),
-		Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops, Records: h.records, Recorder: h.recorder,
+		Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops, Crypt: &h.crypt, Keys: h.keys, Records: h.records, Recorder: h.recorder,
 		Timeout: time.Minute, Now: func() time.Time { return noon },
 	})
 	h.must(err)
@@ -303,6 +310,9 @@ func (h *host) wantNothing() {
 	}
 	if l, err := h.loops.List(uid); len(l) != 0 || err != nil {
 		h.t.Errorf("loop devices left: %v, %v", l, err)
+	}
+	if m, err := h.crypt.List(); len(m) != 0 || err != nil {
+		h.t.Errorf("mappings left: %v, %v", m, err)
 	}
 	if _, found, err := h.records.Load(volumeID(uid)); found || err != nil {
 		h.t.Errorf("staging record left: %t, %v", found, err)

@@ -82,7 +82,7 @@ func (s *Server) examine(v volume, stagingPath, publishPath string) (examination
 		return examination{}, err
 	}
 	if dataset := found && x.record.Identity == (initiator.Identity{}); !dataset {
-		x.device, x.paths, x.missing = s.initiator.Observe(identityOf(v))
+		x.device, x.paths, x.missing = s.observe(v)
 	}
 	if stagingPath == "" {
 		stagingPath = x.record.StagingPath

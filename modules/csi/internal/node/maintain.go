@@ -1,19 +1,11 @@
 package node
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
-
-// target is what a stage connected, or connects, to.
-func (s *Server) target(r staging.Record) initiator.Target {
-	host := cmp.Or(r.HostNQN, identity.HostNQN(s.nodeID))
-	return initiator.Target{NQN: r.Identity.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params}
-}
 
 // maintain has paths of a staged volume made that were not, or that the kernel
 // has given up, and parameters restored that a shutdown which was called off has
@@ -22,7 +14,11 @@ func (s *Server) maintain(ctx context.Context, r staging.Record) {
 	if r.State != staging.Staged || len(r.Portals) == 0 {
 		return
 	}
-	if err := s.initiator.Maintain(ctx, s.target(r)); err != nil {
+	t, err := s.prepare(r)
+	if err == nil {
+		err = s.initiator.Maintain(ctx, t)
+	}
+	if err != nil {
 		s.log.Error(err, "a connection is degraded", "volume", r.VolumeHandle)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
@@ -43,6 +44,7 @@ type Initiator interface {
 // Filesystems probes, formats, checks, mounts and grows; filesystem.Host is one.
 type Filesystems interface {
 	formatonce.Filesystems
+	BlankFrom(ctx context.Context, device string, offset int64) (bool, error)
 	Mounts() ([]filesystem.Mount, error)
 	MountsAt(path string) ([]filesystem.Mount, error)
 	MountDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string, t filesystem.Type, o filesystem.MountOptions) error
@@ -87,6 +89,9 @@ type Options struct {
 	Filesystems Filesystems
 	Loops       Loops
 	Records     Records
+	Crypt       luks.Host
+	// Keys may be zero: the node then connects to no target that demands authentication.
+	Keys Keys
 	// Recorder keeps the format records in the control plane.
 	Recorder formatonce.Recorder
 
@@ -114,6 +119,10 @@ type Server struct {
 	initiator   Initiator
 	filesystems Filesystems
 	loops       Loops
+	keys        Keys
+	crypt       *luks.Volumes
+	// passphrases are those of the staged volumes, by volume ID.
+	passphrases sync.Map
 	// loopSizes has, by volume UID, the size that its loop devices were last given.
 	loopSizes sync.Map
 	records   Records
@@ -136,8 +145,8 @@ func New(o Options) (*Server, error) {
 	switch {
 	case o.NodeID == "":
 		return nil, fmt.Errorf("node service: no node ID")
-	case o.Initiator == nil, o.Filesystems == nil, o.Loops == nil, o.Records == nil, o.Recorder == nil:
-		return nil, fmt.Errorf("node service: initiator, filesystems, loops, records and recorder are required")
+	case o.Initiator == nil, o.Filesystems == nil, o.Loops == nil, o.Crypt == nil, o.Records == nil, o.Recorder == nil:
+		return nil, fmt.Errorf("node service: initiator, filesystems, loops, crypt, records and recorder are required")
 	}
 	if o.Now == nil {
 		o.Now = time.Now
@@ -147,7 +156,7 @@ func New(o Options) (*Server, error) {
 		topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes, fsGroup: o.FSGroup,
 		initiator: o.Initiator, filesystems: o.Filesystems, loops: o.Loops, records: o.Records,
 		recorder: o.Recorder, formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now), now: o.Now,
-		timeout: o.Timeout, log: o.Log,
+		timeout: o.Timeout, log: o.Log, keys: o.Keys, crypt: luks.New(o.Crypt),
 	}
 	if s.timeout <= 0 {
 		s.timeout = 2 * time.Minute

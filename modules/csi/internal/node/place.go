@@ -80,7 +80,7 @@ func (s *Server) shows(v volume, m filesystem.Mount, d initiator.Device) (bool, 
 	if err != nil || slices.ContainsFunc(loops, func(l loop.Device) bool { return l.Name() == m.DeviceNode() }) {
 		return err == nil, err
 	}
-	blocks, err := s.initiator.Blocks(volumeNQN(v))
+	blocks, err := s.blocks(v)
 	return slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Name == m.DeviceNode() && d.Is(b.Number) }), err
 }
 

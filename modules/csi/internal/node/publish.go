@@ -124,7 +124,7 @@ func (s *Server) checkStageAlive(r publishRequest) error {
 	if err != nil {
 		return err
 	}
-	blocks, err := s.initiator.Blocks(volumeNQN(r.volume))
+	blocks, err := s.blocks(r.volume)
 	if err != nil {
 		return err
 	}
@@ -141,11 +141,18 @@ func (s *Server) checkStageAlive(r publishRequest) error {
 }
 
 func (s *Server) publishBlock(ctx context.Context, r publishRequest, record staging.Record) error {
-	device, err := s.initiator.Find(ctx, record.Identity)
+	namespace, err := s.initiator.Find(ctx, record.Identity)
 	if err != nil {
 		return err
 	}
-	return s.holding(ctx, device, func() error {
+	device, err := s.plain(r.volume, namespace)
+	if err != nil {
+		return err
+	}
+	if r.publish.Encrypted && device.Number == namespace.Number {
+		return refusef(codes.FailedPrecondition, "volume %s is encrypted, and its present device is not unlocked: stage it again", r.id)
+	}
+	return s.holding(ctx, namespace, func() error {
 		if err := s.filesystems.MakeFile(r.targetPath); err != nil {
 			return err
 		}

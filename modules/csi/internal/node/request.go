@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
@@ -42,6 +43,8 @@ type stageRequest struct {
 	use
 	stagingPath string
 	context     volumecontext.Context
+	// passphrases are those of an encrypted volume.
+	passphrases luks.Passphrases
 }
 
 type publishRequest struct {

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
@@ -24,6 +25,9 @@ import (
 // and proven only.
 func (s *Server) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRequest) (*csi.NodeStageVolumeResponse, error) {
 	r, err := parseStage(req)
+	if err == nil && r.publish.Encrypted {
+		r.passphrases, err = luks.ParsePassphrases(req.GetSecrets())
+	}
 	if err != nil {
 		return nil, toStatus(err)
 	}
@@ -129,6 +133,7 @@ func (r stageRequest) record(state staging.State) staging.Record {
 	return staging.Record{
 		VolumeHandle: r.id, AttachmentID: r.publish.AttachmentID, HostNQN: r.publish.HostNQN, Identity: r.publish.Namespace,
 		StagingPath: r.stagingPath, Block: r.block, State: state, Portals: r.publish.Portals, Params: r.context.Connection,
+		TargetKey: r.publish.TargetKey, TLS: r.publish.TLS,
 	}
 }
 
@@ -137,20 +142,24 @@ func (s *Server) bringUp(ctx context.Context, r stageRequest) error {
 		return s.mountDataset(ctx, r)
 	}
 	staged := r.record(staging.Staged)
-	if err := s.initiator.Connect(ctx, s.target(staged)); err != nil {
+	if err := s.connect(ctx, &staged, r.publish.Attachment); err != nil {
 		return err
 	}
 	device, err := s.initiator.Find(ctx, r.publish.Namespace)
 	if err != nil {
 		return err
 	}
-	if r.block {
+	if r.block && !r.publish.Encrypted {
 		return s.holding(ctx, device, func() error { return s.records.Save(staged) })
 	}
-	// mkfs or a check may take longer than any call.
+	// mkfs, a check or the zeroing of an encrypted volume may take longer than any call.
 	return s.mounting.Join(ctx, mountJob(r.volume), func(job context.Context) error {
 		err := s.holding(job, device, func() error {
-			if err := s.mountStage(job, r, device); err != nil {
+			plain, err := s.unlock(job, r, device)
+			if err == nil && !r.block {
+				err = s.mountStage(job, r, device, plain)
+			}
+			if err != nil {
 				return err
 			}
 			return s.records.Save(staged)
@@ -178,14 +187,22 @@ func (s *Server) holding(ctx context.Context, device initiator.Device, do func()
 	return do()
 }
 
-func (s *Server) mountStage(ctx context.Context, r stageRequest, device initiator.Device) error {
+// mountStage mounts device, which is the namespace itself unless the volume is encrypted.
+func (s *Server) mountStage(ctx context.Context, r stageRequest, namespace, device initiator.Device) error {
 	neverFormat, err := s.neverFormat(r, device)
 	if err != nil {
 		return err
 	}
+	var unwritten func(context.Context) (bool, error)
+	if r.publish.Encrypted {
+		unwritten = func(ctx context.Context) (bool, error) {
+			return s.filesystems.BlankFrom(ctx, namespace.Path, luks.HeaderSize)
+		}
+	}
 	fsType, err := s.formatter.Ensure(ctx, formatonce.Request{
 		Device: device.Path, Type: r.fsType, UUID: r.publish.FilesystemUUID, Zeroed: r.publish.Zeroed,
 		Options:     func(t filesystem.Type) ([]string, error) { return r.context.MkfsArguments(string(t)) },
+		Unwritten:   unwritten,
 		NeverFormat: neverFormat, Imported: r.publish.Imported, Attachment: r.publish.Attachment, Recorded: r.publish.Recorded,
 	})
 	if err != nil {
@@ -288,6 +305,7 @@ func (s *Server) undo(ctx context.Context, r stageRequest) {
 		s.log.Error(err, "disconnect after a refused stage", "volume", r.id)
 		return
 	}
+	s.passphrases.Delete(r.id)
 	if err := s.records.Delete(r.id); err != nil {
 		s.log.Error(err, "forget a refused stage", "volume", r.id)
 	}
@@ -296,7 +314,7 @@ func (s *Server) undo(ctx context.Context, r stageRequest) {
 // users lists the mounts of the volume, and of further devices by
 // number, but for those at exceptPath: filesystems and bound device nodes.
 func (s *Server) users(v volume, numbers []blockdev.Number, exceptPath string) ([]filesystem.Mount, error) {
-	blocks, err := s.initiator.Blocks(volumeNQN(v))
+	blocks, err := s.blocks(v)
 	if err != nil {
 		return nil, err
 	}

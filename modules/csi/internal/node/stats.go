@@ -33,7 +33,7 @@ func (s *Server) stats(ctx context.Context, r pathRequest) ([]*csi.VolumeUsage, 
 		return nil, err
 	}
 	if p.block {
-		device, _, err := s.initiator.Observe(identityOf(r.volume))
+		device, _, err := s.observe(r.volume)
 		if err != nil {
 			return nil, err
 		}

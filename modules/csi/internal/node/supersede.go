@@ -78,6 +78,9 @@ func (s *Server) restage(ctx context.Context, req *csi.NodePublishVolumeRequest,
 	if err := s.checkContext(again.volume, again.use); err != nil {
 		return err
 	}
+	if again.passphrases, err = s.passphrasesAgain(again, req.GetSecrets()); err != nil {
+		return err
+	}
 	if err := s.supersede(ctx, again); err != nil {
 		return err
 	}

@@ -43,5 +43,8 @@ func (s *Server) unpublish(ctx context.Context, r pathRequest) error {
 	if err := s.detachUnusedLoops(r.volume); err != nil {
 		return err
 	}
+	if err := s.closeDeadMappings(ctx, r.volume); err != nil {
+		return err
+	}
 	return s.filesystems.Remove(r.path)
 }

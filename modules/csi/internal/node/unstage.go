@@ -65,17 +65,22 @@ func (s *Server) unstage(ctx context.Context, r pathRequest) error {
 	if err := s.disconnect(ctx, r.volume); err != nil {
 		return err
 	}
+	s.passphrases.Delete(r.id)
 	return s.records.Delete(r.id)
 }
 
 // settle makes durable what was written, and keeps more from being written. Without a live
 // path nothing can be written, and waiting for one would keep the volume on this node.
 func (s *Server) settle(ctx context.Context, r pathRequest, block bool) error {
-	device, _, missing := s.initiator.Observe(identityOf(r.volume))
+	namespace, _, missing := s.initiator.Observe(identityOf(r.volume))
 	if missing != nil {
 		return nil //nolint:nilerr // no device, nothing to write to
 	}
-	err := s.holding(ctx, device, func() error {
+	device, err := s.plain(r.volume, namespace)
+	if err != nil {
+		return err
+	}
+	err = s.holding(ctx, namespace, func() error {
 		if block {
 			return s.filesystems.Flush(ctx, device.Path)
 		}
@@ -96,7 +101,11 @@ func (s *Server) disconnect(ctx context.Context, v volume) error {
 	if err := s.detachUnusedLoops(v); err != nil {
 		return err
 	}
-	return s.initiator.Disconnect(ctx, volumeNQN(v))
+	if err := s.initiator.Disconnect(ctx, volumeNQN(v)); err != nil {
+		return err
+	}
+	// Only now: removing a mapping waits for its I/O.
+	return errors.Join(s.closeDeadMappings(ctx, v), s.forgetPSK(v))
 }
 
 // checkReleasable refuses while somebody still uses the volume,
@@ -129,6 +138,9 @@ func (s *Server) checkReleasable(r pathRequest) error {
 func (s *Server) checkOwner(r pathRequest, m filesystem.Mount) error {
 	if m.Export() != "" && !r.servedAt(m) {
 		return refusef(codes.FailedPrecondition, "%s is a mount of %s, which is not volume %s", r.path, m.Source, r.id)
+	}
+	if err := s.checkMappingOwner(r, m); err != nil {
+		return err
 	}
 	nqn := volumeNQN(r.volume)
 	owner, found, err := s.initiator.Owner(m.Number)

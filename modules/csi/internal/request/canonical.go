@@ -24,6 +24,9 @@ func ParameterKeys() []string {
 // canonical respells keys and values, so that everything after it, the fingerprint
 // included, sees one spelling. in says where the values came from.
 func canonical(in string, values map[string]string) (map[string]string, error) {
+	if err := checkSizes(in, values); err != nil {
+		return nil, err
+	}
 	out, typedAs := map[string]string{}, map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(values)) {
 		if slices.Contains(sidecarKeys, key) {
@@ -53,4 +56,24 @@ func unknown(key string) error {
 		return invalidf("unknown parameter %s: did you mean %q?", shown(key), near)
 	}
 	return invalidf("unknown parameter %s: want one of %s", shown(key), strings.Join(known, ", "))
+}
+
+// Limits of parameters, far above those of any class that works. Kubernetes has the first.
+const (
+	maxParameters = 512
+	maxKey        = 256
+	maxValue      = 8 << 10
+)
+
+// checkSizes comes before any work that grows with them, such as the search for a similar key.
+func checkSizes(in string, values map[string]string) error {
+	if len(values) > maxParameters {
+		return invalidf("%d %ss: at most %d", len(values), in, maxParameters)
+	}
+	for key, value := range values {
+		if len(key) > maxKey || len(value) > maxValue {
+			return invalidf("%s %s has a key of %d bytes and a value of %d: at most %d and %d", in, shown(key), len(key), len(value), maxKey, maxValue)
+		}
+	}
+	return nil
 }

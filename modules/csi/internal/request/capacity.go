@@ -20,6 +20,8 @@ type Capacity struct {
 	BlockSize int32
 	// Thin volumes may overcommit a pool.
 	Thin bool
+	// Overhead is what each takes beyond its capacity, in bytes.
+	Overhead int64
 	// Pool is the name of the pools that count; empty means any.
 	Pool string
 	// Domain from which the volumes must be reachable; empty means any.
@@ -47,6 +49,7 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 		}
 	}
 	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name, Thin: p.thin}
+	c.Overhead = p.security.Overhead()
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
 		domains, err := parseDomains("accessible", []*csi.Topology{t}, d.TopologyKey)
 		if err != nil {

@@ -30,6 +30,10 @@ func CheckClass(all map[string]string, mountOptions []string, d Defaults) v1alph
 	if err != nil {
 		return v1alpha1.ClassCheck{ParameterError: err.Error()}
 	}
+	if p.security.Encrypted && all[stageSecretName] == "" {
+		// CreateVolume cannot see this, and no node could stage the volume.
+		return v1alpha1.ClassCheck{ParameterError: invalidf("parameter %s \"true\": needs %s", ParameterEncrypted, stageSecretName).Error()}
+	}
 	check := v1alpha1.ClassCheck{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport}
 	if p.backend.VolumeGroup {
 		check.VolumeManager = p.backend.VolumeManager

@@ -42,7 +42,7 @@ type CreateVolume struct {
 	RequestedBy string
 	// Size in bytes, a multiple of capacity.Unit.
 	Size int64
-	// Padding is what Size has beyond the request, so that the filesystem fits.
+	// Padding is what Size has beyond the request, so that the filesystem and the header of LUKS fit.
 	Padding int64
 	// Kind of the object.
 	Kind v1alpha1.VolumeKind
@@ -57,6 +57,7 @@ type CreateVolume struct {
 	Compression string
 	OnPool      OnPool
 	Transport   v1alpha1.Transport
+	Security    v1alpha1.Security
 	// Access has a filesystem exactly if a block device is mounted.
 	Access Access
 	// Source is nil for a volume that begins empty.
@@ -114,6 +115,10 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err != nil {
 		return CreateVolume{}, err
 	}
+	whole, err := WithOverhead(size+padding, p.security)
+	if err != nil {
+		return CreateVolume{}, err
+	}
 	topology, err := parseTopology(r.GetAccessibilityRequirements(), d.TopologyKey)
 	if err != nil {
 		return CreateVolume{}, err
@@ -128,7 +133,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	}
 	return CreateVolume{
 		Source: source, RequestedBy: requester(r.GetParameters(), "pvc"),
-		Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: size + padding, Padding: padding,
+		Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: whole, Padding: whole - size, Security: p.security,
 		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Context: p.context, filesystemOpen: open, mountFlags: flags,
@@ -174,6 +179,8 @@ func (p parameters) complete(a Access) (Access, error) {
 		return Access{}, errNFSOnBlock
 	case a.Mode == v1alpha1.ReadWriteMany && !p.allowMultiWriter:
 		return Access{}, invalidf("access mode %s: several nodes may write a raw block volume only if parameter %s is \"true\"", a.Mode, ParameterAllowMultiWriter)
+	case a.Mode == v1alpha1.ReadWriteMany && p.security.Encrypted:
+		return Access{}, invalidf("access mode %s and parameter %s: only one node may write the header of an encrypted volume", a.Mode, ParameterEncrypted)
 	case a.Type == v1alpha1.AccessBlock && p.context.MkfsOptions != "":
 		return Access{}, invalidf("parameter %s: a raw block volume has no filesystem", volumecontext.KeyMkfsOptions)
 	case a.Type == v1alpha1.AccessBlock && p.context.CheckFilesystem:
@@ -255,11 +262,12 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		RateLimits    v1alpha1.RateLimits     `json:"rateLimits,omitzero"`
 		Source        string                  `json:"source,omitempty"`
 		Context       map[string]string       `json:"context,omitempty"`
+		Security      v1alpha1.Security       `json:"security,omitzero"`
 	}{
 		Size: c.Size - c.Padding, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
 		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
-		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(),
+		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(), Security: c.Security,
 	})
 }
 

@@ -1,9 +1,12 @@
 package request
 
 import (
+	"math"
+
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Expand is a valid ControllerExpandVolumeRequest.
@@ -16,6 +19,18 @@ type Expand struct {
 	Limit int64
 	// Access is how the volume is used; nil when the request does not say.
 	Access *Access
+}
+
+// Of returns the request in the sizes of the volume's object; its error is ErrOutOfRange.
+func (e Expand) Of(v v1alpha1.Slice) (_ Expand, err error) {
+	s := v1alpha1.SecurityOf(v)
+	if e.Limit > 0 {
+		e.Limit += min(s.Overhead(), math.MaxInt64-e.Limit)
+	}
+	if e.Size > 0 {
+		e.Size, err = WithOverhead(e.Size, s)
+	}
+	return e, err
 }
 
 // ParseExpand validates the request; its errors are ErrInvalid, ErrOutOfRange or

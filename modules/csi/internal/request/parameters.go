@@ -36,6 +36,9 @@ const (
 	ParameterNFSCIDRs         = "nfs-export-cidrs"
 	ParameterNFSAccessMode    = "nfs-access-mode"
 	ParameterNFSRootSquash    = "nfs-root-squash"
+	ParameterAuthentication   = "authentication"
+	ParameterTLS              = "tls"
+	ParameterEncrypted        = "encrypted"
 	ParameterAllowMultiWriter = "allow-multi-writer"
 )
 
@@ -57,6 +60,7 @@ type parameters struct {
 	transport        v1alpha1.Transport
 	filesystem       string
 	allowMultiWriter bool
+	security         v1alpha1.Security
 	context          volumecontext.Context
 }
 
@@ -70,10 +74,16 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 		allowMultiWriter: values[ParameterAllowMultiWriter] == yes,
 		thin:             values[ParameterThin] == yes,
 	}
+	if values[ParameterTLS] != yes {
+		delete(values, ParameterTLS) // every backend can do without
+	}
 	if err := p.setBackend(values, d); err != nil {
 		return parameters{}, err
 	}
 	if err := p.setTransport(values); err != nil {
+		return parameters{}, err
+	}
+	if err := p.setSecurity(values); err != nil {
 		return parameters{}, err
 	}
 	if p.backend.Kind == v1alpha1.KindVolume {
@@ -164,6 +174,8 @@ func (p *parameters) setTransport(values map[string]string) error {
 		p.transport = v1alpha1.Transport(named)
 	case volumeType == v1alpha1.VolumeFilesystem:
 		p.transport = v1alpha1.TransportNFS
+	case values[ParameterTLS] == yes:
+		p.transport = v1alpha1.TransportTCP
 	case p.backend.Kind == v1alpha1.KindVolume && values[ParameterTargetBackend] == "":
 		// Such classes come from drivers for ZFS, whose default is TCP.
 		p.transport = v1alpha1.TransportTCP

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -94,7 +95,7 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 		{
 			"target-backend": "kernel", "volume-manager": "partition", "transport": "tcp", "csi.storage.k8s.io/fstype": "xfs", "allow-multi-writer": "true",
 			"mkfs-options": "-m reflink=0", "check-filesystem": "true", "ctrl-loss-tmo": "600", "reconnect-delay": "2", "keep-alive-tmo": "5",
-			"fast-io-fail-tmo": "-1", "nr-io-queues": "4", "queue-size": "64",
+			"fast-io-fail-tmo": "-1", "nr-io-queues": "4", "queue-size": "64", "authentication": "required", "tls": "true", "encrypted": "true",
 		},
 		{
 			"target-backend": "spdk", "volume-manager": "lvol", "spdk-core-mask": "0x1", "thin-provision": "true",
@@ -145,6 +146,23 @@ func TestXFSIsRoundedUpWithinTheLimit(t *testing.T) {
 		}), defaults)
 		if got.Size != c.want || (c.want == 0) != errors.Is(err, request.ErrOutOfRange) {
 			t.Errorf("%+v: %d, %v", c, got.Size, err)
+		}
+	}
+}
+
+func TestParametersHaveLimits(t *testing.T) {
+	many := class{}
+	for i := range 513 {
+		many[strconv.Itoa(i)] = ""
+	}
+	for says, c := range map[string]class{
+		"513 parameters: at most 512":           many,
+		"has a key of 1048576 bytes":            {strings.Repeat("k", 1<<20): ""},
+		"a value of 8193: at most 256 and 8192": {"mkfs-options": strings.Repeat(" ", 8193)},
+	} {
+		_, err := request.ParseCreateVolume(valid(func(r *create) { r.Parameters = c }), defaults)
+		if !errors.Is(err, request.ErrInvalid) || !strings.Contains(err.Error(), says) || len(err.Error()) > 300 {
+			t.Errorf("got %.400v, want %q", err, says)
 		}
 	}
 }

@@ -192,6 +192,16 @@ func TestEveryCallHasADeadline(t *testing.T) {
 }
 
 // TestSecretsAreNeverLogged runs at the most verbose level.
+func TestARequestHasAtMost4MiB(t *testing.T) {
+	conn, _, _ := start(t, time.Second, func(context.Context) error { return nil })
+	for size, want := range map[int]codes.Code{2 << 20: codes.OK, 4 << 20: codes.ResourceExhausted} {
+		_, err := csi.NewControllerClient(conn).CreateVolume(t.Context(), &csi.CreateVolumeRequest{Secrets: map[string]string{"s": strings.Repeat("s", size)}})
+		if status.Code(err) != want {
+			t.Errorf("a Secret of %d bytes: %v, want %s", size, err, want)
+		}
+	}
+}
+
 func TestSecretsAreNeverLogged(t *testing.T) {
 	const canary = "canary-91ab"
 	conn, logged, _ := start(t, time.Second, func(context.Context) error { return nil })

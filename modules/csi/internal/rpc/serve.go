@@ -23,8 +23,11 @@ func Serve(ctx context.Context, l net.Listener, log logr.Logger, redactor *redac
 	return serve(ctx, l, log, redactor, register, stopTimeout, interceptors...)
 }
 
+// maxRequest is in bytes. A request may carry a Secret, which has up to 1 MiB.
+const maxRequest = 4 << 20
+
 func serve(ctx context.Context, l net.Listener, log logr.Logger, redactor *redact.Redactor, register func(grpc.ServiceRegistrar), patience time.Duration, interceptors ...grpc.UnaryServerInterceptor) error {
-	server := grpc.NewServer(grpc.ChainUnaryInterceptor(append(interceptors, around(log, redactor))...))
+	server := grpc.NewServer(grpc.MaxRecvMsgSize(maxRequest), grpc.ChainUnaryInterceptor(append(interceptors, around(log, redactor))...))
 	register(server)
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(l) }()

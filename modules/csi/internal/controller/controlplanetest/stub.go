@@ -59,6 +59,8 @@ type Behaviour struct {
 	// GrantReason, when set, is the reason of AccessReady=False instead of
 	// access.
 	GrantReason string
+	// TargetKey answers an attachment that has a host's key; empty plays an agent that knows no keys.
+	TargetKey v1alpha1.PublicKey
 	// MaxSize, when set, is how many bytes a volume can have after a growth. One
 	// to more is refused with Resized=False and GrowthReason, or left undone when
 	// that is empty.

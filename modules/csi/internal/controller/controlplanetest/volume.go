@@ -129,6 +129,9 @@ func (s *Stub) attachment(ctx context.Context, b Behaviour, a *v1alpha1.NVMeVolu
 		return s.patchStatus(ctx, a, old)
 	}
 	setCondition(a, &a.Status.Conditions, v1alpha1.ConditionAccessReady, true, v1alpha1.ReasonGranted, "host is on the list")
+	if a.Spec.HostPublicKey != "" {
+		a.Status.TargetPublicKey = b.TargetKey
+	}
 	if a.Status.Filesystem == nil {
 		a.Status.Filesystem = v.GetFilesystemStatus()
 	}

@@ -87,6 +87,10 @@ func (i *Inventory) Free(ctx context.Context, volume v1alpha1.Slice) (where stri
 func (i *Inventory) driveFree(ctx context.Context, node, serial string) (bytes int64, known bool, err error) {
 	d := &v1alpha1.NVMeDevice{}
 	found, err := i.get(ctx, types.NamespacedName{Name: identity.DeviceName(node, serial)}, d)
+	if err == nil && d.Spec.NodeName != node {
+		d = &v1alpha1.NVMeDevice{}
+		found, err = i.get(ctx, types.NamespacedName{Name: identity.SpareDeviceName(node, serial)}, d)
+	}
 	if err != nil || !found || d.Status.FreeCapacity == nil {
 		return 0, false, err
 	}

@@ -7,7 +7,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
+	"strconv"
 	"strings"
 	"syscall"
 )
@@ -45,7 +47,13 @@ func ExitCode(err error) (int, bool) {
 }
 
 // Exec runs programs of this host, found in the usual directories.
-type Exec struct{}
+type Exec struct {
+	// Files are open in the program, which finds them at FilePath.
+	Files []*os.File
+}
+
+// FilePath is where a program finds the file with this index.
+func FilePath(index int) string { return "/proc/self/fd/" + strconv.Itoa(3+index) }
 
 var _ Runner = Exec{}
 
@@ -55,9 +63,10 @@ const (
 )
 
 // Run implements Runner.
-func (Exec) Run(ctx context.Context, name string, args ...string) ([]byte, error) {
+func (e Exec) Run(ctx context.Context, name string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
-	cmd.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"}
+	// The device mapper would wait for the host's udev, which cannot answer into a pod.
+	cmd.Env, cmd.ExtraFiles = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C", "DM_DISABLE_UDEV=1"}, e.Files
 	// Own group, so that helpers of the program die with it.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -67,25 +76,25 @@ func (Exec) Run(ctx context.Context, name string, args ...string) ([]byte, error
 	var exit *exec.ExitError
 	switch {
 	case err == nil:
-		return stdout.Bytes(), nil
+		return stdout.kept.Bytes(), nil
 	case ctx.Err() != nil:
-		return stdout.Bytes(), fmt.Errorf("%s: %w", name, ctx.Err())
+		return stdout.kept.Bytes(), fmt.Errorf("%s: %w", name, ctx.Err())
 	case errors.As(err, &exit) && exit.Exited():
-		return stdout.Bytes(), &ExitError{Name: name, Args: args, Code: exit.ExitCode(), Stderr: strings.TrimSpace(stderr.String())}
+		return stdout.kept.Bytes(), &ExitError{Name: name, Args: args, Code: exit.ExitCode(), Stderr: strings.TrimSpace(stderr.kept.String())}
 	default:
-		return stdout.Bytes(), fmt.Errorf("run %s: %w", name, err)
+		return stdout.kept.Bytes(), fmt.Errorf("run %s: %w", name, err)
 	}
 }
 
-// limited keeps the first bytes and swallows the rest.
+// limited keeps the first bytes and swallows the rest. An embedded buffer would let io.Copy pass by Write.
 type limited struct {
-	bytes.Buffer
+	kept  bytes.Buffer
 	limit int
 }
 
 func (l *limited) Write(p []byte) (int, error) {
-	keep := min(len(p), l.limit-l.Len())
-	l.Buffer.Write(p[:keep])
+	keep := min(len(p), l.limit-l.kept.Len())
+	l.kept.Write(p[:keep])
 	return len(p), nil
 }
 

@@ -3,6 +3,7 @@ package command_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -43,5 +44,12 @@ func TestRequireNamesWhatIsMissing(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), name) {
 			t.Errorf("err = %v does not name %s", err, name)
 		}
+	}
+}
+
+func TestRunKeepsOnlyTheStartOfLongOutput(t *testing.T) {
+	out, err := command.Exec{}.Run(t.Context(), "sh", "-c", "yes | head -c 2000000; yes | head -c 100000 >&2; exit 1")
+	if len(out) != 1<<20 || err == nil || len(err.Error()) > 5<<10 {
+		t.Errorf("kept %d bytes, and an error of %d", len(out), len(fmt.Sprint(err)))
 	}
 }

@@ -7,8 +7,9 @@ import (
 	"os"
 	"unsafe"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 )
 
 // Devices opens block devices.
@@ -114,9 +115,9 @@ func alignedBuffer() []byte {
 	return b[skip : skip+window : skip+window]
 }
 
-// firstNonZero reads the first, middle and last MiB and returns the offset of
+// firstNonZero reads the first, middle and last MiB from start on, and returns the offset of
 // the first byte that is not zero, or -1. Every byte must be readable.
-func firstNonZero(devices Devices, path string) (at int64, err error) {
+func firstNonZero(devices Devices, path string, start int64) (at int64, err error) {
 	r, err := devices.Open(path)
 	if err != nil {
 		return 0, err
@@ -126,12 +127,12 @@ func firstNonZero(devices Devices, path string) (at int64, err error) {
 	if err != nil {
 		return 0, fmt.Errorf("size of %s: %w", path, err)
 	}
-	if size < window || size%512 != 0 {
-		return 0, fmt.Errorf("%s has %d bytes, want at least %d", path, size, window)
+	if size < start+window || size%512 != 0 {
+		return 0, fmt.Errorf("%s has %d bytes, want at least %d", path, size, start+window)
 	}
 	last := (size - window) &^ (alignment - 1)
 	buffer := alignedBuffer()
-	for _, offset := range []int64{0, (last / 2) &^ (alignment - 1), last} {
+	for _, offset := range []int64{start, ((start + last) / 2) &^ (alignment - 1), last} {
 		if n, err := r.ReadAt(buffer, offset); n < len(buffer) {
 			return 0, fmt.Errorf("read %s at byte %d: %w", path, offset, errors.Join(err, io.ErrUnexpectedEOF))
 		}

@@ -33,7 +33,7 @@ func (h *Host) probe(ctx context.Context, device string) (Content, error) {
 	default:
 		return Content{}, fmt.Errorf("probe %s: %w", device, err)
 	}
-	at, err := firstNonZero(h.devices, device)
+	at, err := firstNonZero(h.devices, device, 0)
 	if err != nil {
 		return Content{}, fmt.Errorf("probe %s: %w", device, err)
 	}
@@ -41,6 +41,14 @@ func (h *Host) probe(ctx context.Context, device string) (Content, error) {
 		return Content{Description: fmt.Sprintf("data at byte %d, no signature that blkid knows", at)}, nil
 	}
 	return Content{Blank: true, Description: "nothing"}, nil
+}
+
+// BlankFrom reports whether the head, middle and tail of what follows this offset read as zeros.
+func (h *Host) BlankFrom(ctx context.Context, device string, offset int64) (bool, error) {
+	return detach.Join(ctx, &h.calls, fmt.Sprintf("read %s from %d", device, offset), func() (bool, error) {
+		at, err := firstNonZero(h.devices, device, offset)
+		return err == nil && at < 0, err
+	})
 }
 
 // parseBlkid reads the KEY=value lines of `blkid -o export`. Its caller knows
@@ -55,7 +63,7 @@ func parseBlkid(out string) Content {
 			all = append(all, key+"="+value)
 		}
 	}
-	c := Content{Recognised: true, Description: strings.Join(all, " ")}
+	c := Content{Recognised: true, LUKS: values["TYPE"] == "crypto_LUKS", Description: strings.Join(all, " ")}
 	if values["USAGE"] == "filesystem" || values["USAGE"] == "" {
 		c.Type, c.UUID = values["TYPE"], values["UUID"]
 	}

@@ -46,6 +46,8 @@ type Content struct {
 	Blank bool
 	// Recognised: blkid knows a signature on the device, whichever.
 	Recognised bool
+	// LUKS: the signature is a header of LUKS.
+	LUKS bool
 	// Type and UUID are those of a filesystem, as blkid names them; empty when
 	// the device holds something else.
 	Type, UUID string

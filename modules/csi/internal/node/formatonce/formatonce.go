@@ -102,6 +102,9 @@ type Request struct {
 	// NeverFormat, when not empty, is why the device may be checked but not
 	// formatted: it is mounted, or this host only reads.
 	NeverFormat string
+	// Unwritten, if not nil, reports whether the device is blank although it reads as noise: it decrypts one
+	// that is.
+	Unwritten func(context.Context) (bool, error)
 	// Imported: somebody else made the filesystem, and there is no record of it.
 	Imported   bool
 	Attachment AttachmentRef
@@ -130,6 +133,13 @@ func (f *Formatter) Ensure(ctx context.Context, r Request) (filesystem.Type, err
 	content, err := f.filesystems.Probe(ctx, r.Device)
 	if err != nil {
 		return "", err
+	}
+	if r.Unwritten != nil && !record.Finished() && !content.Blank {
+		if blank, err := r.Unwritten(ctx); err != nil {
+			return "", err
+		} else if blank {
+			content = filesystem.Content{Blank: true, Description: "nothing"}
+		}
 	}
 	switch {
 	case record.Finished():

@@ -110,7 +110,7 @@ func (i *Initiator) Maintain(ctx context.Context, t Target) error {
 		case err != nil:
 			return err
 		case found:
-			failures = append(failures, i.adjust(ctx, c, t.Params))
+			failures = append(failures, i.hideSecrets(c.dir, t), i.adjust(ctx, c, t.Params))
 		default:
 			missing = append(missing, p)
 		}

@@ -71,7 +71,7 @@ func (i *Initiator) connectPortal(ctx context.Context, t Target, p Portal) error
 			if err := i.adjust(ctx, c, t.Params); err != nil {
 				i.warn(fmt.Errorf("connect %s at %s: %w", t.NQN, p, err))
 			}
-			return nil
+			return i.hideSecrets(c.dir, t) // a killed process may have left them
 		}
 		if now := time.Now(); !found && !now.Before(nextWrite) {
 			nextWrite = now.Add(rewriteEvery)
@@ -127,7 +127,7 @@ func (i *Initiator) create(ctx context.Context, t Target, p Portal) error {
 	if err == nil || errors.Is(err, unix.EALREADY) {
 		return nil // look it up
 	}
-	return connectError(t.NQN, p, err)
+	return connectError(t, p, err)
 }
 
 // write is one write of connect options.
@@ -138,23 +138,23 @@ func (i *Initiator) write(t Target, p Portal) func() error {
 		if err != nil {
 			return err
 		}
-		return i.recordInstance(instance, t.NQN, p)
+		return i.recordInstance(instance, t, p)
 	}
 }
 
 // recordInstance checks that the kernel's new controller belongs to what was asked for,
-// and records its portal; one that is gone again already is for the caller to notice.
-func (i *Initiator) recordInstance(instance int, nqn string, p Portal) error {
+// hides its secrets and records its portal; one that is gone again already is for the caller to notice.
+func (i *Initiator) recordInstance(instance int, t Target, p Portal) error {
 	name := fmt.Sprintf("nvme%d", instance)
 	dir := filepath.Join(i.sysfs.classDir("nvme"), name)
 	got, err := attribute(dir, "subsysnqn")
 	if err != nil || got == "" {
 		return err
 	}
-	if got != nqn {
+	if got != t.NQN {
 		return fmt.Errorf("%w: new controller %s has subsystem %q", ErrChanged, name, got)
 	}
-	return i.portals.connected(dir, p)
+	return errors.Join(i.hideSecrets(dir, t), i.portals.connected(dir, p))
 }
 
 // connecting lists the writes in flight that may yet make a controller of nqn.

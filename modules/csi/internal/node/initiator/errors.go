@@ -15,6 +15,8 @@ var (
 	// ErrRefused: the target answered and does not let this host in, or does
 	// not have the subsystem. The kernel has one errno for both.
 	ErrRefused = errors.New(errortext.TargetRefused)
+	// ErrKey: the refusal is one of authentication or TLS.
+	ErrKey = errors.New(errortext.KeyRejected)
 	// ErrUnreachable: nothing answered at the portal, or not in time.
 	ErrUnreachable = errors.New(errortext.TargetUnreachable)
 	// ErrUnsupported: this host cannot do what was asked.
@@ -36,16 +38,16 @@ var (
 )
 
 // connectError explains the errno of a write to /dev/nvme-fabrics.
-func connectError(nqn string, p Portal, err error) error {
+func connectError(t Target, p Portal, err error) error {
+	nqn := t.NQN
+	if why := secureError(t, err); why != nil {
+		return fmt.Errorf("connect %s at %s: %w: %w", nqn, p, why, err)
+	}
 	var kind error
 	var reason string
 	switch {
 	case errors.Is(err, unix.EIO):
 		kind, reason = ErrRefused, "this host is not allowed there or the subsystem does not exist"
-	case errors.Is(err, unix.ENOKEY):
-		kind, reason = ErrRefused, "the target demands authentication and no secret is configured"
-	case errors.Is(err, unix.EKEYREJECTED):
-		kind, reason = ErrRefused, "the target rejected the authentication secret"
 	case errors.Is(err, unix.EINVAL):
 		kind, reason = ErrUnsupported, "the kernel refused the options: transport module missing, unknown parameter, or the host ID is in use with another host NQN"
 	case errors.Is(err, unix.ENOENT), errors.Is(err, unix.ENXIO), errors.Is(err, unix.ENODEV):

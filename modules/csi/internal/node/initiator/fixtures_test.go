@@ -11,8 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 )
 
 // unpack writes a recorded tree below a temporary directory. The trees were
@@ -84,6 +85,7 @@ type noKernel struct{}
 
 func (noKernel) Connect(string) (int, error)         { return 0, errors.New("no kernel") }
 func (noKernel) WriteAttribute(string, string) error { return errors.New("no kernel") }
+func (noKernel) HideAttribute(string) error          { return errors.New("no kernel") }
 func (noKernel) OpenDevice(string) (io.Closer, initiator.Number, error) {
 	return nil, initiator.Number{}, errors.New("no kernel")
 }

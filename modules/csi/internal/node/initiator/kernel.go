@@ -21,6 +21,8 @@ type Kernel interface {
 	Connect(options string) (instance int, err error)
 	// WriteAttribute writes to the existing sysfs attribute at path.
 	WriteAttribute(path, value string) error
+	// HideAttribute takes the read permissions from a sysfs attribute.
+	HideAttribute(path string) error
 	// OpenDevice opens a block device for reading and tells its number.
 	OpenDevice(path string) (io.Closer, Number, error)
 }

@@ -42,5 +42,12 @@ func connectOptions(t Target, p Portal, cpus int) string {
 	number("keep_alive_tmo", t.Params.KeepAliveTimeout)
 	number("fast_io_fail_tmo", t.Params.FastIOFailTimeout)
 	number("queue_size", t.Params.QueueSize)
+	if !t.Secrets.IsZero() {
+		add(hostSecret, t.Secrets.Host())
+		add(controllerSecret, t.Secrets.Controller())
+	}
+	if t.TLS {
+		b.WriteString(",tls")
+	}
 	return b.String()
 }

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 )
 
@@ -94,6 +95,10 @@ type Target struct {
 	HostID  string
 	Portals []Portal
 	Params  Params
+	// Secrets are zero for a target that demands no authentication.
+	Secrets nodekey.Secrets
+	// TLS: the key must be in the kernel's keyring.
+	TLS bool
 }
 
 // Identity is what a namespace must be to be the volume's. All of NQN, NSID and

@@ -51,6 +51,9 @@ type Record struct {
 	// no portals.
 	Portals []initiator.Portal
 	Params  initiator.Params
+	// TargetKey is the storage node's public key, if the target demands authentication. No secret is recorded.
+	TargetKey string
+	TLS       bool
 }
 
 // SameStage reports whether both records are of one stage of one attachment,
@@ -86,6 +89,8 @@ type file struct {
 	Supersedes bool             `json:"supersedes,omitempty"`
 	Portals    []string         `json:"portals,omitempty"`
 	Params     initiator.Params `json:"params"`
+	TargetKey  string           `json:"targetKey,omitempty"`
+	TLS        bool             `json:"tls,omitempty"`
 }
 
 // Store keeps records in a directory. Calls for one volume must not overlap.
@@ -114,6 +119,7 @@ func (s *Store) save(r Record) error {
 		Version: version, VolumeHandle: r.VolumeHandle, AttachmentID: r.AttachmentID, HostNQN: r.HostNQN, Supersedes: r.Supersedes,
 		NQN: r.Identity.NQN, NSID: r.Identity.NSID, UUID: r.Identity.UUID, NGUID: r.Identity.NGUID,
 		StagingPath: r.StagingPath, Block: r.Block, State: r.State, Portals: initiator.PortalTexts(r.Portals), Params: r.Params,
+		TargetKey: r.TargetKey, TLS: r.TLS,
 	})
 	if err != nil {
 		return err
@@ -203,6 +209,7 @@ func read(path, handle string) (Record, error) {
 		VolumeHandle: f.VolumeHandle, AttachmentID: f.AttachmentID, HostNQN: f.HostNQN, Supersedes: f.Supersedes,
 		Identity:    initiator.Identity{NQN: f.NQN, NSID: f.NSID, UUID: f.UUID, NGUID: f.NGUID},
 		StagingPath: f.StagingPath, Block: f.Block, State: f.State, Portals: portals, Params: f.Params,
+		TargetKey: f.TargetKey, TLS: f.TLS,
 	}, nil
 }
 

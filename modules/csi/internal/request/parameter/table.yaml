@@ -35,6 +35,24 @@
   type: boolean
   text: Checks the filesystem before a node mounts it. A damaged one is refused, never repaired.
 
+- name: authentication
+  aliases: [auth]
+  type: enum
+  values: [[required, require, "true", "on", "yes"], [preferred, prefer, optional], ["off", "false", "no", none, disabled]]
+  text: >-
+    Whether node and target prove themselves to each other; see [authentication](../operations/authenticate.md). The
+    default is the chart's `authentication`.
+- name: tls
+  type: boolean
+  backends: [kernel, zfs]
+  text: "Encrypts NVMe/TCP with TLS 1.3, and implies `transport: tcp` and `authentication: required`. Both nodes need tlshd."
+- name: encrypted
+  aliases: [luks]
+  type: boolean
+  text: >-
+    Encrypts a block volume with LUKS2 on the node that uses it, with the passphrase in the class's node-stage Secret; see
+    [encryption](../operations/encrypt.md).
+
 - name: ctrl-loss-tmo
   type: seconds
   text: How long the kernel tries to reconnect, -1 to 86400; -1, the default, is for ever.

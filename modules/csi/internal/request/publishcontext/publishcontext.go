@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
@@ -49,6 +50,9 @@ const (
 	keyRecordedUUID        = "recorded-filesystem-uuid"
 	keyRecordedAt          = "recorded-filesystem-formatted-at"
 	keyTraceparent         = "traceparent"
+	keyTargetKey           = "target-public-key"
+	keyTLS                 = "tls"
+	keyEncrypted           = "encrypted"
 	keyAttachedAt          = "attached-at"
 )
 
@@ -64,6 +68,12 @@ type Context struct {
 	// HostNQN is the host that the target admits; a node with another one must
 	// not connect.
 	HostNQN string
+	// TargetKey is the storage node's public key, if the target demands authentication.
+	TargetKey string
+	// TLS: the portals accept nothing else.
+	TLS bool
+	// Encrypted: the device holds the volume inside LUKS.
+	Encrypted bool
 	// Attachment is the object that admits it, and carries the format record.
 	Attachment formatonce.AttachmentRef
 	// AttachmentID is this lifetime of the attachment.
@@ -141,6 +151,9 @@ func (c Context) validateDevice() error {
 			return fmt.Errorf("%w: %w", ErrMalformed, err)
 		}
 	}
+	if err := nodekey.CheckPublic(c.TargetKey); (c.TargetKey != "" || c.TLS) && err != nil {
+		return fmt.Errorf("%w: %s: %w", ErrMalformed, keyTargetKey, err)
+	}
 	if _, err := filesystem.ParseType(string(c.Filesystem)); c.Filesystem != "" && err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrMalformed, keyFilesystem, err)
 	}
@@ -188,8 +201,13 @@ func (c Context) Encode() (map[string]string, error) {
 	if c.Filesystem != "" {
 		m[keyFilesystem] = string(c.Filesystem)
 	}
-	if c.Imported {
-		m[keyImported] = "true"
+	if c.TargetKey != "" {
+		m[keyTargetKey] = c.TargetKey
+	}
+	for key, set := range c.flags() {
+		if *set {
+			m[key] = "true"
+		}
 	}
 	if c.Recorded.Finished() {
 		m[keyRecordedType] = string(c.Recorded.Type)
@@ -197,6 +215,11 @@ func (c Context) Encode() (map[string]string, error) {
 		m[keyRecordedAt] = c.Recorded.FormattedAt.UTC().Format(time.RFC3339)
 	}
 	return m, nil
+}
+
+// flags are the keys that are "true" or absent.
+func (c *Context) flags() map[string]*bool {
+	return map[string]*bool{keyImported: &c.Imported, keyTLS: &c.TLS, keyEncrypted: &c.Encrypted}
 }
 
 // keysOf says which keys a map must have, and which it may.
@@ -207,7 +230,7 @@ func keysOf(m map[string]string) (required, optional []string) {
 		return append(required, keyNFSServer), optional
 	}
 	return append(required, keyNQN, keyNSID, keyNamespaceUUID, keyPortals, keyFilesystemUUID, keyZeroed),
-		append(optional, keyNamespaceNGUID, keyFilesystem, keyImported, keyRecordedType, keyRecordedUUID, keyRecordedAt)
+		append(optional, keyNamespaceNGUID, keyFilesystem, keyImported, keyTargetKey, keyTLS, keyEncrypted, keyRecordedType, keyRecordedUUID, keyRecordedAt)
 }
 
 // Decode reads what Encode writes, and nothing else.
@@ -242,9 +265,12 @@ func Decode(m map[string]string) (Context, error) {
 }
 
 func decodeDevice(c Context, m map[string]string) (Context, error) {
-	if _, c.Imported = m[keyImported]; c.Imported && m[keyImported] != "true" {
-		return Context{}, fmt.Errorf("%w: %s %q, want true or no such key", ErrMalformed, keyImported, m[keyImported])
+	for key, set := range c.flags() {
+		if _, *set = m[key]; *set && m[key] != "true" {
+			return Context{}, fmt.Errorf("%w: %s %q, want true or no such key", ErrMalformed, key, m[key])
+		}
 	}
+	c.TargetKey = m[keyTargetKey]
 	nsid, err := strconv.ParseUint(m[keyNSID], 10, 32)
 	if err != nil || strconv.FormatUint(nsid, 10) != m[keyNSID] {
 		return Context{}, fmt.Errorf("%w: %s %q is not a number", ErrMalformed, keyNSID, m[keyNSID])

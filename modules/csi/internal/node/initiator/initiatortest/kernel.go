@@ -19,6 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 )
 
@@ -31,6 +32,8 @@ type Volume struct {
 	Size         int64
 	Portals      []initiator.Portal
 	AllowedHosts []string
+	// Secrets are what the target demands of every host; zero for nothing.
+	Secrets nodekey.Secrets
 	// Disabled is a namespace that the target has switched off.
 	Disabled bool
 }
@@ -67,6 +70,7 @@ type controller struct {
 	instance int
 	options  map[string]string
 	state    string
+	hidden   []string
 	parameters
 }
 
@@ -242,7 +246,7 @@ func (k *Kernel) Connect(text string) (int, error) {
 	options := map[string]string{}
 	for field := range strings.SplitSeq(text, ",") {
 		key, value, found := strings.Cut(field, "=")
-		if !found || !slices.Contains(knownOptions, key) {
+		if !found && key != "tls" || !slices.Contains(knownOptions, key) {
 			return 0, unix.EINVAL
 		}
 		options[key] = value
@@ -259,7 +263,7 @@ func (k *Kernel) Connect(text string) (int, error) {
 }
 
 var knownOptions = []string{"nqn", "transport", "traddr", "trsvcid", "hostnqn", "hostid", "ctrl_loss_tmo",
-	"reconnect_delay", "nr_io_queues", "keep_alive_tmo", "fast_io_fail_tmo", "queue_size"}
+	"reconnect_delay", "nr_io_queues", "keep_alive_tmo", "fast_io_fail_tmo", "queue_size", "dhchap_secret", "dhchap_ctrl_secret", "tls"}
 
 func (k *Kernel) connect(text string, options map[string]string) (int, error) {
 	k.mu.Lock()
@@ -292,6 +296,11 @@ func (k *Kernel) connect(text string, options map[string]string) (int, error) {
 		return 0, unix.ECONNREFUSED
 	case !exists || !listens(v) || !slices.Contains(v.AllowedHosts, options["hostnqn"]):
 		return 0, unix.EIO
+	case v.Secrets.IsZero(): // Linux connects with keys to a target that asks for none
+	case options["dhchap_secret"] == "":
+		return 0, unix.ENOKEY
+	case options["dhchap_secret"] != v.Secrets.Host(), options["dhchap_ctrl_secret"] != v.Secrets.Controller():
+		return 0, unix.EKEYREJECTED
 	}
 	k.next++
 	c := &controller{instance: k.next, options: options, state: "live", parameters: k.parametersOf(options)}
