@@ -155,6 +155,21 @@ func TestPageShowsEverythingAndNeedsNothing(t *testing.T) {
 	}
 }
 
+func TestMarkupInASpanStaysText(t *testing.T) {
+	const markup = `"'><x-markup onclick=f()>`
+	span := Span{
+		TraceID: markup, ID: markup, Service: markup, Name: markup, Failed: true, Failure: markup,
+		Attributes: []Attribute{{markup, markup}},
+	}
+	var out strings.Builder
+	if err := WritePage(&out, markup, Traces([]Span{span})); err != nil {
+		t.Fatal(err)
+	}
+	if text := out.String(); strings.Contains(text, "<x-markup") || strings.Contains(text, `"'>`) || strings.Count(text, "&lt;x-markup") < 6 {
+		t.Errorf("the page is\n%s", text)
+	}
+}
+
 func TestViewsGrowWithWhatIsReceived(t *testing.T) {
 	r := NewReceiver()
 	views := r.Views("Traces")

@@ -19,6 +19,8 @@ type sign struct {
 var stageSigns = []sign{
 	{"not found in the list of registered CSI drivers", Connection, CSINode},
 	{errortext.TargetRefused, Access, Agent},
+	{errortext.KeyRejected, Access, Agent},
+	{errortext.PassphraseRefused, Mount, User},
 	{errortext.TargetUnreachable, Connection, CSINode},
 	{errortext.NFSServer, Connection, CSINode},
 	{errortext.HostUnsupported, Connection, CSINode},

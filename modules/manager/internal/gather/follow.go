@@ -84,6 +84,9 @@ func (v *visit) followVolumeObject(ctx context.Context) {
 	node := s.GetTargetNode()
 	if p := v.s.Partition; p != nil {
 		v.s.Device = read(ctx, v, explain.KindDevice, client.ObjectKey{Name: identity.DeviceName(node, p.Spec.ParentDeviceSerialNumber)}, &v1alpha1.NVMeDevice{})
+		if d := v.s.Device; d == nil || d.Spec.NodeName != node {
+			v.s.Device = read(ctx, v, explain.KindDevice, client.ObjectKey{Name: identity.SpareDeviceName(node, p.Spec.ParentDeviceSerialNumber)}, &v1alpha1.NVMeDevice{})
+		}
 	} else {
 		v.s.Owner = read(ctx, v, explain.KindOwner, client.ObjectKey{Name: node}, &v1alpha1.StorageNode{})
 	}

@@ -1,11 +1,14 @@
 package kubectl
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/distort-io/distort/modules/manager/internal/explain"
@@ -45,13 +48,32 @@ func newPrinter(out io.Writer) *printer {
 	return p
 }
 
-func (p *printer) printf(format string, args ...any) { fmt.Fprintf(p.out, format, args...) }
+// escape stands for the escape character in colours until they are printed. No text of a cluster can have it.
+var escape = rand.Text()
+
+func (p *printer) printf(format string, args ...any) {
+	fmt.Fprint(p.out, strings.ReplaceAll(printable(fmt.Sprintf(format, args...), "\n\t"), escape, "\x1b"))
+}
+
+// printable writes as Go does the characters that a terminal would obey, but for those in keep. Messages,
+// Events and labels of drives are written by others.
+func printable(text, keep string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if unicode.IsGraphic(r) || strings.ContainsRune(keep, r) {
+			b.WriteRune(r)
+		} else {
+			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		}
+	}
+	return b.String()
+}
 
 func (p *printer) paint(c cell) string {
 	if !p.colour || c.style == "" || c.text == "" {
 		return c.text
 	}
-	return "\x1b[" + string(c.style) + "m" + c.text + "\x1b[0m"
+	return escape + "[" + string(c.style) + "m" + c.text + escape + "[0m"
 }
 
 // table writes rows with aligned columns, each line after an indent.
@@ -62,7 +84,8 @@ func (p *printer) table(indent string, rows [][]cell) {
 			if i == len(widths) {
 				widths = append(widths, 0)
 			}
-			widths[i] = max(widths[i], utf8.RuneCountInString(c.text))
+			row[i].text = printable(c.text, "")
+			widths[i] = max(widths[i], utf8.RuneCountInString(row[i].text))
 		}
 	}
 	for _, row := range rows {

@@ -96,6 +96,16 @@ func TestColoursAreForTerminals(t *testing.T) {
 	}
 }
 
+func TestWhatOthersWroteDoesNotSteerTheTerminal(t *testing.T) {
+	var out bytes.Buffer
+	p := &printer{out: &out, colour: true}
+	p.printf("%s\n", "größe\x1b]0;title\a\r\u009b\u202e")
+	p.table("", [][]cell{{{"a\nok", good}, plain("\x1b[2J")}, {plain("b"), plain("c")}})
+	if want := `größe\x1b]0;title\a\r\u009b\u202e` + "\n\x1b[32m" + `a\nok` + "\x1b[0m  " + `\x1b[2J` + "\nb      c\n"; out.String() != want {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+}
+
 func TestSize(t *testing.T) {
 	for bytes, want := range map[int64]string{0: "0", 1023: "1023", 4 << 20: "4Mi", 1 << 30: "1Gi", 8489271296: "7.9Gi", 3 << 40: "3Ti"} {
 		if got := size(bytes); got != want {

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/admin/recovery"
@@ -32,6 +34,7 @@ With --apply --erase, erase the named orphans instead.`,
 	var given recovery.Options
 	flags.StringVar(&given.Filesystem, "filesystem", "", "ext4, xfs or none, for the named volumes if they have no label")
 	flags.StringVar(&given.EncryptionSecret, "encryption-secret", "", "Secret with the key of the named volumes, if they are encrypted and have no label")
+	passphrase := flags.String("passphrase-secret", "", "[NAMESPACE/]NAME of the Secret with the passphrase of the named volumes, if they are encrypted with LUKS")
 	flags.StringVar((*string)(&given.Transport), "transport", string(v1alpha1.TransportTCP), "tcp or rdma, for volumes without a label")
 	flags.StringVar(&given.TopologyKey, "topology-key", v1alpha1.TopologyKey, "the installation's topology key")
 	flags.StringVar((*string)(&given.DefaultDomain), "default-network-domain", v1alpha1.DefaultNetworkDomain, "the installation's network domain for nodes without a StorageNode")
@@ -45,6 +48,9 @@ With --apply --erase, erase the named orphans instead.`,
 		}
 		ctx, p := command.Context(), newPrinter(command.OutOrStdout())
 		given.Namespace, given.ClaimNamespace = o.driverNamespace, s.namespace
+		if given.PassphraseSecret, err = secretOf(*passphrase, s.namespace, names); err != nil {
+			return err
+		}
 		plan, err := recovery.Find(ctx, s.client, given)
 		if err != nil {
 			return err
@@ -96,6 +102,24 @@ func checkRecover(o *recovery.Options, apply, erase bool, names []string) error 
 		return errors.New("--filesystem and --encryption-secret need the names of the volumes that they are for")
 	}
 	return nil
+}
+
+// secretOf reads --passphrase-secret. Its error does not show the value, which may be the passphrase.
+func secretOf(text, namespace string, volumes []string) (*corev1.SecretReference, error) {
+	if text == "" {
+		return nil, nil
+	}
+	ref := &corev1.SecretReference{Namespace: namespace, Name: text}
+	if namespace, name, both := strings.Cut(text, "/"); both {
+		ref.Namespace, ref.Name = namespace, name
+	}
+	switch {
+	case len(validation.IsDNS1123Label(ref.Namespace))+len(validation.IsDNS1123Subdomain(ref.Name)) > 0:
+		return nil, errors.New("--passphrase-secret: must be the name of a Secret, or NAMESPACE/NAME")
+	case len(volumes) == 0:
+		return nil, errors.New("--passphrase-secret needs the names of the volumes that it is for")
+	}
+	return ref, nil
 }
 
 func (p *printer) recovery(done string, chosen, left []*recovery.Item, more bool) {

@@ -44,7 +44,7 @@ func run(ctx context.Context, clock func() time.Time, args []string, stdout, std
 	case ctx.Err() != nil:
 		fmt.Fprintln(stderr, "kubectl-distort: interrupted")
 	default:
-		fmt.Fprintln(stderr, "kubectl-distort:", err)
+		fmt.Fprintln(stderr, "kubectl-distort:", printable(err.Error(), "\n\t"))
 	}
 	return exitFailed
 }

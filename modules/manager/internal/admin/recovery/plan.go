@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -31,6 +32,8 @@ type Options struct {
 	Transport        v1alpha1.Transport
 	Filesystem       string
 	EncryptionSecret string
+	// PassphraseSecret is for the PersistentVolumes of volumes that are encrypted with LUKS.
+	PassphraseSecret *corev1.SecretReference
 }
 
 // Item is an orphan with the objects that it would get.

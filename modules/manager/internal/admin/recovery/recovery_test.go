@@ -105,6 +105,10 @@ func TestPlan(t *testing.T) {
 	zvol.UID, zvol.ZFS = uid("zvol"), &v1alpha1.ZFSOrphan{PoolGUID: "1", Type: v1alpha1.VolumeBlock, Encrypted: true}
 	dataset, datasetName := old("dataset", "zfs", "")
 	dataset.UID, dataset.ZFS = uid("dataset"), &v1alpha1.ZFSOrphan{PoolGUID: "1", Type: v1alpha1.VolumeFilesystem}
+	luks := thin("x", "db", 1)
+	label, _ := medium.ParseLabel(luks.Label, luks.Name)
+	label.Security.Encrypted = true
+	luks.Label = label.String()
 	unclaimed := drive("a", partition)
 	unclaimed.Status.ClaimRef = nil
 	owner := func(name, node string, of types.UID) client.Object {
@@ -136,6 +140,8 @@ func TestPlan(t *testing.T) {
 		"another namespace":        {[]client.Object{drive("a", partition), pv("partition:other:pvc-1:" + string(uid("partition")))}, recovery.Options{}, []string{"pvc-1   the cluster knows it as"}},
 		"without a key":            {[]client.Object{pool(zvol)}, recovery.Options{Filesystem: "xfs"}, []string{zvolName + "  mine/" + zvolName + " it is encrypted"}},
 		"with a key":               {[]client.Object{pool(zvol)}, recovery.Options{Filesystem: "xfs", EncryptionSecret: "key"}, []string{zvolName + " xfs mine/" + zvolName + " "}},
+		"without a passphrase":     {[]client.Object{drive("a", luks)}, recovery.Options{}, []string{"x xfs shop/db it is encrypted with LUKS"}},
+		"with a passphrase":        {[]client.Object{drive("a", luks)}, recovery.Options{PassphraseSecret: &corev1.SecretReference{Namespace: "shop", Name: "luks"}}, []string{"x xfs shop/db "}},
 		"dataset":                  {[]client.Object{pool(dataset)}, recovery.Options{}, []string{datasetName + " nfs mine/" + datasetName + " "}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -55,6 +55,7 @@ func (p *planner) snapshot(i *Item) {
 		i.label.Filesystem, i.Note = i.source.GetFilesystem(), "it has no label"
 	}
 	s := &v1alpha1.Snapshot{ObjectMeta: p.metaOf(i), Spec: v1alpha1.SnapshotSpec{Source: i.source.GetReference(), NodeName: i.Node, RequestFingerprint: noRequest}}
+	s.Spec.Encrypted = v1alpha1.SecurityOf(i.source).Encrypted
 	// Whether it was formatted is not known, so a volume that is restored from it never is.
 	if s.Annotations[v1alpha1.FilesystemAnnotation] = v1alpha1.NoFilesystem; i.label.Filesystem != "" {
 		s.Annotations[v1alpha1.FilesystemAnnotation] = string(i.label.Filesystem) + ":" + v1alpha1.AnyFilesystemUUID

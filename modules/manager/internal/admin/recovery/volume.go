@@ -39,7 +39,12 @@ func (p *planner) volume(i *Item) {
 	if slices.ContainsFunc(p.PersistentVolumes, func(pv corev1.PersistentVolume) bool { return pv.Name == i.Name }) {
 		i.Refusal = "another PersistentVolume has its name"
 	}
-	i.front = p.newPersistentVolume(v, p.reserve(i))
+	pv := p.newPersistentVolume(v, p.reserve(i))
+	if i.front = pv; i.label.Security.Encrypted {
+		if pv.Spec.CSI.NodeStageSecretRef = p.PassphraseSecret; p.PassphraseSecret == nil {
+			i.Refusal = "it is encrypted with LUKS; name it with --passphrase-secret"
+		}
+	}
 }
 
 func formatOf(v v1alpha1.Slice) string {
@@ -127,7 +132,7 @@ func (p *planner) newVolume(i *Item) v1alpha1.Slice {
 	if o.ZFS != nil {
 		v := &v1alpha1.Volume{ObjectMeta: p.metaOf(i), Spec: v1alpha1.VolumeSpec{
 			Type: o.ZFS.Type, Capacity: max(o.Size, capacity.Unit), Transport: l.Transport.Protocol(), AccessMode: l.AccessMode, FSType: l.Filesystem,
-			VolBlockSize: o.ZFS.VolBlockSize, Thin: o.ZFS.Thin, NFSExport: l.NFSExport,
+			VolBlockSize: o.ZFS.VolBlockSize, Thin: o.ZFS.Thin, NFSExport: l.NFSExport, Security: l.Security,
 			Provenance: v1alpha1.ProvenanceDynamic, DeletionPolicy: v1alpha1.DeletionDelete, RequestFingerprint: noRequest,
 			OwnerNode: i.Node, PoolGUID: o.ZFS.PoolGUID, NetworkDomain: p.Domain(i.Node, p.DefaultDomain),
 		}}
@@ -139,7 +144,7 @@ func (p *planner) newVolume(i *Item) v1alpha1.Slice {
 	b := backend.Named(backend.Name(o.Backend))
 	v := &v1alpha1.NVMePartition{ObjectMeta: p.metaOf(i), Spec: v1alpha1.NVMePartitionSpec{
 		Size: o.Size, TargetBackend: b.Target, VolumeManager: b.VolumeManager, Transport: l.Transport,
-		AccessMode: l.AccessMode, AccessType: v1alpha1.AccessBlock, Filesystem: l.Filesystem, RequestFingerprint: noRequest,
+		AccessMode: l.AccessMode, AccessType: v1alpha1.AccessBlock, Filesystem: l.Filesystem, Security: l.Security, RequestFingerprint: noRequest,
 		NodeName: i.Node, ParentDeviceSerialNumber: i.Location, ClaimRef: i.claim,
 	}}
 	if l.Filesystem != "" {
@@ -162,7 +167,7 @@ func (p *planner) newPersistentVolume(v v1alpha1.Slice, claim *corev1.ObjectRefe
 		// With the annotation, external-provisioner deletes the volume if the policy is changed to Delete.
 		ObjectMeta: metav1.ObjectMeta{Name: v.GetName(), Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": v1alpha1.DriverName}},
 		Spec: corev1.PersistentVolumeSpec{
-			Capacity:    corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(v.GetSize(), resource.BinarySI)},
+			Capacity:    corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(v.GetSize()-v1alpha1.SecurityOf(v).Overhead(), resource.BinarySI)},
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.PersistentVolumeAccessMode(v.GetAccessMode())},
 			VolumeMode:  new(volumeModeOf(v)), ClaimRef: claim, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
