@@ -30,6 +30,9 @@ defaultNetworkDomain: default
 networkDomain: default
 # What exports a volume whose StorageClass does not say: kernel.
 defaultBackend: kernel
+# Whether node and target prove themselves to each other, for volumes whose StorageClass does not say:
+# required; preferred, wherever both can; or off. It applies to attachments that are made from then on.
+authentication: preferred
 # The folder of the kubelet on every node.
 kubeletDir: /var/lib/kubelet
 
@@ -97,6 +100,10 @@ agent:
   tcpPort: 4420
   # The port of NVMe/RDMA targets.
   rdmaPort: 4421
+  # The port of NVMe/TCP targets with TLS.
+  tlsPort: 4422
+  # The node's folder for its key, which must survive a reboot. Empty: the node does not authenticate.
+  stateDir: /var/lib/distort/state
   # The node's port for probes, on the loopback address only.
   healthPort: 9811
   # The node's port for metrics, when they are enabled.
@@ -228,7 +235,7 @@ csiNode:
   # seconds, so that the node can unmount and go. When empty, only kubelet's
   # graceful shutdown is noticed.
   shutdownMarker: /run/nologin
-  # Load nvme-tcp and nvme-rdma at start.
+  # Load nvme-tcp, nvme-rdma and dm-crypt at start.
   loadModules: true
   resources:
     # What the container requests.

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -69,7 +70,7 @@ func TestAgentOwnNode(t *testing.T) {
 		status     func(client.Object)
 	}{
 		"drive": {
-			policy: "distort-agent-drives", object: device("node-a", "policy-drive"), agentMakes: true,
+			policy: "distort-agent-drives", object: device("node-a", identity.DeviceName("node-a", "policy")), agentMakes: true,
 			change: func(o client.Object) { o.(*v1alpha1.NVMeDevice).Spec.PCIAddress = "0000:3c:00.0" },
 			status: func(o client.Object) {
 				o.(*v1alpha1.NVMeDevice).Status.Conditions = []metav1.Condition{condition}

@@ -66,6 +66,11 @@ func TestNodeWritesItsFormatRecord(t *testing.T) {
 	} {
 		t.Run(what, func(t *testing.T) { denied(t, nodePolicy, write) })
 	}
+	newKey := set("/status/hostPublicKey", publicKey)
+	denied(t, nodePolicy, func(ctx context.Context) error {
+		return c.Status().Patch(ctx, theirs.DeepCopy(), newKey, client.DryRunAll)
+	})
+	own(t, "a new key", c.Status().Patch(t.Context(), mine, newKey))
 	own(t, "format record", c.Status().Patch(t.Context(), mine, record))
 	if mine.Status.Filesystem == nil || mine.Status.ObservedAttachmentID == "" {
 		t.Errorf("status after the format record: %+v", mine.Status)
@@ -73,7 +78,7 @@ func TestNodeWritesItsFormatRecord(t *testing.T) {
 }
 
 // TestNodeCannotSayThatItIsFenced: a node writes no field of the status but its
-// format record. Evidence of a fence that the agent did not make would let the next
+// format record and its key. Evidence of a fence that the agent did not make would let the next
 // host in beside this one.
 func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	installed(t)
@@ -84,6 +89,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		}},
 		"observedAttachmentID": "0f9e8d7c-6b5a-4c3d-8e2f-1a0b9c8d7e6f",
 		"hostNQN":              "nqn.2026-01.io.distort:host-other",
+		"targetPublicKey":      publicKey,
 		"subsystemNQN":         "nqn.2026-02.io.distort:volume-other",
 	}
 	mine := attached(t, "node-c")
@@ -91,7 +97,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	status := reflect.TypeFor[v1alpha1.NVMeVolumeAttachmentStatus]()
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
-		if name == "filesystem" {
+		if name == "filesystem" || name == "hostPublicKey" {
 			continue
 		}
 		value, known := values[name]
@@ -129,8 +135,8 @@ func TestNodeReads(t *testing.T) {
 	}
 }
 
-// TestNodeAnnouncesItsFeaturesAndNothingElse: the right to patch CSINodes reaches one
-// annotation of the node's own.
+// TestNodeAnnouncesItsFeaturesAndNothingElse: the right to patch CSINodes reaches two
+// annotations of the node's own.
 func TestNodeAnnouncesItsFeaturesAndNothingElse(t *testing.T) {
 	installed(t)
 	mine := made(t, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: "node-features"}})
@@ -139,9 +145,12 @@ func TestNodeAnnouncesItsFeaturesAndNothingElse(t *testing.T) {
 			return on(t, "csi-node", by).Patch(ctx, mine.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(text)), client.DryRunAll)
 		}
 	}
-	const policy, announce = "distort-csi-node-features", `{"metadata":{"annotations":{"` + v1alpha1.NodeFeaturesAnnotation + `":"unique-nqns"}}}`
+	const policy, announce = "distort-csi-node-features", `{"metadata":{"annotations":{"` + v1alpha1.NodeFeaturesAnnotation + `":"unique-nqns","` +
+		v1alpha1.PublicKeyAnnotation + `":"` + publicKey + `"}}}`
 	denied(t, policy, patch("node-c", announce))
 	denied(t, policy, patch(mine.Name, `{"metadata":{"annotations":{"example.com/other":"x"}}}`))
 	denied(t, policy, patch(mine.Name, `{"spec":{"drivers":[{"name":"example.com","nodeID":"x"}]}}`))
 	own(t, "its features", patch(mine.Name, announce)(t.Context()))
 }
+
+const publicKey = "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo="

@@ -1,4 +1,4 @@
-# No container may load modules. List them in machine.kernel.modules: nvme_tcp and nvme_rdma
+# No container may load modules. List them in machine.kernel.modules: nvme_tcp, nvme_rdma and dm_crypt
 # where pods run; nvmet, nvmet_tcp, nvmet_rdma and loop on storage nodes.
 agent:
   loadModules: false

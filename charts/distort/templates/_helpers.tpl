@@ -44,6 +44,9 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 {{- fail (printf "agent.tcpPort and agent.rdmaPort are both %d: they must differ, since an RDMA device over Ethernet may listen on the same address" (int .Values.agent.tcpPort)) -}}
 {{- end -}}
 {{- $used := dict -}}
+{{- if ne (int (.Values.agent.tlsPort | default 4422)) 4422 -}}
+{{- $_ := set $used (toString (int .Values.agent.tlsPort)) "agent.tlsPort" -}}
+{{- end -}}
 {{- range $name, $port := dict "agent.tcpPort" .Values.agent.tcpPort "agent.rdmaPort" .Values.agent.rdmaPort "agent.healthPort" .Values.agent.healthPort "agent.metricsPort" .Values.agent.metricsPort "csiNode.healthPort" .Values.csiNode.healthPort "csiNode.metricsPort" .Values.csiNode.metricsPort -}}
 {{- $port = toString (int $port) -}}
 {{- with get $used $port -}}

@@ -1,5 +1,7 @@
 {{- include "distort.checkPorts" . }}
 {{- $args := dict "root" . "component" "agent" "values" .Values.agent }}
+{{- /* Absent after `helm upgrade --reuse-values` from a chart that did not have it. */}}
+{{- $state := dig "stateDir" "/var/lib/distort/state" .Values.agent }}
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -21,8 +23,10 @@ spec:
       # nvmet listens in the network namespace of the process that links a port.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
-      # Its view of mounts and of block devices must be the host's.
+      {{- if .Values.agent.nfs }}
+      # exportfs and mount run in the mount namespace of the node's process 1.
       hostPID: true
+      {{- end }}
       containers:
         - name: agent
           image: {{ include "distort.image" (dict "root" . "name" "agent") }}
@@ -46,6 +50,10 @@ spec:
             - --namespace={{ .Release.Namespace }}
             - --tcp-port={{ .Values.agent.tcpPort }}
             - --rdma-port={{ .Values.agent.rdmaPort }}
+            {{- if ne (int (.Values.agent.tlsPort | default 4422)) 4422 }}
+            {{- /* An older agent refuses the flag. */}}
+            - --tls-port={{ .Values.agent.tlsPort }}
+            {{- end }}
             - --load-modules={{ .Values.agent.loadModules }}
             - --health-probe-bind-address=127.0.0.1:{{ .Values.agent.healthPort }}
             {{- if .Values.metrics.enabled }}
@@ -53,6 +61,8 @@ spec:
             {{- end }}
             {{- if .Values.agent.nfs }}
             - --nfs
+            {{- else }}
+            - --procfs-root=/host/proc
             {{- end }}
             {{- range .Values.agent.blockDevices }}
             - {{ printf "--block-devices=%s" . | quote }}
@@ -82,6 +92,9 @@ spec:
             # Not a flag, which an older agent would refuse.
             - {name: DISTORT_UDEV_RULES_DIR, value: /host/udev-rules}
             {{- end }}
+            {{- if $state }}
+            - {name: DISTORT_STATE_DIR, value: /host/state}
+            {{- end }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}
@@ -108,6 +121,15 @@ spec:
             - {name: sys, mountPath: /sys}
             - {name: modules, mountPath: /lib/modules, readOnly: true}
             - {name: tmp, mountPath: /tmp}
+            {{- if not .Values.agent.nfs }}
+            # What the node has mounted or swaps to is never exported.
+            - {name: mounts, mountPath: /host/proc/1/mountinfo, readOnly: true}
+            - {name: swaps, mountPath: /host/proc/swaps, readOnly: true}
+            - {name: release, mountPath: /host/proc/sys/kernel/osrelease, readOnly: true}
+            {{- end }}
+            {{- if $state }}
+            - {name: state, mountPath: /host/state}
+            {{- end }}
             {{- if .Values.agent.udevRulesDir }}
             - {name: udev-rules, mountPath: /host/udev-rules}
             {{- end }}
@@ -123,6 +145,14 @@ spec:
         - {name: sys, hostPath: {path: /sys, type: Directory}}
         - {name: modules, hostPath: {path: /lib/modules, type: Directory}}
         - {name: tmp, emptyDir: {}}
+        {{- if not .Values.agent.nfs }}
+        - {name: mounts, hostPath: {path: /proc/1/mountinfo}}
+        - {name: swaps, hostPath: {path: /proc/swaps}}
+        - {name: release, hostPath: {path: /proc/sys/kernel/osrelease}}
+        {{- end }}
+        {{- with $state }}
+        - {name: state, hostPath: {path: {{ . }}, type: DirectoryOrCreate}}
+        {{- end }}
         {{- with .Values.agent.udevRulesDir }}
         - {name: udev-rules, hostPath: {path: {{ . }}, type: DirectoryOrCreate}}
         {{- end }}

@@ -42,8 +42,10 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           env:
-            # Not a flag, which an older image would refuse.
+            # Not flags, which an older image would refuse.
             - {name: SPDK_CORE_MASK, value: {{ .Values.spdk.coreMask | quote }}}
+            {{- /* YAML reads a bare off as false. */}}
+            - {name: DISTORT_AUTHENTICATION, value: {{ eq (toString .Values.authentication) "false" | ternary "off" (.Values.authentication | default "preferred") | quote }}}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}

@@ -6,10 +6,14 @@ is checked too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
 {{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
+{{- /* What identity.DeviceName makes of a node's name. */}}
+{{- $devicePrefix := "(size(variables.node) > 40 ? variables.node.substring(0, 40) : variables.node).replace('.', '-').find('.*[^-]')" }}
 {{- range $policy := list
   (dict "name" "drives" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "nvmedevices" "nvmedevices/status")
-    "of" "OBJECT.spec.nodeName")
+    "of" "OBJECT.spec.nodeName"
+    "also" (list
+      (dict "expression" (printf "request.operation != 'CREATE' || variables.node == '' || object.metadata.name.matches('^(' + %s + '-|' + variables.node.replace('.', '[.]') + '[.])[0-9a-f]{16}$')" $devicePrefix) "message" "the name of an NVMeDevice must be its node's and 16 hexadecimal digits")))
   (dict "name" "storage-node" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "rdmastoragenodes" "rdmastoragenodes/status")
     "of" "OBJECT.metadata.name == OBJECT.spec.nodeName ? OBJECT.spec.nodeName : ''")
@@ -50,16 +54,17 @@ is checked too, so that none can be taken over. What must hold besides is in
     "resources" (list "nvmevolumeattachments" "nvmevolumeattachments/status")
     "of" "OBJECT.spec.nodeID"
     "also" (list
-      (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record")
+      (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record and its own key")
       (dict "expression" "object.?status.?revocation == oldObject.?status.?revocation" "message" "a node does not say that it is fenced: status.revocation is the agent's")
       (dict "expression" "object.?status.?conditions == oldObject.?status.?conditions" "message" "status.conditions are the agent's")
       (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")
-      (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")))
+      (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")
+      (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey" "message" "status.targetPublicKey is the agent's")))
   (dict "name" "features" "component" "csi-node" "group" "storage.k8s.io" "version" "v1"
     "resources" (list "csinodes")
     "of" "OBJECT.metadata.name"
     "also" (list
-      (dict "expression" "object.spec == oldObject.spec && object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers && [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(a, a == 'storage.distort.io/features' || object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a]))" "message" "a node changes nothing of its CSINode but the annotation storage.distort.io/features")))
+      (dict "expression" "object.spec == oldObject.spec && object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers && [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(a, a in ['storage.distort.io/features', 'storage.distort.io/public-key'] || object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a]))" "message" "a node changes nothing of its CSINode but the annotations storage.distort.io/features and storage.distort.io/public-key")))
 }}
 {{- $name := printf "%s-%s" (include "distort.name" $policy.component) $policy.name }}
 {{- $user := include "distort.user" (dict "root" $ "component" $policy.component) }}
