@@ -139,7 +139,7 @@ func (f *Flow) leftOnStorage(ctx context.Context) (string, []string, error) {
 	return "storage nodes: no nvmet subsystem, no port in use, no partition, no logical volume", found, nil
 }
 
-// leftOnConsumers lists controllers and mounts of remote volumes.
+// leftOnConsumers lists controllers, mounts, LUKS mappings and TLS keys of remote volumes.
 func (f *Flow) leftOnConsumers(ctx context.Context) (string, []string, error) {
 	var found []string
 	for _, node := range layout.Nodes() {
@@ -160,6 +160,13 @@ func (f *Flow) leftOnConsumers(ctx context.Context) (string, []string, error) {
 		}
 		for _, mount := range volumeMounts(mounts) {
 			found = append(found, fmt.Sprintf("%s: mount %s", node.Name, mount))
+		}
+		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys 2>/dev/null | grep -E '^distort-luks-|NVMe.*distort' || true`)
+		if err != nil {
+			return "", nil, err
+		}
+		for line := range strings.Lines(secured) {
+			found = append(found, node.Name+": "+strings.TrimSpace(line))
 		}
 	}
 	return "all nodes: no NVMe-oF controller, no mount of a volume", found, nil

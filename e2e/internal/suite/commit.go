@@ -12,7 +12,7 @@ import (
 var notInTurn = []string{"mainflow", "speed", "spdk"}
 
 // byTest are the suites that are too long for one run of CI: each of their tests has its own turn.
-var byTest = []string{"pools", "restore"}
+var byTest = []string{"pools", "restore", "security"}
 
 // hashDigits of a commit choose its suite.
 const hashDigits = 7

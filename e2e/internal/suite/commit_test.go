@@ -19,8 +19,9 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	Must(t, err)
 	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups",
 		"restore/TestAStorageNodeGetsAnotherAddress", "restore/TestMediaMoveAndANodeIsLost",
-		"restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup")))
-	chosen := map[string]bool{"mainflow": true, "speed": true, "spdk": true, "pools": true, "restore": true}
+		"restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup",
+		"security/TestAuthentication", "security/TestEncryption")))
+	chosen := map[string]bool{"mainflow": true, "speed": true, "spdk": true, "pools": true, "restore": true, "security": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)
 		name, err := OfCommit(root, short)

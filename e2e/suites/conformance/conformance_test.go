@@ -67,6 +67,23 @@ func TestReadOnlyLoopDevices(t *testing.T) {
 	suite.RunInGuest(t, guest, suite.Program{Module: "csi", Package: "./internal/node/loop", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}})
 }
 
+// TestLUKS formats, opens, zeroes and expands with cryptsetup and dm-crypt.
+func TestLUKS(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--all", "--", "loop", "dm-crypt")
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "csi", Package: "./internal/node/luks", Run: "^TestOnTheRunningHost$",
+		Passes: []string{"TestOnTheRunningHost/512", "TestOnTheRunningHost/4096"}, Env: []string{"DISTORT_TEST_LUKS=1"},
+	})
+}
+
+// TestKeyring adds and removes keys for TLS.
+func TestKeyring(t *testing.T) {
+	const name = "TestKeyringsHoldExactlyWhatIsWanted"
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	suite.RunInGuest(t, guest, suite.Program{Module: "api", Package: "./nodekey", Run: "^" + name + "$", Passes: []string{name + "/kernel"}})
+}
+
 func output(t *testing.T, guest *guestexec.Client, args ...string) {
 	t.Helper()
 	_, err := guest.Output(t.Context(), args...)

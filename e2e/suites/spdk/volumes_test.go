@@ -2,12 +2,16 @@ package spdk
 
 import (
 	"fmt"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/nodekey"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const (
@@ -69,7 +73,9 @@ func begin(w *world.World) *story {
 		rdma: w.Request(flow.Claim{Name: "rdma", Size: "320Mi"}, parameters("rdma", "xfs")),
 	}
 	w.Start(nodeA, w.Bound(s.tcp), w.Bound(s.rdma))
+	earlier := map[*world.Volume]nodekey.Secrets{}
 	for _, v := range s.writers() {
+		earlier[v] = suite.Secrets(w.T, suite.Guest(w.T, w.Lab, nodeA), w.Attachment(v))
 		s.write(v)
 		w.Must(w.DeletePod(ctx, v.Name))
 	}
@@ -79,6 +85,13 @@ func begin(w *world.World) *story {
 	w.Start(nodeB, s.writers()...)
 	for _, v := range s.writers() {
 		w.KeepWriting(v)
+	}
+	w.T.Log("another guest with the admitted host's NQN needs the key of this attachment")
+	for _, v := range s.writers() {
+		w.MustAuthenticate(v, v1alpha1.ReasonKeysInstalled)
+		w.MustRefuse(nodeA, v, nodekey.Secrets{}, syscall.ENOKEY)
+		w.MustRefuse(nodeA, v, earlier[v], syscall.EKEYREJECTED)
+		w.MustAdmit(nodeA, v, suite.Secrets(w.T, suite.Guest(w.T, w.Lab, nodeB), w.Attachment(v)))
 	}
 	s.verify()
 	return s

@@ -75,13 +75,14 @@ func TestUpgrade(t *testing.T) {
 			w.mustBeProtected(t)
 			w.mustWriteOn(t, late, early)
 		}},
-		{"with the nodes one version behind, old volumes move, expand and are deleted", func(t *testing.T) { w.useUp(t, early) }},
+		{"with the nodes one version behind, old volumes move, expand and are deleted", func(t *testing.T) { w.useUp(t, early, false) }},
 		{"the nodes are upgraded without an I/O error", func(t *testing.T) {
 			suite.Upgrade(t, l, install.Chart{Values: features})
 			w.mustRun(t, w.checkout, w.checkout)
 			w.mustWriteOn(t, late)
+			w.mustHaveKeys(t, false)
 		}},
-		{"old volumes move, expand and are deleted", func(t *testing.T) { w.useUp(t, late) }},
+		{"old volumes move, get keys, expand and are deleted", func(t *testing.T) { w.useUp(t, late, true) }},
 		{"nothing is left", w.removeStorage},
 	} {
 		if !t.Run(step.name, step.run) {

@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Sizes of a volume, in MiB; xfs needs 300.
@@ -100,8 +101,9 @@ func (w *world) snapshot(t *testing.T, sets ...set) {
 }
 
 // useUp takes old volumes through the rest of their lives.
-func (w *world) useUp(t *testing.T, s set) {
+func (w *world) useUp(t *testing.T, s set, keys bool) {
 	together(t, s, w.move)
+	w.mustHaveKeys(t, keys)
 	together(t, s, w.expand)
 	together(t, s, func(ctx context.Context, v *volume) error {
 		if v.snapshot {
@@ -111,6 +113,18 @@ func (w *world) useUp(t *testing.T, s set) {
 		}
 		return w.remove(ctx, v)
 	})
+}
+
+// mustHaveKeys checks that every attachment over NVMe-oF has keys, or that none has.
+func (w *world) mustHaveKeys(t *testing.T, want bool) {
+	t.Helper()
+	all := &v1alpha1.NVMeVolumeAttachmentList{}
+	suite.Must(t, w.Client().List(t.Context(), all))
+	for _, a := range all.Items {
+		if keys := a.Status.TargetPublicKey != ""; len(a.Spec.ClientAddresses) == 0 && keys != want {
+			t.Errorf("the attachment of %s has keys: %t; %s", a.Spec.VolumeRef.Name, keys, flow.Conditions(a.Status.Conditions))
+		}
+	}
 }
 
 // move starts the writer on another node, where it must find what was acknowledged.

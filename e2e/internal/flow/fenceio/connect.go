@@ -14,12 +14,14 @@ import (
 type Connection struct {
 	NQN, HostNQN, HostID     string
 	Transport, Address, Port string
+	// More are further options, each with a comma before it.
+	More string
 }
 
 // options for /dev/nvme-fabrics. The host tries again every second for ever.
 func (c Connection) options() string {
-	return fmt.Sprintf("nqn=%s,hostnqn=%s,hostid=%s,transport=%s,traddr=%s,trsvcid=%s,nr_io_queues=2,keep_alive_tmo=5,reconnect_delay=1,ctrl_loss_tmo=-1",
-		c.NQN, c.HostNQN, c.HostID, c.Transport, c.Address, c.Port)
+	return fmt.Sprintf("nqn=%s,hostnqn=%s,hostid=%s,transport=%s,traddr=%s,trsvcid=%s,nr_io_queues=2,keep_alive_tmo=5,reconnect_delay=1,ctrl_loss_tmo=-1%s",
+		c.NQN, c.HostNQN, c.HostID, c.Transport, c.Address, c.Port, c.More)
 }
 
 // Connect connects, and returns the block device once it is there.

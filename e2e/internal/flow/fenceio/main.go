@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 )
 
 const usage = `usage:
-  fenceio connect NQN HOSTNQN HOSTID TRANSPORT ADDRESS PORT   print the device
+  fenceio connect NQN HOSTNQN HOSTID TRANSPORT ADDRESS PORT [,OPTION…]
+                                                              print the device
   fenceio read DEVICE                                         print all records
   fenceio write NQN WRITER                                    write until killed
   fenceio own DEVICE WRITER DURATION < RECORDS                write and check until the input ends
@@ -43,10 +45,12 @@ func runCommand(ctx context.Context, args []string, in io.Reader, out io.Writer)
 		verb = args[0]
 	}
 	switch {
-	case verb == "connect" && len(args) == 7:
+	case verb == "connect" && len(args) >= 7:
 		ctx, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
-		path, err := Connect(ctx, Connection{NQN: args[1], HostNQN: args[2], HostID: args[3], Transport: args[4], Address: args[5], Port: args[6]})
+		path, err := Connect(ctx, Connection{
+			NQN: args[1], HostNQN: args[2], HostID: args[3], Transport: args[4], Address: args[5], Port: args[6], More: strings.Join(args[7:], ""),
+		})
 		if err != nil {
 			return err
 		}

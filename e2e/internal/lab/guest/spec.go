@@ -22,6 +22,8 @@ const (
 	clientCAPath     = "/etc/kubernetes/ca.crt"
 	kubeletConfig    = "/var/lib/kubelet/config.yaml"
 	containerdConfig = "/etc/containerd/config.toml"
+	tlshdConfig      = "/etc/tlshd.conf"
+	tlshdDir         = "/opt/lab/tlshd"
 	containerdSocket = "/run/containerd/containerd.sock"
 )
 
@@ -84,6 +86,7 @@ func files(node layout.Node, all []layout.Node, in SpecInput) []guestspec.File {
 		{Path: clientCAPath, Mode: 0o644, Content: in.ClientCA},
 		{Path: kubeletConfig, Mode: 0o600, Content: kubeletText},
 		{Path: containerdConfig, Mode: 0o644, Content: fmt.Sprintf(containerdText, in.PauseImage)},
+		{Path: tlshdConfig, Mode: 0o644, Content: "[authenticate]\nkeyrings=.nvme\n"},
 		{Path: ipBatch, Mode: 0o644, Content: ipCommands(node, all)},
 		{Path: "/etc/cni/net.d/10-lab.conflist", Mode: 0o644, Content: fmt.Sprintf(cniText, node.PodCIDR())},
 	}
@@ -138,5 +141,6 @@ func services(node layout.Node) []guestspec.Service {
 		{Name: "kubelet", Env: cheapRuntime, After: containerdSocket, Args: []string{"/opt/lab/bin/kubelet",
 			"--config=" + kubeletConfig, "--kubeconfig=" + kubeconfigPath,
 			"--hostname-override=" + node.Name, "--node-ip=" + node.Address(), "--node-labels=" + labels, "--housekeeping-interval=60s", "--v=2"}},
+		{Name: "tlshd", Args: []string{tlshdDir + "/ld-linux-x86-64.so.2", "--library-path", tlshdDir, tlshdDir + "/tlshd", "--stderr", "--config", tlshdConfig}},
 	}
 }

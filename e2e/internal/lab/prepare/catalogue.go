@@ -42,7 +42,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 	return append(steps,
 		envtestStep(), sidecars.step(), helm3.asStep(),
 		packagesStep(StepPackages, "host packages", hostPackages), unpackedStep(StepContainerd, "containerd", containerdPrograms...),
-		kernelStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
+		kernelStep(), tlshdStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
 		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
 		onDemand(releasedStep()),

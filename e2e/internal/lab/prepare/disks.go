@@ -27,12 +27,13 @@ const (
 )
 
 // guestModules are put on the lab's disk, with what they depend on: transports
-// and targets of NVMe-oF, NFS, soft-RoCE, drivers for SPDK, file systems, and what pod networks need.
+// and targets of NVMe-oF, NFS, soft-RoCE, drivers for SPDK, file systems, ciphers, and what pod networks need.
 var guestModules = []string{
 	"nfsd", "nfsv4",
 	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvme-loop", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
 	"crc32_generic", "crc32c_generic", "rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
 	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "brd", "raid1",
+	"dm-crypt", "xts", "tls", "gcm", "ghash-generic", "ccm", "chacha20poly1305", "chacha_generic", "poly1305_generic",
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",
 	"nf_tables", "nft_compat", "nft_chain_nat", "nft_ct", "nft_masq", "xt_MASQUERADE", "xt_conntrack", "xt_comment", "xt_mark",
 	"xt_addrtype", "xt_nat", "xt_tcpudp", "xt_multiport", "xt_REDIRECT", "xt_statistic", "nf_conntrack", "nf_nat",
@@ -65,10 +66,10 @@ func rootDiskStep() Step {
 // changes at other times.
 func labDiskStep() Step {
 	return Step{
-		Name: "lab-disk", Summary: "disk with containerd, kubelet and kernel modules", Needs: []string{"containerd", "kubernetes", "kernel", "packages"},
+		Name: "lab-disk", Summary: "disk with containerd, kubelet, tlshd and kernel modules", Needs: []string{"containerd", "kubernetes", "kernel", "tlshd", "packages"},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
 			key := cache.NewKey("lab-disk 1").String("size", labDiskSize).Strings("modules", guestModules)
-			if err := w.AddArtifacts(key, "containerd", "kubernetes", "kernel"); err != nil {
+			if err := w.AddArtifacts(key, "containerd", "kubernetes", "kernel", "tlshd"); err != nil {
 				return "", err
 			}
 			return key.Sum()
@@ -93,6 +94,13 @@ func buildLabDisk(ctx context.Context, w *Workshop, dir string) error {
 				return err
 			}
 		}
+	}
+	tlshd, err := w.Artifact("tlshd")
+	if err != nil {
+		return err
+	}
+	if err := os.CopyFS(filepath.Join(tree, "tlshd"), os.DirFS(tlshd)); err != nil {
+		return err
 	}
 	if err := copyModules(ctx, w, filepath.Join(tree, "modules")); err != nil {
 		return err

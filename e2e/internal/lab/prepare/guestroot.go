@@ -16,7 +16,7 @@ import (
 // its modules are built from (zfsStep).
 var guestPackages = []string{
 	"nvme-cli", "rdma-core", "e2fsprogs", "xfsprogs", "util-linux", "fdisk", "mount", "udev", "kmod", "iproute2", "iptables",
-	"iputils-ping", "procps", "runc", "containernetworking-plugins", "ca-certificates", "busybox-static", "nfs-kernel-server", "lvm2", "thin-provisioning-tools", "mdadm",
+	"iputils-ping", "procps", "runc", "containernetworking-plugins", "ca-certificates", "busybox-static", "nfs-kernel-server", "lvm2", "thin-provisioning-tools", "mdadm", "cryptsetup-bin",
 	"zfsutils-linux/" + kernelSuite, "libuutil3linux/" + kernelSuite, "libnvpair3linux/" + kernelSuite,
 }
 

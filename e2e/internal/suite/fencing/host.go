@@ -30,7 +30,8 @@ func (s *stage) subsystem(node string) string {
 func (s *stage) connect(ctx context.Context, node string) (string, error) {
 	host := s.last[node].Status.HostNQN
 	return s.run(ctx, node, "connect", s.subsystem(node), host, identity.HostIDOf(host),
-		string(s.portal.Transport), s.portal.Address, strconv.Itoa(int(s.portal.Port)))
+		string(s.portal.Transport), s.portal.Address, strconv.Itoa(int(s.portal.Port)),
+		suite.SecretOptions(suite.Secrets(s.t, s.guests[node], s.last[node])))
 }
 
 // disconnect ends all that a host has of the volume.

@@ -91,6 +91,14 @@ func (a *Apt) Download(ctx context.Context, name, suite string) (string, error) 
 	return files[0], nil
 }
 
+// DownloadWithDepends fetches a package and all that it needs, and returns their paths.
+func (a *Apt) DownloadWithDepends(ctx context.Context, name string) ([]string, error) {
+	if err := a.run.Run(ctx, "apt-get", append(slices.Clone(a.options), "install", "--yes", "--download-only", "--no-install-recommends", name)...); err != nil {
+		return nil, err
+	}
+	return filepath.Glob(filepath.Join(a.dir, "cache", "archives", "*.deb"))
+}
+
 // Unpack extracts a package file below dir. It must not be used on a directory
 // that dpkg manages: it would replace symbolic links such as /lib.
 func Unpack(ctx context.Context, run command.Runner, file, dir string) error {
