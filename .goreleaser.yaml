@@ -74,9 +74,9 @@ archives:
       - LICENSE
       - src: "modules/{{ .Env.MODULE }}/CHANGELOG.md"
         strip_parent: true
+# hack/publish sums all files of a release.
 checksum:
-  name_template: checksums.txt
-  algorithm: sha256
+  disable: true
 # Needs syft in the PATH.
 sboms:
   - artifacts: archive

@@ -10,6 +10,8 @@ GOTESTSUM_VERSION := v1.13.0
 GORELEASER_VERSION := v2.15.1
 SYFT_VERSION := v1.57.2
 CRANE_VERSION := v0.21.6
+COSIGN_VERSION := v3.1.1
+GOVULNCHECK_VERSION := v1.10.0
 JAEGER_VERSION := v1.75.0
 
 BIN := $(CURDIR)/bin
@@ -121,7 +123,7 @@ pin: ## Require api and nvmeof at a commit or tag that has their current sources
 ##@ Checks
 
 .PHONY: verify
-verify: fetch verify-generated verify-format verify-modules verify-mains verify-references release-verify ## Fail on stale generated files, untidy modules, crossed boundaries and versions that disagree
+verify: fetch verify-generated verify-format verify-modules verify-mains verify-references release-verify verify-security ## Fail on stale generated files, untidy modules, crossed boundaries, versions that disagree, and findings of gosec and govulncheck
 
 .PHONY: verify-generated
 verify-generated: $(BIN)/controller-gen
@@ -152,6 +154,13 @@ verify-mains:
 	  lines=$$(wc -l < $$f); [ $$lines -lt 40 ] || { echo "$$f has $$lines lines, a main.go stays under 40" >&2; exit 1; }; \
 	done
 
+VULNDB ?= https://vuln.go.dev
+
+.PHONY: verify-security
+verify-security: $(BIN)/golangci-lint $(BIN)/govulncheck
+	$(BIN)/golangci-lint run --config .gosec.yml $(MODULES:%=./modules/%/...)
+	hack/vulnerabilities $(VULNDB)
+
 .PHONY: test
 test: fetch lint unit chart-test page-test standalone install-test compat-test ## Lint, unit, envtest, csi-sanity, the chart and the trace page, for every module
 
@@ -166,6 +175,12 @@ unit: $(BIN)/gotestsum ## Run the tests of every module with the race detector
 	KUBEBUILDER_ASSETS=$$assets $(RACE) $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/unit.json -- \
 	  $(GO_TEST_FLAGS) -timeout 40m $(WORKSPACE:%=./%/...)
 	awk -f hack/crash-points.awk $(BIN)/unit.json
+
+FUZZTIME ?= 10m
+
+.PHONY: fuzz
+fuzz: ## Run every fuzz target for FUZZTIME (FUZZ=pattern: those whose file or name matches)
+	hack/fuzz $(FUZZTIME) '$(FUZZ)'
 
 .PHONY: fence-model
 fence-model: ## Check the attachment protocol exhaustively, deeper than make test does
@@ -285,7 +300,7 @@ release-record: ## Record what the new commits of releases.yaml offer, for make 
 	go run ./hack/tools/cmd/release record
 
 # RELEASE_TOOLS= takes them from the PATH instead of compiling them.
-RELEASE_TOOLS ?= $(BIN)/goreleaser $(BIN)/syft $(BIN)/crane
+RELEASE_TOOLS ?= $(BIN)/goreleaser $(BIN)/syft $(BIN)/crane $(BIN)/cosign
 
 .PHONY: release-publish
 release-publish: $(RELEASE_TOOLS) $(BIN)/helm ## Publish TAG, which exists and is checked out (the release workflow does this)
@@ -307,9 +322,11 @@ $(BIN)/.$(1)-$(3):
 endef
 $(eval $(call tool,controller-gen,sigs.k8s.io/controller-tools/cmd/controller-gen,$(CONTROLLER_GEN_VERSION)))
 $(eval $(call tool,gotestsum,gotest.tools/gotestsum,$(GOTESTSUM_VERSION)))
+$(eval $(call tool,govulncheck,golang.org/x/vuln/cmd/govulncheck,$(GOVULNCHECK_VERSION)))
 $(eval $(call tool,goreleaser,github.com/goreleaser/goreleaser/v2,$(GORELEASER_VERSION)))
 $(eval $(call tool,syft,github.com/anchore/syft/cmd/syft,$(SYFT_VERSION)))
 $(eval $(call tool,crane,github.com/google/go-containerregistry/cmd/crane,$(CRANE_VERSION)))
+$(eval $(call tool,cosign,github.com/sigstore/cosign/v3/cmd/cosign,$(COSIGN_VERSION)))
 
 # These come built from conda-forge or Debian, or are compiled, into the lab's cache.
 PREPARED := $(addprefix $(BIN)/,golangci-lint helm helm4 promtool)

@@ -31,6 +31,7 @@ jobs:
     permissions:
       contents: write # the release
       packages: write # images and chart
+      id-token: write # their signatures
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
