@@ -1,9 +1,9 @@
 package security
 
 import (
+	"context"
 	"fmt"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -39,8 +39,8 @@ func TestAuthentication(t *testing.T) {
 
 	t.Log("another guest with the admitted host's NQN needs the key of this attachment")
 	for _, v := range []*world.Volume{tcp, rdma} {
-		w.MustRefuse(nodeB, v, nodekey.Secrets{}, syscall.ENOKEY)
-		w.MustRefuse(nodeB, v, earlier[v], syscall.EKEYREJECTED)
+		w.MustRefuse(nodeB, v, nodekey.Secrets{})
+		w.MustRefuse(nodeB, v, earlier[v])
 		w.MustAdmit(nodeB, v, w.secrets(v))
 	}
 
@@ -69,25 +69,16 @@ func TestAuthentication(t *testing.T) {
 	for _, v := range keyed {
 		w.MustWriteOn(v)
 	}
-	w.MustRefuse(nodeB, tcp, nodekey.Secrets{}, syscall.ENOKEY)
+	w.MustRefuse(nodeB, tcp, nodekey.Secrets{})
 
 	t.Log("and after one of the consumer")
-	w.reboot(nodeA)
-	for _, v := range keyed {
-		w.Must(w.WaitRestarted(ctx, v.Name, world.Patience))
-		w.MustHaveEveryWrite(v)
-	}
+	w.rebootUnder(keyed)
 
 	t.Log("even if that has lost its key")
 	lost := w.secrets(tcp)
 	w.On(nodeA, "rm "+suite.HostKeyFile+"; sync")
-	w.reboot(nodeA)
-	for _, v := range keyed {
-		w.Until(v.Name+" runs", nodeA, "grep -l ^live$ $(dirname $(grep -l "+v.Partition.Status.NQN+" /sys/class/nvme/*/subsysnqn 2>/dev/null) 2>/dev/null)/state 2>/dev/null | wc -l", "1")
-		w.Must(w.WaitRestarted(ctx, v.Name, world.Patience))
-		w.secrets(v)
-	}
-	w.MustRefuse(nodeB, tcp, lost, syscall.EKEYREJECTED)
+	w.rebootUnder(keyed)
+	w.MustRefuse(nodeB, tcp, lost)
 	w.mustKeepSecrets(tcp)
 
 	w.Must(w.CordonNode(ctx, nodeA, false))
@@ -106,7 +97,7 @@ func (w *watched) secrets(v *world.Volume) nodekey.Secrets {
 		"the TLS key":             string(s.PSK(a.Status.HostNQN, v.Partition.Status.NQN).Bytes()),
 		"the node's private key":  w.On(nodeA, "cat "+suite.HostKeyFile),
 	} {
-		w.canaries[fmt.Sprintf("%s of attachment %s to key %s", what, a.Spec.AttachmentID, a.Spec.HostPublicKey)] = secret
+		w.canaries[fmt.Sprintf("%s of attachment %s to key %s", what, a.Spec.AttachmentID, a.HostPublicKey())] = secret
 	}
 	return s
 }
@@ -132,4 +123,21 @@ func (w *watched) reboot(node string) {
 	w.T.Helper()
 	w.Must(w.Lab.PowerOff(w.T.Context(), node))
 	w.Must(w.Lab.PowerOn(w.T.Context(), node))
+}
+
+// rebootUnder reboots the node of the volumes' pods, and waits until they have their data again.
+func (w *watched) rebootUnder(volumes []*world.Volume) {
+	w.T.Helper()
+	w.reboot(nodeA)
+	for _, v := range volumes {
+		// The pod's status may still be that from before.
+		w.Must(flow.Eventually(w.T.Context(), v.Name+" runs again", world.Patience, func(ctx context.Context) (string, error) {
+			if _, err := w.Exec(ctx, v.Name, "true"); err != nil {
+				return err.Error(), nil //nolint:nilerr // it is what is missing
+			}
+			return "", nil
+		}))
+		w.MustHaveEveryWrite(v)
+		w.secrets(v)
+	}
 }

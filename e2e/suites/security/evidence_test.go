@@ -96,7 +96,7 @@ func (w *watched) mustKeepSecrets(v *world.Volume) {
 	w.mustNotShow("logs", logs, name)
 	w.mustNotShow("objects", w.objects(), name)
 	w.mustNotShow("metrics", w.metrics(), "distort_")
-	w.mustNotShow("traces", fmt.Sprintf("%+v", w.traces.Spans()), "NodeStageVolume")
+	w.mustNotShow("traces", fmt.Sprintf("%+v", w.traces.Spans()), "mkfs.ext4")
 	w.mustNotShow("support bundle", w.bundle(), name)
 }
 

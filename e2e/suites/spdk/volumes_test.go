@@ -2,7 +2,6 @@ package spdk
 
 import (
 	"fmt"
-	"syscall"
 	"testing"
 	"time"
 
@@ -89,8 +88,8 @@ func begin(w *world.World) *story {
 	w.T.Log("another guest with the admitted host's NQN needs the key of this attachment")
 	for _, v := range s.writers() {
 		w.MustAuthenticate(v, v1alpha1.ReasonKeysInstalled)
-		w.MustRefuse(nodeA, v, nodekey.Secrets{}, syscall.ENOKEY)
-		w.MustRefuse(nodeA, v, earlier[v], syscall.EKEYREJECTED)
+		w.MustRefuse(nodeA, v, nodekey.Secrets{})
+		w.MustRefuse(nodeA, v, earlier[v])
 		w.MustAdmit(nodeA, v, suite.Secrets(w.T, suite.Guest(w.T, w.Lab, nodeB), w.Attachment(v)))
 	}
 	s.verify()

@@ -136,6 +136,9 @@ type NVMeVolumeAttachmentStatus struct {
 	// the attachment's secrets from their own private key and the other's public one.
 	// +optional
 	TargetPublicKey PublicKey `json:"targetPublicKey,omitempty"`
+	// ObservedHostPublicKey is the node's key from which the target's secrets are derived.
+	// +optional
+	ObservedHostPublicKey PublicKey `json:"observedHostPublicKey,omitempty"`
 	// HostPublicKey replaces that of the spec. distort-csi on the node writes it when it has lost its key.
 	// +optional
 	HostPublicKey PublicKey `json:"hostPublicKey,omitempty"`

@@ -2,6 +2,7 @@ package world
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -59,11 +60,16 @@ func (w *World) MustAdmit(node string, v *Volume, secrets nodekey.Secrets) {
 	}
 }
 
-// MustRefuse checks that it does not, and what its kernel answers.
-func (w *World) MustRefuse(node string, v *Volume, secrets nodekey.Secrets, want syscall.Errno) {
+// MustRefuse checks that it does not, and what its kernel answers. That is EIO where the target closes
+// the connection before its refusal of a wrong key is out.
+func (w *World) MustRefuse(node string, v *Volume, secrets nodekey.Secrets) {
 	w.T.Helper()
+	want := []syscall.Errno{syscall.EKEYREJECTED, syscall.EIO}
+	if secrets.IsZero() {
+		want = []syscall.Errno{syscall.ENOKEY}
+	}
 	err := w.ConnectAs(node, v, v.Partition.Status.Portals[0], secrets)
-	if err == nil || !strings.Contains(strings.ToLower(err.Error()), want.Error()) {
+	if err == nil || !slices.ContainsFunc(want, func(e syscall.Errno) bool { return strings.Contains(strings.ToLower(err.Error()), e.Error()) }) {
 		w.T.Errorf("%s connects to %s: %v, want %v", node, v.Claim, err, want)
 	}
 }

@@ -283,6 +283,12 @@ spec:
                 description: ObservedAttachmentID is the attachment that the conditions
                   speak of.
                 type: string
+              observedHostPublicKey:
+                description: ObservedHostPublicKey is the node's key from which the
+                  target's secrets are derived.
+                maxLength: 44
+                pattern: ^[A-Za-z0-9+/]{43}=$
+                type: string
               revocation:
                 description: Revocation is the evidence, written before the finalizer
                   goes.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -15,8 +16,9 @@ import (
 
 // KeyExchange repairs an attachment after one of its nodes has lost its key; attachment.Keys is one.
 type KeyExchange interface {
-	// Exchange makes own the node's public key in the attachment, and returns the target's.
-	Exchange(ctx context.Context, ref formatonce.AttachmentRef, own string) (target string, err error)
+	// Exchange makes own the node's public key in the attachment, and returns the target's, and whether
+	// the target has own.
+	Exchange(ctx context.Context, ref formatonce.AttachmentRef, own string) (target string, known bool, err error)
 }
 
 // Keys are what a node authenticates with.
@@ -56,38 +58,43 @@ func (s *Server) syncPSKs(r staging.Record, want ...nodekey.PSK) error {
 	return nodekey.SyncPSKs(s.keys.Keyring, want, func(host, _ string) bool { return host == s.hostNQN(r) })
 }
 
-// connect connects a stage, and leaves in its record the target's key that worked. The publish context never
-// changes, so after a rejection the attachment is asked. The agent learns a new key of this node from there,
-// in time for kubelet's next attempt.
+// connect connects a stage, and leaves in its record the target's key that it used.
 func (s *Server) connect(ctx context.Context, r *staging.Record, ref formatonce.AttachmentRef) error {
-	if old, found, _ := s.records.Load(r.VolumeHandle); found && old.SameStage(*r) {
-		r.TargetKey = cmp.Or(old.TargetKey, r.TargetKey)
-	}
-	try := func() error {
-		t, err := s.prepare(*r)
-		if err != nil {
+	if r.TargetKey != "" && s.keys.Own != nil {
+		if err := s.agreeOnKeys(ctx, r, ref); err != nil {
 			return err
 		}
-		return s.initiator.Connect(ctx, t)
 	}
-	rejected := try()
-	if !errors.Is(rejected, initiator.ErrKey) || s.keys.Own == nil {
-		return rejected
-	}
-	current, err := s.keys.Exchange.Exchange(ctx, ref, s.keys.Own.Public())
-	if err != nil || current == "" || current == r.TargetKey {
-		return errors.Join(rejected, err)
-	}
-	r.TargetKey = current
-	begun := *r
-	begun.State = staging.Staging
-	if old, found, _ := s.records.Load(r.VolumeHandle); found {
-		begun.State, begun.Supersedes = old.State, old.Supersedes
-	}
-	if err := s.records.Save(begun); err != nil {
+	t, err := s.prepare(*r)
+	if err != nil {
 		return err
 	}
-	return try()
+	return s.initiator.Connect(ctx, t)
+}
+
+// exchangeTimeout is how long a stage waits for an API server that it can do without.
+const exchangeTimeout = 10 * time.Second
+
+// agreeOnKeys asks the attachment, since the publish context never changes. A wrong key must not be tried:
+// nvmet may close the connection before its refusal is out, and the host's kernel then holds up every connect
+// of the node for a minute, and answers EIO.
+func (s *Server) agreeOnKeys(ctx context.Context, r *staging.Record, ref formatonce.AttachmentRef) error {
+	ctx, cancel := context.WithTimeout(ctx, exchangeTimeout)
+	defer cancel()
+	target, known, err := s.keys.Exchange.Exchange(ctx, ref, s.keys.Own.Public())
+	switch {
+	case err != nil:
+		s.log.Error(err, "connect with the keys that were last known", "volume", r.VolumeHandle)
+		if old, found, _ := s.records.Load(r.VolumeHandle); found && old.SameStage(*r) {
+			r.TargetKey = cmp.Or(old.TargetKey, r.TargetKey)
+		}
+	case target == "":
+	case !known:
+		return fmt.Errorf("%w: %w: this node has a new key, which the agent has not given to the target yet", initiator.ErrKey, initiator.ErrRefused)
+	default:
+		r.TargetKey = target
+	}
+	return nil
 }
 
 // forgetPSK removes the volume's key for TLS, if it has one.

@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,9 +21,11 @@ import (
 type fabric struct {
 	*host
 	targetKey *nodekey.Key
-	// published is the target's key in the publish context, hostKey the node's in the attachment.
-	published, hostKey string
-	asked              int
+	// published is the target's key in the publish context, hostKey the node's in the attachment, and
+	// installed the one that the target has.
+	published, hostKey, installed string
+	// down is what the API server answers.
+	down error
 }
 
 func (h *host) newKey() *nodekey.Key {
@@ -39,12 +42,16 @@ func authenticating(h *host) *fabric {
 	return f
 }
 
-func (f *fabric) Exchange(_ context.Context, _ formatonce.AttachmentRef, own string) (string, error) {
-	f.asked, f.hostKey = f.asked+1, own
-	return f.targetKey.Public(), nil
+func (f *fabric) Exchange(_ context.Context, _ formatonce.AttachmentRef, own string) (string, bool, error) {
+	if f.down != nil {
+		return "", false, f.down
+	}
+	f.hostKey = own
+	return f.targetKey.Public(), f.installed == own, nil
 }
 
 func (f *fabric) reconcile() {
+	f.installed = f.hostKey
 	v := exported(uid)
 	var err error
 	v.Secrets, err = f.targetKey.AsTarget(f.hostKey, contextOf(uid).AttachmentID)
@@ -69,8 +76,8 @@ func TestAStageAuthenticatesAndLeavesNoSecretReadable(t *testing.T) {
 	eachKill(t, func(h *host) error { f = authenticating(h); return nil }, func(*host) error { return f.stageWithKeys() }, func(t *testing.T, h *host) {
 		h.must(f.stageWithKeys())
 		h.wantStaged()
-		if readable := h.kernel.Readable(); len(readable) > 0 || f.asked > 0 || len(f.psks()) != 1 || !strings.HasSuffix(h.kernel.Written()[0], ",tls") {
-			t.Errorf("readable %v, asked the API server %d times, keys for TLS %v", readable, f.asked, f.psks())
+		if readable := h.kernel.Readable(); len(readable) > 0 || len(f.psks()) != 1 || !strings.HasSuffix(h.kernel.Written()[0], ",tls") {
+			t.Errorf("readable %v, keys for TLS %v", readable, f.psks())
 		}
 		records, err := filepath.Glob(filepath.Join(h.dir, "staged", "*.json"))
 		h.must(err)
@@ -90,9 +97,10 @@ func TestAStageFollowsAStorageNodeThatHasANewKey(t *testing.T) {
 	f.reconcile()
 	f.must(f.stageWithKeys())
 	working := f.psks()
+	f.down = errors.New("no answer")
 	f.must(f.stageWithKeys())
-	if f.asked != 1 || len(working) != 1 || f.psks()[0] != working[0] {
-		t.Errorf("asked %d times; keys for TLS %v, then %v", f.asked, working, f.psks())
+	if len(f.kernel.Written()) != 1 || len(working) != 1 || f.psks()[0] != working[0] {
+		t.Errorf("%d connects; keys for TLS %v, then %v", len(f.kernel.Written()), working, f.psks())
 	}
 }
 
@@ -100,11 +108,18 @@ func TestANodeThatHasLostItsKeyPublishesTheNewOne(t *testing.T) {
 	f := authenticating(newHost(t))
 	f.keys.Own = f.newKey()
 	err := f.stageWithKeys()
-	if wantCode(t, err, codes.Unavailable); err == nil || !strings.Contains(err.Error(), errortext.KeyRejected) || strings.Contains(err.Error(), "DHHC") {
-		t.Errorf("before the agent knows the key: %v", err)
+	if wantCode(t, err, codes.Unavailable); err == nil || !strings.Contains(err.Error(), errortext.KeyRejected) || len(f.kernel.Written()) > 0 {
+		t.Errorf("before the agent knows the key: %v, after %d connects", err, len(f.kernel.Written()))
 	}
 	f.reconcile()
 	f.must(f.stageWithKeys())
+}
+
+func TestAStageAuthenticatesWithoutTheAPIServer(t *testing.T) {
+	f := authenticating(newHost(t))
+	f.down = errors.New("no answer")
+	f.must(f.stageWithKeys())
+	f.wantStaged()
 }
 
 func TestANodeWithoutAKeyNeverConnectsWithoutOne(t *testing.T) {

@@ -43,8 +43,8 @@ func mustDemand(w *scenario.World, p *v1alpha1.NVMePartition, at *v1alpha1.NVMeV
 	if s, _ := w.State(p); len(s.AllowedHosts) != 1 || s.Keys[at.Status.HostNQN] != want {
 		w.T.Errorf("the target admits %q with %v, want %v", s.AllowedHosts, s.Keys, want)
 	}
-	if c := scenario.Condition(at.Status.Conditions, v1alpha1.ConditionAuthenticated); c != "True/KeysInstalled" {
-		w.T.Errorf("Authenticated = %s", c)
+	if c := scenario.Condition(at.Status.Conditions, v1alpha1.ConditionAuthenticated); c != "True/KeysInstalled" || string(at.Status.ObservedHostPublicKey) != host.Public() {
+		w.T.Errorf("Authenticated = %s, for the key %s", c, at.Status.ObservedHostPublicKey)
 	}
 	return secrets
 }

@@ -59,8 +59,8 @@ func setAuthenticated(a *v1alpha1.NVMeVolumeAttachment, st *v1alpha1.NVMeVolumeA
 	}
 	switch {
 	case granted && auth.Reason != "", auth.Refused:
-		if st.TargetPublicKey = auth.PublicKey; auth.PublicKey != "" {
-			c.Status = metav1.ConditionTrue
+		if st.TargetPublicKey, st.ObservedHostPublicKey = auth.PublicKey, ""; auth.PublicKey != "" {
+			c.Status, st.ObservedHostPublicKey = metav1.ConditionTrue, a.HostPublicKey()
 		}
 	case a.Spec.Authentication != "" && a.Status.ObservedAttachmentID == "":
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, v1alpha1.ReasonKeysPending, "the host is not admitted yet"

@@ -15,19 +15,19 @@ import (
 type Keys struct{ Client client.Client }
 
 // Exchange implements node.KeyExchange.
-func (k Keys) Exchange(ctx context.Context, ref formatonce.AttachmentRef, own string) (string, error) {
+func (k Keys) Exchange(ctx context.Context, ref formatonce.AttachmentRef, own string) (target string, known bool, err error) {
 	var a v1alpha1.NVMeVolumeAttachment
 	if err := k.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, &a); err != nil {
-		return "", fmt.Errorf("read NVMeVolumeAttachment %s: %w", ref.Name, err)
+		return "", false, fmt.Errorf("read NVMeVolumeAttachment %s: %w", ref.Name, err)
 	}
 	if string(a.UID) != ref.UID {
-		return "", fmt.Errorf("NVMeVolumeAttachment %s is another one now", ref.Name)
+		return "", false, fmt.Errorf("NVMeVolumeAttachment %s is another one now", ref.Name)
 	}
 	if a.Status.TargetPublicKey != "" && string(a.HostPublicKey()) != own {
 		patch := fmt.Appendf(nil, `[{"op":"test","path":"/metadata/uid","value":%q},{"op":"add","path":"/status/hostPublicKey","value":%q}]`, ref.UID, own)
 		if err := k.Client.Status().Patch(ctx, &a, client.RawPatch(types.JSONPatchType, patch)); err != nil {
-			return "", fmt.Errorf("write this node's new key to NVMeVolumeAttachment %s: %w", ref.Name, err)
+			return "", false, fmt.Errorf("write this node's new key to NVMeVolumeAttachment %s: %w", ref.Name, err)
 		}
 	}
-	return string(a.Status.TargetPublicKey), nil
+	return string(a.Status.TargetPublicKey), string(a.Status.ObservedHostPublicKey) == own, nil
 }

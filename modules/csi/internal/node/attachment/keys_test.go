@@ -20,18 +20,18 @@ func TestOnlyAKeyThatDiffersIsWrittenAndOnlyToThatAttachment(t *testing.T) {
 	}
 	a := &v1alpha1.NVMeVolumeAttachment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "a", UID: "1"},
-		Spec:       v1alpha1.NVMeVolumeAttachmentSpec{HostPublicKey: "first"}, Status: v1alpha1.NVMeVolumeAttachmentStatus{TargetPublicKey: "target"},
+		Spec:       v1alpha1.NVMeVolumeAttachmentSpec{HostPublicKey: "first"}, Status: v1alpha1.NVMeVolumeAttachmentStatus{TargetPublicKey: "target", ObservedHostPublicKey: "first"},
 	}
 	api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(a).WithStatusSubresource(a).Build()
 	for _, c := range []struct {
 		uid, own, target string
 		written          v1alpha1.PublicKey
 	}{{"1", "first", "target", ""}, {"earlier", "second", "", ""}, {"1", "second", "target", "second"}} {
-		target, err := attachment.Keys{Client: api}.Exchange(t.Context(), formatonce.AttachmentRef{Namespace: "ns", Name: "a", UID: c.uid}, c.own)
+		target, known, err := attachment.Keys{Client: api}.Exchange(t.Context(), formatonce.AttachmentRef{Namespace: "ns", Name: "a", UID: c.uid}, c.own)
 		if unread := api.Get(t.Context(), client.ObjectKeyFromObject(a), a); unread != nil {
 			t.Fatal(unread)
 		}
-		if target != c.target || (err != nil) != (target == "") || a.Status.HostPublicKey != c.written {
+		if target != c.target || known != (c.own == "first") || (err != nil) != (target == "") || a.Status.HostPublicKey != c.written {
 			t.Errorf("%+v: got %q, %v; the status has %q", c, target, err, a.Status.HostPublicKey)
 		}
 	}
