@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/tracing"
 )
 
@@ -33,12 +34,21 @@ type Work struct {
 	Place   string
 }
 
-// Did makes the span of some work. Work that is done again after it failed has a
-// span of its own, which links to the first attempt.
-func (t *Tracer) Did(w Work) {
+// Collect returns the context for a reconcile, in which Did finds the steps of its work.
+func (t *Tracer) Collect(ctx context.Context) context.Context {
+	if t == nil {
+		return ctx
+	}
+	return steps.Collect(ctx)
+}
+
+// Did makes the span of some work, and below it those of its steps. Work that is done again after
+// it failed has a span of its own, which links to the first attempt.
+func (t *Tracer) Did(ctx context.Context, w Work) {
 	if t == nil {
 		return
 	}
+	taken := steps.Since(ctx, w.Began)
 	ctx, own := context.Background(), remote(tracing.Traceparent(w.Object))
 	options := []trace.SpanStartOption{trace.WithTimestamp(w.Began), trace.WithAttributes(
 		attribute.String("distort.object", w.Object.GetName()), attribute.String("distort.uid", string(w.Object.GetUID())),
@@ -59,7 +69,10 @@ func (t *Tracer) Did(w Work) {
 		link(own, "cause")
 	}
 	link(first, "first attempt")
-	_, span := t.tracer.Start(ctx, w.Name, options...)
+	ctx, span := t.tracer.Start(ctx, w.Name, options...)
+	for _, step := range taken {
+		t.step(ctx, step)
+	}
 	if w.Place != "" {
 		span.SetAttributes(attribute.String("distort.place", w.Place))
 	}
@@ -71,6 +84,17 @@ func (t *Tracer) Did(w Work) {
 	}
 	span.End()
 	t.note(w, span.SpanContext())
+}
+
+func (t *Tracer) step(ctx context.Context, s steps.Step) {
+	_, span := t.tracer.Start(ctx, s.Name, trace.WithTimestamp(s.Began))
+	if s.Detail != "" {
+		span.SetAttributes(attribute.String("distort.command", s.Detail))
+	}
+	if s.Err != nil {
+		span.SetStatus(codes.Error, s.Err.Error())
+	}
+	span.End(trace.WithTimestamp(s.Ended))
 }
 
 const (

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +15,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -62,7 +65,7 @@ func TestWorkBelongsToTheTraceOfItsPhase(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			tracer, exporter := newTracer(t)
 			began := time.Now().Add(-time.Second)
-			tracer.Did(Work{Name: "carve", Object: c.object, Phase: c.phase, Late: c.late, Began: began})
+			tracer.Did(t.Context(), Work{Name: "carve", Object: c.object, Phase: c.phase, Late: c.late, Began: began})
 			spans := exporter.GetSpans()
 			if len(spans) != 1 {
 				t.Fatalf("%d spans", len(spans))
@@ -90,11 +93,11 @@ func TestARetryLinksToTheFirstAttempt(t *testing.T) {
 	refused := errors.New("drive refused")
 	for _, err := range []error{refused, refused, nil, nil} {
 		work.Err = err
-		tracer.Did(work)
+		tracer.Did(t.Context(), work)
 	}
 	other := work
 	other.Name, other.Err = "export", nil
-	tracer.Did(other)
+	tracer.Did(t.Context(), other)
 	spans := exporter.GetSpans()
 	first := spans[0].SpanContext
 	for i, wantLink := range []bool{false, true, true, false, false} {
@@ -107,11 +110,11 @@ func TestARetryLinksToTheFirstAttempt(t *testing.T) {
 		}
 	}
 	work.Err = refused
-	tracer.Did(work)
+	tracer.Did(t.Context(), work)
 	for key, a := range tracer.failed {
 		tracer.failed[key] = attempt{a.span, time.Now().Add(-2 * maxRetrying)}
 	}
-	tracer.Did(work)
+	tracer.Did(t.Context(), work)
 	if late := exporter.GetSpans()[6]; late.SpanContext.TraceID() == first.TraceID() || len(late.Links) != 2 {
 		t.Errorf("after %s a retry is still in the trace of the phase: %+v", 2*maxRetrying, late.SpanContext)
 	}
@@ -134,7 +137,7 @@ func TestTheMemoryOfAttemptsIsBounded(t *testing.T) {
 
 func TestWhatIsNotSampledStaysSo(t *testing.T) {
 	tracer, exporter := newTracer(t)
-	tracer.Did(Work{Name: "carve", Object: volume(strings.TrimSuffix(traceparent, "1") + "0"), Phase: tracing.Begin})
+	tracer.Did(t.Context(), Work{Name: "carve", Object: volume(strings.TrimSuffix(traceparent, "1") + "0"), Phase: tracing.Begin})
 	if spans := exporter.GetSpans(); len(spans) != 0 {
 		t.Errorf("exported %+v", spans)
 	}
@@ -145,12 +148,42 @@ func TestNothingAsksForSpans(t *testing.T) {
 	if tracer != nil || err != nil {
 		t.Errorf("got %v, %v", tracer, err)
 	}
-	tracer.Did(Work{Name: "carve", Object: volume(traceparent)})
+	tracer.Did(t.Context(), Work{Name: "carve", Object: volume(traceparent)})
 	if err := tracer.Shutdown(t.Context()); err != nil {
 		t.Error(err)
 	}
 	if _, err := FromEnv(t.Context(), func(string) string { return "zipkin" }); err == nil {
 		t.Error("an exporter that there is not was accepted")
+	}
+}
+
+func TestProgramsAndWaitsAreSpansBelowTheirWork(t *testing.T) {
+	tracer, exporter := newTracer(t)
+	ctx := tracer.Collect(t.Context())
+	run := func(c command.Cmd) { _, _ = command.NewExec().Run(ctx, c) } // the spans say how it ended
+	run(command.New("echo", "of earlier work"))
+	began := time.Now()
+	run(command.New("sh", "-c", "exit 2").WithStdin("a key"))
+	if err := steps.Wait(ctx, 0); err != nil {
+		t.Fatal(err)
+	}
+	run(command.New("no-such-program"))
+	tracer.Did(ctx, Work{Name: "carve", Object: volume(traceparent), Phase: tracing.Begin, Began: began})
+	spans := exporter.GetSpans()
+	work := spans[len(spans)-1]
+	var got []string
+	for _, s := range spans[:len(spans)-1] {
+		if s.Parent.SpanID() != work.SpanContext.SpanID() || s.StartTime.Before(began) || s.EndTime.After(work.EndTime) {
+			t.Errorf("%s is not within its work", s.Name)
+		}
+		text := s.Name + " " + s.Status.Code.String()
+		for _, a := range s.Attributes {
+			text += " " + a.Value.AsString()
+		}
+		got = append(got, text)
+	}
+	if want := []string{"sh Unset sh -c exit 2: exit code 2", "wait for udev Unset", "no-such-program Error no-such-program"}; !slices.Equal(got, want) {
+		t.Errorf("spans %q, want %q", got, want)
 	}
 }
 
@@ -160,7 +193,7 @@ func BenchmarkOff(b *testing.B) {
 	p, changes := volume(""), []string{"made"}
 	b.ReportAllocs()
 	for b.Loop() {
-		tracer.Did(Work{Name: "export", Object: p, Phase: tracing.Begin, Began: time.Now(), Changes: changes, Place: "node"})
+		tracer.Did(tracer.Collect(b.Context()), Work{Name: "export", Object: p, Phase: tracing.Begin, Began: time.Now(), Changes: changes, Place: "node"})
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // NodeUnstageVolume unmounts the staging path, waits until everything is written, and
@@ -71,7 +72,9 @@ func (s *Server) unstage(ctx context.Context, r pathRequest) error {
 
 // settle makes durable what was written, and keeps more from being written. Without a live
 // path nothing can be written, and waiting for one would keep the volume on this node.
-func (s *Server) settle(ctx context.Context, r pathRequest, block bool) error {
+func (s *Server) settle(ctx context.Context, r pathRequest, block bool) (err error) {
+	ctx, end := step.Begin(ctx, "flush")
+	defer func() { end(err) }()
 	namespace, _, missing := s.initiator.Observe(identityOf(r.volume))
 	if missing != nil {
 		return nil //nolint:nilerr // no device, nothing to write to

@@ -39,7 +39,7 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	if _, err := r.write(ctx, a, admission(a, p, auth, f)); err != nil {
 		return ctrl.Result{}, err
 	}
-	r.trace(a, began, f)
+	r.trace(ctx, a, began, f)
 	r.recordEvents(a, f)
 	reconcileutil.ReportRetained(r.Recorder, a, a.Status.Conditions)
 	return reconcileutil.Result(f, r.Delay)
@@ -117,15 +117,15 @@ func refuse(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) *reconcileutil.F
 
 // trace records the span of a grant, and of one that the target refused, and counts
 // the former.
-func (r *Reconciler) trace(a *v1alpha1.NVMeVolumeAttachment, began time.Time, f *reconcileutil.Failure) {
+func (r *Reconciler) trace(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, began time.Time, f *reconcileutil.Failure) {
 	w := telemetry.Work{Name: "grant", Object: a, Phase: tracing.Begin, Began: began, Place: r.NodeName}
 	switch before := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady); {
 	case f == nil && (before == nil || before.Reason != v1alpha1.ReasonGranted):
 		metrics.Admitted(a.CreationTimestamp.Time)
-		r.Tracer.Did(w)
+		r.Tracer.Did(ctx, w)
 	case f != nil && f.Reason == v1alpha1.ReasonGrantFailed:
 		w.Err = f
-		r.Tracer.Did(w)
+		r.Tracer.Did(ctx, w)
 	}
 }
 

@@ -59,7 +59,7 @@ func (r *Reconciler) reconcile(ctx context.Context, req ctrl.Request, chosen fun
 	if !found || a.Spec.TargetNode != r.NodeName || !chosen(a) {
 		return ctrl.Result{}, err
 	}
-	ctx = telemetry.Log(ctx, a, "volume", a.Spec.VolumeRef.Name, "host", a.Spec.NodeID, "attachmentID", a.Spec.AttachmentID)
+	ctx = telemetry.Log(r.Tracer.Collect(ctx), a, "volume", a.Spec.VolumeRef.Name, "host", a.Spec.NodeID, "attachmentID", a.Spec.AttachmentID)
 	held := controllerutil.ContainsFinalizer(a, v1alpha1.AccessFinalizer)
 	switch {
 	case v1alpha1.Deleting(a) && !held:

@@ -64,7 +64,7 @@ func (r *Reconciler) fence(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	started := time.Now()
 	evidence, err := r.Exporter.Revoke(ctx, a.Spec.VolumeRef.UID, backend, export.HostOf(p, a))
 	metrics.Fenced(started, err)
-	r.Tracer.Did(telemetry.Work{Name: "revoke", Object: a, Phase: tracing.End, Began: started, Err: err, Place: r.NodeName, Changes: observations(evidence)})
+	r.Tracer.Did(ctx, telemetry.Work{Name: "revoke", Object: a, Phase: tracing.End, Began: started, Err: err, Place: r.NodeName, Changes: observations(evidence)})
 	if err == nil {
 		log.FromContext(ctx).V(1).Info("fence finished", "seconds", time.Since(started).Seconds())
 	}

@@ -51,7 +51,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 			return reconcile.Result{}, err
 		}
 	}
-	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(ctx, s, "uid", s.UID, "volume", s.Spec.Source.Name), s))
+	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(r.Tracer.Collect(ctx), s, "uid", s.UID, "volume", s.Spec.Source.Name), s))
 }
 
 func (r *Reconciler) reconcile(ctx context.Context, s *v1alpha1.Snapshot) (_ reconcile.Result, err error) {

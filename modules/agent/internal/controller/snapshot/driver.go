@@ -101,7 +101,7 @@ func (r *Reconciler) create(ctx context.Context, s *v1alpha1.Snapshot) ([]member
 	} else {
 		err = takeTogether(ctx, driver, members)
 	}
-	r.Tracer.Did(telemetry.Work{Name: "snapshot", Object: s, Phase: tracing.Begin, Began: began, Err: err, Place: r.NodeName})
+	r.Tracer.Did(ctx, telemetry.Work{Name: "snapshot", Object: s, Phase: tracing.Begin, Began: began, Err: err, Place: r.NodeName})
 	return members, err
 }
 
@@ -141,7 +141,7 @@ func (r *Reconciler) delete(ctx context.Context, s *v1alpha1.Snapshot) error {
 	} else if err != nil {
 		err = fmt.Errorf("waits for the snapshot to be deleted: %w", err)
 	}
-	r.Tracer.Did(telemetry.Work{Name: "destroy snapshot", Object: s, Phase: tracing.End, Began: began, Err: err, Place: r.NodeName})
+	r.Tracer.Did(ctx, telemetry.Work{Name: "destroy snapshot", Object: s, Phase: tracing.End, Began: began, Err: err, Place: r.NodeName})
 	return err
 }
 

@@ -89,7 +89,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 	s := &scope{volume: v, kind: r.kinds[name]}
 	noun, id := s.kind.location(v)
-	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(ctx, v, "uid", v.GetUID(), noun, id), s))
+	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(r.Tracer.Collect(ctx), v, "uid", v.GetUID(), noun, id), s))
 }
 
 func (r *Reconciler) reconcile(ctx context.Context, s *scope) (_ reconcile.Result, err error) {

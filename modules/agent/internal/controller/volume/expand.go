@@ -35,7 +35,7 @@ func (r *Reconciler) expand(ctx context.Context, s *scope) *reconcileutil.Failur
 		err = r.announceSize(ctx, s)
 	}
 	if !errors.Is(err, storage.ErrZeroing) {
-		r.Tracer.Did(telemetry.Work{Name: "grow", Object: s.volume, Phase: tracing.Resize(s.volume.GetSize()), Began: began, Err: err, Place: s.tracedPlace()})
+		r.Tracer.Did(ctx, telemetry.Work{Name: "grow", Object: s.volume, Phase: tracing.Resize(s.volume.GetSize()), Began: began, Err: err, Place: s.tracedPlace()})
 	}
 	s.expansion = &attempt{reconcileutil.Classify(err, v1alpha1.ConditionResized, v1alpha1.ReasonResizeFailed, slices.Concat(expandRules, s.kind.expandRules())...)}
 	return nil

@@ -31,7 +31,7 @@ func (r *Reconciler) modify(ctx context.Context, s *scope) *reconcileutil.Failur
 		if err = modifier.Modify(ctx, s.volume, s.device); err == nil {
 			s.device.Attributes = wanted
 		}
-		r.Tracer.Did(telemetry.Work{Name: "modify", Object: s.volume, Phase: tracing.Begin, Late: s.volume.IsCarved(), Began: began, Err: err, Place: s.tracedPlace()})
+		r.Tracer.Did(ctx, telemetry.Work{Name: "modify", Object: s.volume, Phase: tracing.Begin, Late: s.volume.IsCarved(), Began: began, Err: err, Place: s.tracedPlace()})
 	}
 	// The status lags if the spec has changed, even if an agent that crashed has already applied the
 	// change. Attributes that a new device was created with are no modification.

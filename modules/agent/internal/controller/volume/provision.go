@@ -66,7 +66,7 @@ func (r *Reconciler) ensureDevice(ctx context.Context, s *scope) *reconcileutil.
 	s.device, err = r.create(ctx, s)
 	if !errors.Is(err, storage.ErrZeroing) && !unreachable(err) {
 		metrics.Created(began, err)
-		r.Tracer.Did(telemetry.Work{Name: "carve", Object: s.volume, Phase: tracing.Begin, Began: began, Err: err, Place: s.tracedPlace()})
+		r.Tracer.Did(ctx, telemetry.Work{Name: "carve", Object: s.volume, Phase: tracing.Begin, Began: began, Err: err, Place: s.tracedPlace()})
 	}
 	return provisionFailure(s, err)
 }
@@ -111,7 +111,7 @@ func (r *Reconciler) export(ctx context.Context, s *scope) *reconcileutil.Failur
 	began := time.Now()
 	outcome, err := r.Exporter.Ensure(ctx, s.volume, s.device.Path)
 	if err != nil && !errors.Is(err, export.ErrGone) || len(outcome.Changes) > 0 && !outcome.Readmitted {
-		r.Tracer.Did(telemetry.Work{
+		r.Tracer.Did(ctx, telemetry.Work{
 			Name: "export", Object: s.volume, Phase: tracing.Begin, Late: s.wasExported(), Began: began, Err: err, Changes: outcome.Changes, Place: r.NodeName,
 		})
 	}

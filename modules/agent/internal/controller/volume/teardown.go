@@ -66,7 +66,7 @@ func (r *Reconciler) traced(ctx context.Context, s *scope, span string, step fun
 	began := time.Now()
 	err := step(ctx, s)
 	if !errors.Is(err, storage.ErrZeroing) {
-		r.Tracer.Did(telemetry.Work{Name: span, Object: s.volume, Phase: tracing.End, Began: began, Err: err, Place: r.NodeName})
+		r.Tracer.Did(ctx, telemetry.Work{Name: span, Object: s.volume, Phase: tracing.End, Began: began, Err: err, Place: r.NodeName})
 	}
 	return err
 }

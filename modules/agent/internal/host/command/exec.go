@@ -9,6 +9,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 )
 
 // Limits of what is kept of a program's output. The tools we call print a few
@@ -41,6 +43,20 @@ func NewExec() *Exec {
 
 // Run implements Runner.
 func (e *Exec) Run(ctx context.Context, c Cmd) (Result, error) {
+	began := time.Now()
+	res, err := e.run(ctx, c)
+	step := steps.Step{Name: c.Name, Detail: c.String(), Began: began}
+	// An exit code is an answer, such as blkid's for a blank device. Its caller says if the work has failed.
+	if code, exited := ExitCode(err); exited {
+		step.Detail += fmt.Sprintf(": exit code %d", code)
+	} else {
+		step.Err = err
+	}
+	steps.Note(ctx, step)
+	return res, err
+}
+
+func (e *Exec) run(ctx context.Context, c Cmd) (Result, error) {
 	cmd := exec.CommandContext(ctx, c.Name, c.Args...)
 	stdout, stderr := &limitedBuffer{max: maxOutput}, &limitedBuffer{max: maxOutput}
 	cmd.Stdin = strings.NewReader(c.Stdin)

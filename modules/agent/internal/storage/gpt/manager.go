@@ -31,6 +31,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
 )
@@ -104,7 +105,7 @@ func New(c Config) (*Manager, error) {
 	}
 	wait := c.Wait
 	if wait == nil {
-		wait = sleep
+		wait = steps.Wait
 	}
 	step := c.Step
 	if step == 0 {
@@ -118,17 +119,6 @@ func New(c Config) (*Manager, error) {
 		patience: cmp.Or(c.Patience, defaultPatience),
 		locks:    lock.New("drive"), volumes: lock.New("volume of drive"), changes: map[string]uint64{},
 	}, nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }
 
 // Init implements Partitioner.

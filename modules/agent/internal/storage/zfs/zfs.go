@@ -26,6 +26,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 )
 
 // UIDProperty is the user property that says whose a zvol is.
@@ -102,20 +103,9 @@ func New(c Config) (*Manager, error) {
 		pools: lock.New("pool"), opens: lock.New("device"),
 	}
 	if m.wait == nil {
-		m.wait = sleep
+		m.wait = steps.Wait
 	}
 	return m, nil
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }
 
 // onPool runs work while nothing else of this process is done to the pool.

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // Runner runs one program to its end and returns what it wrote to standard
@@ -72,7 +74,9 @@ func (e Exec) Run(ctx context.Context, name string, args ...string) ([]byte, err
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	stdout, stderr := limited{limit: maxStdout}, limited{limit: maxStderr}
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	_, end := step.Begin(ctx, name)
 	err := cmd.Run()
+	end(ctx.Err()) // an exit code is an answer, such as blkid's for a blank device
 	var exit *exec.ExitError
 	switch {
 	case err == nil:

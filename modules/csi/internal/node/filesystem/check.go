@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // checkTimeout bounds one check of a filesystem.
@@ -28,7 +29,9 @@ const (
 // The filesystem must have been mounted since it was last used: before its
 // journal is replayed, every check finds errors. A check outlives a caller whose
 // deadline ends, and the next one joins it: it may take longer than any RPC.
-func (h *Host) Check(ctx context.Context, device string, t Type) error {
+func (h *Host) Check(ctx context.Context, device string, t Type) (err error) {
+	ctx, end := step.Begin(ctx, "check")
+	defer func() { end(err) }()
 	name, args, damaged, err := checkCommand(device, t)
 	if err != nil {
 		return err

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
+
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // Format is one run of mkfs.
@@ -24,7 +26,9 @@ type Format struct {
 }
 
 // Format makes a filesystem. It never discards: the device is fresh.
-func (h *Host) Format(ctx context.Context, f Format) error {
+func (h *Host) Format(ctx context.Context, f Format) (err error) {
+	ctx, end := step.Begin(ctx, "format")
+	defer func() { end(err) }()
 	name, args, err := f.command()
 	if err != nil {
 		return err

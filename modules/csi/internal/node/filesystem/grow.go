@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/detach"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 const (
@@ -22,7 +23,9 @@ const (
 // whose size in bytes the caller knows, and returns the filesystem's size as it
 // was read back. One that fills its device is left alone. ErrNotGrown names both
 // sizes.
-func (h *Host) Grow(ctx context.Context, m Mount, deviceSize int64) (int64, error) {
+func (h *Host) Grow(ctx context.Context, m Mount, deviceSize int64) (_ int64, err error) {
+	ctx, end := step.Begin(ctx, "expand the filesystem")
+	defer func() { end(err) }()
 	name, args, err := growCommand(m)
 	if err != nil {
 		return 0, err

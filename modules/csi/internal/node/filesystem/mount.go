@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // Mounts lists every mount.
@@ -56,7 +58,9 @@ func resolve(path string) (string, error) {
 // MountDevice mounts the filesystem on a device at target, an existing
 // directory. When is decides that what is mounted there already is the device,
 // that is success; anything else there is ErrOccupied.
-func (h *Host) MountDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string, t Type, o MountOptions) error {
+func (h *Host) MountDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string, t Type, o MountOptions) (err error) {
+	ctx, end := step.Begin(ctx, "mount")
+	defer func() { end(err) }()
 	resolved, err := resolve(target)
 	if err != nil {
 		return err
@@ -202,7 +206,9 @@ func (h *Host) BindDevice(ctx context.Context, device string, is func(blockdev.N
 // Unmount removes every mount at exactly this path. Nothing mounted is success.
 // What the call answers on a dead filesystem (EIO, ESTALE, ENOTCONN) does not
 // matter; what mountinfo shows afterwards does.
-func (h *Host) Unmount(ctx context.Context, target string) error {
+func (h *Host) Unmount(ctx context.Context, target string) (err error) {
+	ctx, end := step.Begin(ctx, "unmount")
+	defer func() { end(err) }()
 	resolved, err := resolve(target)
 	if err != nil {
 		return err

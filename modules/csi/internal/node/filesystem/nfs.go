@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/errortext"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // NFS is the type of a mounted dataset. It is never made, checked or grown here.
@@ -33,7 +34,9 @@ func (m Mount) Export() string {
 // MountNFS mounts a directory of a server at target by NFS 4, hard: while the server is
 // away I/O waits. When that directory is there already, from whichever address, that is
 // success; anything else there is ErrOccupied. ErrServer: the kernel refused.
-func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target string, o MountOptions) error {
+func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target string, o MountOptions) (err error) {
+	ctx, end := step.Begin(ctx, "mount")
+	defer func() { end(err) }()
 	resolved, err := resolve(target)
 	if err != nil {
 		return err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
 	"github.com/distort-io/distort/modules/csi/internal/node/detach"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // Exit codes of `blkid -p` (blkid(8), "EXIT STATUS").
@@ -17,7 +18,9 @@ const (
 
 // Probe reports what a device holds. An ambiguous result is an error: nothing may be
 // concluded from a device that could not be read.
-func (h *Host) Probe(ctx context.Context, device string) (Content, error) {
+func (h *Host) Probe(ctx context.Context, device string) (_ Content, err error) {
+	ctx, end := step.Begin(ctx, "probe")
+	defer func() { end(err) }()
 	return detach.Join(ctx, &h.calls, "probe "+device, func() (Content, error) { return h.probe(ctx, device) })
 }
 

@@ -9,13 +9,17 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // Connect makes the subsystem reachable through at least one of its portals,
 // and through the others if they answer within the grace. A live controller
 // keeps its connection, gets the parameters (adjust), and one that is reconnecting is waited for, so that a repeated
 // call makes nothing twice.
-func (i *Initiator) Connect(ctx context.Context, t Target) error {
+func (i *Initiator) Connect(ctx context.Context, t Target) (err error) {
+	ctx, end := step.Begin(ctx, "connect")
+	defer func() { end(err) }()
 	if err := t.Validate(); err != nil {
 		return err
 	}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // Disconnect ends every controller of the subsystem and returns nil only when
@@ -15,7 +17,9 @@ import (
 //
 // A delete that the kernel answers late is not written again, and neither it
 // nor its controller keeps other subsystems waiting.
-func (i *Initiator) Disconnect(ctx context.Context, nqn string) error {
+func (i *Initiator) Disconnect(ctx context.Context, nqn string) (err error) {
+	ctx, end := step.Begin(ctx, "disconnect")
+	defer func() { end(err) }()
 	if err := ValidateNQN(nqn); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/detach"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // rescanEvery is how often controllers are asked to list their namespaces
@@ -24,7 +25,9 @@ const nodeTimeout = 2 * time.Second
 // Find returns the block device that is the namespace with this identity, has
 // a size and at least one live controller. It waits for one, bounded by ctx and
 // Options.NamespaceTimeout, and then says what it saw instead.
-func (i *Initiator) Find(ctx context.Context, id Identity) (Device, error) {
+func (i *Initiator) Find(ctx context.Context, id Identity) (_ Device, err error) {
+	ctx, end := step.Begin(ctx, "wait for the device")
+	defer func() { end(err) }()
 	if err := id.Validate(); err != nil {
 		return Device{}, err
 	}
