@@ -87,10 +87,11 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		"conditions": []metav1.Condition{{
 			Type: v1alpha1.ConditionAccessReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonRevoked, LastTransitionTime: metav1.Now(),
 		}},
-		"observedAttachmentID": "0f9e8d7c-6b5a-4c3d-8e2f-1a0b9c8d7e6f",
-		"hostNQN":              "nqn.2026-01.io.distort:host-other",
-		"targetPublicKey":      publicKey,
-		"subsystemNQN":         "nqn.2026-02.io.distort:volume-other",
+		"observedAttachmentID":  "0f9e8d7c-6b5a-4c3d-8e2f-1a0b9c8d7e6f",
+		"hostNQN":               "nqn.2026-01.io.distort:host-other",
+		"targetPublicKey":       publicKey,
+		"observedHostPublicKey": publicKey,
+		"subsystemNQN":          "nqn.2026-02.io.distort:volume-other",
 	}
 	mine := attached(t, "node-c")
 	c := on(t, "csi-node", "node-c")

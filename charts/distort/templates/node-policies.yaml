@@ -59,7 +59,7 @@ is checked too, so that none can be taken over. What must hold besides is in
       (dict "expression" "object.?status.?conditions == oldObject.?status.?conditions" "message" "status.conditions are the agent's")
       (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")
       (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")
-      (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey" "message" "status.targetPublicKey is the agent's")))
+      (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey && object.?status.?observedHostPublicKey == oldObject.?status.?observedHostPublicKey" "message" "status.targetPublicKey and status.observedHostPublicKey are the agent's")))
   (dict "name" "features" "component" "csi-node" "group" "storage.k8s.io" "version" "v1"
     "resources" (list "csinodes")
     "of" "OBJECT.metadata.name"
