@@ -165,7 +165,7 @@ func completeObjects() []client.Object {
 	p := placedPartition()
 	p.Status = v1alpha1.NVMePartitionStatus{State: v1alpha1.PartitionExported, NQN: "nqn.2026-02.io.distort:volume-vol-1"}
 	a := attachment()
-	a.Status.Conditions = condition(v1alpha1.ConditionAccessReady)
+	a.Status.Conditions = append(condition(v1alpha1.ConditionAccessReady), condition(v1alpha1.ConditionAuthenticated)...)
 	r := rdmaNode()
 	r.Status = v1alpha1.RDMAStorageNodeStatus{TotalCapacity: 64 * mib, FreeCapacity: ptr.To(4 * mib), ActiveExports: 1, Conditions: condition(v1alpha1.ConditionReady)}
 	n := storageNode()

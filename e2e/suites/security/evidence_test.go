@@ -31,6 +31,8 @@ import (
 const (
 	storage = "storage"
 	file    = flow.DataDir + "/file"
+	// allAtOnce saves minutes of each upgrade.
+	allAtOnce = "csiNode.updateStrategy.rollingUpdate.maxUnavailable=3"
 )
 
 var nodeA, nodeB = layout.Consumers()[0], layout.Consumers()[1]
@@ -54,7 +56,7 @@ func watch(t *testing.T) *watched {
 	t.Cleanup(func() { w.Must(<-served) })
 	w.Must(w.Lab.ServeSnapshots(t.Context()))
 	suite.Upgrade(t, w.Lab, install.Chart{
-		Values: []string{"snapshots.enabled=true", "metrics.enabled=true"},
+		Values: []string{"snapshots.enabled=true", "metrics.enabled=true", allAtOnce},
 		Set:    []string{fmt.Sprintf("otel.OTEL_EXPORTER_OTLP_ENDPOINT=http://%s:%d", layout.HostAddress, layout.TracesPort)},
 	})
 	return w
@@ -65,7 +67,7 @@ func (w *watched) end(volumes ...*world.Volume) {
 	w.T.Helper()
 	w.Finish(volumes...)
 	if !w.T.Failed() {
-		suite.Upgrade(w.T, w.Lab, install.Chart{})
+		suite.Upgrade(w.T, w.Lab, install.Chart{Values: []string{allAtOnce}})
 	}
 }
 

@@ -153,8 +153,9 @@ func TestTheKeyringHasThePSKOfAnAttachmentWhileItLasts(t *testing.T) {
 	if got, err := w.Node.Keyring.Identities(); err != nil || !slices.Equal(got, []string{want}) {
 		t.Errorf("the keyring has %q, %v; want %s", got, err, want)
 	}
-	if s, _ := w.State(p); len(s.Listeners) != 1 || !s.Listeners[0].TLS {
-		t.Errorf("the volume is served at %v", s.Listeners)
+	s, _ := w.State(p)
+	if first, _ := s.Ports[0].Listener(); len(s.Ports) != 1 || !first.TLS {
+		t.Errorf("the volume is served at %v", s.Ports)
 	}
 	w.Delete(at)
 	a.MustSettle()
