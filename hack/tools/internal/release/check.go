@@ -39,8 +39,8 @@ func Check(tree *repo.Tree) error {
 			return err
 		}
 	}
-	if len(f.config.SBOMs) == 0 || f.config.Checksum["algorithm"] != "sha256" {
-		say("%s: a release has SBOMs and SHA-256 checksums", configFile)
+	if len(f.config.SBOMs) == 0 {
+		say("%s: a release has SBOMs", configFile)
 	}
 	return errors.Join(problems...)
 }

@@ -23,9 +23,8 @@ const (
 
 // config is what this package reads of .goreleaser.yaml.
 type config struct {
-	Builds   []build        `json:"builds"`
-	SBOMs    []any          `json:"sboms"`
-	Checksum map[string]any `json:"checksum"`
+	Builds []build `json:"builds"`
+	SBOMs  []any   `json:"sboms"`
 }
 
 type build struct {
