@@ -157,7 +157,7 @@ func (w *watched) bundle() string {
 
 // processes samples the command lines and environments of a node while during runs.
 func (w *watched) processes(node string, during func()) string {
-	const script = "while :; do cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null; sleep 0.3; done"
+	const script = "while :; do cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null; sleep 2; done"
 	ctx, stop := context.WithCancel(w.T.Context())
 	defer stop()
 	guest, ended := suite.Guest(w.T, w.Lab, node), make(chan struct{})

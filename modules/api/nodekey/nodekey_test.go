@@ -76,7 +76,7 @@ func TestSecretsAreNotPrinted(t *testing.T) {
 	for _, verb := range []string{"%v", "%+v", "%#v", "%x"} {
 		shown += fmt.Sprintf(verb+verb, s, s.PSK("h", "s"))
 	}
-	if first := s.all[:4]; strings.Contains(shown, strings.Trim(fmt.Sprint(first), "[]")) || strings.Contains(shown, hex.EncodeToString(first)) {
+	if first := s.all[:4]; strings.Contains(shown, strings.Trim(fmt.Sprintf("%d", first), "[]")) || strings.Contains(shown, hex.EncodeToString(first)) {
 		t.Errorf("printed as %s", shown)
 	}
 }

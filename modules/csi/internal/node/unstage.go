@@ -77,7 +77,7 @@ func (s *Server) settle(ctx context.Context, r pathRequest, block bool) (err err
 	defer func() { end(err) }()
 	namespace, _, missing := s.initiator.Observe(identityOf(r.volume))
 	if missing != nil {
-		return nil //nolint:nilerr // no device, nothing to write to
+		return nil // no device, nothing to write to
 	}
 	device, err := s.plain(r.volume, namespace)
 	if err != nil {
