@@ -26,7 +26,7 @@ func TestDefaultsComeFromThePod(t *testing.T) {
 	want := app.Options{
 		NodeName: "storage-0", Namespace: "storage", KubeAPIQPS: 50, KubeAPIBurst: 100,
 		ConfigfsRoot: "/sys/kernel/config", SysfsRoot: "/sys", ProcfsRoot: "/proc", DevRoot: "/dev",
-		TCPAddresses: []string{"10.0.0.1"}, TCPPort: 4420, RDMAPort: 4421, ScanInterval: time.Minute, CheckInterval: time.Minute,
+		TCPAddresses: []string{"10.0.0.1"}, TCPPort: 4420, RDMAPort: 4421, TLSPort: 4422, ScanInterval: time.Minute, CheckInterval: time.Minute,
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
 		SPDK: app.SPDKOptions{Plan: spdkdrive.Plan{CoreMask: "0x1", MemoryMiB: 512, SmallBuffers: 8192, LargeBuffers: 1024, Queues: 117}},
 	}
