@@ -174,8 +174,8 @@ func (n *Node) Move(address string) {
 }
 
 // Partitions is what inventory.Reader.Partitions answers.
-func (n *Node) Partitions(device string) ([]inventory.Partition, error) {
-	return n.Drive.Partitions(device)
+func (n *Node) Partitions(device string, numbers ...int) ([]inventory.Partition, error) {
+	return n.Drive.Partitions(device, numbers...)
 }
 
 // Uses is what inventory.Reader.Uses answers.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"time"
 
 	"github.com/go-logr/logr"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -73,7 +75,7 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		return Host{}, err
 	}
 	prober := media.NewProber(run, reader, blockdev.Host{})
-	manager, err := gpt.New(gpt.Config{Runner: run, Prober: prober, Kernel: reader, Blocks: blockdev.Host{}})
+	manager, err := gpt.New(gpt.Config{Runner: run, Prober: prober, Kernel: reader, Blocks: blockdev.Host{}, Tables: ondisk.Host{}, Linger: time.Minute})
 	if err != nil {
 		return Host{}, err
 	}

@@ -34,9 +34,9 @@ func (c *counted) Scan(ctx context.Context) inventory.Scan {
 	return c.Node.Scan(ctx)
 }
 
-func (c *counted) Partitions(device string) ([]inventory.Partition, error) {
+func (c *counted) Partitions(device string, numbers ...int) ([]inventory.Partition, error) {
 	c.calls["partitions"]++
-	return c.Node.Partitions(device)
+	return c.Node.Partitions(device, numbers...)
 }
 
 func (c *counted) Portals(ctx context.Context) inventory.PortalScan {

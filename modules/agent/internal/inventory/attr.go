@@ -2,11 +2,13 @@ package inventory
 
 import (
 	"fmt"
-	"os"
+	"io/fs"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"golang.org/x/sys/unix"
 )
 
 // Grammars of kernel names. A namespace head is nvme0n1; nvme0c1n1 is the hidden
@@ -26,11 +28,19 @@ const SectorBytes = 512
 
 // readAttr returns a sysfs attribute without the padding and newline at its end.
 func readAttr(elem ...string) (string, error) {
-	b, err := os.ReadFile(filepath.Join(elem...))
+	// os.ReadFile makes ten system calls for a file of sysfs, and this makes three.
+	path := filepath.Join(elem...)
+	fd, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
 	if err != nil {
-		return "", err
+		return "", &fs.PathError{Op: "open", Path: path, Err: err}
 	}
-	return strings.TrimRight(string(b), " \t\r\n\x00"), nil
+	defer unix.Close(fd)
+	var page [4096]byte // sysfs gives a whole attribute to the first read
+	n, err := unix.Read(fd, page[:])
+	if err != nil {
+		return "", &fs.PathError{Op: "read", Path: path, Err: err}
+	}
+	return strings.TrimRight(string(page[:n]), " \t\r\n\x00"), nil
 }
 
 func readInt(elem ...string) (int64, error) {

@@ -6,8 +6,8 @@ import "context"
 type Drives interface {
 	// Scan reads all local drives.
 	Scan(ctx context.Context) Scan
-	// Partitions returns the kernel's partitions of a drive.
-	Partitions(device string) ([]Partition, error)
+	// Partitions returns the kernel's partitions of a drive. With numbers it may leave out the others.
+	Partitions(device string, numbers ...int) ([]Partition, error)
 	// Uses says what the host itself does with a device.
 	Uses(device string) ([]Use, error)
 }

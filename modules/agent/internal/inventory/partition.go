@@ -7,7 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 )
 
 // Partition is a partition of a drive as the kernel knows it, which may differ
@@ -23,31 +25,51 @@ type Partition struct {
 
 // Partitions returns the kernel's partitions of the block device with this
 // kernel name, by number.
-func (r *Reader) Partitions(device string) ([]Partition, error) {
+func (r *Reader) Partitions(device string, numbers ...int) ([]Partition, error) {
 	if !blockName.MatchString(device) {
 		return nil, fmt.Errorf("block device name %q: must match %s", device, blockName)
 	}
 	dir := r.sys("block", device)
-	entries, err := os.ReadDir(dir)
+	names, err := partitionNames(dir, device, numbers)
 	if err != nil {
 		return nil, fmt.Errorf("list partitions of %s: %w", device, err)
 	}
 	var out []Partition
-	for _, e := range entries {
-		if !strings.HasPrefix(e.Name(), device) {
-			continue
-		}
-		p, err := r.readPartition(dir, e.Name())
+	for _, name := range names {
+		p, err := r.readPartition(dir, name)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // not a partition, or gone while we looked
 		}
 		if err != nil {
-			return nil, fmt.Errorf("read partition %s: %w", e.Name(), err)
+			return nil, fmt.Errorf("read partition %s: %w", name, err)
 		}
 		out = append(out, p)
 	}
 	slices.SortFunc(out, func(a, b Partition) int { return a.Number - b.Number })
 	return out, nil
+}
+
+// partitionNames returns the names that the partitions of these numbers would have, or else
+// those that may be partitions.
+func partitionNames(dir, device string, numbers []int) (names []string, err error) {
+	if len(numbers) == 0 {
+		entries, err := os.ReadDir(dir)
+		for _, e := range entries {
+			if strings.HasPrefix(e.Name(), device) {
+				names = append(names, e.Name())
+			}
+		}
+		return names, err
+	}
+	prefix := device
+	if unicode.IsDigit(rune(device[len(device)-1])) {
+		prefix += "p"
+	}
+	for _, n := range numbers {
+		names = append(names, prefix+strconv.Itoa(n))
+	}
+	_, err = os.Stat(dir)
+	return names, err
 }
 
 func (r *Reader) readPartition(dir, name string) (Partition, error) {

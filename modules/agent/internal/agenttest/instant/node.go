@@ -43,7 +43,7 @@ func (n *Node) Scan(context.Context) inventory.Scan {
 }
 
 // Partitions implements inventory.Drives.
-func (n *Node) Partitions(device string) ([]inventory.Partition, error) {
+func (n *Node) Partitions(device string, _ ...int) ([]inventory.Partition, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	d, ok := n.byName[device]

@@ -95,6 +95,10 @@ func (e *NoSpaceError) Error() string {
 // Is makes errors.Is(err, storage.ErrNoSpace) true.
 func (e *NoSpaceError) Is(target error) bool { return target == storage.ErrNoSpace }
 
+// PromptBytes is the most that the first call of a deletion zeroes. The status of a larger volume
+// then says that it is being zeroed, which is what DeleteVolume waits for.
+const PromptBytes = 1 << 30
+
 // ZeroingError says how many bytes are still to be zeroed.
 type ZeroingError struct {
 	Serial string

@@ -33,22 +33,27 @@ type allocation struct {
 // has the progress. No entry ever covers a byte that is not clean.
 func (w *work) allocate(ctx context.Context, a allocation) (v drive.Volume, err error) {
 	var dirty, zeroed extent.Set
-	advance := func(read func(context.Context, inventory.Drive) (table, error)) error {
-		return w.locked(ctx, func() error {
-			t, err := read(ctx, w.drive)
-			if err == nil {
+	advance := func() error {
+		return w.locked(ctx, func() (err error) {
+			var t table
+			if zeroed == nil {
+				t, err = w.readProbed(ctx, w.drive, w.asked)
+			} else {
+				t, err = w.read(ctx, w.drive)
+			}
+			if w.partitioned = len(t.entries) > 0; err == nil {
 				v, dirty, err = w.advance(ctx, t, a, zeroed)
 			}
 			return err
 		})
 	}
-	if err := advance(w.readProbed); err != nil || len(dirty) == 0 {
+	if err := advance(); err != nil || len(dirty) == 0 {
 		return v, err
 	}
 	if zeroed, err = w.zero(ctx, dirty); err != nil {
 		return drive.Volume{}, err
 	}
-	if err := advance(w.read); err != nil || len(dirty) == 0 {
+	if err := advance(); err != nil || len(dirty) == 0 {
 		return v, err
 	}
 	return drive.Volume{}, &drive.ZeroingError{Serial: w.drive.Serial, Left: dirty.Size()}

@@ -12,8 +12,8 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
-// uuidPattern is the one form of a partition's GUID that is accepted: it becomes
-// part of a script for sfdisk.
+// uuidPattern is the one form of a partition's GUID that is accepted: the table is
+// read back in it.
 var uuidPattern = regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$`)
 
 // checkDrive refuses a value that a scan would not have made.

@@ -2,16 +2,18 @@ package gpt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"golang.org/x/sys/unix"
+
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 )
 
 // Create implements Partitioner.
@@ -55,7 +57,7 @@ func chooseNew(d inventory.Drive, l layout, s drive.Spec) (extent.Range, error) 
 
 // add makes the entry of a new partition, if there is none yet, and reads it back.
 func (w *work) add(ctx context.Context, l layout, s drive.Spec, region extent.Range) (entry, error) {
-	m, d, t, start := w.Manager, w.drive, l.table, region.Start
+	d, t := w.drive, l.table
 	if e, exists := t.byUUID(s.UUID); exists {
 		return e, nil
 	}
@@ -66,29 +68,13 @@ func (w *work) add(ctx context.Context, l layout, s drive.Spec, region extent.Ra
 	if err != nil {
 		return entry{}, err
 	}
-	want := entry{Number: number, UUID: s.UUID, Type: TypeGUID, Name: s.Name, Start: start, Size: s.SizeBytes}
-	// The number comes first: without it sfdisk takes the lowest that the table has
-	// free, which the kernel may still use for a deleted partition.
-	script := fmt.Sprintf("%d : start=%d, size=%d, type=%s, uuid=%s, name=%q\n",
-		number, start/d.BlockBytes, s.SizeBytes/d.BlockBytes, TypeGUID, s.UUID, s.Name)
-	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--wipe", "never", "--wipe-partitions", "never",
-		"--quiet", "--append", "--", d.Path).WithStdin(script)
-	if _, err := m.run.Run(ctx, cmd); err != nil {
-		return entry{}, fmt.Errorf("drive %q: add partition %s: %w", d.Serial, s.UUID, err)
-	}
-	after, err := m.read(ctx, d)
-	if err != nil {
-		return entry{}, err
-	}
-	got, ok := after.byUUID(s.UUID)
-	if !ok || got != want || !slices.Equal(after.without(s.UUID), t.entries) {
-		return entry{}, fmt.Errorf("drive %q: %w: after partition %+v was added the table has %+v", d.Serial, storage.ErrDamaged, want, after.entries)
-	}
-	return got, nil
+	e := entry{Number: number, UUID: s.UUID, Type: TypeGUID, Name: s.Name, Start: region.Start, Size: s.SizeBytes}
+	_, err = w.setEntry(ctx, t, e)
+	return e, err
 }
 
-// How long Create and Delete wait for the kernel and for other programs' short
-// has a partition open (udev probes what was just closed).
+// How long Create and Delete wait for a device node, and for udev to close a partition that
+// it probes.
 const (
 	settleStep  = 50 * time.Millisecond
 	settleSteps = 100
@@ -100,7 +86,7 @@ const (
 func (m *Manager) activate(ctx context.Context, d inventory.Drive, e entry) (drive.Volume, error) {
 	var tried error
 	for range settleSteps {
-		parts, err := m.kernel.Partitions(d.Name)
+		parts, err := m.kernel.Partitions(d.Name, e.Number)
 		if err != nil {
 			return drive.Volume{}, fmt.Errorf("drive %q: %w", d.Serial, err)
 		}
@@ -114,20 +100,19 @@ func (m *Manager) activate(ctx context.Context, d inventory.Drive, e entry) (dri
 			}
 			tried = fmt.Errorf("node %s is %s, not %s: %w", p.Path, n, p.Dev, orMismatch(err))
 		} else {
-			how := "-a"
+			how := ondisk.Add
 			if i := slices.IndexFunc(parts, func(p inventory.Partition) bool { return p.Number == e.Number }); i >= 0 {
 				if parts[i].StartBytes != e.Start || parts[i].SizeBytes > e.Size {
 					return drive.Volume{}, fmt.Errorf("drive %q: partition %s: %w: the kernel has number %d at %d with %d bytes, the table at %d with %d bytes",
 						d.Serial, e.UUID, storage.ErrDamaged, e.Number, parts[i].StartBytes, parts[i].SizeBytes, e.Start, e.Size)
 				}
-				how = "-u" // it has grown; one that is open is resized in place
+				how = ondisk.Resize
 			}
-			// It answers 1 when somebody else was faster: what the kernel shows decides.
-			_, tried = m.run.Run(ctx, command.New("partx", how, "--nr", strconv.Itoa(e.Number), "--", d.Path))
-			if _, exited := command.ExitCode(tried); tried != nil && !exited {
+			// The kernel is busy when somebody else was faster: what it shows decides.
+			if tried = m.tables.TellKernel(d, how, ondisk.Entry(e)); tried != nil && !errors.Is(tried, unix.EBUSY) && !errors.Is(tried, unix.ENXIO) {
 				return drive.Volume{}, fmt.Errorf("drive %q: partition %s: %w", d.Serial, e.UUID, tried)
 			}
-			if parts, err = m.kernel.Partitions(d.Name); err == nil {
+			if parts, err = m.kernel.Partitions(d.Name, e.Number); err == nil {
 				if _, ok := find(parts, e); ok {
 					continue
 				}

@@ -6,13 +6,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"golang.org/x/sys/unix"
+
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 )
 
 // errMismatch: nothing failed, and still the state is not the wanted one.
@@ -46,15 +47,20 @@ func (m *Manager) Delete(ctx context.Context, d inventory.Drive, uuid string) er
 func (w *work) delete(ctx context.Context) error {
 	w.reserved.drop(w.drive.Serial, w.uuid)
 	var e entry
+	var first bool
 	err := w.locked(ctx, func() (err error) {
-		e, err = w.withdraw(ctx)
+		e, first, err = w.withdraw(ctx)
 		return err
 	})
 	if err != nil || e == (entry{}) {
 		return err
 	}
 	// All of it, whatever it reads like: the next volume is another user's.
-	zeroed, err := w.zero(ctx, extent.Set{e.span()})
+	region := e.span()
+	if first {
+		region.Start = max(region.Start, region.End-drive.PromptBytes)
+	}
+	zeroed, err := w.zero(ctx, extent.Set{region})
 	if err != nil {
 		return err
 	}
@@ -65,24 +71,28 @@ func (w *work) delete(ctx context.Context) error {
 	return &drive.ZeroingError{Serial: w.drive.Serial, Left: left}
 }
 
-// withdraw makes the kernel forget the partition and returns its entry; the zero entry when
-// there is none.
-func (w *work) withdraw(ctx context.Context) (entry, error) {
-	t, err := w.readProbed(ctx, w.drive)
+// withdraw makes the kernel forget the partition, and returns its entry and whether the kernel
+// had it; the zero entry when there is none.
+func (w *work) withdraw(ctx context.Context) (_ entry, known bool, _ error) {
+	t, err := w.readProbed(ctx, w.drive, w.asked)
 	if errors.Is(err, ErrNotInitialised) || errors.Is(err, errVolumeGroup) {
-		return entry{}, nil
+		return entry{}, false, nil
 	}
 	if err != nil {
-		return entry{}, err
+		return entry{}, false, err
 	}
+	w.partitioned = len(t.entries) > 0
 	e, ok := t.byUUID(w.uuid)
 	switch {
 	case !ok:
-		return entry{}, w.recordClean(t, extent.Range{})
+		return entry{}, false, w.recordClean(t, extent.Range{})
 	case !e.ours():
-		return entry{}, fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", w.drive.Serial, w.uuid, storage.ErrForeign, e.Type, TypeGUID)
+		return entry{}, false, fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", w.drive.Serial, w.uuid, storage.ErrForeign, e.Type, TypeGUID)
 	}
-	return e, w.hide(ctx, w.drive, e)
+	if known, err = w.hide(ctx, w.drive, e); err != nil {
+		return entry{}, false, err
+	}
+	return e, known, w.checkHidden(w.drive, e)
 }
 
 // free takes what was zeroed out of the table: all but the first left bytes of the entry.
@@ -95,25 +105,17 @@ func (w *work) free(ctx context.Context, e entry, left int64) error {
 	if now, _ := t.byUUID(e.UUID); now != e {
 		return fmt.Errorf("drive %q: %w: partition %+v became %+v while it was zeroed", d.Serial, storage.ErrDamaged, e, now)
 	}
-	if left > 0 {
-		if t, _, err = w.resize(ctx, d, t, e, left); err != nil {
-			return err
-		}
-		return w.recordClean(t, extent.Of(e.Start+left, e.end()))
-	}
-	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--quiet", "--delete", "--", d.Path, strconv.Itoa(e.Number))
-	if _, err := w.run.Run(ctx, cmd); err != nil {
-		return fmt.Errorf("drive %q: delete partition %s: %w", d.Serial, e.UUID, err)
-	}
-	after, err := w.read(ctx, d)
+	rest := e
+	rest.Size = left
+	after, err := w.setEntry(ctx, t, rest)
 	if err != nil {
 		return err
 	}
-	if !slices.Equal(after.entries, t.without(e.UUID)) {
-		return fmt.Errorf("drive %q: %w: after partition %s was deleted the table has %+v", d.Serial, storage.ErrDamaged, e.UUID, after.entries)
+	if left == 0 {
+		// udev may have read the table again in between and told the kernel.
+		_, err = w.hide(ctx, d, e)
 	}
-	// udev may have read the table again in between and told the kernel.
-	return errors.Join(w.hide(ctx, d, e), w.recordClean(after, e.span()))
+	return errors.Join(err, w.recordClean(after, extent.Of(rest.end(), e.end())))
 }
 
 // recordClean adds a region to the clean map. A drive without partitions may be given back
@@ -130,38 +132,38 @@ func (w *work) recordClean(t table, region extent.Range) error {
 	return w.writeMap(t, stored, known)
 }
 
-// hide makes the kernel forget the partition.
-func (m *Manager) hide(ctx context.Context, d inventory.Drive, e entry) error {
+// hide makes the kernel forget the partition, and says whether it had it.
+func (m *Manager) hide(ctx context.Context, d inventory.Drive, e entry) (known bool, _ error) {
 	var tried error
 	for range settleSteps {
-		parts, err := m.kernel.Partitions(d.Name)
+		parts, err := m.kernel.Partitions(d.Name, e.Number)
 		if err != nil {
-			return fmt.Errorf("drive %q: %w", d.Serial, err)
+			return known, fmt.Errorf("drive %q: %w", d.Serial, err)
 		}
 		i := slices.IndexFunc(parts, func(p inventory.Partition) bool { return p.Number == e.Number && p.StartBytes == e.Start })
 		if i < 0 {
-			return m.checkHidden(d, e, parts)
+			return known, nil
 		}
 		p := parts[i]
 		if err := m.checkTail(ctx, d, e, p); err != nil {
-			return err
+			return true, err
 		}
-		// For the message: partx is refused for each of these, and for an export too.
-		if uses, err := m.kernel.UsesNow(p.Name); err == nil && len(uses) > 0 {
-			return fmt.Errorf("drive %q: partition %s: %w: %s", d.Serial, e.UUID, storage.ErrBusy, uses[0])
-		}
-		_, tried = m.run.Run(ctx, command.New("partx", "-d", "--nr", strconv.Itoa(e.Number), "--", d.Path))
-		if _, exited := command.ExitCode(tried); tried != nil && !exited {
-			return fmt.Errorf("drive %q: partition %s: %w", d.Serial, e.UUID, tried)
-		}
-		if tried == nil {
+		known, tried = true, m.tables.TellKernel(d, ondisk.Delete, ondisk.Entry(e))
+		if tried == nil || errors.Is(tried, unix.ENXIO) {
 			continue
 		}
+		if !errors.Is(tried, unix.EBUSY) {
+			return true, fmt.Errorf("drive %q: partition %s: %w", d.Serial, e.UUID, tried)
+		}
+		// An export does not show here, and neither does udev.
+		if uses, err := m.kernel.UsesNow(p.Name); err == nil && len(uses) > 0 {
+			return true, fmt.Errorf("drive %q: partition %s: %w: %s", d.Serial, e.UUID, storage.ErrBusy, uses[0])
+		}
 		if err := m.wait(ctx, settleStep); err != nil {
-			return fmt.Errorf("drive %q: partition %s: %w: %w", d.Serial, e.UUID, storage.ErrBusy, err)
+			return true, fmt.Errorf("drive %q: partition %s: %w: %w", d.Serial, e.UUID, storage.ErrBusy, err)
 		}
 	}
-	return fmt.Errorf("drive %q: partition %s: %w: the kernel does not release it, because it is open or exported: %w",
+	return true, fmt.Errorf("drive %q: partition %s: %w: the kernel does not release it, because it is open or exported: %w",
 		d.Serial, e.UUID, storage.ErrBusy, orMismatch(tried))
 }
 
@@ -185,7 +187,11 @@ func (m *Manager) checkTail(ctx context.Context, d inventory.Drive, e entry, p i
 
 // checkHidden makes sure that no partition of the kernel lies in the region that
 // is about to be zeroed.
-func (m *Manager) checkHidden(d inventory.Drive, e entry, parts []inventory.Partition) error {
+func (m *Manager) checkHidden(d inventory.Drive, e entry) error {
+	parts, err := m.kernel.Partitions(d.Name)
+	if err != nil {
+		return fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
 	for _, p := range parts {
 		if p.StartBytes < e.end() && e.Start < p.StartBytes+p.SizeBytes {
 			return fmt.Errorf("drive %q: partition %s: %w: the kernel has %s at %d with %d bytes, which overlaps it",

@@ -53,7 +53,7 @@ func deviceOf(v drive.Volume, d inventory.Drive) storage.Device {
 
 func (g *Driver) find(ctx context.Context, d inventory.Drive, uuid string) (drive.Volume, error) {
 	if known, ok := g.known.get(d.Serial, uuid); ok && !known.stale {
-		parts, err := g.drives.Partitions(d.Name)
+		parts, err := g.drives.Partitions(d.Name, known.Number)
 		if err != nil {
 			return drive.Volume{}, err
 		}

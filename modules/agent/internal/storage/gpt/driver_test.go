@@ -63,13 +63,13 @@ func TestProgramsOfAPartitionAreCounted(t *testing.T) {
 	first := createPartition(t, g, node, "first")
 	ran()
 	p := createPartition(t, g, node, "second")
-	if got, want := ran(), "blkid wipefs sfdisk sfdisk sfdisk sfdisk partx"; got != want {
+	if got, want := ran(), "wipefs"; got != want {
 		t.Errorf("creating it ran %q, want %q", got, want)
 	}
 	if err := g.Delete(t.Context(), p); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := ran(), "blkid wipefs sfdisk partx sfdisk sfdisk sfdisk"; got != want {
+	if got, want := ran(), "wipefs"; got != want {
 		t.Errorf("deleting it ran %q, want %q", got, want)
 	}
 	_, err := g.Find(t.Context(), first)

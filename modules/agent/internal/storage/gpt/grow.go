@@ -4,9 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strconv"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -29,7 +27,8 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kep
 			choose: func(l layout) (extent.Range, error) { return chooseBehind(ctx, d, l, s, kept) },
 			commit: func(l layout, region extent.Range) (e entry, err error) {
 				if e, _ = l.byUUID(s.UUID); region.Size() > 0 {
-					_, e, err = m.resize(ctx, d, l.table, e, s.SizeBytes)
+					e.Size = s.SizeBytes
+					_, err = w.setEntry(ctx, l.table, e)
 				}
 				return e, err
 			},
@@ -89,28 +88,4 @@ func spaceBehind(d inventory.Drive, t table, parts []inventory.Partition, e entr
 		return full(fmt.Sprintf(", and %d partitions of together %d bytes that were placed on the drive come first", len(wanted), sum))
 	}
 	return nil
-}
-
-// resize writes another size of the entry to the table and reads it back. It
-// answers the table as it is then. Who shrinks an entry has made sure that the
-// kernel does not know it and that what it loses reads zero.
-func (m *Manager) resize(ctx context.Context, d inventory.Drive, t table, e entry, size int64) (table, entry, error) {
-	// Only the size is given: sfdisk keeps the rest of the entry.
-	script := fmt.Sprintf("size=%d\n", size/d.BlockBytes)
-	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--wipe", "never", "--wipe-partitions", "never",
-		"--quiet", "-N", strconv.Itoa(e.Number), "--", d.Path).WithStdin(script)
-	if _, err := m.run.Run(ctx, cmd); err != nil {
-		return table{}, entry{}, fmt.Errorf("drive %q: set size of partition %s: %w", d.Serial, e.UUID, err)
-	}
-	after, err := m.read(ctx, d)
-	if err != nil {
-		return table{}, entry{}, err
-	}
-	want := e
-	want.Size = size
-	got, ok := after.byUUID(e.UUID)
-	if !ok || got != want || !slices.Equal(after.without(e.UUID), t.without(e.UUID)) {
-		return table{}, entry{}, fmt.Errorf("drive %q: %w: after partition %+v was resized to %d bytes the table has %+v", d.Serial, storage.ErrDamaged, e, size, after.entries)
-	}
-	return after, got, nil
 }

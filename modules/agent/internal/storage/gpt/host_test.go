@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
@@ -153,7 +154,7 @@ func (h *host) forget(t *testing.T, d inventory.Drive, p inventory.Partition) {
 }
 
 func (h *host) env(t *testing.T, d inventory.Drive) gpttest.Env {
-	m, err := gpt.New(gpt.Config{Runner: h.run, Prober: media.NewProber(h.run, h.reader, h.blocks), Kernel: h.reader, Blocks: h.blocks})
+	m, err := gpt.New(gpt.Config{Runner: h.run, Prober: media.NewProber(h.run, h.reader, h.blocks), Kernel: h.reader, Blocks: h.blocks, Tables: ondisk.Host{}, Linger: time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}

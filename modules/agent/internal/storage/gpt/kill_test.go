@@ -141,7 +141,7 @@ func TestKilledDeleteGivesNoRegionAway(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d.Runner().KillAfter(3) // blkid, wipefs, sfdisk --json, partx -d
+	d.Runner().KillAfter(2) // wipefs, the table, the kernel
 	if err := m.Delete(t.Context(), d.Inventory(), a.UUID); !errors.Is(err, commandtest.ErrKilled) {
 		t.Fatalf("Delete = %v", err)
 	}

@@ -1,13 +1,10 @@
-// Package gpt cuts drives into GPT partitions with sfdisk and partx.
+// Package gpt cuts drives into GPT partitions. sfdisk writes the first table, and package ondisk
+// each change of it.
 //
 // What keeps it safe:
-//   - a drive is changed only when blkid and wipefs show nothing but a whole
-//     table with the GUID that belongs to its serial number;
+//   - a drive is changed only when a probe that began after the call shows nothing but a
+//     whole table with the GUID that belongs to its serial number;
 //   - a partition is found by its unique GUID only;
-//   - start, size and number are computed here and given in full: sfdisk makes a
-//     smaller partition without an error when it is let to choose;
-//   - sfdisk is told not to speak to the kernel, which refuses while a sibling is
-//     exported; partx tells it of one partition;
 //   - every change is read back, and what else is in the table must be unchanged;
 //   - a region is zeroed before its entry is removed, and before an entry covers it
 //     unless the drive's clean map has it (see cleanMap);
@@ -31,6 +28,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
@@ -43,8 +41,8 @@ type Prober interface {
 
 // Kernel is what the kernel knows of a block device.
 type Kernel interface {
-	// Partitions returns the kernel's partitions of a drive.
-	Partitions(device string) ([]inventory.Partition, error)
+	// Partitions returns the kernel's partitions of a drive: those of these numbers, or all.
+	Partitions(device string, numbers ...int) ([]inventory.Partition, error)
 	// UsesNow returns what uses a drive or partition, exports excluded.
 	UsesNow(device string) ([]inventory.Use, error)
 }
@@ -57,12 +55,20 @@ type Blocks interface {
 	Writer(path string) (blockdev.Writer, error)
 }
 
-// Config is what a Manager needs. All fields but Wait, Step and Patience are required.
+// Tables reads and changes partition tables, and the kernel's copy of them.
+type Tables interface {
+	Table(d inventory.Drive) (ondisk.Table, error)
+	SetEntry(w blockdev.Writer, d inventory.Drive, e ondisk.Entry) error
+	TellKernel(d inventory.Drive, c ondisk.Change, e ondisk.Entry) error
+}
+
+// Config is what a Manager needs. The interfaces are required.
 type Config struct {
 	Runner command.Runner
 	Prober Prober
 	Kernel Kernel
 	Blocks Blocks
+	Tables Tables
 	// Wait sleeps for d or until ctx ends; nil means a timer.
 	Wait func(ctx context.Context, d time.Duration) error
 	// Step is how many bytes are zeroed between two checks of the deadline, a multiple of
@@ -71,6 +77,8 @@ type Config struct {
 	// Patience is how long a call zeroes before it records its progress and returns; 0
 	// means 10 seconds.
 	Patience time.Duration
+	// Linger is how long a drive with partitions stays open after a change.
+	Linger time.Duration
 }
 
 const (
@@ -84,6 +92,7 @@ type Manager struct {
 	prober Prober
 	kernel Kernel
 	blocks Blocks
+	tables Tables
 	wait   func(context.Context, time.Duration) error
 	step   int64
 
@@ -91,17 +100,20 @@ type Manager struct {
 	// locks are those of drives, by serial number; volumes those of single volumes.
 	locks, volumes *lock.Locks
 	reserved       reservations
+	writers        writers
 
 	mu      sync.Mutex
 	changes map[string]uint64
+	// probed is when the last probe of a drive began, if it found DISTORT's table.
+	probed map[device]time.Time
 }
 
 var _ Partitioner = (*Manager)(nil)
 
 // New returns a Manager.
 func New(c Config) (*Manager, error) {
-	if c.Runner == nil || c.Prober == nil || c.Kernel == nil || c.Blocks == nil {
-		return nil, errors.New("gpt manager: runner, prober, kernel and blocks must all be set")
+	if c.Runner == nil || c.Prober == nil || c.Kernel == nil || c.Blocks == nil || c.Tables == nil {
+		return nil, errors.New("gpt manager: runner, prober, kernel, blocks and tables must all be set")
 	}
 	wait := c.Wait
 	if wait == nil {
@@ -115,7 +127,8 @@ func New(c Config) (*Manager, error) {
 		return nil, fmt.Errorf("gpt manager: step %d: must be a positive multiple of %d bytes", c.Step, capacity.Unit)
 	}
 	return &Manager{
-		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, wait: wait, step: step,
+		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, tables: c.Tables, wait: wait, step: step,
+		writers: writers{blocks: c.Blocks, linger: c.Linger, idle: map[device][]*idleWriter{}}, probed: map[device]time.Time{},
 		patience: cmp.Or(c.Patience, defaultPatience),
 		locks:    lock.New("drive"), volumes: lock.New("volume of drive"), changes: map[string]uint64{},
 	}, nil
@@ -193,8 +206,9 @@ func (m *Manager) List(ctx context.Context, d inventory.Drive) ([]drive.Volume, 
 		return nil, err
 	}
 	var out []drive.Volume
+	asked := time.Now()
 	err := m.locks.Do(ctx, d.Serial, func(ctx context.Context) error {
-		t, err := m.readProbed(ctx, d)
+		t, err := m.readProbed(ctx, d, asked)
 		if err != nil {
 			return err
 		}

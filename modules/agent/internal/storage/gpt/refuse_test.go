@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
@@ -121,7 +121,7 @@ func TestZeroingThatDoesNotTakeIsNoticed(t *testing.T) {
 		t.Fatal(err)
 	}
 	d.Write(4<<20, 4096)
-	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Prober: media.NewProber(d.Runner(), d, d), Kernel: d,
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: d, Prober: media.NewProber(d.Runner(), d, d), Kernel: d,
 		Blocks: sideEffect{d, func() { d.Write(4<<20, 4096) }}})
 	if err != nil {
 		t.Fatal(err)
@@ -184,7 +184,7 @@ func TestDriveValueThatNoScanMakesIsRefused(t *testing.T) {
 
 func deletable(t *testing.T, d *gpttest.Drive, on func()) (*gpt.Manager, drive.Volume) {
 	t.Helper()
-	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: sideEffect{d, on}, Step: gpttest.Step})
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: d, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: sideEffect{d, on}, Step: gpttest.Step})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -224,29 +224,27 @@ func TestDeleteOutlastsARereadInTheMiddle(t *testing.T) {
 	}
 }
 
-// bent runs the drive's programs, but changes what sfdisk is asked to do.
+// bent is a drive that writes another entry than it is given.
 type bent struct {
 	*gpttest.Drive
-	bend func(command.Cmd) command.Cmd
+	bend func(*ondisk.Entry)
 }
 
-func (b bent) Run(ctx context.Context, c command.Cmd) (command.Result, error) {
-	return b.Runner().Run(ctx, b.bend(c))
+func (b bent) SetEntry(w blockdev.Writer, d inventory.Drive, e ondisk.Entry) error {
+	b.bend(&e)
+	return b.Drive.SetEntry(w, d, e)
 }
 
-// sfdisk makes another partition than asked for without an error, a smaller one
-// for instance: only reading it back tells.
 func TestPartitionThatIsNotAsAskedForIsNeverHandedOut(t *testing.T) {
-	for name, replace := range map[string][2]string{
-		"smaller":        {"size=16384", "size=8192"},
-		"elsewhere":      {"start=8192", "start=16384"},
-		"another number": {"1 : ", "2 : "},
+	for name, bend := range map[string]func(*ondisk.Entry){
+		"smaller":        func(e *ondisk.Entry) { e.Size /= 2 },
+		"elsewhere":      func(e *ondisk.Entry) { e.Start *= 2 },
+		"another number": func(e *ondisk.Entry) { e.Number++ },
+		"not at all":     func(e *ondisk.Entry) { e.Size = 0 },
 	} {
 		d := gpttest.NewDrive("FAKE0001", 1<<30)
-		run := bent{d, func(c command.Cmd) command.Cmd {
-			return c.WithStdin(strings.Replace(c.Stdin, replace[0], replace[1], 1))
-		}}
-		m, err := gpt.New(gpt.Config{Runner: run, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d})
+		tables := bent{d, bend}
+		m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: tables, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -270,13 +268,8 @@ func TestChangeThatTouchesASiblingIsNoticed(t *testing.T) {
 	if err := prepareSibling(t, d, d.Manager(t)); err != nil {
 		t.Fatal(err)
 	}
-	run := bent{d, func(c command.Cmd) command.Cmd {
-		if c.Stdin != "" { // the sibling goes while the new one is added
-			_, _ = d.Runner().Run(t.Context(), command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--delete", d.Inventory().Path, "1"))
-		}
-		return c
-	}}
-	m, err := gpt.New(gpt.Config{Runner: run, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d})
+	tables := bent{d, func(*ondisk.Entry) { d.SetGPT(identity.DiskGUID("FAKE0001"), 2048, nil) }}
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: tables, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -314,7 +307,7 @@ func (strangeNode) Number(string) (inventory.DevNum, error) {
 
 func TestNodeOfAnotherDeviceIsNeverHandedOut(t *testing.T) {
 	d := gpttest.NewDrive("FAKE0001", 1<<30)
-	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: strangeNode{d},
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: d, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: strangeNode{d},
 		Wait: func(context.Context, time.Duration) error { return nil }})
 	if err != nil {
 		t.Fatal(err)
@@ -328,17 +321,21 @@ func TestNodeOfAnotherDeviceIsNeverHandedOut(t *testing.T) {
 	}
 }
 
-// The drive behind a path changes between the probe and the reading of its table.
+// swapped is a path behind which the drive changes between the probe and the reading of its table.
+type swapped struct{ *gpttest.Drive }
+
+func (s swapped) Table(d inventory.Drive) (ondisk.Table, error) {
+	s.SetGPT(identity.DiskGUID("FAKE0002"), 2048, nil)
+	return s.Drive.Table(d)
+}
+
 func TestTableOfAnotherDriveIsNeverChanged(t *testing.T) {
 	d := gpttest.NewDrive("FAKE0001", 1<<30)
 	if err := d.Manager(t).Init(t.Context(), d.Inventory()); err != nil {
 		t.Fatal(err)
 	}
-	run := bent{d, func(c command.Cmd) command.Cmd {
-		d.SetGPT(identity.DiskGUID("FAKE0002"), 2048, nil)
-		return c
-	}}
-	m, err := gpt.New(gpt.Config{Runner: run, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d})
+	tables := swapped{d}
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: tables, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d})
 	if err != nil {
 		t.Fatal(err)
 	}

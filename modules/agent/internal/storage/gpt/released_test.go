@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -18,11 +19,11 @@ import (
 // imageKernel is the kernel's view of an image file, which has no partitions and no users.
 type imageKernel struct{}
 
-func (imageKernel) Partitions(string) ([]inventory.Partition, error) { return nil, nil }
-func (imageKernel) UsesNow(string) ([]inventory.Use, error)          { return nil, nil }
+func (imageKernel) Partitions(string, ...int) ([]inventory.Partition, error) { return nil, nil }
+func (imageKernel) UsesNow(string) ([]inventory.Use, error)                  { return nil, nil }
 
 // The fixtures are images of the lab's drives with the volumes of a released commit on them,
-// and the objects of those volumes. The host's blkid, wipefs and sfdisk read the images.
+// and the objects of those volumes. The host's wipefs reads the images.
 func TestDrivesOfReleasedCommitsOpen(t *testing.T) {
 	releases, err := filepath.Glob(filepath.Join("testdata", "released", "*"))
 	if err != nil || len(releases) == 0 {
@@ -30,7 +31,7 @@ func TestDrivesOfReleasedCommitsOpen(t *testing.T) {
 	}
 	h := newHost(t)
 	prober := media.NewProber(h.run, imageKernel{}, h.blocks)
-	m, err := gpt.New(gpt.Config{Runner: h.run, Prober: prober, Kernel: imageKernel{}, Blocks: h.blocks})
+	m, err := gpt.New(gpt.Config{Runner: h.run, Prober: prober, Kernel: imageKernel{}, Blocks: h.blocks, Tables: ondisk.Host{}})
 	if err != nil {
 		t.Fatal(err)
 	}

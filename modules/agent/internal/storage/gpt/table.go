@@ -1,19 +1,20 @@
 package gpt
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
+	"time"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
@@ -21,19 +22,9 @@ import (
 // no tool that mounts or grows partitions by type takes them for its own.
 const TypeGUID = "e1c2a5b4-6f0d-4c7e-9a35-d15707000001"
 
-// maxEntries is the number of entries in a GPT as sfdisk makes it (UEFI 2.10, 5.3:
-// at least 16 KiB of 128 bytes each).
-const maxEntries = 128
+const maxEntries = ondisk.MaxEntries
 
-// entry is one partition in the table. Offsets are in bytes.
-type entry struct {
-	Number int
-	UUID   string // lower case
-	Type   string // lower case
-	Name   string
-	Start  int64
-	Size   int64
-}
+type entry ondisk.Entry
 
 func (e entry) end() int64 { return e.Start + e.Size }
 
@@ -45,7 +36,7 @@ func (e entry) volume() drive.Volume {
 	return drive.Volume{UUID: e.UUID, Name: e.Name, Number: e.Number, StartBytes: e.Start, SizeBytes: e.Size}
 }
 
-// table is a GPT as sfdisk reads it.
+// table is a GPT with its entries by start.
 type table struct {
 	guid    string
 	first   int64 // first usable byte
@@ -67,23 +58,44 @@ func (t table) without(uuid string) []entry {
 	return slices.DeleteFunc(slices.Clone(t.entries), func(e entry) bool { return e.UUID == uuid })
 }
 
-// readProbed reads the table of a drive that carries a whole table of DISTORT's
-// and nothing else.
-func (m *Manager) readProbed(ctx context.Context, d inventory.Drive) (table, error) {
-	if found := m.prober.Probe(ctx, d); found.Verdict != media.Distort {
-		return table{}, refusal(d, found)
+// readProbed reads the table of a drive that carries a whole table of DISTORT's and nothing
+// else. Calls that waited for the drive's lock together share one probe.
+func (m *Manager) readProbed(ctx context.Context, d inventory.Drive, asked time.Time) (table, error) {
+	m.mu.Lock()
+	shared := m.probed[deviceKey(d)].After(asked)
+	m.mu.Unlock()
+	if !shared {
+		m.setProbed(d, time.Time{})
+		began := time.Now()
+		if found := m.prober.Probe(ctx, d); found.Verdict != media.Distort {
+			return table{}, refusal(d, found)
+		}
+		m.setProbed(d, began)
 	}
 	return m.read(ctx, d)
 }
 
+func (m *Manager) setProbed(d inventory.Drive, began time.Time) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.probed[deviceKey(d)] = began
+}
+
 // read reads the table, and refuses one with another GUID.
 func (m *Manager) read(ctx context.Context, d inventory.Drive) (table, error) {
-	res, err := m.run.Run(ctx, command.New("sfdisk", "--json", "--", d.Path))
-	if err != nil {
-		return table{}, fmt.Errorf("drive %q: read partition table: %w", d.Serial, err)
+	if err := ctx.Err(); err != nil {
+		return table{}, fmt.Errorf("drive %q: %w", d.Serial, err)
 	}
-	t, err := parseTable(res.Stdout, d)
+	raw, err := m.tables.Table(d)
 	if err != nil {
+		return table{}, tableError(d, "read partition table", err)
+	}
+	t := table{guid: raw.GUID, first: raw.First, last: raw.Last}
+	for _, e := range raw.Entries {
+		t.entries = append(t.entries, entry(e))
+	}
+	slices.SortFunc(t.entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.Start, b.Start), a.Number-b.Number) })
+	if err := t.check(); err != nil {
 		return table{}, fmt.Errorf("drive %q: %w: %w", d.Serial, storage.ErrDamaged, err)
 	}
 	if own := identity.DiskGUID(d.Serial); t.guid != own {
@@ -92,97 +104,52 @@ func (m *Manager) read(ctx context.Context, d inventory.Drive) (table, error) {
 	return t, nil
 }
 
-// parseTable reads the output of sfdisk --json, in sectors of the drive's logical
-// size, and refuses a table that no rule of ours could have made.
-func parseTable(text []byte, d inventory.Drive) (table, error) {
-	var doc struct {
-		Table struct {
-			Label      string `json:"label"`
-			ID         string `json:"id"`
-			Unit       string `json:"unit"`
-			FirstLBA   int64  `json:"firstlba"`
-			LastLBA    int64  `json:"lastlba"`
-			SectorSize int64  `json:"sectorsize"`
-			Partitions []struct {
-				Node  string `json:"node"`
-				Start int64  `json:"start"`
-				Size  int64  `json:"size"`
-				Type  string `json:"type"`
-				UUID  string `json:"uuid"`
-				Name  string `json:"name"`
-			} `json:"partitions"`
-		} `json:"partitiontable"`
+func tableError(d inventory.Drive, doing string, err error) error {
+	if errors.Is(err, ondisk.ErrInvalid) {
+		err = fmt.Errorf("%w: %w", storage.ErrDamaged, err)
 	}
-	if err := json.Unmarshal(text, &doc); err != nil {
-		return table{}, fmt.Errorf("sfdisk --json printed %.80q: %w", text, err)
-	}
-	p := doc.Table
-	blocks := d.SizeBytes / d.BlockBytes
-	switch {
-	case p.Label != "gpt" || p.Unit != "sectors":
-		return table{}, fmt.Errorf("table has label %q and unit %q; must be gpt and sectors", p.Label, p.Unit)
-	case p.SectorSize != d.BlockBytes:
-		return table{}, fmt.Errorf("table has sectors of %d bytes, the drive of %d", p.SectorSize, d.BlockBytes)
-	case p.FirstLBA <= 0 || p.LastLBA < p.FirstLBA || p.LastLBA >= blocks:
-		return table{}, fmt.Errorf("usable blocks %d to %d do not lie in a drive of %d blocks", p.FirstLBA, p.LastLBA, blocks)
-	}
-	t := table{guid: strings.ToLower(p.ID), first: p.FirstLBA * d.BlockBytes, last: (p.LastLBA + 1) * d.BlockBytes}
-	for _, raw := range p.Partitions {
-		number, err := partitionNumber(raw.Node, d.Path)
-		if err != nil {
-			return table{}, err
-		}
-		if raw.Start < p.FirstLBA || raw.Size <= 0 || raw.Size > p.LastLBA-raw.Start+1 {
-			return table{}, fmt.Errorf("partition %d, %d blocks from %d on, leaves the usable blocks %d to %d", number, raw.Size, raw.Start, p.FirstLBA, p.LastLBA)
-		}
-		t.entries = append(t.entries, entry{
-			Number: number, UUID: strings.ToLower(raw.UUID), Type: strings.ToLower(raw.Type), Name: raw.Name,
-			Start: raw.Start * d.BlockBytes, Size: raw.Size * d.BlockBytes,
-		})
-	}
-	slices.SortFunc(t.entries, func(a, b entry) int {
-		switch {
-		case a.Start < b.Start:
-			return -1
-		case a.Start > b.Start:
-			return 1
-		}
-		return a.Number - b.Number
-	})
-	return t, t.check()
+	return fmt.Errorf("drive %q: %s: %w", d.Serial, doing, err)
 }
 
-// check refuses a table in which entries overlap or share a GUID or number.
+// setEntry writes an entry to the table, or removes one of size 0, and returns the table as it
+// reads back. Who shrinks an entry has made sure that the kernel does not know it and that
+// what it loses reads zero.
+func (w *work) setEntry(ctx context.Context, t table, want entry) (table, error) {
+	d, began := w.drive, time.Now()
+	open, err := w.writer()
+	if err != nil {
+		return table{}, err
+	}
+	err = w.tables.SetEntry(open, d, ondisk.Entry(want))
+	steps.Note(ctx, steps.Step{Name: "write partition table", Began: began, Err: err})
+	if err != nil {
+		return table{}, tableError(d, "write partition "+want.UUID, err)
+	}
+	after, err := w.read(ctx, d)
+	if err != nil {
+		return table{}, err
+	}
+	got, found := after.byUUID(want.UUID)
+	if found != (want.Size > 0) || found && got != want || !slices.Equal(after.without(want.UUID), t.without(want.UUID)) {
+		return table{}, fmt.Errorf("drive %q: %w: after partition %+v was written the table has %+v", d.Serial, storage.ErrDamaged, want, after.entries)
+	}
+	w.partitioned = len(after.entries) > 0
+	return after, nil
+}
+
+// check refuses a table in which entries overlap or share a GUID.
 func (t table) check() error {
-	uuids, numbers := map[string]int{}, map[int]bool{}
+	uuids := map[string]int{}
 	for i, e := range t.entries {
 		if other, ok := uuids[e.UUID]; ok {
 			return fmt.Errorf("partitions %d and %d have the same UUID %s", other, e.Number, e.UUID)
 		}
 		uuids[e.UUID] = e.Number
-		if numbers[e.Number] {
-			return fmt.Errorf("partition %d is there twice", e.Number)
-		}
-		numbers[e.Number] = true
 		if i > 0 && t.entries[i-1].end() > e.Start {
 			return fmt.Errorf("partitions %d and %d overlap", t.entries[i-1].Number, e.Number)
 		}
 	}
 	return nil
-}
-
-// partitionNumber reads the number off a node's name: the drive's name, a "p"
-// when that ends in a digit, and the number.
-func partitionNumber(node, drive string) (int, error) {
-	rest, ok := strings.CutPrefix(node, drive)
-	if ok && drive[len(drive)-1] >= '0' && drive[len(drive)-1] <= '9' {
-		rest, ok = strings.CutPrefix(rest, "p")
-	}
-	n, err := strconv.Atoi(rest)
-	if !ok || err != nil || n < 1 || n > maxEntries || strconv.Itoa(n) != rest {
-		return 0, fmt.Errorf("partition node %q is not one of %s", node, drive)
-	}
-	return n, nil
 }
 
 // find returns the kernel's partition for the entry: same number and place.

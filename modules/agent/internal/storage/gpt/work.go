@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
+	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/capacity"
 )
 
@@ -19,20 +20,29 @@ type work struct {
 	*Manager
 	drive inventory.Drive
 	uuid  string
-	// open is nil until something is written past sfdisk.
+	// asked is when the call began.
+	asked time.Time
+	// open is nil until something is written.
 	open blockdev.Writer
+	// partitioned says that the drive had partitions when its table was last seen.
+	partitioned bool
 }
 
 // onVolume runs do as the only change of the volume. A call that hangs in the kernel keeps
 // the volume's lock, and with it the region that it is zeroing.
 func (m *Manager) onVolume(ctx context.Context, d inventory.Drive, uuid string, do func(context.Context, *work) error) error {
+	asked := time.Now()
 	return m.volumes.Do(ctx, d.Serial+"/"+uuid, func(ctx context.Context) error {
-		w := &work{Manager: m, drive: d, uuid: uuid}
+		w := &work{Manager: m, drive: d, uuid: uuid, asked: asked}
 		err := do(ctx, w)
 		if errors.Is(err, storage.ErrZeroing) {
 			m.reserved.pause(d.Serial, uuid)
 		} else {
 			m.reserved.drop(d.Serial, uuid)
+		}
+		// A drive that failed may be gone, and an empty one may be given back.
+		if w.open != nil && w.partitioned && (err == nil || errors.Is(err, storage.ErrZeroing)) {
+			return errors.Join(err, m.writers.keep(d, w.open))
 		}
 		return errors.Join(err, w.close())
 	})
@@ -51,7 +61,7 @@ func (w *work) locked(ctx context.Context, do func() error) error {
 
 func (w *work) writer() (blockdev.Writer, error) {
 	if w.open == nil {
-		open, err := w.blocks.Writer(w.drive.Path)
+		open, err := w.writers.get(w.drive)
 		if err != nil {
 			return nil, fmt.Errorf("drive %q: %w", w.drive.Serial, err)
 		}
@@ -73,6 +83,7 @@ func (w *work) close() error {
 	if w.open = nil; open == nil {
 		return nil
 	}
+	w.writers.closeIdle(w.drive)
 	return open.Close()
 }
 
@@ -84,6 +95,7 @@ func (w *work) zero(ctx context.Context, dirty extent.Set) (extent.Set, error) {
 		return nil, err
 	}
 	var done extent.Set
+	defer steps.Note(ctx, steps.Step{Name: "zero", Began: time.Now()})
 	for began := time.Now(); len(dirty) > 0 && (done == nil || time.Since(began) < w.patience); {
 		last := dirty[len(dirty)-1]
 		next := extent.Of(max(last.Start, last.End-w.step), last.End)

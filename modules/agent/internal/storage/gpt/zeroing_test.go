@@ -36,7 +36,7 @@ func newSlowDrive(t *testing.T) *slowDrive {
 // agent is a process that has just started.
 func (d *slowDrive) agent() *gpt.Manager {
 	m, err := gpt.New(gpt.Config{
-		Runner: d.Runner(), Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d, Step: gpttest.Step, Patience: time.Nanosecond,
+		Runner: d.Runner(), Tables: d, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d, Step: gpttest.Step, Patience: time.Nanosecond,
 	})
 	d.must(err)
 	return m

@@ -112,7 +112,7 @@ func (e *env) Scan(context.Context) inventory.Scan {
 }
 
 // Partitions implements inventory.Drives.
-func (*env) Partitions(string) ([]inventory.Partition, error) { return nil, nil }
+func (*env) Partitions(string, ...int) ([]inventory.Partition, error) { return nil, nil }
 
 // Uses implements inventory.Drives.
 func (*env) Uses(string) ([]inventory.Use, error) { return nil, nil }

@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
+	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 	"github.com/distort-io/distort/modules/api/identity"
 )
@@ -97,7 +98,7 @@ func realMachine(h shell, reader *inventory.Reader, d inventory.Drive) *machine 
 	}
 	run := recorder{h, d.Path}
 	prober := media.NewProber(run, reader, blockdev.Host{})
-	tables, err := gpt.New(gpt.Config{Runner: run, Prober: prober, Kernel: reader, Blocks: blockdev.Host{}})
+	tables, err := gpt.New(gpt.Config{Runner: run, Prober: prober, Kernel: reader, Blocks: blockdev.Host{}, Tables: ondisk.Host{}})
 	h.must(err)
 	return &machine{
 		drive: d, tables: tables,

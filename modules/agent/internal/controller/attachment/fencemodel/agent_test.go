@@ -213,7 +213,7 @@ func (host) Scan(context.Context) inventory.Scan {
 	return inventory.Scan{Complete: true, Drives: []inventory.Drive{{Serial: serial, State: inventory.StateLive, Name: "nvme0n1"}}}
 }
 
-func (host) Partitions(string) ([]inventory.Partition, error) {
+func (host) Partitions(string, ...int) ([]inventory.Partition, error) {
 	return []inventory.Partition{{Number: 1, Path: device}}, nil
 }
 

@@ -80,7 +80,7 @@ type Finding struct {
 
 // Kernel answers which partitions the kernel has of a block device.
 type Kernel interface {
-	Partitions(device string) ([]inventory.Partition, error)
+	Partitions(device string, numbers ...int) ([]inventory.Partition, error)
 }
 
 // Blocks reads block devices.
@@ -105,9 +105,17 @@ func NewProber(run command.Runner, kernel Kernel, blocks Blocks) *Prober {
 // Probe examines the whole drive. It reads the medium, so it may take as long as
 // the drive does.
 func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
-	low, err := p.blkid(ctx, d.Path)
+	head, err := p.blocks.Read(d.Path, 0, headBytes)
 	if err != nil {
 		return unreadable(err)
+	}
+	// blkid does not say where it finds something, so on a drive with volumes only wipefs counts.
+	own := lowLevel{ptType: "gpt", ptUUID: identity.DiskGUID(d.Serial)}
+	low := own
+	if guid, _ := tableGUID(head, d); guid != own.ptUUID && !HasOwnLabel(head, d) {
+		if low, err = p.blkid(ctx, d.Path); err != nil {
+			return unreadable(err)
+		}
 	}
 	// wipefs second: it fails for a device that is gone, which blkid does not tell
 	// from an empty one.
@@ -115,21 +123,15 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	if err != nil {
 		return unreadable(err)
 	}
-	parts, err := p.kernel.Partitions(d.Name)
-	if err != nil {
-		return unreadable(err)
-	}
-	head, err := p.blocks.Read(d.Path, 0, headBytes)
-	if err != nil {
-		return unreadable(err)
-	}
 	if HasOwnLabel(head, d) {
 		return judgeGroup(d, sigs)
 	}
-	if guid, ok := tableGUID(head, d); strings.EqualFold(low.ptUUID, identity.DiskGUID(d.Serial)) || ok && guid == identity.DiskGUID(d.Serial) {
-		// blkid does not say where it finds something, and wipefs does.
-		low = lowLevel{ptType: "gpt", ptUUID: identity.DiskGUID(d.Serial)}
+	var parts []inventory.Partition
+	if strings.EqualFold(low.ptUUID, own.ptUUID) {
+		low = own
 		sigs = slices.DeleteFunc(sigs, func(s Signature) bool { return amongVolumes(d, s.Offset) })
+	} else if parts, err = p.kernel.Partitions(d.Name); err != nil {
+		return unreadable(err)
 	}
 	if strings.HasPrefix(string(head), blobstore) {
 		sigs = append(sigs, Signature{Type: blobstore})

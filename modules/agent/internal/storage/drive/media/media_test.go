@@ -91,7 +91,7 @@ type kernel struct {
 	err   error
 }
 
-func (k kernel) Partitions(string) ([]inventory.Partition, error) { return k.parts, k.err }
+func (k kernel) Partitions(string, ...int) ([]inventory.Partition, error) { return k.parts, k.err }
 
 // zeros are the first bytes of a blank drive.
 type zeros struct{}

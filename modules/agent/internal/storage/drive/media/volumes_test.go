@@ -14,7 +14,7 @@ import (
 
 type noPartitions struct{}
 
-func (noPartitions) Partitions(string) ([]inventory.Partition, error) { return nil, nil }
+func (noPartitions) Partitions(string, ...int) ([]inventory.Partition, error) { return nil, nil }
 
 // With the real sfdisk, blkid and wipefs, on a file whose last partition can end 1 MiB before
 // the drive does.

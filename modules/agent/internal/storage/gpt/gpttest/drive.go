@@ -1,6 +1,6 @@
 // Package gpttest has a drive for tests of Partitioners and of what uses
-// them: an in-memory medium, the kernel's view of its partitions, and the four
-// programs that work on both (sfdisk, partx, blkid, wipefs), which behave as the
+// them: an in-memory medium, the kernel's view of its partitions, and the
+// programs that probe it (blkid, wipefs), which behave as the
 // recordings of the real ones say. It also has the conformance suite that every
 // VolumeManager passes on the fake and on a real device.
 package gpttest
@@ -75,8 +75,7 @@ func NewDrive(serial string, size int64) *Drive {
 		exported: map[int]bool{}, held: map[int]bool{}, blocks: map[int64][]byte{},
 	}
 	d.runner = commandtest.New(map[string]commandtest.Program{
-		"sfdisk": d.program(d.sfdisk), "partx": d.program(d.partx),
-		"blkid": d.program(d.blkid), "wipefs": d.program(d.wipefs),
+		"sfdisk": d.program(d.sfdisk), "blkid": d.program(d.blkid), "wipefs": d.program(d.wipefs),
 	})
 	return d
 }
@@ -113,7 +112,7 @@ func (d *Drive) program(run func(args []string, stdin string) (string, string, i
 }
 
 // Partitions is the kernel's view, as inventory.Reader gives it.
-func (d *Drive) Partitions(device string) ([]inventory.Partition, error) {
+func (d *Drive) Partitions(device string, numbers ...int) ([]inventory.Partition, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if device != d.name {
@@ -121,6 +120,9 @@ func (d *Drive) Partitions(device string) ([]inventory.Partition, error) {
 	}
 	var out []inventory.Partition
 	for n, p := range d.known {
+		if len(numbers) > 0 && !slices.Contains(numbers, n) {
+			continue
+		}
 		out = append(out, inventory.Partition{
 			Number: n, Name: d.partName(n), Path: d.path() + "p" + strconv.Itoa(n),
 			Dev: inventory.DevNum{Major: 259, Minor: d.minors[n]}, StartBytes: p.Start * d.block, SizeBytes: p.Size * d.block,
@@ -152,6 +154,9 @@ func (d *Drive) Read(path string, offset int64, n int) ([]byte, error) {
 	}
 	out := make([]byte, n)
 	copy(out, d.blocks[offset])
+	if offset == 0 && int64(n) >= 2*d.block && d.label == "gpt" && d.primary {
+		copy(out[d.block:], d.header())
+	}
 	if d.head != nil {
 		head := d.head()
 		copy(out, head[min(offset, int64(len(head))):])

@@ -65,7 +65,7 @@ func (d *Drive) Damage(part string) {
 	d.reread()
 }
 
-// recognised is what blkid and sfdisk make of the GPT: they fall back to the
+// recognised is what blkid makes of the GPT: it falls back to the
 // backup, but not without the protective MBR.
 func (d *Drive) recognised() bool {
 	return d.label == "dos" || d.label == "gpt" && d.pmbr && (d.primary || d.backup)

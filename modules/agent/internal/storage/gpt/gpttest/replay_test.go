@@ -113,7 +113,7 @@ func TestRecordedProbesOfWholeDrives(t *testing.T) {
 	all := recordings(t)
 	compared := 0
 	for _, state := range slices.Sorted(maps.Keys(drives)) {
-		for _, call := range []string{"sfdisk-json", "blkid-p", "wipefs-J"} {
+		for _, call := range []string{"blkid-p", "wipefs-J"} {
 			rec, ok := all[state+"/"+call]
 			if !ok {
 				t.Errorf("no recording %s/%s", state, call)
@@ -121,89 +121,15 @@ func TestRecordedProbesOfWholeDrives(t *testing.T) {
 			}
 			d := gpttest.NewDrive("FAKE0001", 1<<30)
 			drives[state](d)
-			replay(t, d, rec, "")
+			replay(t, d, rec)
 			compared++
 		}
 	}
-	for _, name := range []string{"free/sfdisk-missing-dev", "free/blkid-missing", "free/wipefs-missing"} {
-		replay(t, gpttest.NewDrive("FAKE0001", 1<<30), all[name], "")
+	for _, name := range []string{"free/blkid-missing", "free/wipefs-missing"} {
+		replay(t, gpttest.NewDrive("FAKE0001", 1<<30), all[name])
 		compared++
 	}
 	report(t, compared)
-}
-
-// The calls on a drive with an exported sibling, in their order. The recordings
-// do not have the scripts; what each made is in the outputs of the next.
-func TestRecordedCallsBesideAnExportedSibling(t *testing.T) {
-	all := recordings(t)
-	d := gpttest.NewDrive("FAKE0001", 1<<30)
-	d.SetGPT("D5BE9586-FE7E-1140-8D52-70970365758D", 2048, map[int]gpttest.Partition{
-		1: {Start: 2048, Size: 204800, Type: linux, UUID: "BBBBBBBB-0000-4000-8000-000000000001", Name: "p-one"},
-		2: {Start: 206848, Size: 204800, Type: linux, UUID: "BBBBBBBB-0000-4000-8000-000000000002", Name: "p-two"},
-	})
-	d.Export(1)
-	entry := func(n, name string) string {
-		s := "size=102400, uuid=BBBBBBBB-0000-4000-8000-00000000000" + n
-		if name != "" {
-			s += `, name="` + name + `"`
-		}
-		return s + "\n"
-	}
-	steps := []struct {
-		name, script string
-		kernel       []int // partitions that the kernel knows afterwards
-	}{
-		{"busy/sfdisk-append-plain", entry("3", "p-3"), []int{1, 2}},
-		{"busy/sfdisk-append-no-reread", entry("4", "p-4"), []int{1, 2}},
-		{"busy/sfdisk-append-no-tell-kernel", entry("5", "p-5"), []int{1, 2}},
-		{"busy/partx-a-one", "", []int{1, 2, 5}},
-		{"busy/partx-a-again", "", []int{1, 2, 5}},
-		{"busy/partx-d-exported", "", []int{1, 2, 5}},
-		{"busy/sfdisk-delete-exported", "", []int{1, 2, 5}},
-		{"busy/sfdisk-delete-exported-no-reread", "", []int{1, 2, 5}},
-	}
-	for _, s := range steps {
-		replay(t, d, all[s.name], s.script)
-		parts, err := d.Partitions("nvme3n1")
-		if err != nil {
-			t.Fatal(err)
-		}
-		var numbers []int
-		for _, p := range parts {
-			numbers = append(numbers, p.Number)
-		}
-		if diff := cmp.Diff(s.kernel, numbers); diff != "" {
-			t.Errorf("%s: kernel (-want +got):\n%s", s.name, diff)
-		}
-	}
-	want := []int{2, 3, 4, 5} // busy/after-delete, without number 6 of sgdisk
-	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(d.Entries()))); diff != "" {
-		t.Errorf("table (-want +got):\n%s", diff)
-	}
-	report(t, len(steps))
-}
-
-// free/*: nothing is open, and sfdisk makes a smaller partition than asked for.
-func TestRecordedAppendsToAnIdleDrive(t *testing.T) {
-	all := recordings(t)
-	d := gpttest.NewDrive("FAKE0001", 1<<30)
-	d.SetGPT("1B495AFA-9ADD-5243-975C-91412923DDE8", 2048, map[int]gpttest.Partition{
-		1: {Start: 2048, Size: 204800, Type: linux, UUID: "CCCCCCCC-0000-4000-8000-000000000001"},
-		2: {Start: 206848, Size: 204800, Type: linux, UUID: "CCCCCCCC-0000-4000-8000-000000000002"},
-	})
-	replay(t, d, all["free/sfdisk-append"], "size=40960\n")
-	replay(t, d, all["free/sfdisk-append-no-space"], "size=18874368\n")
-	if got := d.Entries()[4]; got.Start != 452608 || got.Size != 1640448 {
-		t.Errorf("sfdisk was asked for 9 GiB and made %+v; recorded are 801 MiB at 452608", got)
-	}
-	// Of this script only the last sector, in the message, is recorded.
-	replay(t, d, all["free/sfdisk-dup-uuid"], "start=2095103, size=8192\n")
-	replay(t, d, all["free/sfdisk-garbage"], "garbage\n")
-
-	damagedDrive := gpttest.NewDrive("FAKE0001", 1<<30)
-	drives["gpt-backup-only"](damagedDrive)
-	replay(t, damagedDrive, all["gpt-backup-only/sfdisk-append"], "size=2048\n")
-	report(t, 5)
 }
 
 func report(t *testing.T, compared int) {
@@ -213,22 +139,18 @@ func report(t *testing.T, compared int) {
 }
 
 // replay runs the recorded call on the fake and compares the exit code, what was
-// said on stderr, and stdout. The tables that sfdisk prints for people after a
-// change are not compared: the product asks for --quiet.
-func replay(t *testing.T, d *gpttest.Drive, rec recording, script string) {
+// said on stderr, and stdout.
+func replay(t *testing.T, d *gpttest.Drive, rec recording) {
 	t.Helper()
 	if len(rec.Argv) == 0 || rec.Exit == nil {
 		t.Fatalf("recording %q is not a call", rec.Name)
 	}
-	res, err := d.Runner().Run(t.Context(), command.New(rec.Argv[0], rec.Argv[1:]...).WithStdin(script))
+	res, err := d.Runner().Run(t.Context(), command.New(rec.Argv[0], rec.Argv[1:]...))
 	code, exited := command.ExitCode(err)
 	if err != nil && !exited {
 		t.Fatalf("%s: %v", rec.Name, err)
 	}
 	got, want := recording{Stdout: string(res.Stdout), Stderr: string(res.Stderr)}, recording{Stdout: rec.Stdout, Stderr: rec.Stderr}
-	if rec.Argv[0] == "sfdisk" && !slices.Contains(rec.Argv, "--json") {
-		got.Stdout, want.Stdout = "", ""
-	}
 	got.Stderr, want.Stderr = strings.TrimSpace(got.Stderr), strings.TrimSpace(want.Stderr)
 	got.Exit, want.Exit = &code, rec.Exit
 	if diff := cmp.Diff(want, got); diff != "" {

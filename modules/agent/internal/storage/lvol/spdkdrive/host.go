@@ -31,7 +31,7 @@ import (
 type Kernel interface {
 	Scan(ctx context.Context) inventory.Scan
 	Portals(ctx context.Context) inventory.PortalScan
-	Partitions(device string) ([]inventory.Partition, error)
+	Partitions(device string, numbers ...int) ([]inventory.Partition, error)
 	Uses(device string) ([]inventory.Use, error)
 	// UsesNow is Uses for the moment before something destructive.
 	UsesNow(device string) ([]inventory.Use, error)
@@ -164,11 +164,11 @@ func inventoryOf(a drives.Drive, numa int) inventory.Drive {
 var bdev = regexp.MustCompile(`^nvme_`)
 
 // Partitions are those of Kernel. A drive that SPDK has has none.
-func (h *Host) Partitions(device string) ([]inventory.Partition, error) {
+func (h *Host) Partitions(device string, numbers ...int) ([]inventory.Partition, error) {
 	if bdev.MatchString(device) {
 		return nil, nil
 	}
-	return h.Kernel.Partitions(device)
+	return h.Kernel.Partitions(device, numbers...)
 }
 
 // Uses are those of Kernel. The host cannot use a drive that SPDK has.
