@@ -14,7 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
 )
 
-// slowProber takes a second for each probe, and counts them.
+// slowProber takes a second of the test's own clock for each probe, and counts them.
 type slowProber struct {
 	gpt.Prober
 	probes int
@@ -22,7 +22,7 @@ type slowProber struct {
 
 func (p *slowProber) Probe(ctx context.Context, d inventory.Drive) media.Finding {
 	p.probes++
-	time.Sleep(time.Second)
+	<-time.After(time.Second)
 	return p.Prober.Probe(ctx, d)
 }
 
