@@ -56,6 +56,12 @@ func driveFlows() []flow {
 			meanwhile: func(w *scenario.World) { scenario.SetMoving(w, scenario.VolumeOf(w), false) },
 		},
 		{name: "attach", arrange: scenario.CreateVolume, action: scenario.Attach, check: fine},
+		{name: "attach-with-keys", arrange: scenario.CreateVolume, action: attachWithKeys, check: hasKeys},
+		{
+			name: "key-replaced", check: hasKeys,
+			arrange: func(w *scenario.World) { scenario.CreateVolume(w); attachWithKeys(w) },
+			action:  func(w *scenario.World) { w.Node.Key.Key = newKey(w) },
+		},
 		{
 			name: "attach-without-finalizer", arrange: scenario.CreateVolume, check: fine,
 			action: func(w *scenario.World) {
