@@ -18,7 +18,7 @@ import (
 )
 
 // DeleteVolume deletes the volume's object and waits until distort-agent has deleted export and
-// data: the object is gone then, or stays only for its snapshots.
+// data: the object is gone then, or stays only for its snapshots or until its space is zeroed.
 func (s *Server) DeleteVolume(ctx context.Context, r *csi.DeleteVolumeRequest) (*csi.DeleteVolumeResponse, error) {
 	h, err := request.ParseVolumeID(r.GetVolumeId(), s.namespace)
 	if errors.Is(err, request.ErrNoVolume) {
@@ -67,7 +67,7 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	_, err = sub.Until(ctx, func(o await.Observation[v1alpha1.Slice]) (bool, error) {
 		if o.Found {
 			latest = o.Object
-			if latest.GetUID() == p.GetUID() && v1alpha1.OnlySnapshotsRemain(latest) {
+			if latest.GetUID() == p.GetUID() && (v1alpha1.OnlySnapshotsRemain(latest) || erasing(latest)) {
 				return true, nil
 			}
 			c := meta.FindStatusCondition(latest.GetConditions(), v1alpha1.ConditionExported)
@@ -81,6 +81,14 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 		return fmt.Errorf("%s: %w", progress(latest), err)
 	}
 	return err
+}
+
+// erasing reports whether all that is left of a deletion is to zero the volume's space. A volume
+// that is still being created has the reason Zeroing too, but not the reason Deleting.
+func erasing(v v1alpha1.Slice) bool {
+	provisioned := meta.FindStatusCondition(v.GetConditions(), v1alpha1.ConditionProvisioned)
+	exported := meta.FindStatusCondition(v.GetConditions(), v1alpha1.ConditionExported)
+	return provisioned != nil && provisioned.Reason == v1alpha1.ReasonZeroing && exported != nil && exported.Reason == v1alpha1.ReasonDeleting
 }
 
 // remove confirms and asks for the deletion of an object in this life, once. That it is

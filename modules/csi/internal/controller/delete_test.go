@@ -98,6 +98,14 @@ func TestDeleteOutOfTimeNamesTheAgentThatIsAtIt(t *testing.T) {
 	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded, "not erased yet", controlplanetest.StorageNode)
 }
 
+func TestDeleteDoesNotWaitForZeroing(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true, Erasing: true})
+	id := h.created("pvc-1")
+	for range 2 {
+		h.must(h.delete(h.within(enough), id))
+	}
+}
+
 func TestDeleteOfAVolumeThatHostsAreConnectedToIsRefused(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true, DeleteReason: v1alpha1.ReasonHostsConnected})
 	id := h.created("pvc-1")

@@ -231,6 +231,9 @@ func (s *session) erase(ctx context.Context, m *metadata, v volume) error {
 		clean := s.clean(m)
 		*clean = clean.Minus(v.extents...)
 		_, err = s.lvm(ctx, "lvchange", "--activate", "n", "--", s.group+"/"+v.name)
+		if s.prompt = v.extents.Size() > drive.PromptBytes; s.prompt && err == nil {
+			err = &drive.ZeroingError{Serial: s.drive.Serial, Left: v.extents.Size()}
+		}
 	}
 	if err != nil {
 		return err

@@ -47,10 +47,12 @@ type machine struct {
 	foreign func()
 }
 
-func fakeMachine(t *testing.T) *machine {
-	node := agenttest.NewNode("storage-0", serial, driveSize)
+func fakeMachine(t *testing.T) *machine { return fakeMachineOf(t, driveSize) }
+
+func fakeMachineOf(t *testing.T, size int64) *machine {
+	node := agenttest.NewNode("storage-0", serial, size)
 	d, fake, tables := node.Drive, node.LVM, node.Drive.Manager(t)
-	d.Write(8*mib, driveSize-16*mib)
+	d.Write(8*mib, size-16*mib)
 	return &machine{
 		drive: d.Inventory(), tables: tables,
 		config: lvm.Config{Runner: d.Runner(), Mapper: fake, Prober: media.NewProber(d.Runner(), d, d), Tables: tables, Blocks: d, LockDir: "/tmp"},

@@ -135,9 +135,13 @@ type session struct {
 	drive inventory.Drive
 	// group is the name of the drive's volume group.
 	group string
+	// prompt makes patiently return after this step.
+	prompt bool
 }
 
-func (h *Host) on(d inventory.Drive) *session { return &session{h, d, identity.VolumeGroup(d.Serial)} }
+func (h *Host) on(d inventory.Drive) *session {
+	return &session{Host: h, drive: d, group: identity.VolumeGroup(d.Serial)}
+}
 
 // locked runs do as the only change of the drive.
 func locked[T any](ctx context.Context, s *session, do func(context.Context) (T, error)) (T, error) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
 )
 
@@ -62,5 +63,18 @@ func TestNothingIsZeroedOnADriveThatOthersUsedWhileItWasInactive(t *testing.T) {
 	e.want(e.of(old).Delete(t.Context(), old), storage.ErrForeign)
 	if after := medium.Dirty(0, driveSize); after != before {
 		t.Errorf("%d bytes were zeroed", before-after)
+	}
+}
+
+func TestALargeDeletionSaysAtOnceThatItZeroes(t *testing.T) {
+	e := newEnv(t, fakeMachineOf(t, 4<<30))
+	e.config.Patience = time.Hour
+	e.restart()
+	large := e.volume(linear, "large", drive.PromptBytes+4*mib)
+	e.write(e.create(large, nil))
+	e.want(e.of(large).Delete(t.Context(), large), storage.ErrZeroing)
+	e.must(e.of(large).Delete(t.Context(), large))
+	if next := e.create(e.volume(linear, "next", 2<<30), nil); e.dirty(next) != 0 {
+		t.Errorf("the next volume has %d bytes of old data", e.dirty(next))
 	}
 }

@@ -55,7 +55,9 @@ type Behaviour struct {
 	HoldExport, HoldGrant, HoldDelete bool
 	// DeleteReason is what HoldDelete says; empty means Deleting.
 	DeleteReason string
-	HoldRevoke   string
+	// Erasing makes HoldDelete say that the volume's space is being zeroed.
+	Erasing    bool
+	HoldRevoke string
 	// GrantReason, when set, is the reason of AccessReady=False instead of
 	// access.
 	GrantReason string

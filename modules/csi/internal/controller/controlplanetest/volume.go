@@ -92,6 +92,9 @@ func (s *Stub) removeVolume(ctx context.Context, b Behaviour, v v1alpha1.Slice) 
 	}
 	old := copyOf(v)
 	if b.HoldDelete {
+		if b.Erasing {
+			set(v, v1alpha1.ConditionProvisioned, false, v1alpha1.ReasonZeroing, "held by the test")
+		}
 		set(v, v1alpha1.ConditionExported, false, cmp.Or(b.DeleteReason, v1alpha1.ReasonDeleting), "held by the test")
 		return s.patchStatus(ctx, v, old)
 	}
