@@ -171,6 +171,20 @@ func TestContainers(t *testing.T) {
 	}
 }
 
+func TestGoKnowsTheMemoryLimitOfTheControllers(t *testing.T) {
+	var limited []string
+	for _, w := range workloads(t, render(t)) {
+		for _, e := range w.pod.Containers[0].Env {
+			if e.Name == "GOMEMLIMIT" && e.ValueFrom.ResourceFieldRef.Resource == "limits.memory" {
+				limited = append(limited, w.name)
+			}
+		}
+	}
+	if slices.Sort(limited); !slices.Equal(limited, []string{"distort-csi-controller", "distort-manager"}) {
+		t.Errorf("GOMEMLIMIT is the container's limit in %q", limited)
+	}
+}
+
 func problems(c corev1.Container) []string {
 	var out []string
 	if !exact.MatchString(c.Image) || strings.HasSuffix(c.Image, ":latest") {

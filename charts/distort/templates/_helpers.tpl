@@ -88,6 +88,12 @@ tolerations:
 {{- end }}
 {{- end -}}
 
+{{/* Go collects garbage harder as it nears the container's limit, instead of being killed at it. */}}
+{{- define "distort.memoryLimit" -}}
+- name: GOMEMLIMIT
+  valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
+{{- end -}}
+
 {{/* Replicas of a Deployment go to different nodes where there are several. */}}
 {{- define "distort.spread" -}}
 topologySpreadConstraints:

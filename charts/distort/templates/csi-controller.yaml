@@ -42,6 +42,7 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
           env:
+            {{- include "distort.memoryLimit" . | nindent 12 }}
             # Not flags, which an older image would refuse.
             - {name: SPDK_CORE_MASK, value: {{ .Values.spdk.coreMask | quote }}}
             {{- /* YAML reads a bare off as false. */}}

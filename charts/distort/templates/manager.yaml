@@ -34,10 +34,11 @@ spec:
             {{- with .Values.manager.extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- with include "distort.otel" . }}
           env:
+            {{- include "distort.memoryLimit" . | nindent 12 }}
+            {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
-          {{- end }}
+            {{- end }}
           ports:
             - {name: health, containerPort: 8081}
             {{- if .Values.metrics.enabled }}
