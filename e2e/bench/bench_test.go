@@ -50,11 +50,15 @@ type bench struct {
 	names    int
 }
 
-// TestMeasure is the benchmark.
-func TestMeasure(t *testing.T) {
+func skipUnlessMeasuring(t *testing.T) {
 	if !*measure {
 		t.Skip("`make bench` measures")
 	}
+}
+
+// TestMeasure is the benchmark.
+func TestMeasure(t *testing.T) {
+	skipUnlessMeasuring(t)
 	scales, many := numbers(t, "scale", *scale), numbers(t, "callers", *callers)
 	found := result{Machine: machine(t), Crowd: crowd{Others: min(slices.Max(scales), statedFor)}}
 	if !t.Run("spans", found.measureSpans) || !t.Run("crowd", found.Crowd.measure) {

@@ -89,11 +89,14 @@ type measured struct {
 	figures.Sample
 	// Elapsed is from the first call to the last answer.
 	Elapsed time.Duration
+	// Turns are the parts of Sample, as they were added.
+	Turns []figures.Sample
 }
 
 func (m *measured) add(other measured) {
 	m.Sample = append(m.Sample, other.Sample...)
 	m.Elapsed += other.Elapsed
+	m.Turns = append(m.Turns, other.Sample)
 }
 
 // rate is how many calls ended each second.
@@ -127,5 +130,5 @@ func run(ctx context.Context, callers int, names []string, c call) (measured, er
 		})
 	}
 	group.Wait()
-	return measured{took, time.Since(began)}, failed
+	return measured{Sample: took, Elapsed: time.Since(began)}, failed
 }

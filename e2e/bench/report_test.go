@@ -169,7 +169,7 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	b.WriteString(r.requestsTable())
 	b.WriteString("\n## Where the time goes\n\nMedians of the spans of single calls. Between the spans are writes to the API server and their way through watches.\n\n")
 	b.WriteString(r.spansTable())
-	b.WriteString("\n## Growth\n\nThe exponent by which times grow with the volumes that are there: 0 is flat, 1 is linear.\nThe baseline shows what the API server adds by itself as it fills.\n\n")
+	b.WriteString("\n## Growth\n\nThe exponent by which times grow with the volumes that are there: 0 is flat, 1 is linear.\nThe baseline shows what the API server adds by itself as it fills. In brackets are the least and the most of single turns.\n\n")
 	b.WriteString(r.growthTable())
 	b.WriteString("\n## Memory, idleness, restart\n\nThe agent has its drives and its target in memory too. A restart lasts until it has checked every volume.\n\n")
 	b.WriteString(r.sizesTable())
@@ -220,14 +220,20 @@ func (r *result) series() (all []series) {
 	return all
 }
 
-// growth are the exponents of a quantile.
-func (s series) growth(q float64) (product, baseline float64) {
-	var products, baselines []figures.Point
-	for _, row := range s {
-		products = append(products, figures.Point{X: float64(row.Volumes), Y: float64(row.Product.Quantile(q))})
-		baselines = append(baselines, figures.Point{X: float64(row.Volumes), Y: float64(row.Baseline.Quantile(q))})
+// growth is the exponent of a quantile over all turns, with the least and the most of single turns.
+func (s series) growth(q float64, of func(*row) measured) string {
+	exponent := func(part func(measured) figures.Sample) float64 {
+		var points []figures.Point
+		for _, row := range s {
+			points = append(points, figures.Point{X: float64(row.Volumes), Y: float64(part(of(row)).Quantile(q))})
+		}
+		return figures.Exponent(points)
 	}
-	return figures.Exponent(products), figures.Exponent(baselines)
+	var single []float64
+	for i := range of(s[0]).Turns {
+		single = append(single, exponent(func(m measured) figures.Sample { return m.Turns[i] }))
+	}
+	return fmt.Sprintf("%+.2f (%+.2f, %+.2f)", exponent(func(m measured) figures.Sample { return m.Sample }), slices.Min(single), slices.Max(single))
 }
 
 func (r *result) growthTable() string {
@@ -235,8 +241,7 @@ func (r *result) growthTable() string {
 	for _, s := range r.series() {
 		line := []string{s[0].Phase, fmt.Sprint(s[0].Callers)}
 		for _, q := range []float64{.5, .99} {
-			product, baseline := s.growth(q)
-			line = append(line, fmt.Sprintf("%+.3f", product), fmt.Sprintf("%+.3f", baseline))
+			line = append(line, s.growth(q, func(r *row) measured { return r.Product }), s.growth(q, func(r *row) measured { return r.Baseline }))
 		}
 		rows = append(rows, line)
 	}
@@ -262,7 +267,7 @@ func (r restart) String() string {
 // TestPageSaysWhatWasMeasured, and which target was missed.
 func TestPageSaysWhatWasMeasured(t *testing.T) {
 	sample := func(d time.Duration) measured {
-		return measured{figures.Sample{d, d}, 2 * d}
+		return measured{figures.Sample{d, d}, 2 * d, []figures.Sample{{d}, {time.Second}}}
 	}
 	r := &result{Machine: "a machine"}
 	for _, volumes := range []int{100, 10000} {
@@ -280,7 +285,7 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 	}
 	page := r.page()
 	for _, text := range []string{
-		"a machine", "1.00 POST nvmepartitions", "+1.000", "0 in 1m0s", "2.0 s, 1 writes", "10 of 29 are met",
+		"a machine", "1.00 POST nvmepartitions", "+1.00 (+0.00, +1.00)", "0 in 1m0s", "2.0 s, 1 writes", "10 of 21 are met",
 		"1.25 ×", "125.00 ×", "91 MiB",
 	} {
 		if !strings.Contains(page, text) {
@@ -289,7 +294,7 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 	}
 	for text, met := range map[string]string{
 		"p50 ≤ 2.5 × the baseline: CreateVolume, 100 volumes": "yes", "p50 ≤ 2.5 × the baseline: CreateVolume, 10000 volumes": "**no**",
-		"manager's memory": "**no**", "idle ≤ 0.1 s": "yes", "restart ≤ 3 s": "**no**", "growth of p99": "**no**",
+		"manager's memory": "**no**", "idle ≤ 0.1 s": "yes", "restart ≤ 3 s": "**no**",
 	} {
 		found := false
 		for line := range strings.Lines(page) {

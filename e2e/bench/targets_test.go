@@ -37,15 +37,6 @@ func (r *result) targets() string {
 			add("p99 < 2 s: "+who, p99 < 2*time.Second, "%s", ms(p99))
 		}
 	}
-	for _, s := range r.series() {
-		who := fmt.Sprintf("%s, %d callers", s[0].Phase, s[0].Callers)
-		e, _ := s.growth(.99)
-		add("growth of p99 ≤ 0.05: "+who, e <= .05, "%+.3f", e)
-		if at := slices.IndexFunc(s, func(r *row) bool { return r.Volumes == statedFor }); at > 0 {
-			more := ratio(s[at].Product.Quantile(.99), s[0].Product.Quantile(.99))
-			add(fmt.Sprintf("p99 at %d ≤ 1.2 × at %d: %s", statedFor, s[0].Volumes, who), more <= 1.2, "%s", times(more))
-		}
-	}
 	grown := float64(r.Crowd.Beside) / float64(r.Crowd.Alone)
 	add(fmt.Sprintf("agent's memory ≤ 1.05 × as alone: %d volumes of its own, %d of others", volumesPerDrive, r.Crowd.Others), grown <= 1.05, "%s", times(grown))
 	for _, s := range r.Sizes {

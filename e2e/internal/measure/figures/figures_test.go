@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"math"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -87,5 +89,16 @@ func TestPlotIsWellFormedAndHasEveryValue(t *testing.T) {
 func TestPlotOfOneValue(t *testing.T) {
 	if svg := Plot("one", "s", []Group{{"g", []Bar{{"b", 10}}}}); strings.Contains(svg, "NaN") || strings.Contains(svg, "Inf") {
 		t.Error(svg)
+	}
+}
+
+func TestASectionIsReplacedOrAppended(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "page.md")
+	err := errors.Join(
+		os.WriteFile(path, []byte("# Page\n\n## A\n\nold\n\n## B\n\nkept\n"), 0o600),
+		WriteSection(path, "A\n\nnew\n"), WriteSection(path, "C\n\nadded\n"))
+	got, _ := os.ReadFile(path)
+	if want := "# Page\n\n## A\n\nnew\n\n## B\n\nkept\n\n## C\n\nadded\n"; err != nil || string(got) != want {
+		t.Errorf("%v:\n%s", err, got)
 	}
 }

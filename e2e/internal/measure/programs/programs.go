@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 
@@ -54,7 +55,12 @@ type System struct {
 	agent     io.Writer
 	logs      map[string]*output
 	metrics   map[string]string
-	processes map[string]*os.Process
+	processes map[string]process
+}
+
+type process struct {
+	command *exec.Cmd
+	stop    func()
 }
 
 // Options change how the programs run.
@@ -81,7 +87,7 @@ func Start(t *testing.T, o Options) *System {
 	config.QPS = -1
 	api, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	must(t, err)
-	s := &System{t: t, API: api, Config: config, Kubeconfig: kubeconfig, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]*os.Process{}}
+	s := &System{t: t, API: api, Config: config, Kubeconfig: kubeconfig, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]process{}}
 	must(t, api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Namespace}}))
 	must(t, api.Create(t.Context(), &storagev1.CSINode{
 		ObjectMeta: metav1.ObjectMeta{Name: Consumer},
@@ -160,13 +166,17 @@ func FreeAddress(t *testing.T) string {
 // run starts a program, which ends with the test.
 func (s *System) run(name string, env []string, command *exec.Cmd) {
 	s.t.Helper()
+	command.Env = append(append(append(os.Environ(), "POD_NAMESPACE="+Namespace), env...), command.Env...)
+	s.start(name, command)
+}
+
+func (s *System) start(name string, command *exec.Cmd) {
+	s.t.Helper()
 	log := &output{}
 	s.logs[name] = log
-	command.Env = append(append(append(os.Environ(), "POD_NAMESPACE="+Namespace), env...), command.Env...)
 	command.Stdout, command.Stderr = log, log
 	must(s.t, command.Start())
-	s.processes[name] = command.Process
-	s.t.Cleanup(func() {
+	stop := sync.OnceFunc(func() {
 		must(s.t, command.Process.Signal(syscall.SIGTERM))
 		if err := command.Wait(); err != nil {
 			s.t.Errorf("%s: %v", name, err)
@@ -175,6 +185,18 @@ func (s *System) run(name string, env []string, command *exec.Cmd) {
 			s.t.Logf("log of %s:\n%s", name, log)
 		}
 	})
+	s.processes[name] = process{command, stop}
+	s.t.Cleanup(stop)
+}
+
+// Restart replaces the process of manager or CSI driver.
+func (s *System) Restart(program string) {
+	s.t.Helper()
+	old := s.processes[program]
+	old.stop()
+	command := exec.Command(old.command.Path, old.command.Args[1:]...)
+	command.Env = old.command.Env
+	s.start(program, command)
 }
 
 // Order tells the agent's storage node what happens to it (TestHelperAgent).
@@ -197,7 +219,7 @@ func (s *System) Kubectl(args ...string) string {
 }
 
 // PID is the process of a program.
-func (s *System) PID(program string) int { return s.processes[program].Pid }
+func (s *System) PID(program string) int { return s.processes[program].command.Process.Pid }
 
 // Log is what a program has logged.
 func (s *System) Log(program string) string { return s.logs[program].String() }

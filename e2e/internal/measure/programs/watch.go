@@ -6,12 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -88,26 +87,18 @@ func (s *System) serve(program string) (string, error) {
 type Usage struct {
 	// CPU is the time on a processor since the process began.
 	CPU time.Duration
-	// RSS is its memory now, in bytes.
-	RSS int64
+	// RSS is its memory now, and Peak the most that it has had, in bytes.
+	RSS, Peak int64
 }
-
-// clockTick is the unit of times in /proc (man 5 proc, sysconf(_SC_CLK_TCK)).
-const clockTick = time.Second / 100
 
 // Usage reads what a program has cost.
 func (s *System) Usage(program string) Usage {
 	s.t.Helper()
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", s.PID(program)))
+	process, err := procfs.NewProc(s.PID(program))
 	must(s.t, err)
-	// The name, in brackets, may have spaces.
-	_, rest, _ := strings.Cut(string(stat), ") ")
-	fields := strings.Fields(rest)
-	number := func(i int) int64 {
-		n, err := strconv.ParseInt(fields[i], 10, 64)
-		must(s.t, err)
-		return n
-	}
-	// Fields 14, 15 and 24 of the file are utime, stime and rss in pages.
-	return Usage{CPU: time.Duration(number(11)+number(12)) * clockTick, RSS: number(21) * int64(os.Getpagesize())}
+	stat, err := process.Stat()
+	must(s.t, err)
+	status, err := process.NewStatus()
+	must(s.t, err)
+	return Usage{CPU: time.Duration(stat.CPUTime() * float64(time.Second)), RSS: int64(status.VmRSS), Peak: int64(status.VmHWM)}
 }
