@@ -3,6 +3,7 @@ package speed
 import (
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -11,17 +12,17 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// clock times the agent's work by a watch of the NVMePartitions, in seconds: from placed to
+// clock times the agent's work by a watch of one kind of volume, in seconds: from placed to
 // exported, and from deleted to gone.
 type clock struct{ created, deleted chan float64 }
 
-func (w *world) startClock() clock {
+func (w *world) startClock(kind client.ObjectList) clock {
 	config, err := w.lab.Config()
 	suite.Must(w.t, err)
 	config.Timeout = 0
 	api, err := client.NewWithWatch(config, client.Options{Scheme: w.Client().Scheme()})
 	suite.Must(w.t, err)
-	events, err := api.Watch(w.t.Context(), &v1alpha1.NVMePartitionList{})
+	events, err := api.Watch(w.t.Context(), kind)
 	suite.Must(w.t, err)
 	const backlog = 100
 	c := clock{make(chan float64, backlog), make(chan float64, backlog)}
@@ -30,19 +31,20 @@ func (w *world) startClock() clock {
 		defer close(c.deleted)
 		placed, deleting, exported := map[types.UID]time.Time{}, map[types.UID]time.Time{}, map[types.UID]bool{}
 		for event := range events.ResultChan() {
-			p, ok := event.Object.(*v1alpha1.NVMePartition)
-			switch {
-			case !ok:
+			v, ok := event.Object.(v1alpha1.Slice)
+			if !ok {
 				return
+			}
+			switch uid := v.GetUID(); {
 			case event.Type == watch.Deleted:
-				c.deleted <- time.Since(deleting[p.UID]).Seconds()
-			case p.DeletionTimestamp != nil && deleting[p.UID].IsZero():
-				deleting[p.UID] = time.Now()
-			case p.Spec.NodeName != "" && placed[p.UID].IsZero():
-				placed[p.UID] = time.Now()
-			case p.Status.State == v1alpha1.PartitionExported && !exported[p.UID]:
-				exported[p.UID] = true
-				c.created <- time.Since(placed[p.UID]).Seconds()
+				c.deleted <- time.Since(deleting[uid]).Seconds()
+			case v.GetDeletionTimestamp() != nil && deleting[uid].IsZero():
+				deleting[uid] = time.Now()
+			case v.GetTargetNode() != "" && placed[uid].IsZero():
+				placed[uid] = time.Now()
+			case meta.IsStatusConditionTrue(v.GetConditions(), v1alpha1.ConditionExported) && !exported[uid]:
+				exported[uid] = true
+				c.created <- time.Since(placed[uid]).Seconds()
 			}
 		}
 	}()
@@ -53,7 +55,7 @@ func (w *world) startClock() clock {
 func (w *world) next(times <-chan float64) float64 {
 	took, ok := <-times
 	if !ok {
-		w.t.Fatal("the watch of NVMePartitions has ended")
+		w.t.Fatal("the watch of the volumes has ended")
 	}
 	return took
 }

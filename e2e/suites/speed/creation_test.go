@@ -35,7 +35,7 @@ func TestCreationBesideOtherVolumes(t *testing.T) {
 	w, ctx := open(t), t.Context()
 	drive := layout.Drives()[0]
 	group := identity.VolumeGroup(drive)
-	clock := w.startClock()
+	clock := w.startClock(&v1alpha1.NVMePartitionList{})
 	rows := [][]string{{"volume manager", "volumes", "DISTORT", "by hand", "ratio", "least and most", "met", "growth", "growth by hand", "met"}}
 	for _, manager := range []v1alpha1.VolumeManager{v1alpha1.VolumeManagerLVM, v1alpha1.VolumeManagerLVMThin} {
 		suite.Must(t, w.ClaimDrives(ctx, []string{drive}))

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
@@ -39,21 +40,13 @@ func open(t *testing.T) *world {
 	return &world{Flow: suite.Flow(t, l, name), t: t, lab: l, storage: suite.Guest(t, l, storageNode), consumer: suite.Guest(t, l, consumerNode)}
 }
 
-// publish replaces the section of the page that has the text's heading, or appends it.
+// publish writes a section of the page, and checks that the test has left nothing.
 func (w *world) publish(text string) {
 	t := w.t
 	t.Log(text)
 	root, err := repo.Root()
 	suite.Must(t, err)
-	path := filepath.Join(root, "docs", "performance-data.md")
-	page, err := os.ReadFile(path)
-	suite.Must(t, err)
-	heading, _, _ := strings.Cut(text, "\n")
-	before, rest, _ := strings.Cut(string(page), "\n## "+heading+"\n")
-	if _, after, found := strings.Cut(rest, "\n## "); found {
-		text += "\n## " + after
-	}
-	suite.Must(t, os.WriteFile(path, []byte(before+"\n## "+text), 0o644))
+	suite.Must(t, figures.WriteSection(filepath.Join(root, "docs", "performance-data.md"), text))
 	_, err = w.NothingLeft(t.Context())
 	suite.Must(t, err)
 }

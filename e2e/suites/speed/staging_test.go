@@ -20,8 +20,8 @@ import (
 
 const (
 	// stagings is how many volumes of each size are staged.
-	stagings = 3
-	pool     = "wide"
+	stagings       = 3
+	pool, poolSize = "wide", "4T"
 	// lastStaging prints what the driver of a node has logged of it.
 	lastStaging = `cat /var/log/pods/*/distort-csi/*.log | grep -o '{.*"call answered","method":"NodeStageVolume".*' | tail -n 1`
 )
@@ -45,32 +45,37 @@ func (s bySize) cells() []string {
 	return []string{seconds(s[0]), seconds(s[1]), fmt.Sprintf("%.2f", ratio), figures.Met(ratio <= 1.5)}
 }
 
-func TestStagingBySize(t *testing.T) {
-	w, ctx := open(t), t.Context()
+// declarePool gives the storage node a sparse pool.
+func (w *world) declarePool() (remove func()) {
+	t, ctx := w.t, w.t.Context()
 	suite.Must(t, zpool.Load(ctx, w.storage, suite.Prepared(t, "speed")[prepare.StepZFS]))
-	guid, err := zpool.Create(ctx, w.storage, pool, "4T")
+	guid, err := zpool.Create(ctx, w.storage, pool, poolSize)
 	suite.Must(t, err)
 	suite.Must(t, w.DeclarePools(ctx, storageNode, "default", guid))
 	_, err = w.WaitStorageNode(ctx, storageNode, v1alpha1.ReasonObservationSucceeded)
 	suite.Must(t, err)
+	return func() {
+		suite.Must(t, w.DeleteStorageNode(ctx, storageNode))
+		suite.Must(t, zpool.Destroy(ctx, w.storage, pool))
+	}
+}
 
+func TestStagingBySize(t *testing.T) {
+	w := open(t)
+	removePool := w.declarePool()
 	var staged bySize
 	for range stagings {
 		for i, size := range []string{"10Gi", "1Ti"} {
 			staged[i] = append(staged[i], w.stage(map[string]string{"target-backend": "zfs", "transport": "tcp"}, size))
 		}
 	}
-	suite.Must(t, w.DeleteStorageNode(ctx, storageNode))
-	suite.Must(t, zpool.Destroy(ctx, w.storage, pool))
+	removePool()
 	w.publish(fmt.Sprintf(`Staging by size
 
 The first NodeStageVolume of a zvol (connect, probe, mkfs.ext4, mount), the median of %d.
 The target is 1.5 times at most. ext4 has a descriptor for each 128 MiB, whatever is left unwritten.
 
-%s
-A partition is not known to read zero throughout, so there mkfs.ext4 zeroes all inode
-tables, a 64th of the size, and the first staging grows with that.
-`, stagings, figures.Table([][]string{{"10 GiB", "1 TiB", "ratio", "met"}, staged.cells()})))
+%s`, stagings, figures.Table([][]string{{"10 GiB", "1 TiB", "ratio", "met"}, staged.cells()})))
 }
 
 func TestThinVolumesBySize(t *testing.T) {
@@ -79,7 +84,7 @@ func TestThinVolumesBySize(t *testing.T) {
 	suite.Must(t, w.ClaimDrives(ctx, []string{drive}))
 	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(drive)}}
 	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300}}`))))
-	clock := w.startClock()
+	clock := w.startClock(&v1alpha1.NVMePartitionList{})
 	removeAnchor := w.anchor(v1alpha1.VolumeManagerLVMThin, clock)
 
 	var created, deleted bySize

@@ -1,0 +1,178 @@
+package speed
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/zpool"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// The steps of a volume's life.
+const (
+	created     = "create and export"
+	createCall  = "CreateVolume"
+	attached    = "attach"
+	firstStaged = "first stage"
+	stagedAgain = "later stage"
+	unstaged    = "unstage"
+	deleted     = "unexport, erase and delete"
+	deleteCall  = "DeleteVolume"
+)
+
+const (
+	lives = 5
+	burst = 30
+	gib   = 1 << 30
+	tib   = 1 << 40
+)
+
+// cost has the seconds of each turn: on the clock, and of the guests' processors.
+type cost struct{ wall, cpu []float64 }
+
+type costs map[string]cost
+
+func (c costs) add(step string, wall, cpu float64) {
+	c[step] = cost{append(c[step].wall, wall), append(c[step].cpu, cpu)}
+}
+
+func ratios(a, b []float64) []float64 {
+	out := make([]float64, len(a))
+	for i := range a {
+		out[i] = a[i] / b[i]
+	}
+	return out
+}
+
+func ratioCell(r []float64) string { return fmt.Sprintf("%.2f (%s)", median(r), spread(r)) }
+
+// compare is the row of a step. Some have no counterpart by hand.
+func compare(title, step string, ours, byHand costs) []string {
+	a, b := ours[step], byHand[step]
+	if b.wall == nil {
+		return []string{title, step, seconds(a.wall), "", "", ""}
+	}
+	return []string{title, step, seconds(a.wall), seconds(b.wall), ratioCell(ratios(a.wall, b.wall)), ratioCell(ratios(a.cpu, b.cpu))}
+}
+
+// measure adds a turn of the step, which returns its seconds.
+func (w *world) measure(all costs, step string, do func() float64) {
+	w.quiet()
+	before := w.guestsCPU()
+	wall := do()
+	all.add(step, wall, w.guestsCPU()-before)
+}
+
+func (w *world) guestsCPU() float64 {
+	used, err := w.lab.GuestsCPU()
+	suite.Must(w.t, err)
+	return used.Seconds()
+}
+
+// quiet waits for udev, so that no step pays for the one before it.
+func (w *world) quiet() {
+	w.sh(w.storage, "[ ! -e /run/udev/queue ] || udevadm settle --timeout 600")
+	w.sh(w.consumer, "[ ! -e /run/udev/queue ] || udevadm settle --timeout 600")
+}
+
+// TestTheLifeOfAVolume works on sparse loop devices, because the lab's drives hold no tebibyte.
+func TestTheLifeOfAVolume(t *testing.T) {
+	const ourFile, handFile = "/var/tmp/speed.img", "/var/tmp/speed-by-hand.img"
+	// Two tebibytes, because a drive may report its largest free extent late after a deletion.
+	const attach = `truncate -s 2304G "$1"; losetup --find --show --partscan "$1"`
+	w := open(t)
+	ours, others := w.sh(w.storage, attach, ourFile), w.sh(w.storage, attach, handFile)
+	serial := identity.LoopSerial(storageNode, ourFile)
+	suite.Upgrade(t, w.lab, install.Chart{Values: []string{"agent.blockDevices={" + ours + "}"}})
+	for _, manager := range []v1alpha1.VolumeManager{v1alpha1.VolumeManagerPartition, v1alpha1.VolumeManagerLVM, v1alpha1.VolumeManagerLVMThin} {
+		if !t.Run(string(manager), func(t *testing.T) {
+			w := open(t)
+			suite.Must(t, w.ClaimDrives(t.Context(), []string{serial}))
+			c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"volume-manager": string(manager)})
+			tables := measureLife(c, &hand{world: w, tools: toolsOf[manager], drive: others})
+			suite.Must(t, w.ReleaseDrives(t.Context(), []string{serial}))
+			w.publish("The life of a volume: " + string(manager) + tables)
+		}) {
+			return
+		}
+	}
+	suite.Upgrade(t, w.lab, install.Chart{})
+	w.sh(w.storage, `losetup --detach "$1" "$2"; rm "$3" "$4"`, ours, others, ourFile, handFile)
+	device := &v1alpha1.NVMeDevice{}
+	device.Name = identity.DeviceName(storageNode, serial)
+	suite.Must(t, client.IgnoreNotFound(w.Client().Delete(t.Context(), device)))
+}
+
+func TestTheLifeOfAZvol(t *testing.T) {
+	const handPool = "by_hand"
+	w := open(t)
+	removePool := w.declarePool()
+	_, err := zpool.Create(t.Context(), w.storage, handPool, poolSize)
+	suite.Must(t, err)
+	c := w.newCaller(&v1alpha1.VolumeList{}, map[string]string{"target-backend": "zfs"})
+	tables := measureLife(c, &hand{world: w, tools: zfsTools, drive: handPool})
+	suite.Must(t, zpool.Destroy(t.Context(), w.storage, handPool))
+	removePool()
+	w.publish("The life of a volume: zfs" + tables)
+}
+
+// measureLife returns what follows the heading of its section.
+func measureLife(c *caller, h *hand) string {
+	t := c.t
+	rows := [][]string{{"volume", "step", "DISTORT", "by hand", "ratio", "ratio of CPU"}}
+	measure := func(title string, bytes int64) (ours, byHand costs) {
+		ours, byHand = costs{}, costs{}
+		for range lives {
+			c.life(bytes, ours)
+			h.life(bytes, byHand)
+		}
+		for _, step := range []string{created, createCall, attached, firstStaged, stagedAgain, unstaged, deleted, deleteCall} {
+			row := compare(title, step, ours, byHand)
+			t.Log(row)
+			rows, title = append(rows, row), ""
+		}
+		return ours, byHand
+	}
+	c.add(1)
+	h.add(1)
+	small, smallByHand := measure("1 GiB beside 1", gib)
+	large, largeByHand := measure("1 TiB beside 1", tib)
+	many, manyByHand := costs{}, costs{}
+	for range 3 {
+		c.measure(many, createCall, func() float64 { return c.add(burst) })
+		h.measure(manyByHand, createCall, func() float64 { return h.add(burst) })
+	}
+	rows = append(rows, compare("30 at once", createCall, many, manyByHand))
+	c.add(100 - len(c.others))
+	h.add(100 - h.volumes)
+	crowded, _ := measure("1 GiB beside 100", gib)
+
+	targets := [][]string{{"target", "measured", "met"}}
+	target := func(what string, most float64, r []float64) {
+		targets = append(targets, []string{fmt.Sprintf(what, most), ratioCell(r), figures.Met(median(r) <= most)})
+	}
+	for _, step := range []string{created, deleted, firstStaged} {
+		target(step+", 1 GiB: ≤ %g × by hand", 1, ratios(small[step].wall, smallByHand[step].wall))
+	}
+	target("first stage, 1 TiB: ≤ %g × by hand", .25, ratios(large[firstStaged].wall, largeByHand[firstStaged].wall))
+	target("DeleteVolume, 1 TiB: ≤ %g × 1 GiB", 2, ratios(large[deleteCall].wall, small[deleteCall].wall))
+	target("30 creations at once: ≤ %g × one", 10, ratios(many[createCall].wall, slices.Repeat([]float64{median(small[createCall].wall)}, 3)))
+	for _, step := range []string{createCall, attached, firstStaged, stagedAgain, unstaged, deleteCall} {
+		target(step+" beside 100: ≤ %g × beside 1", 1.3, ratios(crowded[step].wall, small[step].wall))
+	}
+	t.Log("\n" + figures.Table(targets))
+
+	for ids := range slices.Chunk(c.others, burst) {
+		c.remove(ids...)
+	}
+	h.run(storageNode, unexportAll+h.clear, 0, 0, 0)
+	return "\n\nMedians, with the least and the most in brackets; [the method](explanation/cost.md#the-real-path).\n\n" +
+		figures.Table(rows) + "\n" + figures.Table(targets)
+}
