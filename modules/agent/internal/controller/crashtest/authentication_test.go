@@ -18,6 +18,7 @@ func newKey(w *scenario.World) *nodekey.Key {
 func attachWithKeys(w *scenario.World) {
 	w.Node.Key.Key = newKey(w)
 	a := w.Node.Attachment(scenario.VolumeOf(w), scenario.Consumer)
+	a.Spec.UniqueNQNs = true // keys belong to a host NQN of one attachment
 	a.Spec.Authentication, a.Spec.HostPublicKey = v1alpha1.AuthenticationRequired, v1alpha1.PublicKey(newKey(w).Public())
 	w.Create(a)
 }
