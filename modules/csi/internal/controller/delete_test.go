@@ -106,6 +106,12 @@ func TestDeleteDoesNotWaitForZeroing(t *testing.T) {
 	}
 }
 
+func TestDeleteWaitsForTheExportOfAVolumeThatIsBeingZeroed(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true, Erasing: true, DeleteReason: v1alpha1.ReasonHostsConnected})
+	id := h.created("pvc-1")
+	wantError(t, h.delete(h.within(enough), id), codes.FailedPrecondition)
+}
+
 func TestDeleteOfAVolumeThatHostsAreConnectedToIsRefused(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true, DeleteReason: v1alpha1.ReasonHostsConnected})
 	id := h.created("pvc-1")

@@ -14,12 +14,6 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof"
 )
 
-func newKey(w *scenario.World) *nodekey.Key {
-	key, err := nodekey.Generate()
-	w.Must(err)
-	return key
-}
-
 // attachWithKey attaches the volume to a node with this key, and lets the agent answer.
 func attachWithKey(w *scenario.World, a *scenario.Agent, p *v1alpha1.NVMePartition, mode v1alpha1.Authentication, host *nodekey.Key) *v1alpha1.NVMeVolumeAttachment {
 	at := w.Node.Attachment(p, scenario.Consumer)
@@ -52,8 +46,8 @@ func mustDemand(w *scenario.World, p *v1alpha1.NVMePartition, at *v1alpha1.NVMeV
 func TestKeysLiveAsLongAsTheirAttachment(t *testing.T) {
 	scenario.OnEachTarget(t, func(t *testing.T, on scenario.Site) {
 		w := on.Open(t)
-		host := newKey(w)
-		w.Node.Key.Key = newKey(w)
+		host := scenario.NewKey(w)
+		w.Node.Key.Key = scenario.NewKey(w)
 		a, p := w.Exported()
 		at := attachWithKey(w, a, p, v1alpha1.AuthenticationPreferred, host)
 		mustDemand(w, p, at, host)
@@ -66,12 +60,12 @@ func TestKeysLiveAsLongAsTheirAttachment(t *testing.T) {
 		a.MustSettle()
 		mustDemand(w, p, at, host)
 
-		host = newKey(w)
+		host = scenario.NewKey(w)
 		scenario.SetStatus(w, at, func(at *v1alpha1.NVMeVolumeAttachment) { at.Status.HostPublicKey = v1alpha1.PublicKey(host.Public()) })
 		a.MustSettle()
 		mustDemand(w, p, at, host)
 
-		w.Node.Key.Key = newKey(w)
+		w.Node.Key.Key = scenario.NewKey(w)
 		a = w.Boot()
 		a.MustSettle()
 		mustDemand(w, p, at, host)
@@ -102,10 +96,10 @@ func TestAnAttachmentSaysWhyItHasNoKeys(t *testing.T) {
 			w := on.Open(t)
 			var host *nodekey.Key
 			if c.hostKey {
-				host = newKey(w)
+				host = scenario.NewKey(w)
 			}
 			if w.Node.Key = (export.NodeKey{Missing: "its disk is full"}); c.targetKey {
-				w.Node.Key.Key = newKey(w)
+				w.Node.Key.Key = scenario.NewKey(w)
 			}
 			a, p := w.Exported()
 			at := attachWithKey(w, a, p, c.mode, host)
@@ -123,13 +117,13 @@ func TestAHostThatWasAdmittedWithoutKeysStaysSo(t *testing.T) {
 		for _, olderAgent := range []bool{false, true} {
 			w := on.Open(t)
 			a, p := w.Exported()
-			at := attachWithKey(w, a, p, v1alpha1.AuthenticationPreferred, newKey(w))
+			at := attachWithKey(w, a, p, v1alpha1.AuthenticationPreferred, scenario.NewKey(w))
 			if olderAgent {
 				scenario.SetStatus(w, at, func(at *v1alpha1.NVMeVolumeAttachment) {
 					meta.RemoveStatusCondition(&at.Status.Conditions, v1alpha1.ConditionAuthenticated)
 				})
 			}
-			w.Node.Key.Key = newKey(w)
+			w.Node.Key.Key = scenario.NewKey(w)
 			w.Boot().MustSettle()
 			if s, _ := w.State(p); len(s.AllowedHosts) != 1 || len(s.Keys) > 0 {
 				t.Errorf("after an older agent %t: the target admits %q with %v", olderAgent, s.AllowedHosts, s.Keys)
@@ -140,8 +134,8 @@ func TestAHostThatWasAdmittedWithoutKeysStaysSo(t *testing.T) {
 
 func TestTheKeyringHasThePSKOfAnAttachmentWhileItLasts(t *testing.T) {
 	w := scenario.NewWorld(t)
-	host := newKey(w)
-	w.Node.Key.Key = newKey(w)
+	host := scenario.NewKey(w)
+	w.Node.Key.Key = scenario.NewKey(w)
 	a, p := w.Exported(func(p *v1alpha1.NVMePartition) {
 		p.Spec.Security = v1alpha1.Security{Authentication: v1alpha1.AuthenticationRequired, TLS: true}
 	})

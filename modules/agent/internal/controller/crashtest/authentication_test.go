@@ -4,22 +4,15 @@ import (
 	"fmt"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
-	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof"
 )
 
-func newKey(w *scenario.World) *nodekey.Key {
-	key, err := nodekey.Generate()
-	w.Must(err)
-	return key
-}
-
 func attachWithKeys(w *scenario.World) {
-	w.Node.Key.Key = newKey(w)
+	w.Node.Key.Key = scenario.NewKey(w)
 	a := w.Node.Attachment(scenario.VolumeOf(w), scenario.Consumer)
 	a.Spec.UniqueNQNs = true // keys belong to a host NQN of one attachment
-	a.Spec.Authentication, a.Spec.HostPublicKey = v1alpha1.AuthenticationRequired, v1alpha1.PublicKey(newKey(w).Public())
+	a.Spec.Authentication, a.Spec.HostPublicKey = v1alpha1.AuthenticationRequired, v1alpha1.PublicKey(scenario.NewKey(w).Public())
 	w.Create(a)
 }
 

@@ -60,7 +60,7 @@ func driveFlows() []flow {
 		{
 			name: "key-replaced", check: hasKeys,
 			arrange: func(w *scenario.World) { scenario.CreateVolume(w); attachWithKeys(w) },
-			action:  func(w *scenario.World) { w.Node.Key.Key = newKey(w) },
+			action:  func(w *scenario.World) { w.Node.Key.Key = scenario.NewKey(w) },
 		},
 		{
 			name: "attach-without-finalizer", arrange: scenario.CreateVolume, check: fine,

@@ -12,7 +12,6 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
-	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -73,7 +72,10 @@ func doubleUses(w *scenario.World) []string {
 		}
 		for _, host := range s.AllowedHosts {
 			held := slices.ContainsFunc(attachments, func(a v1alpha1.NVMeVolumeAttachment) bool {
-				return objects.Refers(&a, p) && export.HostOf(p, &a).NQN == host
+				if a.Spec.UniqueNQNs {
+					return objects.Refers(&a, p) && identity.AttachmentHostNQN(a.Spec.NodeID, a.Spec.AttachmentID) == host
+				}
+				return objects.Refers(&a, p) && a.Spec.HostNQN == host
 			})
 			if !held && strings.HasPrefix(host, hostPrefix) {
 				out = append(out, fmt.Sprintf("%s admits %s without an attachment", s.NQN, host))
