@@ -54,7 +54,7 @@ func (c *conn) send(ctx context.Context, method string, params any) (*call, erro
 	c.mu.Lock()
 	if c.err != nil {
 		defer c.mu.Unlock()
-		return nil, fmt.Errorf("%w: %w", nvmeof.ErrTargetUnavailable, c.err)
+		return nil, fmt.Errorf("%w: %w", errNotSent, c.err)
 	}
 	c.last++
 	id := c.last
