@@ -64,6 +64,8 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 			"distort-csi-controller csi.v1.Controller/CreateVolume",
 			"  distort-manager place",
 			"  distort-agent carve",
+			"    distort-agent zero",
+			"    distort-agent write partition table",
 			"  distort-agent export",
 			"  distort-csi-controller csi.v1.Controller/CreateVolume",
 			"  distort-agent export",
@@ -92,7 +94,13 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 		}
 	})
 	t.Run("deletion", func(t *testing.T) {
-		wantSpans(t, traces[3], []string{"distort-csi-controller csi.v1.Controller/DeleteVolume", "distort-agent unexport", "distort-agent uncarve"})
+		wantSpans(t, traces[3], []string{
+			"distort-csi-controller csi.v1.Controller/DeleteVolume",
+			"distort-agent unexport",
+			"distort-agent uncarve",
+			"  distort-agent zero",
+			"  distort-agent write partition table",
+		})
 	})
 	t.Run("no span is an orphan, and there is no other trace", func(t *testing.T) {
 		all := otlp.Traces(s.receiver.Spans())
