@@ -85,8 +85,7 @@ func (w *world) quiet() {
 // TestTheLifeOfAVolume works on sparse loop devices, because the lab's drives hold no tebibyte.
 func TestTheLifeOfAVolume(t *testing.T) {
 	const ourFile, handFile = "/var/tmp/speed.img", "/var/tmp/speed-by-hand.img"
-	// Two tebibytes, because a drive may report its largest free extent late after a deletion.
-	const attach = `truncate -s 2304G "$1"; losetup --find --show --partscan "$1"`
+	const attach = `truncate -s 1280G "$1"; losetup --find --show --partscan "$1"`
 	w := open(t)
 	ours, others := w.sh(w.storage, attach, ourFile), w.sh(w.storage, attach, handFile)
 	serial := identity.LoopSerial(storageNode, ourFile)

@@ -1,8 +1,8 @@
 // Package report publishes what a storage node has: an NVMeDevice for each local
 // drive, the node's RDMAStorageNode, and the Lease that says the agent is alive.
 //
-// It scans the hardware from time to time and when the kernel reports a
-// change, and writes only what is different. What an incomplete
+// It scans the hardware from time to time, when the kernel reports a change and
+// after a partition was deleted, and writes only what is different. What an incomplete
 // scan does not see is not taken for absent: such a drive becomes Unknown.
 package report
 
@@ -39,6 +39,8 @@ const (
 	// startGrace is how long a node that is Ready stays so while its agent starts. It was
 	// so without any agent a moment ago, and to say otherwise has all its volumes judged.
 	startGrace = 10 * time.Second
+	// deletionPause lets partitions that are deleted together share one scan.
+	deletionPause = time.Second
 	// scanTimeout bounds one scan and its probes, probeTimeout each probe of one
 	// medium.
 	scanTimeout  = time.Minute

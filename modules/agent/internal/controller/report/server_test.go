@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
@@ -35,6 +36,16 @@ import (
 type host struct {
 	mu   sync.Mutex
 	scan inventory.Scan
+	// used is what partitions take of each drive, in bytes.
+	used    int64
+	changes uint64
+}
+
+func (h *host) use(bytes int64) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.used = bytes
+	h.changes++
 }
 
 func (h *host) Scan(context.Context) inventory.Scan {
@@ -60,14 +71,20 @@ func (h *host) Probe(context.Context, inventory.Drive) media.Finding {
 	return media.Finding{Verdict: media.Blank, Message: "blank"}
 }
 
-func (h *host) Changes(string) uint64 { return 0 }
+func (h *host) Changes(string) uint64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.changes
+}
 
 func (*host) Describe(context.Context, inventory.Drive, media.Verdict, []drive.Volume) ([]v1alpha1.Orphan, error) {
 	return nil, nil
 }
 
 func (h *host) List(_ context.Context, d inventory.Drive, _ media.Verdict) (drive.Contents, error) {
-	return drive.Contents{LargestFree: d.SizeBytes}, nil
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return drive.Contents{LargestFree: d.SizeBytes - h.used}, nil
 }
 
 // apiServer starts an API server with the product's CRDs.
@@ -196,6 +213,25 @@ func TestReporterOnAnAPIServer(t *testing.T) {
 		}
 		return "not yet"
 	})
+
+	t.Log("a partition takes most of the drive, and is deleted")
+	extent := func() string { return resource.NewQuantity(device.Status.LargestFreeExtent, resource.BinarySI).String() }
+	partition := &v1alpha1.NVMePartition{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "large"},
+		Spec:       v1alpha1.NVMePartitionSpec{Size: 1000 << 30, TargetBackend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP},
+	}
+	partition.Spec.AccessMode, partition.Spec.AccessType, partition.Spec.RequestFingerprint = "ReadWriteOnce", "block", strings.Repeat("0", 64)
+	if err := direct.Create(ctx, partition); err != nil {
+		t.Fatal(err)
+	}
+	h.use(1000 << 30)
+	events.Poke()
+	eventually("largest free extent", device, deviceName, "24Gi", extent)
+	h.use(0)
+	if err := direct.Delete(ctx, partition); err != nil {
+		t.Fatal(err)
+	}
+	eventually("largest free extent", device, deviceName, "1Ti", extent)
 
 	t.Log("the drive is pulled, and the kernel says so")
 	h.set(inventory.Scan{Complete: true})

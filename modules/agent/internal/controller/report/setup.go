@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -33,8 +35,17 @@ func (r *Reporter) SetupWithManager(mgr ctrl.Manager, changed <-chan struct{}) e
 		// The manager's Ready=False of an agent that came back has to go.
 		Watches(&v1alpha1.RDMAStorageNode{}, toNode, builder.WithPredicates(nodeChanged())).
 		Watches(&v1alpha1.NVMeDevice{}, toNode, builder.WithPredicates(deviceChanged())).
+		Watches(&v1alpha1.NVMePartition{}, handler.Funcs{DeleteFunc: r.partitionDeleted}).
 		WatchesRawSource(source.Channel(wake, toNode)).
 		Complete(r)
+}
+
+// partitionDeleted asks for a scan, because placement refuses what exceeds the largest free extent
+// that was reported. A volume group has no such limit.
+func (r *Reporter) partitionDeleted(_ context.Context, e event.DeleteEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	if !backend.Of(e.Object.(*v1alpha1.NVMePartition)).VolumeGroup {
+		queue.AddAfter(r.request(), deletionPause)
+	}
 }
 
 // nodeChanged leaves out the capacity, which changes with every placement.
