@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -86,5 +87,34 @@ func TestSPDKModes(t *testing.T) {
 				t.Errorf("host network %t, token %v", pod.HostNetwork, pod.AutomountServiceAccountToken)
 			}
 		})
+	}
+}
+
+func TestAnExternalTargetGetsItsSettingsAtStart(t *testing.T) {
+	var file struct {
+		Subsystems []struct {
+			Config []struct {
+				Method string
+				Params json.RawMessage
+			}
+		}
+	}
+	objects := render(t, "--set", "spdk.mode=external,images.spdk.repository=registry.example/spdk,images.spdk.tag=v26.05")
+	for _, m := range typed[corev1.ConfigMap](t, objects, "ConfigMap") {
+		if m.Name == "distort-spdk" {
+			if err := json.Unmarshal([]byte(m.Data["config.json"]), &file); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	var got []string
+	for _, s := range file.Subsystems {
+		for _, call := range s.Config {
+			got = append(got, call.Method+" "+string(call.Params))
+		}
+	}
+	want := []string{`bdev_set_options {"bdev_auto_examine": false}`, `nvmf_set_config {"dhchap_dhgroups": ["ffdhe2048"]}`}
+	if !slices.Equal(got, want) {
+		t.Errorf("the target starts with %q, want %q", got, want)
 	}
 }

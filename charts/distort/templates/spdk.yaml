@@ -10,8 +10,12 @@ metadata:
 data:
   # SPDK would look for a store inside every volume, and claim one in which it finds one.
   # The agent has it examine the drives.
+  # It would also authenticate every queue with ffdhe8192, and serve no I/O on that core meanwhile.
   config.json: |
-    {"subsystems": [{"subsystem": "bdev", "config": [{"method": "bdev_set_options", "params": {"bdev_auto_examine": false}}]}]}
+    {"subsystems": [
+      {"subsystem": "bdev", "config": [{"method": "bdev_set_options", "params": {"bdev_auto_examine": false}}]},
+      {"subsystem": "nvmf", "config": [{"method": "nvmf_set_config", "params": {"dhchap_dhgroups": ["ffdhe2048"]}}]}
+    ]}
 ---
 apiVersion: apps/v1
 kind: DaemonSet

@@ -76,7 +76,10 @@ func (o SPDKOptions) target() supervisor.Config {
 		}{o.Plan.SmallBuffers, o.Plan.LargeBuffers}}, {Method: "bdev_set_options", Params: struct {
 			// SPDK would look for a store inside every volume, and claim one in which it finds one.
 			AutoExamine bool `json:"bdev_auto_examine"`
-		}{false}}},
+		}{false}}, {Method: "nvmf_set_config", Params: struct {
+			// SPDK would authenticate every queue with ffdhe8192, and serve no I/O on that core meanwhile.
+			Groups []string `json:"dhchap_dhgroups"`
+		}{[]string{"ffdhe2048"}}}},
 	}
 	if o.InterruptMode {
 		c.Args = append(c.Args, "--interrupt-mode")

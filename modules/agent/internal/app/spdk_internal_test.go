@@ -1,6 +1,7 @@
 package app
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -20,6 +21,25 @@ func TestAMissingHugetlbfsIsNamed(t *testing.T) {
 		}
 		if c := s.condition(t.Context()); strings.Contains(c.Message, "/dev/hugepages") != named {
 			t.Errorf("with %q: %+v", mounts, c)
+		}
+	}
+}
+
+func TestAManagedTargetGetsItsSettingsAtStart(t *testing.T) {
+	got := map[string]string{}
+	for _, option := range (SPDKOptions{}).target().Options {
+		params, err := json.Marshal(option.Params)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got[option.Method] = string(params)
+	}
+	for method, want := range map[string]string{
+		"bdev_set_options": `{"bdev_auto_examine":false}`,
+		"nvmf_set_config":  `{"dhchap_dhgroups":["ffdhe2048"]}`,
+	} {
+		if got[method] != want {
+			t.Errorf("%s has %q, want %s", method, got[method], want)
 		}
 	}
 }
