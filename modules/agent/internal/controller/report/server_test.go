@@ -215,7 +215,9 @@ func TestReporterOnAnAPIServer(t *testing.T) {
 	})
 
 	t.Log("a partition takes most of the drive, and is deleted")
-	extent := func() string { return resource.NewQuantity(device.Status.LargestFreeExtent, resource.BinarySI).String() }
+	extent := func() string {
+		return resource.NewQuantity(device.Status.LargestFreeExtent, resource.BinarySI).String()
+	}
 	partition := &v1alpha1.NVMePartition{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "large"},
 		Spec:       v1alpha1.NVMePartitionSpec{Size: 1000 << 30, TargetBackend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP},
