@@ -49,6 +49,9 @@ type Config struct {
 type Option struct {
 	Method string
 	Params any
+	// Since is the first release that knows the method and its parameters. An older target is
+	// started without the call, which it would refuse.
+	Since rpc.Version
 }
 
 const maxSocket = 107 // sockaddr_un, without the terminator

@@ -109,10 +109,14 @@ func (c *Config) stop(target *exec.Cmd, ended <-chan struct{}) {
 func (c *Config) bringUp(ctx context.Context, client *rpc.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Ready)
 	defer cancel()
-	if err := answers(ctx, client); err != nil {
+	version, err := answers(ctx, client)
+	if err != nil {
 		return err
 	}
 	for _, o := range append(slices.Clone(c.Options), Option{Method: "framework_start_init"}, Option{Method: "framework_wait_init"}) {
+		if !version.AtLeast(o.Since.Major, o.Since.Minor) {
+			continue
+		}
 		if err := client.Call(ctx, o.Method, o.Params, nil); err != nil {
 			return fmt.Errorf("bring up: %w", err)
 		}
@@ -128,18 +132,18 @@ func (c *Config) bringUp(ctx context.Context, client *rpc.Client) error {
 }
 
 // answers waits until the socket is there; there is no event for it.
-func answers(ctx context.Context, client *rpc.Client) error {
+func answers(ctx context.Context, client *rpc.Client) (rpc.Version, error) {
 	for {
-		_, err := client.Version(ctx)
+		version, err := client.Version(ctx)
 		if err == nil {
-			return nil
+			return version, nil
 		}
 		timer := time.NewTimer(20 * time.Millisecond)
 		select {
 		case <-timer.C:
 		case <-ctx.Done():
 			timer.Stop()
-			return fmt.Errorf("bring up: it does not answer: %w", err)
+			return version, fmt.Errorf("bring up: it does not answer: %w", err)
 		}
 	}
 }

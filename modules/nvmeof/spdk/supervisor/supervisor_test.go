@@ -137,6 +137,31 @@ func TestTargetIsStartedAndStartedAgain(t *testing.T) {
 	}
 }
 
+func TestAnOptionOfALaterReleaseIsLeftOut(t *testing.T) {
+	c, _ := config(t, "works")
+	c.Options = []supervisor.Option{{Method: "method_of_a_later_release", Since: rpc.Version{Major: 26, Minor: 9}}}
+	started, failed := make(chan bool, 1), make(chan string, 1)
+	c.Started = func(context.Context, *rpc.Client) { started <- true }
+	c.Log = firstLine(failed)
+	run(t, c)
+	select {
+	case <-started:
+	case line := <-failed:
+		t.Error(line)
+	}
+}
+
+// firstLine drops what its channel has no room for.
+type firstLine chan string
+
+func (f firstLine) Write(p []byte) (int, error) {
+	select {
+	case f <- string(p):
+	default:
+	}
+	return len(p), nil
+}
+
 // kill ends the process behind the client as SIGKILL does: nothing is tidied up.
 func kill(t *testing.T, client *rpc.Client) {
 	t.Helper()
@@ -165,6 +190,9 @@ func TestFailedStartsAreTriedAgain(t *testing.T) {
 		"an option is wrong": {"works", func(c *supervisor.Config) {
 			c.Options = []supervisor.Option{{Method: "iobuf_set_options", Params: map[string]any{"small_pool_count": 1}}}
 		}, "Invalid argument"},
+		"an option of its own release is wrong": {"works", func(c *supervisor.Config) {
+			c.Options = []supervisor.Option{{Method: "no_such_method", Since: rpc.Version{Major: 26, Minor: 5}}}
+		}, "no_such_method"},
 		"it has other cores":  {"works", func(c *supervisor.Config) { c.CoreMask = "0x6" }, "runs on cores [0]"},
 		"it will not be told": {"does not end", func(c *supervisor.Config) { c.CoreMask, c.Stop = "0x2", 10*time.Millisecond }, "signal: killed"},
 		"no such program":     {"works", func(c *supervisor.Config) { c.Program = "/nonexistent/nvmf_tgt" }, "no such file"},
