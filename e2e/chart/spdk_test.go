@@ -24,12 +24,12 @@ func TestSPDKModes(t *testing.T) {
 		"external": {
 			values: []string{"--set", "spdk.mode=external,spdk.coreMask=0x3,spdk.memoryMiB=1024,images.spdk.repository=registry.example/spdk,images.spdk.tag=v26.05"},
 			agent:  []string{"--spdk-socket=" + spdkSocket, "--spdk-memory=1024", "--spdk-queues=117"}, never: []string{"--spdk-target", "--spdk-core-mask"},
-			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-c", "/etc/distort-spdk/config.json", "-m", "0x3", "-s", "1024"},
+			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-c", "/etc/distort-spdk/config.json", "--json-ignore-init-errors", "-m", "0x3", "-s", "1024"},
 		},
 		"external, in interrupt mode": {
 			values: []string{"--set", "spdk.mode=external,spdk.interruptMode=true,images.spdk.repository=registry.example/spdk,images.spdk.tag=v26.05"},
 			agent:  []string{"--spdk-socket=" + spdkSocket},
-			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-c", "/etc/distort-spdk/config.json", "-m", "0x1", "-s", "512", "--interrupt-mode"},
+			target: []string{"/usr/local/bin/nvmf_tgt", "-r", spdkSocket, "-c", "/etc/distort-spdk/config.json", "--json-ignore-init-errors", "-m", "0x1", "-s", "512", "--interrupt-mode"},
 		},
 		"managed": {
 			values: []string{"--set", "spdk.mode=managed,spdk.interruptMode=true"},

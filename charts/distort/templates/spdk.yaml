@@ -10,7 +10,7 @@ metadata:
 data:
   # SPDK would look for a store inside every volume, and claim one in which it finds one.
   # The agent has it examine the drives.
-  # It would also authenticate every queue with ffdhe8192, and serve no I/O on that core meanwhile.
+  # By default SPDK authenticates every queue with ffdhe8192, and serves no I/O on that core meanwhile.
   config.json: |
     {"subsystems": [
       {"subsystem": "bdev", "config": [{"method": "bdev_set_options", "params": {"bdev_auto_examine": false}}]},
@@ -80,6 +80,8 @@ spec:
             - {{ include "distort.spdkSocket" . }}
             - -c
             - /etc/distort-spdk/config.json
+            # Releases before 24.05 refuse dhchap_dhgroups, and would not start.
+            - --json-ignore-init-errors
             - -m
             - {{ .Values.spdk.coreMask | quote }}
             - -s

@@ -76,7 +76,7 @@ func (o SPDKOptions) target() supervisor.Config {
 		}{o.Plan.SmallBuffers, o.Plan.LargeBuffers}}, {Method: "bdev_set_options", Params: struct {
 			// SPDK would look for a store inside every volume, and claim one in which it finds one.
 			AutoExamine bool `json:"bdev_auto_examine"`
-		}{false}}, {Method: "nvmf_set_config", Params: struct {
+		}{false}}, {Method: "nvmf_set_config", Since: rpc.Version{Major: 24, Minor: 5}, Params: struct {
 			// SPDK would authenticate every queue with ffdhe8192, and serve no I/O on that core meanwhile.
 			Groups []string `json:"dhchap_dhgroups"`
 		}{[]string{"ffdhe2048"}}}},

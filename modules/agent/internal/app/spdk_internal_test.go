@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
+
+	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
 
 func TestAMissingHugetlbfsIsNamed(t *testing.T) {
@@ -33,10 +35,13 @@ func TestAManagedTargetGetsItsSettingsAtStart(t *testing.T) {
 			t.Fatal(err)
 		}
 		got[option.Method] = string(params)
+		if older := (rpc.Version{Major: 24, Minor: 1}); !older.AtLeast(option.Since.Major, option.Since.Minor) {
+			got[option.Method] += " since " + option.Since.String()
+		}
 	}
 	for method, want := range map[string]string{
 		"bdev_set_options": `{"bdev_auto_examine":false}`,
-		"nvmf_set_config":  `{"dhchap_dhgroups":["ffdhe2048"]}`,
+		"nvmf_set_config":  `{"dhchap_dhgroups":["ffdhe2048"]} since v24.05`,
 	} {
 		if got[method] != want {
 			t.Errorf("%s has %q, want %s", method, got[method], want)
