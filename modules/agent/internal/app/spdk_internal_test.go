@@ -8,8 +8,6 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
-
-	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
 
 func TestAMissingHugetlbfsIsNamed(t *testing.T) {
