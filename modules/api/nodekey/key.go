@@ -13,7 +13,10 @@ import (
 )
 
 // Key is a node's private key.
-type Key struct{ private *ecdh.PrivateKey }
+type Key struct {
+	private *ecdh.PrivateKey
+	peers   *peers
+}
 
 // ErrPublicKey: a text is no usable public key.
 var ErrPublicKey = errors.New("invalid public key")
@@ -23,7 +26,7 @@ var encoding = base64.StdEncoding.Strict()
 // Generate returns a key that is stored nowhere.
 func Generate() (*Key, error) {
 	private, err := ecdh.X25519().GenerateKey(rand.Reader)
-	return &Key{private}, err
+	return &Key{private, &peers{}}, err
 }
 
 // Open reads the key in a file, and creates file and folder if there is none. A damaged file is an error
@@ -43,7 +46,7 @@ func Open(path string) (*Key, error) {
 	if malformed != nil || err != nil {
 		return nil, fmt.Errorf("node key %s: must be 32 bytes in base64; restore the file, or delete it to get a new key", path)
 	}
-	return &Key{private}, nil
+	return &Key{private, &peers{}}, nil
 }
 
 // create leaves a whole file or none, and never replaces one.

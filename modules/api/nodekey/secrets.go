@@ -5,7 +5,6 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"hash/crc32"
 	"strings"
 )
@@ -27,13 +26,9 @@ func (k *Key) AsTarget(hostPublic, attachmentID string) (Secrets, error) {
 
 // derive is a stored format: live connections depend on its result across upgrades.
 func (k *Key) derive(peer, host, target, attachmentID string) (Secrets, error) {
-	public, err := parsePublic(peer)
+	shared, err := k.sharedWith(peer)
 	if err != nil {
 		return Secrets{}, err
-	}
-	shared, err := k.private.ECDH(public)
-	if err != nil {
-		return Secrets{}, fmt.Errorf("%w %q: %w", ErrPublicKey, peer, err)
 	}
 	info := strings.Join([]string{"storage.distort.io attachment secrets 1", host, target, attachmentID}, "\n")
 	all, err := hkdf.Key(sha256.New, shared, nil, info, 3*secretSize)
