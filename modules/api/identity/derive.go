@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"strconv"
 )
 
 // purpose separates derivations, so that two identities of one volume are
@@ -35,12 +36,12 @@ const (
 // digest hashes the parts under a purpose. Parts are length-prefixed, so that
 // ("a", "bc") and ("ab", "c") differ.
 func digest(p purpose, parts ...string) [sha256.Size]byte {
-	h := sha256.New()
-	fmt.Fprintf(h, "distort.io/%s", p)
+	text := append(append(make([]byte, 0, 256), "distort.io/"...), p...)
 	for _, part := range parts {
-		fmt.Fprintf(h, "\x00%d:%s", len(part), part)
+		text = strconv.AppendInt(append(text, 0), int64(len(part)), 10)
+		text = append(append(text, ':'), part...)
 	}
-	return [sha256.Size]byte(h.Sum(nil))
+	return sha256.Sum256(text)
 }
 
 // hex32 is 128 bits of the digest as 32 lower-case hexadecimal digits.
