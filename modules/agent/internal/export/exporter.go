@@ -148,12 +148,18 @@ func (e *Exporter) desired(ctx context.Context, s v1alpha1.Slice, devicePath str
 		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	case err != nil:
 		return Volume{}, fmt.Errorf("read %s: %w", objects.Name(s), err)
-	case now.GetUID() != s.GetUID() || v1alpha1.Deleting(now) || v1alpha1.Moving(now):
-		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	}
 	attachments, err := objects.Attachments(ctx, e.cache, v1alpha1.OriginalUID(s))
 	if err != nil {
 		return Volume{}, err
+	}
+	return e.derive(ctx, s, now, attachments, devicePath, at)
+}
+
+// derive is desired with the volume as the cache has it now, nil if it is gone, and its attachments.
+func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachments []v1alpha1.NVMeVolumeAttachment, devicePath string, at Portals) (Volume, error) {
+	if now == nil || now.GetUID() != s.GetUID() || v1alpha1.Deleting(now) || v1alpha1.Moving(now) {
+		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	}
 	portals, err := at.On(ctx, transportOf(s))
 	if err != nil {

@@ -3,6 +3,7 @@ package export
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -57,9 +58,14 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 		}
 		observed[name] = o
 	}
-	uids, err := v.volumes(ctx, all)
+	now, err := v.read(ctx)
 	if err != nil {
 		return Verification{}, err
+	}
+	// The export of a volume that was created meanwhile is no orphan.
+	var uids []types.UID
+	for _, s := range slices.AppendSeq(slices.Clip(all), maps.Values(now.volumes)) {
+		uids = append(uids, v1alpha1.OriginalUID(s))
 	}
 	for _, o := range observed {
 		foreign, err := v.foreign(ctx, o.Foreign())
@@ -73,8 +79,6 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 	}
 	slices.Sort(unseen)
 	out.Unseen = strings.Join(unseen, "; ")
-	device := v.drivers.Scan(ctx)
-	at := readOnce(v.exporter.portals)
 	for _, s := range all {
 		last, ok := v.exporter.last(v1alpha1.OriginalUID(s))
 		o, name := observed[s.GetTargetBackend()], s.GetTargetBackend()
@@ -90,7 +94,7 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 		if count, shown := o.Sessions(v1alpha1.OriginalUID(s)); shown {
 			out.Sessions[s.GetName()] = count
 		}
-		differences, guests, err := v.differences(ctx, s, last, o, device, at)
+		differences, guests, err := v.differences(ctx, s, last, o, now)
 		if err != nil {
 			differences = []string{err.Error()}
 		}
@@ -103,26 +107,35 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 	return out, nil
 }
 
-// volumes are the UIDs of the volumes that were given, and of those that there are
-// now: the export of one that was created meanwhile is no orphan.
-func (v *Verifier) volumes(ctx context.Context, all []v1alpha1.Slice) ([]types.UID, error) {
-	now, err := objects.Volumes(ctx, v.exporter.cache)
-	if err != nil {
-		return nil, err
-	}
-	var out []types.UID
-	for _, s := range slices.Concat(all, now) {
-		out = append(out, v1alpha1.OriginalUID(s))
-	}
-	return out, nil
+// sources are what all exports are derived from.
+type sources struct {
+	// volumes are by the UID of their object, attachments by the one that they refer to.
+	volumes     map[types.UID]v1alpha1.Slice
+	attachments map[types.UID][]v1alpha1.NVMeVolumeAttachment
+	device      func(v1alpha1.Slice) (string, error)
+	portals     Portals
 }
 
-func (v *Verifier) differences(ctx context.Context, s v1alpha1.Slice, last Volume, o Observation, device func(v1alpha1.Slice) (string, error), at Portals) (out, guests []string, err error) {
-	path, err := device(s)
+// read lists each kind once: a request to the cache costs more than the comparison of an export.
+func (v *Verifier) read(ctx context.Context) (sources, error) {
+	all, err := objects.Volumes(ctx, v.exporter.cache)
+	if err != nil {
+		return sources{}, err
+	}
+	now := sources{volumes: make(map[types.UID]v1alpha1.Slice, len(all)), device: v.drivers.Scan(ctx), portals: readOnce(v.exporter.portals)}
+	for _, s := range all {
+		now.volumes[s.GetUID()] = s
+	}
+	now.attachments, err = objects.AttachmentsByVolume(ctx, v.exporter.cache)
+	return now, err
+}
+
+func (v *Verifier) differences(ctx context.Context, s v1alpha1.Slice, last Volume, o Observation, now sources) (out, guests []string, err error) {
+	path, err := now.device(s)
 	if err != nil {
 		return nil, nil, err
 	}
-	want, err := v.exporter.desired(ctx, s, path, at)
+	want, err := v.exporter.derive(ctx, s, now.volumes[s.GetUID()], now.attachments[v1alpha1.OriginalUID(s)], path, now.portals)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -55,6 +55,22 @@ func (c *countedTarget) List(ctx context.Context) ([]nvmeof.State, error) {
 	return c.KernelTarget.List(ctx)
 }
 
+// countedCache counts requests.
+type countedCache struct {
+	client.Reader
+	calls map[string]int
+}
+
+func (c countedCache) Get(ctx context.Context, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+	c.calls["cache"]++
+	return c.Reader.Get(ctx, key, o, options...)
+}
+
+func (c countedCache) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	c.calls["cache"]++
+	return c.Reader.List(ctx, list, options...)
+}
+
 func TestVerificationIsOneReadOfEachSourceForAnyNumberOfVolumes(t *testing.T) {
 	node := agenttest.NewNode("storage-0", "S1", 1<<30)
 	host := count(node)
@@ -67,7 +83,7 @@ func TestVerificationIsOneReadOfEachSourceForAnyNumberOfVolumes(t *testing.T) {
 	process := node.Boot(t, nil)
 	target := &countedTarget{process.Target, host.calls}
 	driver := gpt.NewDriver(nil, host, process.Manager)
-	exporter := export.NewExporter(objectstest.NewAPI(t, objects...), export.NewBackends(export.NewKernel(target)), export.NewHostPortals(host, 4420, 4421), host)
+	exporter := export.NewExporter(countedCache{objectstest.NewAPI(t, objects...), host.calls}, export.NewBackends(export.NewKernel(target)), export.NewHostPortals(host, 4420, 4421), host)
 	for i := range partitions {
 		device, err := driver.Create(t.Context(), &partitions[i], nil)
 		if err != nil {
@@ -86,7 +102,7 @@ func TestVerificationIsOneReadOfEachSourceForAnyNumberOfVolumes(t *testing.T) {
 	if err != nil || len(v.Broken) != 0 || len(v.Orphans) != 0 {
 		t.Errorf("verification = %+v, %v", v, err)
 	}
-	if diff := cmp.Diff(map[string]int{"list": 1, "scan": 1, "partitions": 1, "portals": 1}, host.calls); diff != "" {
+	if diff := cmp.Diff(map[string]int{"list": 1, "scan": 1, "partitions": 1, "portals": 1, "cache": 3}, host.calls); diff != "" {
 		t.Errorf("reads (-want +got):\n%s", diff)
 	}
 }

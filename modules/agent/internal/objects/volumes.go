@@ -49,10 +49,27 @@ func Attachments(ctx context.Context, cache client.Reader, volume types.UID) ([]
 	if err := cache.List(ctx, &list, client.MatchingFields{attachmentsByVolume: string(volume)}); err != nil {
 		return nil, fmt.Errorf("list attachments of volume %s: %w", volume, err)
 	}
-	slices.SortFunc(list.Items, func(a, b v1alpha1.NVMeVolumeAttachment) int {
-		return slices.Compare([]string{a.Namespace, a.Name}, []string{b.Namespace, b.Name})
-	})
+	slices.SortFunc(list.Items, byName)
 	return list.Items, nil
+}
+
+// AttachmentsByVolume is Attachments for all volumes. They share memory with the cache, and must not be changed.
+func AttachmentsByVolume(ctx context.Context, cache client.Reader) (map[types.UID][]v1alpha1.NVMeVolumeAttachment, error) {
+	var list v1alpha1.NVMeVolumeAttachmentList
+	if err := cache.List(ctx, &list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list attachments of this node's volumes: %w", err)
+	}
+	all := make(map[types.UID][]v1alpha1.NVMeVolumeAttachment, len(list.Items))
+	for _, a := range list.Items {
+		of := append(all[a.Spec.VolumeRef.UID], a)
+		slices.SortFunc(of, byName)
+		all[a.Spec.VolumeRef.UID] = of
+	}
+	return all, nil
+}
+
+func byName(a, b v1alpha1.NVMeVolumeAttachment) int {
+	return slices.Compare([]string{a.Namespace, a.Name}, []string{b.Namespace, b.Name})
 }
 
 // Refers reports whether the attachment is one of exactly this volume, by UID.
