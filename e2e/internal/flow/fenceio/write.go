@@ -16,6 +16,9 @@ const (
 	// no priority of this program bounds: the pods of the node would starve, and those
 	// are what is tested.
 	pace = 100 * time.Millisecond
+	// watchPace is that of Own after its first round, which may go on for minutes beside the
+	// controllers. A foreign record stays until its slot is read, so none is missed.
+	watchPace = 4 * pace
 	// retryPause keeps a writer without a device from using up the CPU.
 	retryPause = 20 * time.Millisecond
 )
@@ -141,6 +144,7 @@ func ownSlots(ctx context.Context, path, writer string, first int, beginning []R
 			expected[slot] = r
 			<-next.C
 		}
+		next.Reset(watchPace)
 	}
 	for slot := range expected {
 		if err := check(slot); err != nil {
