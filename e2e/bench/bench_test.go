@@ -79,13 +79,14 @@ func TestMeasure(t *testing.T) {
 	}
 }
 
-// start runs the programs with that further environment and so many claimed drives.
+// start runs the programs with that further environment and so many claimed drives. Attachments get keys,
+// as with the chart's defaults.
 func start(t *testing.T, drives int, env []string) *bench {
 	t.Helper()
 	// One agent stands for a whole cluster of them.
 	unlimited := []string{"--kube-api-qps=2000", "--kube-api-burst=2000"}
 	s := programs.Start(t, programs.Options{
-		Node: []string{"DISTORT_HELPER_DRIVES=" + strconv.Itoa(drives)}, Fsync: true, Env: env, ManagerEnv: env,
+		Node: []string{"DISTORT_HELPER_DRIVES=" + strconv.Itoa(drives)}, Fsync: true, Keys: true, Env: env, ManagerEnv: env,
 		Flags: map[string][]string{programs.Agent: unlimited, programs.Manager: unlimited},
 	})
 	b := &bench{t: t, system: s, product: newDriver(s.CSI)}
@@ -160,7 +161,7 @@ func (b *bench) phases(volumes, callers int) (all []*row) {
 	n := perCaller(callers) / turns * turns
 	rows := map[string]*row{}
 	for _, phase := range []string{create, publish, unpublish, remove} {
-		r := &row{Volumes: volumes, Callers: callers, Phase: phase}
+		r := &row{Volumes: volumes, Callers: callers, Phase: phase, CPU: cpuTime{}, BaselineCPU: cpuTime{}}
 		rows[phase] = r
 		all = append(all, r)
 	}
@@ -168,15 +169,18 @@ func (b *bench) phases(volumes, callers int) (all []*row) {
 		names := b.more(n / turns)
 		for i, c := range b.product.calls() {
 			r := rows[c.phase]
-			before := count(b.t, b.system)
+			before, began := count(b.t, b.system), b.cpu()
 			m, err := run(b.t.Context(), callers, names, c)
 			must(b.t, err)
 			r.Product.add(m)
 			b.pause(aftermath) // or the baseline would pay for them
+			r.CPU.add(began, b.cpu())
 			r.requests(count(b.t, b.system).since(before))
+			began = b.cpu()
 			m, err = run(b.t.Context(), callers, names, b.baseline.calls()[i])
 			must(b.t, err)
 			r.Baseline.add(m)
+			r.BaselineCPU.add(began, b.cpu())
 		}
 	}
 	// A caller that polls each second takes seconds for each volume.

@@ -35,6 +35,8 @@ type row struct {
 	Product, Baseline, Polling measured
 	// Requests of the product for its own kinds.
 	Requests requests
+
+	CPU, BaselineCPU cpuTime
 }
 
 // size is what so many volumes cost by being there.
@@ -145,7 +147,8 @@ func (r *result) page() string {
 `+"`make bench`"+` runs the three programs against a real kube-apiserver and etcd (with fsync), with storage that
 answers at once, so it measures the control plane. Two baselines run in turns with them: the same writes of a
 volume's objects by programs that do nothing else and use watches, and the same with a caller that polls each
-second, as many drivers do. Times depend on the machine; compare the ratios. See also
+second, as many drivers do. Only DISTORT's attachments have keys. Times depend on the machine;
+compare the ratios. See also
 [the data path](performance-data.md) and [why it costs what it does](explanation/cost.md).
 
 Measured on %s. One agent stands for all storage
@@ -167,6 +170,8 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	b.WriteString(figures.Table(rows))
 	b.WriteString("\n## Requests of each call\n\nThose for DISTORT's own objects and for Events, as the API server counted them, at the most volumes and callers.\n\n")
 	b.WriteString(r.requestsTable())
+	b.WriteString("\n## CPU of each call\n\nFor one volume, at the most volumes and callers. In brackets is what the baseline takes, whose parties run in the caller.\n\n")
+	b.WriteString(r.cpuTable())
 	b.WriteString("\n## Where the time goes\n\nMedians of the spans of single calls. Between the spans are writes to the API server and their way through watches.\n\n")
 	b.WriteString(r.spansTable())
 	b.WriteString("\n## Growth\n\nThe exponent by which times grow with the volumes that are there: 0 is flat, 1 is linear.\nThe baseline shows what the API server adds by itself as it fills. In brackets are the least and the most of single turns.\n\n")

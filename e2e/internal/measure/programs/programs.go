@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -26,6 +27,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -74,6 +76,8 @@ type Options struct {
 	Flags map[string][]string
 	// Fsync makes etcd wait for its disk, as in a real cluster.
 	Fsync bool
+	// Keys makes attachments authenticate.
+	Keys bool
 }
 
 // Start starts everything.
@@ -89,8 +93,15 @@ func Start(t *testing.T, o Options) *System {
 	must(t, err)
 	s := &System{t: t, API: api, Config: config, Kubeconfig: kubeconfig, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]process{}}
 	must(t, api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Namespace}}))
+	consumer := metav1.ObjectMeta{Name: Consumer}
+	if o.Keys {
+		key, err := nodekey.Generate()
+		must(t, err)
+		consumer.Annotations = map[string]string{v1alpha1.NodeFeaturesAnnotation: v1alpha1.FeatureUniqueNQNs, v1alpha1.PublicKeyAnnotation: key.Public()}
+		o.Env = append(slices.Clone(o.Env), "DISTORT_AUTHENTICATION="+string(v1alpha1.AuthenticationRequired))
+	}
 	must(t, api.Create(t.Context(), &storagev1.CSINode{
-		ObjectMeta: metav1.ObjectMeta{Name: Consumer},
+		ObjectMeta: consumer,
 		Spec:       storagev1.CSINodeSpec{Drivers: []storagev1.CSINodeDriver{{Name: v1alpha1.DriverName, NodeID: Consumer}}},
 	}))
 

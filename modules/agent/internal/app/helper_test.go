@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/app"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/api/nodekey"
 )
 
 // TestHelperAgent is distort-agent with its real wiring on a storage node in
@@ -57,6 +58,9 @@ func TestHelperAgent(t *testing.T) {
 		}
 		fast := instant.New(count, instantDrive)
 		host.Hardware, host.Media, host.Manager, host.Target = fast, fast, fast, fast.Target()
+	}
+	if host.Key.Key, err = nodekey.Generate(); err != nil {
+		t.Fatal(err)
 	}
 	restart := make(chan struct{})
 	go obey(node, restart)
