@@ -8,7 +8,7 @@ import (
 // mostPeers is as many nodes as Kubernetes supports.
 const mostPeers = 5000
 
-// peers has the results of X25519 by public key. One costs more than all else in the periodic check of an export.
+// peers has the results of X25519 by public key: an agent derives the secrets of all attachments at each check.
 type peers struct {
 	mu     sync.Mutex
 	shared map[string][]byte

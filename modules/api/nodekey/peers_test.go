@@ -5,15 +5,24 @@ import (
 	"testing"
 )
 
-func TestTheSecretOfAPeerIsComputedOnce(t *testing.T) {
-	key, peer := stored(t, targetKey), stored(t, hostKey).Public()
-	first := must(key.sharedWith(peer))
-	if again := must(key.sharedWith(peer)); &again[0] != &first[0] {
-		t.Error("it was computed again")
+func TestTheSecretOfEachPeerIsComputedOnce(t *testing.T) {
+	target, hosts := must(Generate()), []*Key{must(Generate()), must(Generate())}
+	computed := map[*byte]bool{}
+	for _, id := range []string{"first", "second"} {
+		for _, host := range hosts {
+			got, want := all(must(target.AsTarget(host.Public(), id))), all(must(host.AsHost(target.Public(), id)))
+			if got != want {
+				t.Errorf("attachment %s: the target derives %q, its host %q", id, got, want)
+			}
+			shared := target.peers.shared[host.Public()]
+			if shared == nil {
+				t.Fatal("the shared secret is not kept")
+			}
+			computed[&shared[0]] = true
+		}
 	}
-	must(key.AsTarget(peer, "another"))
-	if got, want := all(must(key.AsTarget(peer, "id"))), all(secretsOf(t, "id")); got != want {
-		t.Errorf("with a known peer the target derives %q, want %q", got, want)
+	if len(computed) != len(hosts) {
+		t.Errorf("%d secrets were computed for %d hosts", len(computed), len(hosts))
 	}
 }
 
