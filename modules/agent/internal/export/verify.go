@@ -116,7 +116,7 @@ type sources struct {
 	portals     Portals
 }
 
-// read lists each kind once: a request to the cache costs more than the comparison of an export.
+// read lists each kind once, because every request to the cache has a fixed cost.
 func (v *Verifier) read(ctx context.Context) (sources, error) {
 	all, err := objects.Volumes(ctx, v.exporter.cache)
 	if err != nil {

@@ -3,6 +3,7 @@ package export_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -104,5 +105,28 @@ func TestVerificationIsOneReadOfEachSourceForAnyNumberOfVolumes(t *testing.T) {
 	}
 	if diff := cmp.Diff(map[string]int{"list": 1, "scan": 1, "partitions": 1, "portals": 1, "cache": 3}, host.calls); diff != "" {
 		t.Errorf("reads (-want +got):\n%s", diff)
+	}
+}
+
+func TestAVolumeThatIsDeletedDuringACheckGoesToItsReconcilerAndIsNoOrphan(t *testing.T) {
+	node := agenttest.NewNode("storage-0", "S1", 1<<30)
+	p := node.Partition("pvc", volumeSize)
+	p.Finalizers = nil
+	api, process := objectstest.NewAPI(t, p.DeepCopy()), node.Boot(t, nil)
+	driver := gpt.NewDriver(nil, node, process.Manager)
+	exporter := export.NewExporter(api, export.NewBackends(export.NewKernel(process.Target)), export.NewHostPortals(node, 4420, 4421), node)
+	device, err := driver.Create(t.Context(), p, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := exporter.Ensure(t.Context(), p, device.Path); err != nil {
+		t.Fatal(err)
+	}
+	if err := api.Delete(t.Context(), p.DeepCopy()); err != nil {
+		t.Fatal(err)
+	}
+	v, err := export.NewVerifier(exporter, storage.Registry{backend.GPT: driver}).Verify(t.Context(), []v1alpha1.Slice{p})
+	if err != nil || len(v.Orphans) != 0 || !strings.Contains(strings.Join(v.Broken[p.UID], ""), export.ErrGone.Error()) {
+		t.Errorf("verification = %+v, %v", v, err)
 	}
 }
