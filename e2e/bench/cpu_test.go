@@ -45,6 +45,11 @@ func (b *bench) cpu() cpuTime {
 			used[stat.Comm] = seconds
 		}
 	}
+	for _, server := range servers {
+		if _, found := used[server]; !found {
+			b.t.Fatalf("no child of this process is named %s", server)
+		}
+	}
 	return used
 }
 

@@ -280,6 +280,7 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 			r.Rows = append(r.Rows, &row{
 				Volumes: volumes, Callers: 1, Phase: phase, Product: sample(time.Duration(volumes) * time.Millisecond),
 				Baseline: sample(80 * time.Millisecond), Polling: sample(3 * time.Second), Requests: requests{"POST nvmepartitions": 2},
+				CPU: cpuTime{"etcd": 6 * time.Millisecond}, BaselineCPU: cpuTime{"etcd": 4 * time.Millisecond},
 			})
 		}
 		r.Sizes = append(r.Sizes, size{
@@ -291,7 +292,7 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 	page := r.page()
 	for _, text := range []string{
 		"a machine", "1.00 POST nvmepartitions", "+1.00 (+0.00, +1.00)", "0 in 1m0s", "2.0 s, 1 writes", "10 of 21 are met",
-		"1.25 ×", "125.00 ×", "91 MiB",
+		"1.25 ×", "125.00 ×", "91 MiB", "3.0 ms (2.0 ms)",
 	} {
 		if !strings.Contains(page, text) {
 			t.Errorf("the page does not say %q:\n%s", text, page)

@@ -17,7 +17,7 @@ const (
 	// are what is tested.
 	pace = 100 * time.Millisecond
 	// watchPace is that of Own after its first round, which may go on for minutes beside the
-	// controllers. A foreign record stays until its slot is read, so none is missed.
+	// controllers. It finds no less: each slot is read before it is overwritten, and at the end.
 	watchPace = 4 * pace
 	// retryPause keeps a writer without a device from using up the CPU.
 	retryPause = 20 * time.Millisecond
