@@ -79,7 +79,7 @@ func (s *session) existing(ctx context.Context, uuid, name string, absent error)
 		case media.Blank, media.Distort, media.Damaged:
 			m, err = &metadata{}, nil
 		default:
-			err = s.refusal(found)
+			err = found.Refusal(s.drive.Serial)
 		}
 	}
 	if err != nil {

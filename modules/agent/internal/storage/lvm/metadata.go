@@ -84,17 +84,10 @@ func (s *session) readChecked(ctx context.Context) (*metadata, error) {
 	m, err := s.read(ctx)
 	if err == nil && !held {
 		if found := s.Prober.Probe(ctx, s.drive); found.Verdict != media.VolumeGroup {
-			return nil, s.refusal(found)
+			return nil, found.Refusal(s.drive.Serial)
 		}
 	}
 	return m, err
-}
-
-func (s *session) refusal(found media.Finding) error {
-	if found.Verdict == media.Unreadable {
-		return fmt.Errorf("drive %q: %w", s.drive.Serial, found.Err)
-	}
-	return fmt.Errorf("drive %q: %w: %s", s.drive.Serial, storage.ErrForeign, found.Message)
 }
 
 // read returns the drive's metadata, or errNoLabel.

@@ -164,10 +164,8 @@ func (l *Driver) Delete(ctx context.Context, v v1alpha1.Slice) error {
 		case media.Blobstore:
 		case media.Blank:
 			return nil
-		case media.Unreadable:
-			return fmt.Errorf("drive %q: %w", d.Serial, found.Err)
 		default:
-			return fmt.Errorf("drive %q: %w: %s", d.Serial, storage.ErrForeign, found.Message)
+			return found.Refusal(d.Serial)
 		}
 	}
 	if err := l.remove(ctx, d.Serial, idOf(v), nameOf(v)); err != nil || v.GetSource().Volume == nil {

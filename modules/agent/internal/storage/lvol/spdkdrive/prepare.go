@@ -47,7 +47,7 @@ func (h *Host) prepare(ctx context.Context, serial string) (lvol.Store, error) {
 	}
 	found := h.Prober.Probe(ctx, d)
 	if found.Verdict != media.Blank && found.Verdict != media.Blobstore {
-		return lvol.Store{}, refusal(d, found)
+		return lvol.Store{}, found.Refusal(d.Serial)
 	}
 	if d, err = h.open(ctx, serial); err != nil {
 		return lvol.Store{}, err
@@ -136,13 +136,6 @@ func (h *Host) release(ctx context.Context, serial string) (bool, error) {
 		}
 	}
 	return true, h.giveBack(ctx, d)
-}
-
-func refusal(d inventory.Drive, f media.Finding) error {
-	if f.Verdict == media.Unreadable {
-		return fmt.Errorf("drive %q: %w", d.Serial, f.Err)
-	}
-	return fmt.Errorf("drive %q: %w: %s", d.Serial, storage.ErrForeign, f.Message)
 }
 
 func deref(s *lvol.Store) lvol.Store {
