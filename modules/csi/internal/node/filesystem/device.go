@@ -14,8 +14,8 @@ import (
 
 // Devices opens block devices.
 type Devices interface {
-	// Open opens for reading past the page cache. ReadAt is called with whole
-	// MiB at multiples of 4 KiB.
+	// Open opens for reading past the page cache. ReadAt is called with
+	// lengths and offsets that are multiples of 4 KiB.
 	Open(path string) (Reader, error)
 	// OpenExclusive claims the device as a mount does, and fails with EBUSY when
 	// it is claimed already. Until the Closer is closed it cannot be mounted.
@@ -108,11 +108,11 @@ const (
 	alignment = 4096    // of O_DIRECT buffers and offsets
 )
 
-// alignedBuffer returns a window that O_DIRECT accepts.
-func alignedBuffer() []byte {
-	b := make([]byte, window+alignment)
+// alignedBuffer returns a buffer that O_DIRECT accepts.
+func alignedBuffer(size int) []byte {
+	b := make([]byte, size+alignment)
 	skip := int(-uintptr(unsafe.Pointer(&b[0])) & (alignment - 1))
-	return b[skip : skip+window : skip+window]
+	return b[skip : skip+size : skip+size]
 }
 
 // firstNonZero reads the first, middle and last MiB from start on, and returns the offset of
@@ -131,7 +131,7 @@ func firstNonZero(devices Devices, path string, start int64) (at int64, err erro
 		return 0, fmt.Errorf("%s has %d bytes, want at least %d", path, size, start+window)
 	}
 	last := (size - window) &^ (alignment - 1)
-	buffer := alignedBuffer()
+	buffer := alignedBuffer(window)
 	for _, offset := range []int64{start, ((start + last) / 2) &^ (alignment - 1), last} {
 		if n, err := r.ReadAt(buffer, offset); n < len(buffer) {
 			return 0, fmt.Errorf("read %s at byte %d: %w", path, offset, errors.Join(err, io.ErrUnexpectedEOF))

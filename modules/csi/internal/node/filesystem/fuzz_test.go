@@ -36,3 +36,15 @@ func FuzzWhatBlkidRecognisesIsNeverBlank(f *testing.F) {
 		}
 	})
 }
+
+func FuzzASuperblockHasAUUIDAndIsNeverBlank(f *testing.F) {
+	f.Add([]byte("XFSB"))
+	f.Add(append(make([]byte, superblockOffset+ext4MagicAt), 0x53, 0xef))
+	f.Fuzz(func(t *testing.T, data []byte) {
+		var head [alignment]byte
+		copy(head[:], data)
+		if c := parseSuperblock(head); c.Blank || c.Recognised != uuidPattern.MatchString(c.UUID) {
+			t.Errorf("read as %+v", c)
+		}
+	})
+}

@@ -90,6 +90,9 @@ func onTheRunningHost(t *testing.T, fs filesystem.Type, life life) {
 	if c, err = h.Probe(t.Context(), device); err != nil || !c.Is(fs, uuid) {
 		t.Fatalf("after mkfs: %+v, %v", c, err)
 	}
+	if c, err = h.Superblock(t.Context(), device); err != nil || !c.Is(fs, uuid) {
+		t.Fatalf("superblock after mkfs: %+v, %v", c, err)
+	}
 
 	mountOptionsOnTheRunningHost(t, h, fs, device, is)
 

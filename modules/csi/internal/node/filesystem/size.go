@@ -41,7 +41,7 @@ const (
 
 func ext4Size(superblock []byte) (int64, error) {
 	little := binary.LittleEndian
-	if magic := little.Uint16(superblock[0x38:]); magic != ext4Magic {
+	if magic := little.Uint16(superblock[ext4MagicAt:]); magic != ext4Magic {
 		return 0, fmt.Errorf("ext4 superblock has magic %#x, want %#x", magic, ext4Magic)
 	}
 	blocks := uint64(little.Uint32(superblock[0x4:]))

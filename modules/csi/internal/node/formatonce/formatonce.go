@@ -7,7 +7,7 @@
 //	started    mkfs did not finish, and nothing was ever mounted: again, by force
 //	none       the device must be blank, else refuse, naming what is there
 //
-// The order on a blank device is: record "started", mkfs, probe the result,
+// The order on a blank device is: record "started", mkfs, read the result back,
 // record "finished", and only then may the caller mount. A kill between any two
 // steps leaves a state of the table above.
 package formatonce
@@ -61,6 +61,7 @@ type Recorder interface {
 type Filesystems interface {
 	Probe(ctx context.Context, device string) (filesystem.Content, error)
 	Format(ctx context.Context, f filesystem.Format) error
+	Superblock(ctx context.Context, device string) (filesystem.Content, error)
 }
 
 // Errors that callers branch on.
@@ -215,7 +216,12 @@ func (f *Formatter) format(ctx context.Context, r Request, want filesystem.Type,
 	if err != nil {
 		return err
 	}
-	content, err := f.filesystems.Probe(ctx, r.Device)
+	readBack := f.filesystems.Superblock
+	if again || r.Unwritten != nil {
+		// What was there before may look like a second signature, which later stages would refuse.
+		readBack = f.filesystems.Probe
+	}
+	content, err := readBack(ctx, r.Device)
 	if err != nil {
 		return fmt.Errorf("after mkfs: %w", err)
 	}

@@ -1,6 +1,7 @@
 package formatonce_test
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
@@ -149,7 +150,7 @@ func TestAFinishedRecordInTheContextSavesTheRoundTrip(t *testing.T) {
 // A kill before or after every effect: the next call finishes, formats at most
 // once more, and never without a record that covers it.
 func TestEnsureSurvivesAKillAtEveryEffect(t *testing.T) {
-	for _, kill := range []string{"load", "save 1", "save done 1", "mkfs", "mkfs done", "save 2", "save done 2", "blkid 2"} {
+	for _, kill := range []string{"load", "save 1", "save done 1", "mkfs", "mkfs done", "save 2", "save done 2", "open 2"} {
 		t.Run(kill, func(t *testing.T) {
 			killed := errors.New("killed")
 			w := newWorld(filesystemtest.Medium{}, formatonce.Record{})
@@ -182,6 +183,56 @@ func TestEnsureSurvivesAKillAtEveryEffect(t *testing.T) {
 				t.Errorf("record (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestAFilesystemThatDoesNotReadBackIsNotRecordedAsFinished(t *testing.T) {
+	for name, left := range map[string]filesystemtest.Medium{
+		"nothing":      {},
+		"another UUID": {Type: "ext4", UUID: other},
+		"another type": {Type: "xfs", UUID: uuid},
+		"unreadable":   {Type: "ext4", UUID: uuid, ReadError: unix.EIO},
+	} {
+		for _, record := range []formatonce.Record{{}, started} {
+			w := newWorld(filesystemtest.Medium{}, record)
+			w.host.Fault = func(op string) error {
+				if op == "mkfs "+disk+" done" {
+					w.host.Change("m", func(m *filesystemtest.Medium) { *m = left })
+				}
+				return nil
+			}
+			if _, err := w.formatter.Ensure(t.Context(), request()); err == nil || !strings.Contains(err.Error(), "after mkfs") {
+				t.Errorf("%s, started before %t: err = %v", name, record.Started(), err)
+			}
+			if diff := cmp.Diff(started, w.recorder.Get(ref)); diff != "" {
+				t.Errorf("%s: record (-want +got):\n%s", name, diff)
+			}
+		}
+	}
+}
+
+func TestProgramsOfAFormatAreCounted(t *testing.T) {
+	for name, test := range map[string]struct {
+		record    formatonce.Record
+		unwritten func(context.Context) (bool, error)
+		want      []string
+	}{
+		"blank":       {want: []string{"blkid", "mkfs.ext4"}},
+		"interrupted": {record: started, want: []string{"blkid", "mkfs.ext4", "blkid"}},
+		"encrypted":   {unwritten: func(context.Context) (bool, error) { return true, nil }, want: []string{"blkid", "mkfs.ext4", "blkid"}},
+	} {
+		w, r := newWorld(filesystemtest.Medium{}, test.record), request()
+		r.Unwritten = test.unwritten
+		if _, err := w.formatter.Ensure(t.Context(), r); err != nil {
+			t.Fatal(err)
+		}
+		var ran []string
+		for _, line := range w.host.Ran() {
+			ran = append(ran, line[0])
+		}
+		if diff := cmp.Diff(test.want, ran); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
 	}
 }
 

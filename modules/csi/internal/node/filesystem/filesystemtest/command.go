@@ -2,9 +2,11 @@ package filesystemtest
 
 import (
 	"context"
+	"encoding/hex"
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
@@ -79,6 +81,9 @@ func (h *Host) Open(path string) (filesystem.Reader, error) {
 	if !found {
 		return nil, unix.ENOENT
 	}
+	if err := h.fault("open " + path); err != nil {
+		return nil, err
+	}
 	return &reader{h: h, device: device}, nil
 }
 
@@ -90,7 +95,7 @@ type reader struct {
 func (r *reader) Size() (int64, error) { return r.device.Size, nil }
 func (r *reader) Close() error         { return nil }
 
-// ReadAt shows zeros, the data, and a byte where a filesystem's magic is.
+// ReadAt shows zeros, the data, and a filesystem's magic and UUID.
 func (r *reader) ReadAt(p []byte, off int64) (int, error) {
 	r.h.mu.Lock()
 	defer r.h.mu.Unlock()
@@ -100,16 +105,31 @@ func (r *reader) ReadAt(p []byte, off int64) (int, error) {
 	}
 	n := max(0, min(int64(len(p)), r.device.Size-off))
 	clear(p[:n])
-	put := func(at int64, b byte) {
-		if at >= off && at < off+n {
-			p[at-off] = b
+	put := func(at int64, data ...byte) {
+		for _, b := range data {
+			if at >= off && at < off+n {
+				p[at-off] = b
+			}
+			at++
 		}
 	}
 	for at, b := range m.Data {
 		put(at, b)
 	}
-	if m.Type != "" {
-		put(1080, 0x53)
+	uuid, err := hex.DecodeString(strings.ReplaceAll(m.UUID, "-", ""))
+	if err != nil {
+		return 0, fmt.Errorf("UUID of the medium: %w", err)
+	}
+	switch filesystem.Type(m.Type) {
+	case "":
+	case filesystem.Ext4:
+		put(1080, 0x53, 0xef)
+		put(1128, uuid...)
+	case filesystem.XFS:
+		put(0, []byte("XFSB")...)
+		put(32, uuid...)
+	default:
+		put(0, 1)
 	}
 	if n < int64(len(p)) {
 		return int(n), io.EOF

@@ -58,8 +58,8 @@ type Device struct {
 type Host struct {
 	// Resolve finds the device at a path. It must be set.
 	Resolve func(path string) (Device, bool)
-	// Fault, when set, is asked before ("blkid <path>", "check <path>", "statfs
-	// <path>") and before and, with " done" added, after each effect ("mkfs
+	// Fault, when set, is asked before ("blkid <path>", "open <path>", "check <path>",
+	// "statfs <path>") and before and, with " done" added, after each effect ("mkfs
 	// <path>", "grow <path>", "mount <target>", "unmount <target>", "readonly <path>").
 	// An error is the call's answer; before, the effect does not happen. It is
 	// called without locks and may block. Set it before use.
