@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
 // ErrNotOurs: the attachment is another one now, or is being withdrawn. Its
@@ -36,7 +37,9 @@ var _ formatonce.Recorder = (*Recorder)(nil)
 func New(nodeID string, c client.Client) *Recorder { return &Recorder{nodeID: nodeID, client: c} }
 
 // Load returns the record of the attachment, zero when it has none.
-func (r *Recorder) Load(ctx context.Context, ref formatonce.AttachmentRef) (formatonce.Record, error) {
+func (r *Recorder) Load(ctx context.Context, ref formatonce.AttachmentRef) (_ formatonce.Record, err error) {
+	ctx, end := step.Begin(ctx, "read the format record")
+	defer func() { end(err) }()
 	var a v1alpha1.NVMeVolumeAttachment
 	if err := r.client.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, &a); err != nil {
 		return formatonce.Record{}, fmt.Errorf("read NVMeVolumeAttachment: %w", err)
@@ -58,7 +61,9 @@ func (r *Recorder) Load(ctx context.Context, ref formatonce.AttachmentRef) (form
 // together with the write: it changes this attachment, in this life, of this
 // node, or nothing. (A UID in the metadata of a merge patch is not compared for
 // the status subresource.)
-func (r *Recorder) Save(ctx context.Context, ref formatonce.AttachmentRef, record formatonce.Record) error {
+func (r *Recorder) Save(ctx context.Context, ref formatonce.AttachmentRef, record formatonce.Record) (err error) {
+	ctx, end := step.Begin(ctx, "write the format record")
+	defer func() { end(err) }()
 	type operation struct {
 		Op    string `json:"op"`
 		Path  string `json:"path"`

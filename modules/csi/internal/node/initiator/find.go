@@ -197,7 +197,9 @@ func (i *Initiator) explain(missing *NotFoundError) error {
 // Hold opens the device and proves that the node opened is still the namespace
 // that was found. Until the returned Closer is closed, the
 // kernel gives the name to no other namespace.
-func (i *Initiator) Hold(ctx context.Context, d Device) (io.Closer, error) {
+func (i *Initiator) Hold(ctx context.Context, d Device) (_ io.Closer, err error) {
+	ctx, end := step.Begin(ctx, "open the device")
+	defer func() { end(err) }()
 	o, err := i.open(ctx, d.Path)
 	if err != nil {
 		return nil, err
