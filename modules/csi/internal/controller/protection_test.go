@@ -117,6 +117,11 @@ func TestDeletingAnAttachmentFencesUnlessItsNamespaceIsDeleted(t *testing.T) {
 			go h.Run(t.Context())
 			shows(h, types.NamespacedName{Name: last.Name}, func(s *v1alpha1.Snapshot) bool { return v1alpha1.DeletionProtected(s) })
 			h.attachmentShows(func(a *v1alpha1.NVMeVolumeAttachment) bool { return v1alpha1.Retained(a) == swept })
+			var all v1alpha1.NVMeVolumeAttachmentList
+			h.must(c.List(t.Context(), &all, client.InNamespace(h.namespace)))
+			if fields := all.Items[0].ManagedFields; (len(fields) > 0) != swept {
+				t.Errorf("managedFields are %v, want none once the deletion is confirmed", fields)
+			}
 		})
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -51,6 +52,10 @@ func (g *Guard) patch(ctx context.Context, o client.Object, key, value string, o
 	before, after := o.DeepCopyObject().(client.Object), o.DeepCopyObject().(client.Object)
 	before.SetUID("") // so that the patch has the UID, which the API server compares
 	annotate(after, key, value)
+	if key == v1alpha1.ConfirmDeleteAnnotation {
+		// One empty entry clears managedFields, which the API server would update at each write until the object is gone.
+		after.SetManagedFields([]metav1.ManagedFieldsEntry{{}})
+	}
 	return g.client.Patch(ctx, after, client.MergeFromWithOptions(before, options...))
 }
 
