@@ -1,7 +1,7 @@
 package bench
 
 import (
-	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,29 +26,13 @@ func (r *result) measureSpans(t *testing.T) {
 
 // spansTable has the medians of when each span of a call begins and how long it takes.
 func (r *result) spansTable() string {
-	type place struct{ call, service, span string }
-	var order []place
-	begins, takes := map[place]figures.Sample{}, map[place]figures.Sample{}
-	for _, trace := range r.Traces {
-		var root *otlp.Span
-		trace.Walk(func(s *otlp.Span, _ int) {
-			if root == nil { // the call; in a later phase the agent's spans are roots too
-				root = s
-			}
-			p := place{root.Name, s.Service, s.Name}
-			if !slices.Contains(order, p) {
-				order = append(order, p)
-			}
-			begins[p], takes[p] = append(begins[p], s.Start.Sub(root.Start)), append(takes[p], s.Duration())
-		})
-	}
 	rows := [][]string{{"program", "span", "begins after", "takes"}}
-	for _, p := range order {
-		name := p.span
-		if name == p.call {
+	for _, s := range otlp.Profile(r.Traces) {
+		name := s.Name
+		if strings.HasPrefix(name, "csi.v1.") {
 			name = "**" + name + "**"
 		}
-		rows = append(rows, []string{p.service, name, ms(begins[p].Quantile(.5)), ms(takes[p].Quantile(.5))})
+		rows = append(rows, []string{s.Service, name, ms(s.Begins.Quantile(.5)), ms(s.Takes.Quantile(.5))})
 	}
 	return figures.Table(rows)
 }

@@ -46,18 +46,13 @@ type watched struct {
 }
 
 func watch(t *testing.T) *watched {
-	w := &watched{World: world.Open(t, "e2e-security"), traces: otlp.NewReceiver(), canaries: map[string]string{}}
-	overGRPC, err := w.Lab.Listen(t.Context(), layout.TracesPortGRPC)
-	w.Must(err)
-	overHTTP, err := w.Lab.Listen(t.Context(), layout.TracesPort)
-	w.Must(err)
-	served := make(chan error, 1)
-	go func() { served <- w.traces.Serve(t.Context(), overGRPC, overHTTP) }()
-	t.Cleanup(func() { w.Must(<-served) })
+	w := &watched{World: world.Open(t, "e2e-security"), canaries: map[string]string{}}
+	var tracing string
+	w.traces, tracing = suite.ReceiveTraces(t, w.Lab)
 	w.Must(w.Lab.ServeSnapshots(t.Context()))
 	suite.Upgrade(t, w.Lab, install.Chart{
 		Values: []string{"snapshots.enabled=true", "metrics.enabled=true", allAtOnce},
-		Set:    []string{fmt.Sprintf("otel.OTEL_EXPORTER_OTLP_ENDPOINT=http://%s:%d", layout.HostAddress, layout.TracesPort)},
+		Set:    []string{tracing},
 	})
 	return w
 }

@@ -82,14 +82,26 @@ func (w *world) quiet() {
 	w.sh(w.consumer, "[ ! -e /run/udev/queue ] || udevadm settle --timeout 600")
 }
 
-// TestTheLifeOfAVolume works on sparse loop devices, because the lab's drives hold no tebibyte.
-func TestTheLifeOfAVolume(t *testing.T) {
+// sparseDrives makes two loop devices, because the lab's drives hold no tebibyte. The agent finds the one
+// with the serial number. The chart gets the further values.
+func (w *world) sparseDrives(values ...string) (serial, otherPath string, remove func()) {
 	const ourFile, handFile = "/var/tmp/speed.img", "/var/tmp/speed-by-hand.img"
 	const attach = `truncate -s 1280G "$1"; losetup --find --show --partscan "$1"`
-	w := open(t)
-	ours, others := w.sh(w.storage, attach, ourFile), w.sh(w.storage, attach, handFile)
-	serial := identity.LoopSerial(storageNode, ourFile)
-	suite.Upgrade(t, w.lab, install.Chart{Values: []string{"agent.blockDevices={" + ours + "}"}})
+	t := w.t
+	ours, other := w.sh(w.storage, attach, ourFile), w.sh(w.storage, attach, handFile)
+	serial = identity.LoopSerial(storageNode, ourFile)
+	suite.Upgrade(t, w.lab, install.Chart{Values: []string{"agent.blockDevices={" + ours + "}"}, Set: values})
+	return serial, other, func() {
+		suite.Upgrade(t, w.lab, install.Chart{})
+		w.sh(w.storage, `losetup --detach "$1" "$2"; rm "$3" "$4"`, ours, other, ourFile, handFile)
+		device := &v1alpha1.NVMeDevice{}
+		device.Name = identity.DeviceName(storageNode, serial)
+		suite.Must(t, client.IgnoreNotFound(w.Client().Delete(t.Context(), device)))
+	}
+}
+
+func TestTheLifeOfAVolume(t *testing.T) {
+	serial, others, removeDrives := open(t).sparseDrives()
 	for _, manager := range []v1alpha1.VolumeManager{v1alpha1.VolumeManagerPartition, v1alpha1.VolumeManagerLVM, v1alpha1.VolumeManagerLVMThin} {
 		if !t.Run(string(manager), func(t *testing.T) {
 			w := open(t)
@@ -102,11 +114,7 @@ func TestTheLifeOfAVolume(t *testing.T) {
 			return
 		}
 	}
-	suite.Upgrade(t, w.lab, install.Chart{})
-	w.sh(w.storage, `losetup --detach "$1" "$2"; rm "$3" "$4"`, ours, others, ourFile, handFile)
-	device := &v1alpha1.NVMeDevice{}
-	device.Name = identity.DeviceName(storageNode, serial)
-	suite.Must(t, client.IgnoreNotFound(w.Client().Delete(t.Context(), device)))
+	removeDrives()
 }
 
 func TestTheLifeOfAZvol(t *testing.T) {
