@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -17,7 +18,7 @@ import (
 // Host works on the block devices of this host.
 type Host struct{}
 
-// chunk is how much one system call zeroes: the context is checked in between.
+// chunk is how much one system call zeroes at first: the context is checked in between.
 const chunk = 64 << 20
 
 // buffer is the size of one read or write.
@@ -126,11 +127,12 @@ func (e writer) Zero(ctx context.Context, offset, length int64) error {
 		return err
 	}
 	defer free()
+	pace := GrowingPace(chunk)
 	for end := offset + length; offset < end; {
 		if err := ctx.Err(); err != nil {
 			return fmt.Errorf("zero %s, %d bytes left: %w", path, end-offset, err)
 		}
-		n := min(chunk, end-offset)
+		n, began := min(pace.Size(), end-offset), time.Now()
 		err := unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, n)
 		if err != nil {
 			err = zeroOut(f, offset, n)
@@ -142,6 +144,7 @@ func (e writer) Zero(ctx context.Context, offset, length int64) error {
 		if err != nil {
 			return fmt.Errorf("zero %d bytes at %d of %s: %w", n, offset, path, err)
 		}
+		pace.Took(time.Since(began))
 		offset += n
 	}
 	if err := f.Sync(); err != nil {

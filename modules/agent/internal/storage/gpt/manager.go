@@ -72,7 +72,7 @@ type Config struct {
 	// Wait sleeps for d or until ctx ends; nil means a timer.
 	Wait func(ctx context.Context, d time.Duration) error
 	// Step is how many bytes are zeroed between two checks of the deadline, a multiple of
-	// capacity.Unit; 0 means 1 GiB.
+	// capacity.Unit; 0 means 1 GiB, and more while the drive is quick.
 	Step int64
 	// Patience is how long a call zeroes before it records its progress and returns; 0
 	// means 10 seconds.
@@ -94,7 +94,7 @@ type Manager struct {
 	blocks Blocks
 	tables Tables
 	wait   func(context.Context, time.Duration) error
-	step   int64
+	pace   blockdev.Pace
 
 	patience time.Duration
 	// locks are those of drives, by serial number; volumes those of single volumes.
@@ -119,15 +119,15 @@ func New(c Config) (*Manager, error) {
 	if wait == nil {
 		wait = steps.Wait
 	}
-	step := c.Step
-	if step == 0 {
-		step = defaultStep
+	pace := blockdev.GrowingPace(defaultStep)
+	if c.Step != 0 {
+		pace = blockdev.FixedPace(c.Step)
 	}
-	if step < 0 || step%capacity.Unit != 0 {
+	if c.Step < 0 || c.Step%capacity.Unit != 0 {
 		return nil, fmt.Errorf("gpt manager: step %d: must be a positive multiple of %d bytes", c.Step, capacity.Unit)
 	}
 	return &Manager{
-		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, tables: c.Tables, wait: wait, step: step,
+		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, tables: c.Tables, wait: wait, pace: pace,
 		writers: writers{blocks: c.Blocks, linger: c.Linger, idle: map[device][]*idleWriter{}}, probed: map[device]time.Time{},
 		patience: cmp.Or(c.Patience, defaultPatience),
 		locks:    lock.New("drive"), volumes: lock.New("volume of drive"), changes: map[string]uint64{},

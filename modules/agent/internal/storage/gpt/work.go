@@ -95,13 +95,15 @@ func (w *work) zero(ctx context.Context, dirty extent.Set) (extent.Set, error) {
 		return nil, err
 	}
 	var done extent.Set
+	pace := w.pace
 	defer steps.Note(ctx, steps.Step{Name: "zero", Began: time.Now()})
 	for began := time.Now(); len(dirty) > 0 && (done == nil || time.Since(began) < w.patience); {
 		last := dirty[len(dirty)-1]
-		next := extent.Of(max(last.Start, last.End-w.step), last.End)
+		next, stepBegan := extent.Of(max(last.Start, last.End-pace.Size()), last.End), time.Now()
 		if err := open.Zero(ctx, next.Start, next.Size()); err != nil {
 			return nil, fmt.Errorf("drive %q: zero the region of partition %s: %w", w.drive.Serial, w.uuid, err)
 		}
+		pace.Took(time.Since(stepBegan))
 		done, dirty = done.Plus(next), dirty.Minus(next)
 	}
 	for _, s := range done {

@@ -70,7 +70,8 @@ type Config struct {
 	Blocks Blocks
 	// LockDir is a folder for the lock files of lvm.
 	LockDir string
-	// Step is how many bytes are zeroed between two checks of the time; 0 means 256 MiB.
+	// Step is how many bytes are zeroed between two checks of the time; 0 means 256 MiB, and more
+	// while the drive is quick.
 	Step int64
 	// Patience is how long a call zeroes before it returns storage.ErrZeroing; 0 means 10
 	// seconds. It unlocks the drive after each tenth of that.
@@ -104,7 +105,7 @@ func New(c Config) (*Host, error) {
 	if c.Runner == nil || c.Mapper == nil || c.Prober == nil || c.Tables == nil || c.Blocks == nil || c.LockDir == "" {
 		return nil, errors.New("lvm: runner, mapper, prober, tables, blocks and lock folder must all be set")
 	}
-	c.Step, c.Patience = cmp.Or(c.Step, 256<<20), cmp.Or(c.Patience, 10*time.Second)
+	c.Patience = cmp.Or(c.Patience, 10*time.Second)
 	return &Host{Config: c, locks: lock.New("volume group of drive"), listings: lock.New("listing of drive"), drives: map[string]*driveState{}}, nil
 }
 

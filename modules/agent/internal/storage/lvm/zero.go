@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
@@ -14,6 +15,8 @@ import (
 
 // sampleBytes of each zeroed region are read back, which catches a drive that ignores the command.
 const sampleBytes = 4096
+
+const defaultStep = 256 << 20
 
 // patiently is locked for work that zeroes: it unlocks the drive between steps.
 func patiently[T any](ctx context.Context, s *session, step func(context.Context) (T, error)) (T, error) {
@@ -48,11 +51,16 @@ func (s *session) zero(ctx context.Context, m *metadata, regions extent.Set) (er
 		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 	}
 	defer func() { err = errors.Join(err, open.Close()) }()
+	pace := blockdev.GrowingPace(defaultStep)
+	if s.Step != 0 {
+		pace = blockdev.FixedPace(s.Step)
+	}
 	for began := time.Now(); ; {
-		next := dirty.First(s.Step)[0]
+		next, stepBegan := dirty.First(pace.Size())[0], time.Now()
 		if err := open.Zero(ctx, next.Start, next.Size()); err != nil {
 			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 		}
+		pace.Took(time.Since(stepBegan))
 		switch zero, err := s.Blocks.IsZero(ctx, s.drive.Path, next.Start, sampleBytes); {
 		case err != nil:
 			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
