@@ -128,7 +128,7 @@ func New(c Config) (*Manager, error) {
 	}
 	return &Manager{
 		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, tables: c.Tables, wait: wait, pace: pace,
-		writers: writers{blocks: c.Blocks, linger: c.Linger, idle: map[device][]*idleWriter{}}, probed: map[device]time.Time{},
+		writers: writers{blocks: c.Blocks, linger: c.Linger, open: map[device]*sharedWriter{}}, probed: map[device]time.Time{},
 		patience: cmp.Or(c.Patience, defaultPatience),
 		locks:    lock.New("drive"), volumes: lock.New("volume of drive"), changes: map[string]uint64{},
 	}, nil

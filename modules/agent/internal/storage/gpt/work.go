@@ -23,7 +23,7 @@ type work struct {
 	// asked is when the call began.
 	asked time.Time
 	// open is nil until something is written.
-	open blockdev.Writer
+	open *sharedWriter
 	// partitioned says that the drive had partitions when its table was last seen.
 	partitioned bool
 }
@@ -42,7 +42,7 @@ func (m *Manager) onVolume(ctx context.Context, d inventory.Drive, uuid string, 
 		}
 		// A drive that failed may be gone, and an empty one may be given back.
 		if w.open != nil && w.partitioned && (err == nil || errors.Is(err, storage.ErrZeroing)) {
-			return errors.Join(err, m.writers.keep(d, w.open))
+			return errors.Join(err, m.writers.keep(w.open))
 		}
 		return errors.Join(err, w.close())
 	})
@@ -83,8 +83,7 @@ func (w *work) close() error {
 	if w.open = nil; open == nil {
 		return nil
 	}
-	w.writers.closeIdle(w.drive)
-	return open.Close()
+	return w.writers.close(open)
 }
 
 // zero zeroes the regions from their end, a step at a time, until all is done or the call's

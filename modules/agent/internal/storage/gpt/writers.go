@@ -8,14 +8,14 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 )
 
-// writers keeps drives open for writing between calls. Each close makes udev probe every
-// partition of the drive, which a series of changes should cause once, after its end.
+// writers has one writer of a drive for all calls, and keeps it open between them. Each close makes
+// udev probe every partition of the drive, which a series of changes should cause once, after its end.
 type writers struct {
 	blocks Blocks
 	linger time.Duration
 
 	mu   sync.Mutex
-	idle map[device][]*idleWriter
+	open map[device]*sharedWriter
 }
 
 // device tells a drive from one that later gets its name.
@@ -26,48 +26,75 @@ type device struct {
 
 func deviceKey(d inventory.Drive) device { return device{d.Serial, d.Path, d.Dev} }
 
-type idleWriter struct {
+type sharedWriter struct {
 	blockdev.Writer
-	closing *time.Timer
+	key device
+	// users counts the calls that have it, and the timer while there is one.
+	users int
+	idle  *time.Timer
 }
 
-// get returns a writer that nobody else has.
-func (ws *writers) get(d inventory.Drive) (blockdev.Writer, error) {
-	if w := ws.take(deviceKey(d)); w != nil {
+// get returns the drive's writer, which the caller gives to keep or close.
+func (ws *writers) get(d inventory.Drive) (*sharedWriter, error) {
+	key := deviceKey(d)
+	ws.mu.Lock()
+	w := ws.open[key]
+	if w != nil {
+		w.users++
+		w.stopTimer()
+	}
+	ws.mu.Unlock()
+	if w != nil {
 		return w, nil
 	}
-	return ws.blocks.Writer(d.Path)
-}
-
-// take returns an idle writer, or nil.
-func (ws *writers) take(key device) blockdev.Writer {
+	open, err := ws.blocks.Writer(d.Path) // may hang, so other drives must not wait
+	if err != nil {
+		return nil, err
+	}
+	w = &sharedWriter{Writer: open, key: key, users: 1}
 	ws.mu.Lock()
 	defer ws.mu.Unlock()
-	for len(ws.idle[key]) > 0 {
-		w := ws.idle[key][0]
-		if ws.idle[key] = ws.idle[key][1:]; w.closing.Stop() {
-			return w.Writer
-		}
+	if ws.open[key] == nil {
+		ws.open[key] = w
 	}
-	delete(ws.idle, key)
-	return nil
+	return w, nil
+}
+
+func (w *sharedWriter) stopTimer() {
+	if w.idle != nil && w.idle.Stop() {
+		w.users--
+	}
+	w.idle = nil
 }
 
 // keep leaves the writer open for the next call.
-func (ws *writers) keep(d inventory.Drive, w blockdev.Writer) error {
-	if ws.linger == 0 {
-		return w.Close()
-	}
+func (ws *writers) keep(w *sharedWriter) error {
 	ws.mu.Lock()
+	if ws.linger == 0 || ws.open[w.key] != w {
+		ws.mu.Unlock()
+		return ws.close(w)
+	}
 	defer ws.mu.Unlock()
+	if w.users > 1 {
+		w.users--
+		return nil
+	}
 	// Every write was flushed, so a failed close loses nothing.
-	ws.idle[deviceKey(d)] = append(ws.idle[deviceKey(d)], &idleWriter{w, time.AfterFunc(ws.linger, func() { _ = w.Close() })})
+	w.idle = time.AfterFunc(ws.linger, func() { _ = ws.close(w) })
 	return nil
 }
 
-// closeIdle closes what was kept of a drive.
-func (ws *writers) closeIdle(d inventory.Drive) {
-	for w := ws.take(deviceKey(d)); w != nil; w = ws.take(deviceKey(d)) {
-		_ = w.Close()
+// close gives the writer to no further call, and closes it when the last has given it back.
+func (ws *writers) close(w *sharedWriter) error {
+	ws.mu.Lock()
+	if ws.open[w.key] == w {
+		delete(ws.open, w.key)
 	}
+	w.users--
+	last := w.users == 0
+	ws.mu.Unlock()
+	if !last {
+		return nil
+	}
+	return w.Close()
 }
