@@ -48,26 +48,24 @@ func (s *session) ensureNamespaces(sub *subsystem, want nvmeof.Subsystem) error 
 		return nil
 	}
 	free := func() error { return s.exportedElsewhere(want.NQN, todo, want.SharedNamespaces) }
-	if err := s.share(free); err != nil {
-		return err
+	enabled := func(w nvmeof.Namespace) bool { return have[w.NSID] != nil && have[w.NSID].Enabled }
+	// A refusal must come before any host is disturbed.
+	if slices.ContainsFunc(todo, enabled) {
+		if err := s.share(free); err != nil {
+			return err
+		}
 	}
 	for _, w := range todo {
-		switch is := have[w.NSID]; {
-		case is == nil:
-			dir := join(sub.dir, "namespaces", strconv.FormatUint(uint64(w.NSID), 10))
-			if err := s.mkdir(dir); err != nil {
+		if !enabled(w) {
+			continue
+		}
+		if len(sub.AllowedHosts) > 0 {
+			if err := s.hangUp(sub); err != nil {
 				return err
 			}
-			have[w.NSID] = &namespace{dir: dir}
-		case is.Enabled:
-			if len(sub.AllowedHosts) > 0 {
-				if err := s.hangUp(sub); err != nil {
-					return err
-				}
-			}
-			if err := s.disable(is); err != nil {
-				return err
-			}
+		}
+		if err := s.disable(have[w.NSID]); err != nil {
+			return err
 		}
 	}
 	// Nobody else takes a device or an identity between the last check and the
@@ -77,6 +75,12 @@ func (s *session) ensureNamespaces(sub *subsystem, want nvmeof.Subsystem) error 
 			return err
 		}
 		for _, w := range todo {
+			if have[w.NSID] == nil {
+				have[w.NSID] = &namespace{dir: join(sub.dir, "namespaces", strconv.FormatUint(uint64(w.NSID), 10))}
+				if err := s.mkdir(have[w.NSID].dir); err != nil {
+					return err
+				}
+			}
 			if err := s.writeNamespace(have[w.NSID].dir, w, want.Inaccessible); err != nil {
 				return err
 			}
@@ -144,7 +148,7 @@ func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace, shared 
 		list := join("subsystems", other, "namespaces")
 		r := reader{t: s.t}
 		for _, name := range r.names(list) {
-			ns := r.namespace(join(list, name))
+			ns := r.exported(join(list, name))
 			if r.err != nil {
 				break
 			}
@@ -152,7 +156,7 @@ func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace, shared 
 			if shared {
 				distinct = slices.DeleteFunc(slices.Clone(todo), func(w nvmeof.Namespace) bool { return w.UUID == ns.UUID && w.NGUID == ns.NGUID })
 			}
-			if err := together.Exclusive(distinct, other, ns.Namespace); err != nil {
+			if err := together.Exclusive(distinct, other, ns); err != nil {
 				return err
 			}
 		}

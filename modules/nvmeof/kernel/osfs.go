@@ -104,12 +104,27 @@ func (f osFS) ReadDir(path string) ([]string, error) {
 	return names, err
 }
 
-func (f osFS) ReadFile(path string) ([]byte, error) {
-	full, err := f.resolve("read", path)
-	if err != nil {
-		return nil, err
-	}
-	return os.ReadFile(full)
+// ReadFile makes three system calls for an attribute, where os.ReadFile makes ten. The kernel
+// returns a whole attribute to the first read.
+func (f osFS) ReadFile(path string) (data []byte, err error) {
+	err = f.do("read", path, func(full string) error {
+		fd, err := unix.Open(full, unix.O_RDONLY|unix.O_CLOEXEC, 0)
+		if err != nil {
+			return err
+		}
+		defer unix.Close(fd)
+		var page [4096]byte
+		for data = nil; ; {
+			n, err := unix.Read(fd, page[:])
+			if err != nil {
+				return err
+			}
+			if data = append(data, page[:n]...); n < len(page) {
+				return nil
+			}
+		}
+	})
+	return data, err
 }
 
 // WriteFile opens without O_CREAT and without O_TRUNC: a missing attribute is

@@ -117,3 +117,16 @@ func TestOSAwaitsNothingOfWhatIsNoDevice(t *testing.T) {
 		t.Error("waits for ever")
 	}
 }
+
+func TestOSReadsAFileOfAnyLength(t *testing.T) {
+	root := t.TempDir()
+	for _, n := range []int{0, 4095, 4096, 10000} {
+		want := slices.Repeat([]byte{'x'}, n)
+		if err := os.WriteFile(filepath.Join(root, "attribute"), want, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := kernel.OS(root).ReadFile("attribute"); err != nil || !slices.Equal(got, want) {
+			t.Errorf("read %d of %d bytes, %v", len(got), n, err)
+		}
+	}
+}

@@ -311,6 +311,15 @@ func (r *reader) links(p string) map[string]string {
 }
 
 func (r *reader) namespace(dir string) namespace {
+	return namespace{dir: dir, NamespaceState: nvmeof.NamespaceState{
+		Namespace:    r.exported(dir),
+		Enabled:      r.attr(join(dir, "enable")) == "1",
+		Inaccessible: r.optional(join(dir, "ana_grpid")) == inaccessibleGroup,
+	}}
+}
+
+// exported reads the device and the identity of a namespace.
+func (r *reader) exported(dir string) nvmeof.Namespace {
 	nsid, err := strconv.ParseUint(path.Base(dir), 0, 32)
 	if err != nil && r.err == nil {
 		r.err = err
@@ -319,16 +328,12 @@ func (r *reader) namespace(dir string) namespace {
 	if device == "(null)" {
 		device = "" // printed by the kernel for a namespace without a path
 	}
-	return namespace{dir: dir, NamespaceState: nvmeof.NamespaceState{
-		Namespace: nvmeof.Namespace{
-			NSID:       uint32(nsid),
-			DevicePath: device,
-			UUID:       identity(r.attr(join(dir, "device_uuid"))),
-			NGUID:      identity(r.optional(join(dir, "device_nguid"))),
-		},
-		Enabled:      r.attr(join(dir, "enable")) == "1",
-		Inaccessible: r.optional(join(dir, "ana_grpid")) == inaccessibleGroup,
-	}}
+	return nvmeof.Namespace{
+		NSID:       uint32(nsid),
+		DevicePath: device,
+		UUID:       identity(r.attr(join(dir, "device_uuid"))),
+		NGUID:      identity(r.optional(join(dir, "device_nguid"))),
+	}
 }
 
 // identity reads what the kernel prints for a UUID or an NGUID, both with
