@@ -35,7 +35,7 @@ type slowWriter struct {
 }
 
 func (w *slowWriter) Zero(ctx context.Context, offset, length int64) error {
-	if time.Sleep(2 * time.Minute); w.closed.Load() {
+	if <-time.After(2 * time.Minute); w.closed.Load() {
 		w.drive.t.Error("the drive was closed during a call")
 	}
 	return w.Writer.Zero(ctx, offset, length)
@@ -70,7 +70,7 @@ func TestCallsAtOnceShareAnOpenDrive(t *testing.T) {
 				t.Errorf("opened %d times and closed %d times, want it open once", d.opens.Load(), d.closes.Load())
 			}
 		}
-		if time.Sleep(2 * time.Minute); d.closes.Load() != 1 {
+		if <-time.After(2 * time.Minute); d.closes.Load() != 1 {
 			t.Errorf("closed %d times when idle, want once", d.closes.Load())
 		}
 	})
