@@ -264,3 +264,23 @@ func TestManyCallersShareOneTarget(t *testing.T) {
 		}
 	}
 }
+
+func TestADeviceOfAnotherSubsystemIsRefusedBeforeHostsAreDisturbed(t *testing.T) {
+	k := newKernel()
+	other := export()
+	other.NQN += "-other"
+	id := nvmeof.DeriveUUID(other.NQN)
+	other.Namespaces[0] = nvmeof.Namespace{NSID: 1, DevicePath: disk2, UUID: id, NGUID: id.NGUID()}
+	ensure(t, k, other)
+	want := export(hostOld)
+	ensure(t, k, want)
+	k.Trace()
+
+	want.Namespaces[0].DevicePath = disk2
+	if _, err := newTarget(k).Ensure(t.Context(), want); err == nil || !strings.Contains(err.Error(), other.NQN) {
+		t.Errorf("error %v, want a refusal that names %s", err, other.NQN)
+	}
+	if effects := k.Trace(); len(effects) > 0 {
+		t.Errorf("refused after %v", effects)
+	}
+}
