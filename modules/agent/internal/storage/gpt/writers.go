@@ -1,6 +1,7 @@
 package gpt
 
 import (
+	"errors"
 	"sync"
 	"time"
 
@@ -28,7 +29,9 @@ func deviceKey(d inventory.Drive) device { return device{d.Serial, d.Path, d.Dev
 
 type sharedWriter struct {
 	blockdev.Writer
-	key device
+	key     device
+	opening sync.Once
+	failed  error
 	// users counts the calls that have it, and the timer while there is one.
 	users int
 	idle  *time.Timer
@@ -36,35 +39,26 @@ type sharedWriter struct {
 
 // get returns the drive's writer, which the caller gives to keep or close.
 func (ws *writers) get(d inventory.Drive) (*sharedWriter, error) {
-	key := deviceKey(d)
-	ws.mu.Lock()
-	w := ws.open[key]
-	if w != nil {
-		w.users++
-		w.stopTimer()
-	}
-	ws.mu.Unlock()
-	if w != nil {
-		return w, nil
-	}
-	open, err := ws.blocks.Writer(d.Path) // may hang, so other drives must not wait
-	if err != nil {
-		return nil, err
-	}
-	w = &sharedWriter{Writer: open, key: key, users: 1}
-	ws.mu.Lock()
-	defer ws.mu.Unlock()
-	if ws.open[key] == nil {
-		ws.open[key] = w
+	w := ws.join(deviceKey(d))
+	// Opening may hang, and other drives must not wait.
+	if w.opening.Do(func() { w.Writer, w.failed = ws.blocks.Writer(d.Path) }); w.failed != nil {
+		return nil, errors.Join(w.failed, ws.close(w))
 	}
 	return w, nil
 }
 
-func (w *sharedWriter) stopTimer() {
-	if w.idle != nil && w.idle.Stop() {
-		w.users--
+func (ws *writers) join(key device) *sharedWriter {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	if ws.open[key] == nil {
+		ws.open[key] = &sharedWriter{key: key}
 	}
-	w.idle = nil
+	w := ws.open[key]
+	// A timer that is stopped hands its share to this call.
+	if w.idle == nil || !w.idle.Stop() {
+		w.users++
+	}
+	return w
 }
 
 // keep leaves the writer open for the next call.
@@ -93,7 +87,7 @@ func (ws *writers) close(w *sharedWriter) error {
 	w.users--
 	last := w.users == 0
 	ws.mu.Unlock()
-	if !last {
+	if !last || w.Writer == nil {
 		return nil
 	}
 	return w.Close()

@@ -2,9 +2,12 @@ package gpt_test
 
 import (
 	"context"
+	"errors"
+	"runtime"
 	"strconv"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,6 +27,9 @@ type slowToZero struct {
 
 func (d *slowToZero) Writer(path string) (blockdev.Writer, error) {
 	d.opens.Add(1)
+	for range 1000 {
+		runtime.Gosched() // other calls arrive meanwhile
+	}
 	open, err := d.Drive.Writer(path)
 	return &slowWriter{Writer: open, drive: d}, err
 }
@@ -74,4 +80,30 @@ func TestCallsAtOnceShareAnOpenDrive(t *testing.T) {
 			t.Errorf("closed %d times when idle, want once", d.closes.Load())
 		}
 	})
+}
+
+// unwritable is a drive that cannot be opened for writing while err is set.
+type unwritable struct {
+	*gpttest.Drive
+	err error
+}
+
+func (d *unwritable) Writer(path string) (blockdev.Writer, error) {
+	if d.err != nil {
+		return nil, d.err
+	}
+	return d.Drive.Writer(path)
+}
+
+func TestAFailedOpenIsTriedAgain(t *testing.T) {
+	d := &unwritable{Drive: gpttest.NewDrive("FAKE0001", 1<<30)}
+	m, err := gpt.New(gpt.Config{Runner: d.Runner(), Tables: d, Prober: media.NewProber(d.Runner(), d, d), Kernel: d, Blocks: d, Linger: time.Hour})
+	if err := errors.Join(err, d.Manager(t).Init(t.Context(), d.Inventory())); err != nil {
+		t.Fatal(err)
+	}
+	for _, d.err = range []error{syscall.EROFS, nil} {
+		if _, err := m.Create(t.Context(), d.Inventory(), gpttest.SpecOf("a", 1)); !errors.Is(err, d.err) {
+			t.Errorf("Create = %v, want %v", err, d.err)
+		}
+	}
 }
