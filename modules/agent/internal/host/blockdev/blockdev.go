@@ -144,7 +144,7 @@ func (e writer) Zero(ctx context.Context, offset, length int64) error {
 		if err != nil {
 			return fmt.Errorf("zero %d bytes at %d of %s: %w", n, offset, path, err)
 		}
-		pace.Took(time.Since(began))
+		pace.Took(n, time.Since(began))
 		offset += n
 	}
 	if err := f.Sync(); err != nil {

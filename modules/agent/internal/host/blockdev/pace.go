@@ -22,11 +22,12 @@ func FixedPace(bytes int64) Pace { return Pace{bytes, bytes, bytes} }
 // Size is that of the next part.
 func (p *Pace) Size() int64 { return p.size }
 
-// Took notes how long the last part took.
-func (p *Pace) Took(d time.Duration) {
-	if d < quick {
-		p.size = min(2*p.size, p.most)
-	} else {
+// Took notes how long a part of so many bytes took. A short one is quick on any drive.
+func (p *Pace) Took(bytes int64, d time.Duration) {
+	switch {
+	case d >= quick:
 		p.size = max(p.size/2, p.least)
+	case bytes == p.size:
+		p.size = min(2*p.size, p.most)
 	}
 }

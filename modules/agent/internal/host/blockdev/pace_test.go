@@ -19,7 +19,7 @@ func TestCallsThatZeroATebibyteAreCounted(t *testing.T) {
 		calls := 0
 		for left := int64(1 << 40); left > 0; calls++ {
 			n := drive.pace.Size()
-			drive.pace.Took(time.Duration(n) * time.Second / time.Duration(drive.perSecond))
+			drive.pace.Took(n, time.Duration(n)*time.Second/time.Duration(drive.perSecond))
 			left -= n
 		}
 		if calls != drive.calls {
@@ -31,12 +31,22 @@ func TestCallsThatZeroATebibyteAreCounted(t *testing.T) {
 func TestPartsShrinkOnADriveThatTurnsSlow(t *testing.T) {
 	p := GrowingPace(chunk)
 	for range 100 {
-		p.Took(0)
+		p.Took(p.Size(), 0)
 	}
 	for _, want := range []int64{32, 16, 8, 4, 2, 1, 1} {
 		if p.Size() != want*chunk {
 			t.Errorf("%d bytes, want %d", p.Size(), want*chunk)
 		}
-		p.Took(time.Second)
+		p.Took(p.Size(), time.Second)
+	}
+}
+
+func TestFragmentsMakeNoPartLarger(t *testing.T) {
+	p := GrowingPace(chunk)
+	for range 10 {
+		p.Took(4<<20, 8*time.Millisecond)
+	}
+	if p.Size() != chunk {
+		t.Errorf("%d bytes, want %d", p.Size(), chunk)
 	}
 }

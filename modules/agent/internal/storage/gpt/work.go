@@ -102,7 +102,7 @@ func (w *work) zero(ctx context.Context, dirty extent.Set) (extent.Set, error) {
 		if err := open.Zero(ctx, next.Start, next.Size()); err != nil {
 			return nil, fmt.Errorf("drive %q: zero the region of partition %s: %w", w.drive.Serial, w.uuid, err)
 		}
-		pace.Took(time.Since(stepBegan))
+		pace.Took(next.Size(), time.Since(stepBegan))
 		done, dirty = done.Plus(next), dirty.Minus(next)
 	}
 	for _, s := range done {

@@ -60,7 +60,7 @@ func (s *session) zero(ctx context.Context, m *metadata, regions extent.Set) (er
 		if err := open.Zero(ctx, next.Start, next.Size()); err != nil {
 			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
 		}
-		pace.Took(time.Since(stepBegan))
+		pace.Took(next.Size(), time.Since(stepBegan))
 		switch zero, err := s.Blocks.IsZero(ctx, s.drive.Path, next.Start, sampleBytes); {
 		case err != nil:
 			return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
