@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -51,12 +52,20 @@ type Exporter struct {
 	mu sync.Mutex
 	// good is what the last Ensure that succeeded was given; the periodic check
 	// compares with it.
-	good map[types.UID]Volume
+	good map[types.UID]ensured
+	// turns counts the calls of Ensure that succeeded.
+	turns atomic.Uint64
+}
+
+// ensured is a volume with the turn in which it was exported.
+type ensured struct {
+	Volume
+	turn uint64
 }
 
 // NewExporter returns an Exporter. The cache has the Indexes.
 func NewExporter(cache client.Reader, backends Backends, portals Portals, drives inventory.Drives) *Exporter {
-	return &Exporter{cache: cache, backends: backends, portals: portals, drives: drives, locks: lock.New("volume"), good: map[types.UID]Volume{}}
+	return &Exporter{cache: cache, backends: backends, portals: portals, drives: drives, locks: lock.New("volume"), good: map[types.UID]ensured{}}
 }
 
 // Outcome is what Ensure did and what is exported now.
@@ -258,12 +267,19 @@ func (e *Exporter) set(volume types.UID, v *Volume) {
 		delete(e.good, volume)
 		return
 	}
-	e.good[volume] = *v
+	e.good[volume] = ensured{*v, e.turns.Add(1)}
 }
 
 func (e *Exporter) last(volume types.UID) (Volume, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	v, ok := e.good[volume]
-	return v, ok
+	return v.Volume, ok
+}
+
+// ensuredAfter reports whether the volume was exported after that turn.
+func (e *Exporter) ensuredAfter(volume types.UID, turn uint64) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.good[volume].turn > turn
 }

@@ -41,9 +41,10 @@ func NewVerifier(e *Exporter, d storage.Registry) *Verifier {
 	return &Verifier{exporter: e, drivers: d}
 }
 
-// Verify compares these volumes. Those that were not exported
-// yet by this process are left to their own reconciliation.
+// Verify compares these volumes. Those that this process has not exported yet, or exports
+// after their target was read, are left to their own reconciliation.
 func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verification, error) {
+	turn := v.exporter.turns.Load()
 	observed := map[v1alpha1.TargetBackend]Observation{}
 	out := Verification{Broken: map[types.UID][]string{}, Sessions: map[string]int{}}
 	var unseen []string
@@ -98,7 +99,7 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 		if err != nil {
 			differences = []string{err.Error()}
 		}
-		if len(differences) > 0 {
+		if len(differences) > 0 && !v.exporter.ensuredAfter(v1alpha1.OriginalUID(s), turn) {
 			out.Broken[v1alpha1.OriginalUID(s)] = differences
 		}
 		out.Orphans = append(out.Orphans, guests...)

@@ -130,3 +130,35 @@ func TestAVolumeThatIsDeletedDuringACheckGoesToItsReconcilerAndIsNoOrphan(t *tes
 		t.Errorf("verification = %+v, %v", v, err)
 	}
 }
+
+// overtakenTarget does something after each bulk read.
+type overtakenTarget struct {
+	export.KernelTarget
+	then func()
+}
+
+func (o *overtakenTarget) List(ctx context.Context) ([]nvmeof.State, error) {
+	defer o.then()
+	return o.KernelTarget.List(ctx)
+}
+
+func TestAVolumeThatIsExportedDuringACheckHasNotDrifted(t *testing.T) {
+	node := agenttest.NewNode("storage-0", "S1", 1<<30)
+	p, process := node.Partition("pvc", volumeSize), node.Boot(t, nil)
+	driver, target := gpt.NewDriver(nil, node, process.Manager), &overtakenTarget{KernelTarget: process.Target}
+	exporter := export.NewExporter(objectstest.NewAPI(t, p.DeepCopy()), export.NewBackends(export.NewKernel(target)), export.NewHostPortals(node, 4420, 4421), node)
+	device, err := driver.Create(t.Context(), p, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	target.then = func() {
+		target.then = func() {}
+		if _, err := exporter.Ensure(t.Context(), p, device.Path); err != nil {
+			t.Error(err)
+		}
+	}
+	v, err := export.NewVerifier(exporter, storage.Registry{backend.GPT: driver}).Verify(t.Context(), []v1alpha1.Slice{p})
+	if err != nil || len(v.Broken) != 0 {
+		t.Errorf("verification = %+v, %v", v, err)
+	}
+}
