@@ -52,11 +52,12 @@ func Run(ctx context.Context, o Options) error {
 		cmd := exec.CommandContext(ctx, "go", append(args, "./"+suitesDir+"/"+folder)...)
 		cmd.Dir = module
 		cmd.Env = append(os.Environ(), EnvLab+"="+o.Lab)
-		cmd.Stdout, cmd.Stderr = o.Out, o.Err
+		var last lastMessages
+		cmd.Stdout, cmd.Stderr = io.MultiWriter(o.Out, &last), o.Err
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 		cmd.WaitDelay = stopDelay
 		if err := cmd.Run(); err != nil {
-			return fmt.Errorf("suite %s: %w; not run: %v", name, err, names[i+1:])
+			return fmt.Errorf("suite %s: %w; not run: %v%s", name, err, names[i+1:], &last)
 		}
 	}
 	return nil
