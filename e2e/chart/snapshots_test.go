@@ -39,6 +39,9 @@ func TestSnapshotsAreOptional(t *testing.T) {
 					if !slices.ContainsFunc(container.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == "socket" }) {
 						t.Error("it does not have the driver's socket")
 					}
+					if !slices.Contains(container.Args, "--resync-period=1m") {
+						t.Errorf("it would notice a missed deletion only after 15 minutes: %q", container.Args)
+					}
 				}
 			}
 			classes := slices.DeleteFunc(slices.Clone(all), func(u *unstructured.Unstructured) bool { return apis[u.GetKind()] == "" })

@@ -123,6 +123,9 @@ spec:
           args:
             - --csi-address=/csi/private/csi.sock
             - --http-endpoint=:8085
+            # It misses a deletion that comes just as a snapshot becomes ready, until its
+            # next resync, by default 15 minutes later. A resync of ready snapshots makes no call.
+            - --resync-period=1m
             - --extra-create-metadata
             {{- include "distort.sidecarElection" . | nindent 12 }}
             - --timeout={{ .Values.csiController.timeout }}

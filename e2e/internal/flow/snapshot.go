@@ -93,7 +93,7 @@ func (f *Flow) DeleteSnapshot(ctx context.Context, name string) error {
 	if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 		return fmt.Errorf("delete VolumeSnapshot %s: %w", name, err)
 	}
-	content := snapshotObject("VolumeSnapshotContent", "", "snapcontent-"+string(object.GetUID()))
+	content := contentOf(object)
 	snapshot := &v1alpha1.Snapshot{ObjectMeta: metav1.ObjectMeta{Name: snapshotName(object)}}
 	if err := f.deleteAndWait(ctx, object, snapshotTimeout); err != nil {
 		return err
@@ -104,6 +104,43 @@ func (f *Flow) DeleteSnapshot(ctx context.Context, name string) error {
 		}
 	}
 	return nil
+}
+
+// Annotations of a VolumeSnapshotContent, by csi-snapshotter and by the snapshot controller.
+const (
+	beingCreated = "snapshot.storage.kubernetes.io/volumesnapshot-being-created"
+	beingDeleted = "snapshot.storage.kubernetes.io/volumesnapshot-being-deleted"
+)
+
+// DeleteSnapshotAsIfJustReady is DeleteSnapshot for a deletion that csi-snapshotter sees before it
+// has removed its annotation. It then removes that, and ignores the event of its own change.
+func (f *Flow) DeleteSnapshotAsIfJustReady(ctx context.Context, name string) error {
+	object := snapshotObject("VolumeSnapshot", f.Namespace, name)
+	if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
+		return fmt.Errorf("delete VolumeSnapshot %s: %w", name, err)
+	}
+	content := contentOf(object)
+	annotate := client.RawPatch(client.Merge.Type(), fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"yes",%q:"yes"}}}`, beingCreated, beingDeleted))
+	if err := f.client.Patch(ctx, content, annotate); err != nil {
+		return fmt.Errorf("annotate VolumeSnapshotContent %s: %w", content.GetName(), err)
+	}
+	// The first patch wakes the sidecar. The second adds only its own annotation, and does not.
+	err := Eventually(ctx, "csi-snapshotter removes its annotation", snapshotTimeout, func(ctx context.Context) (string, error) {
+		err := f.client.Get(ctx, client.ObjectKeyFromObject(content), content)
+		return content.GetAnnotations()[beingCreated], err
+	})
+	if err != nil {
+		return err
+	}
+	if err := f.client.Patch(ctx, content, annotate); err != nil {
+		return fmt.Errorf("annotate VolumeSnapshotContent %s: %w", content.GetName(), err)
+	}
+	return f.DeleteSnapshot(ctx, name)
+}
+
+// contentOf names the VolumeSnapshotContent of a VolumeSnapshot that was taken of a claim.
+func contentOf(object *unstructured.Unstructured) *unstructured.Unstructured {
+	return snapshotObject("VolumeSnapshotContent", "", "snapcontent-"+string(object.GetUID()))
 }
 
 // snapshotName is the name of the Snapshot of a VolumeSnapshot: the sidecar names

@@ -86,7 +86,7 @@ func TestVolumes(t *testing.T) {
 	if got, err := w.Checksum(ctx, restored.Name, file); err != nil || got != sum {
 		t.Errorf("restored checksum %s, %v; the snapshot had %s", got, err, sum)
 	}
-	w.Must(w.DeleteSnapshot(ctx, "before"))
+	w.Must(w.DeleteSnapshotAsIfJustReady(ctx, "before"))
 	w.Must(w.DeleteClass(ctx, w.Namespace+"-"+source.Claim))
 
 	huge, late := fillThePool(w, restored, sum)
