@@ -1,5 +1,5 @@
-// Package devmapper reads the kernel's device-mapper devices from sysfs and undoes unfinished changes
-// of them, without starting a program.
+// Package devmapper reads the kernel's device-mapper devices from sysfs, removes them and undoes
+// unfinished changes of them, without starting a program.
 package devmapper
 
 import (
@@ -107,7 +107,3 @@ func (h *Host) Loaded(module string) bool {
 	_, err := os.Stat(filepath.Join(h.Sys, "module", module))
 	return err == nil
 }
-
-// RemoveLinks removes the folder of a volume group's links. LVM refuses to create a group
-// while it exists, and leaves it when somebody else has deactivated the volumes.
-func (h *Host) RemoveLinks(group string) error { return os.RemoveAll(filepath.Join(h.Dev, group)) }

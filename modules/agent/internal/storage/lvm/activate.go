@@ -33,9 +33,7 @@ func (m mapping) usable() bool { return m.active && !m.stale && !m.suspendedPool
 // poolParts end the names of the mappings of a thin pool, the upper one first.
 var poolParts = []string{"-tpool", "_tdata", "_tmeta"}
 
-func (s *session) mappingName(volume string) string {
-	return s.group + "-" + strings.ReplaceAll(volume, "-", "--")
-}
+func (s *session) mappingName(volume string) string { return devmapper.Name(s.group, volume) }
 
 // lookup reads the mapping of a logical volume, and checks those below it.
 func (s *session) lookup(name string, thin bool) (mapping, error) {

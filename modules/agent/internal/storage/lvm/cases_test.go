@@ -86,7 +86,10 @@ func cachedMetadata(e *env) {
 		return p
 	}
 	first, second := create("a", 0), create("b", 1)
-	e.must(e.of(second).Delete(e.Context(), second))
+	runs = 0
+	if e.must(e.of(second).Delete(e.Context(), second)); runs != 1 {
+		e.Errorf("lvm ran %d times for a deletion, want once", runs)
+	}
 	create("c", 1)
 	foreign, err := other.Create(e.Context(), e.volume(linear, "d", 16*mib), nil)
 	e.must(err)

@@ -220,23 +220,25 @@ func (l *Driver) remove(ctx context.Context, beside v1alpha1.Slice, uuid, name s
 	return err
 }
 
-// erase zeroes the extents of a linear volume. It is deactivated first, which LVM refuses while
+// erase zeroes the extents of a linear volume. It is deactivated first, which the kernel refuses while
 // anybody has it open.
 func (s *session) erase(ctx context.Context, m *metadata, v volume) error {
 	if len(v.extents) == 0 {
 		return nil
 	}
 	mapped, err := s.lookup(v.name, false)
-	if err == nil && mapped.active {
-		clean := s.clean(m)
-		*clean = clean.Minus(v.extents...)
-		_, err = s.lvm(ctx, "lvchange", "--activate", "n", "--", s.group+"/"+v.name)
-		if s.prompt = v.extents.Size() > drive.PromptBytes; s.prompt && err == nil {
-			err = &drive.ZeroingError{Serial: s.drive.Serial, Left: v.extents.Size()}
-		}
-	}
 	if err != nil {
 		return err
+	}
+	if mapped.active {
+		clean := s.clean(m)
+		*clean = clean.Minus(v.extents...)
+	}
+	if err := s.Mapper.Deactivate(ctx, s.group, v.name); err != nil {
+		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
+	}
+	if s.prompt = mapped.active && v.extents.Size() > drive.PromptBytes; s.prompt {
+		return &drive.ZeroingError{Serial: s.drive.Serial, Left: v.extents.Size()}
 	}
 	return s.zero(ctx, m, v.extents)
 }

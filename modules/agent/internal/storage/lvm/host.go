@@ -42,6 +42,7 @@ type Mapper interface {
 	ClearInactive(prefix string) error
 	Resume(prefix string) error
 	Remove(ctx context.Context, name string) error
+	Deactivate(ctx context.Context, group, volume string) error
 }
 
 // Prober says what is on a drive.

@@ -100,9 +100,10 @@ func realMachine(h shell, reader *inventory.Reader, d inventory.Drive) *machine 
 	prober := media.NewProber(run, reader, blockdev.Host{})
 	tables, err := gpt.New(gpt.Config{Runner: run, Prober: prober, Kernel: reader, Blocks: blockdev.Host{}, Tables: ondisk.Host{}})
 	h.must(err)
+	mapper := recordedMapper{&devmapper.Host{Sys: "/sys", Dev: "/dev"}, run}
 	return &machine{
 		drive: d, tables: tables,
-		config: lvm.Config{Runner: run, Mapper: &devmapper.Host{Sys: "/sys", Dev: "/dev"}, Prober: prober, Tables: tables, Blocks: blockdev.Host{}, LockDir: h.TempDir()},
+		config: lvm.Config{Runner: run, Mapper: mapper, Prober: prober, Tables: tables, Blocks: blockdev.Host{}, LockDir: h.TempDir()},
 		write:  func(v storage.Device) { h.scribble(v.Path, 0, v.SizeBytes, mib) },
 		dirty: func(v storage.Device) (dirty int64) {
 			for at := int64(0); at < v.SizeBytes; at += mib {

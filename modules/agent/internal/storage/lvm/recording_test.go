@@ -13,8 +13,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvm/lvmtest"
+	"github.com/distort-io/distort/modules/api/identity"
 )
 
 // recording is a command of lvm with its answer, or an event between two.
@@ -46,6 +48,27 @@ func (r recorder) Run(ctx context.Context, c command.Cmd) (command.Result, error
 		})
 	}
 	return res, err
+}
+
+// recordedMapper is the real device mapper.
+type recordedMapper struct {
+	*devmapper.Host
+	recorder recorder
+}
+
+// Deactivate also checks that no file leads to the number that the volume had.
+func (m recordedMapper) Deactivate(ctx context.Context, group, volume string) error {
+	if err := m.Host.Deactivate(ctx, group, volume); err != nil {
+		m.recorder.note(recording{Event: "deactivate", Volume: volume, Code: 1})
+		return err
+	}
+	m.recorder.note(recording{Event: "deactivate", Volume: volume})
+	for _, path := range []string{"/dev/" + group + "/" + volume, "/dev/mapper/" + devmapper.Name(group, volume)} {
+		if _, err := os.Stat(path); err == nil {
+			m.recorder.Errorf("%s is left", path)
+		}
+	}
+	return nil
 }
 
 func (r recorder) note(line recording) {
@@ -92,6 +115,10 @@ func TestTheFakeAnswersAsLVMDid(t *testing.T) {
 		switch r.Event {
 		case "reboot":
 			fake.Reboot()
+		case "deactivate":
+			if err := fake.Deactivate(t.Context(), identity.VolumeGroup(serial), r.Volume); (err != nil) != (r.Code != 0) {
+				t.Fatalf("%s: deactivate %s: %v, recorded is code %d", r.Case, r.Volume, err, r.Code)
+			}
 		case "open", "close":
 			open := map[string]bool{}
 			for _, v := range fake.Volumes() {
@@ -111,8 +138,9 @@ func TestTheFakeAnswersAsLVMDid(t *testing.T) {
 			}
 		}
 	}
-	if len(commands) != 10 {
-		t.Errorf("the recordings have only %v of the fake's ten commands", commands)
+	// The fake's tenth command is lvchange --refresh, which no case needs.
+	if len(commands) != 9 {
+		t.Errorf("the recordings have %v, want nine commands", commands)
 	}
 }
 

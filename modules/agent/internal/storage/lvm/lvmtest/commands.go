@@ -221,11 +221,8 @@ func (h *Host) lvextend(c call) error {
 
 func (h *Host) lvchange(c call) error {
 	v, err := h.named(c)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case c.options["activate"] == "n":
-		return h.deactivate(v)
 	}
 	v.suspended, h.poolSuspended = false, h.poolSuspended && v.Name != poolName
 	return nil

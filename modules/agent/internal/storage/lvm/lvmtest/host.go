@@ -62,9 +62,7 @@ func NewHost(drive *gpttest.Drive) *Host {
 
 const poolName = "pool"
 
-func (h *Host) mappingName(volume string) string {
-	return h.group + "-" + strings.ReplaceAll(volume, "-", "--")
-}
+func (h *Host) mappingName(volume string) string { return devmapper.Name(h.group, volume) }
 
 // Lookup implements lvm.Mapper.
 func (h *Host) Lookup(name string) (devmapper.Device, bool, error) {
@@ -117,6 +115,22 @@ func (h *Host) Resume(prefix string) error {
 
 // Remove implements lvm.Mapper. The fake's pool is mapped whole or not at all.
 func (*Host) Remove(context.Context, string) error { return nil }
+
+// Deactivate implements lvm.Mapper. It counts as a call of the Runner, so that a kill can fall on it.
+func (h *Host) Deactivate(_ context.Context, group, volume string) error {
+	done, err := h.drive.Runner().Step()
+	if err != nil {
+		return err
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if v := h.volumes[volume]; v != nil && group == h.group {
+		if err := h.deactivate(v); err != nil {
+			return err
+		}
+	}
+	return done()
+}
 
 // RemoveLinks implements lvm.Mapper.
 func (*Host) RemoveLinks(string) error { return nil }
