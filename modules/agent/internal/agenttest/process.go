@@ -71,7 +71,7 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	p.ZFS = pools
 	host := app.Host{Hardware: n, Media: prober{p}, Manager: p.Manager, ZFS: pools, Target: p.Target, NFS: nfs.New(n.NFS), Keyring: n.Keyring}
 	host.LVM, err = lvm.New(lvm.Config{
-		Runner: &programs{node: n, process: p, runner: n.Drive.Runner()}, Mapper: n.LVM, Prober: prober{p}, Tables: tables, Blocks: n.Drive,
+		Runner: &programs{node: n, process: p, runner: n.Drive.Runner()}, Mapper: mapper{n.LVM, p}, Prober: prober{p}, Tables: tables, Blocks: n.Drive,
 		LockDir: "/tmp", Step: gpttest.Step,
 	})
 	if err != nil {
@@ -90,6 +90,25 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	p.Exporter = export.NewExporter(p.Client, p.Exports, p.Portals, p.Hardware)
 	p.Exporter.UseKey(n.Key)
 	return p
+}
+
+// mapper is the node's device mapper for one process.
+type mapper struct {
+	lvm.Mapper
+	p *Process
+}
+
+func (m mapper) Deactivate(ctx context.Context, group, volume string) error {
+	if m.p.Dead() {
+		return ErrDead
+	}
+	m.p.node.couple()
+	err := m.Mapper.Deactivate(ctx, group, volume)
+	if m.p.node.Drive.Runner().Killed() {
+		m.p.Kill()
+	}
+	m.p.node.couple()
+	return err
 }
 
 // prober is Probe for drives that the kernel has.
