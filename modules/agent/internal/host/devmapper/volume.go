@@ -20,6 +20,12 @@ func Name(group, volume string) string {
 // made go too, also of a volume that is inactive: the kernel gives their number to the next mapping.
 func (h *Host) Deactivate(ctx context.Context, group, volume string) error {
 	name := Name(group, volume)
+	// Without the control node Remove does nothing, and the caller would erase a mapped volume.
+	if _, missing := os.Stat(filepath.Join(h.Dev, "mapper", "control")); missing != nil {
+		if _, mapped, err := h.Lookup(name); mapped || err != nil {
+			return fmt.Errorf("deactivate %s: %w", name, errors.Join(missing, err))
+		}
+	}
 	if err := h.Remove(ctx, name); err != nil {
 		return err
 	}
