@@ -34,6 +34,21 @@ type Options struct {
 	Out, Err io.Writer
 }
 
+// FailedError is the failure of a suite.
+type FailedError struct {
+	// Left are that suite and those that were to follow it.
+	Left []string
+
+	cause    error
+	messages string
+}
+
+func (e *FailedError) Error() string {
+	return fmt.Sprintf("suite %s: %v; not run: %v%s", e.Left[0], e.cause, e.Left[1:], e.messages)
+}
+
+func (e *FailedError) Unwrap() error { return e.cause }
+
 // Run runs suites against a lab. They share its drives, so they run one after the
 // other, and what a failed suite leaves ends the run: the next would only trip
 // over it.
@@ -54,10 +69,12 @@ func Run(ctx context.Context, o Options) error {
 		cmd.Env = append(os.Environ(), EnvLab+"="+o.Lab)
 		var last lastMessages
 		cmd.Stdout, cmd.Stderr = io.MultiWriter(o.Out, &last), o.Err
-		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+		// go test does not pass a signal on to the test binary.
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 		cmd.WaitDelay = stopDelay
 		if err := cmd.Run(); err != nil {
-			return fmt.Errorf("suite %s: %w; not run: %v%s", name, err, names[i+1:], &last)
+			return &FailedError{Left: names[i:], cause: err, messages: last.String()}
 		}
 	}
 	return nil
