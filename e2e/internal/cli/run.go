@@ -55,18 +55,17 @@ func newE2E() *cobra.Command {
 				return err
 			}
 			run := func(ctx context.Context, l *lab.Lab) error {
-				err := suite.Run(ctx, suite.Options{
-					Repo: root, Lab: l.Dir(), Suites: names, Flags: args, Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(),
+				return l.UntilPanic(ctx, func(ctx context.Context) error {
+					return suite.Run(ctx, suite.Options{
+						Repo: root, Lab: l.Dir(), Suites: names, Flags: args, Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(),
+					})
 				})
-				if err != nil {
-					err = errors.Join(err, l.Panicked())
-				}
-				return err
 			}
 			err = withLab(cmd, p, run)
-			if errors.Is(err, lab.ErrDoubleFault) && !errors.Is(err, lab.ErrPanicked) && os.Getenv(envKeep) == "" {
-				// An emulated CPU is not always right (README, "When something
-				// fails"). What else a kernel dies of may be our doing.
+			var failed *suite.FailedError
+			if errors.As(err, &failed) && errors.Is(err, lab.ErrEmulation) && !errors.Is(err, lab.ErrPanicked) && os.Getenv(envKeep) == "" {
+				// What else a kernel dies of may be our doing, and fails the run.
+				names = failed.Left
 				fmt.Fprintf(cmd.ErrOrStderr(), "e2e           %v\ne2e           once more, in a new lab\n", err)
 				err = withLab(cmd, p, run)
 			}
