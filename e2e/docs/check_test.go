@@ -51,6 +51,8 @@ func run(m *testing.M) (int, error) {
 	plugin = filepath.Join(dir, "kubectl-distort")
 	build := exec.Command("go", "build", "-o", plugin, "./modules/manager/cmd/kubectl-distort")
 	build.Dir = root
+	// With the cgo of the race detector, Go's cache would get every library a third time.
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
 		return 1, fmt.Errorf("build kubectl-distort: %w\n%s", err, out)
 	}

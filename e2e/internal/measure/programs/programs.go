@@ -222,6 +222,7 @@ func (s *System) Kubectl(args ...string) string {
 	s.t.Helper()
 	command := exec.CommandContext(s.t.Context(), "go", append([]string{"run", "./modules/manager/cmd/kubectl-distort", "--kubeconfig=" + s.Kubeconfig}, args...)...)
 	command.Dir = repository(s.t)
+	command.Env = append(command.Environ(), "CGO_ENABLED=0") // as the images are built, whose packages are in Go's cache
 	out, err := command.CombinedOutput()
 	if err != nil {
 		s.t.Fatalf("kubectl distort %v: %v\n%s", args, err, out)
