@@ -168,13 +168,19 @@ test: fetch lint unit chart-test page-test standalone install-test compat-test #
 lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
 	@for m in $(WORKSPACE); do echo "lint $$m"; (cd $$m && $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yml ./...); done
 
+# The agent's crash test calls one reconciler at a time, thousands of times. The race detector
+# makes it several times slower, and watches the same code in the tests of each package.
+CRASH_TEST := modules/agent/internal/controller/crashtest
+GOTESTSUM := $(BIN)/gotestsum --format pkgname-and-test-fails
+
 .PHONY: unit
-unit: $(BIN)/gotestsum ## Run the tests of every module with the race detector
+unit: $(BIN)/gotestsum ## Run the tests of every module, all but the agent's crash test with the race detector
 	go run ./e2e/cmd/lab prepare --only sfdisk
 	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets $(RACE) $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/unit.json -- \
-	  $(GO_TEST_FLAGS) -timeout 40m $(WORKSPACE:%=./%/...)
-	awk -f hack/crash-points.awk $(BIN)/unit.json
+	packages=$$(go list $(WORKSPACE:%=./%/...) | grep -v '/$(CRASH_TEST)$$'); \
+	KUBEBUILDER_ASSETS=$$assets $(RACE) $(GOTESTSUM) --jsonfile $(BIN)/unit.json -- $(GO_TEST_FLAGS) -timeout 40m $$packages
+	$(GOTESTSUM) --jsonfile $(BIN)/crash.json -- $(filter-out -race,$(GO_TEST_FLAGS)) -timeout 40m ./$(CRASH_TEST)
+	awk -f hack/crash-points.awk $(BIN)/unit.json $(BIN)/crash.json
 
 FUZZTIME ?= 10m
 
