@@ -77,7 +77,8 @@ func newE2E() *cobra.Command {
 }
 
 func newSuiteOf() *cobra.Command {
-	return &cobra.Command{
+	var short bool
+	cmd := &cobra.Command{
 		Use:   "suite-of commit",
 		Short: "Print the suite that CI runs beside mainflow for the commit with this hash",
 		Args:  cobra.ExactArgs(1),
@@ -87,6 +88,9 @@ func newSuiteOf() *cobra.Command {
 				return err
 			}
 			name, err := suite.OfCommit(root, args[0])
+			if short {
+				name, err = suite.ShortOfCommit(args[0])
+			}
 			if err != nil {
 				return err
 			}
@@ -94,6 +98,8 @@ func newSuiteOf() *cobra.Command {
 			return nil
 		},
 	}
+	cmd.Flags().BoolVar(&short, "short", false, "choose among the short suites, as CI does on a slow machine")
+	return cmd
 }
 
 // withLab starts a lab, installs DISTORT, does something and stops the lab,

@@ -17,11 +17,12 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 	Must(t, err)
 	all, err := choose(filepath.Join(root, "e2e"), nil)
 	Must(t, err)
-	all = slices.Sorted(slices.Values(append(all, "pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups",
+	all = slices.Sorted(slices.Values(append(all, "lvm/TestDrivers", "lvm/TestDrivesArePulledAndComeBack", "lvm/TestVolumes",
+		"pools/TestDatasetsKeysAndImports", "pools/TestPools", "pools/TestThinVolumesAndGroups",
 		"restore/TestAStorageNodeGetsAnotherAddress", "restore/TestMediaMoveAndANodeIsLost",
 		"restore/TestObjectsAreRestoredFromABackup", "restore/TestVolumesAreRecoveredWithoutABackup",
 		"security/TestAuthentication", "security/TestEncryption")))
-	chosen := map[string]bool{"mainflow": true, "speed": true, "spdk": true, "pools": true, "restore": true, "security": true}
+	chosen := map[string]bool{"mainflow": true, "speed": true, "spdk": true, "lvm": true, "pools": true, "restore": true, "security": true}
 	for i := range all {
 		short := fmt.Sprintf("abc%04x", i)
 		name, err := OfCommit(root, short)
@@ -38,5 +39,19 @@ func TestEverySuiteHasCommitsThatChooseIt(t *testing.T) {
 		if name, err := OfCommit(root, bad); err == nil {
 			t.Errorf("%q chooses %s, want an error", bad, name)
 		}
+	}
+}
+
+func TestEveryShortSuiteExistsAndHasItsTurn(t *testing.T) {
+	root, err := repo.Root()
+	Must(t, err)
+	var chosen []string
+	for i := range short {
+		name, err := ShortOfCommit(fmt.Sprintf("%07x", i))
+		Must(t, err)
+		chosen = append(chosen, name)
+	}
+	if found, err := choose(filepath.Join(root, "e2e"), chosen); err != nil || !slices.Equal(found, short) {
+		t.Errorf("the commits choose %v (%v), want %v", chosen, err, short)
 	}
 }
