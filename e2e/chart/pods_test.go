@@ -151,7 +151,7 @@ var exact = regexp.MustCompile(`^[^:@]+(:[0-9]+)?(/[^:@]+)*(:[A-Za-z0-9_][A-Za-z
 
 // TestContainers: what every container of the product has.
 func TestContainers(t *testing.T) {
-	for name, values := range map[string][]string{"defaults": nil, "lab": lab(), "everything": everything} {
+	for name, values := range map[string][]string{"defaults": nil, "lab": lab(), "everything": everything, "snapshots": {"--set", "snapshots.enabled=true"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for _, w := range workloads(t, render(t, values...)) {
@@ -196,13 +196,17 @@ func problems(c corev1.Container) []string {
 	if c.LivenessProbe == nil {
 		out = append(out, "no liveness probe")
 	}
+	// On a busy node the liveness probe alone would restart a container before it has started.
+	if p := c.StartupProbe; p == nil || p.PeriodSeconds*p.FailureThreshold < 600 {
+		out = append(out, "less than ten minutes to start")
+	}
 	if c.Resources.Requests.Cpu().IsZero() || c.Resources.Requests.Memory().IsZero() || c.Resources.Limits.Memory().IsZero() {
 		out = append(out, "it does not say what it needs")
 	}
 	if !c.Resources.Limits.Cpu().IsZero() {
 		out = append(out, "a CPU limit would stall fencing and heartbeats")
 	}
-	for _, probe := range []*corev1.Probe{c.LivenessProbe, c.ReadinessProbe} {
+	for _, probe := range []*corev1.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
 		if probe != nil && !slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.Name == probe.HTTPGet.Port.StrVal }) {
 			out = append(out, "a probe asks port "+probe.HTTPGet.Port.StrVal+", which it does not have")
 		}

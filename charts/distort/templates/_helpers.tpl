@@ -131,9 +131,13 @@ seccompProfile: {type: RuntimeDefault}
 {{/* Probes of the health server on a port called health; host is where it listens
      when that is not the pod's address. */}}
 {{- define "distort.probes" -}}
+startupProbe:
+  httpGet: {path: /healthz, port: health{{ with .host }}, host: {{ . }}{{ end }}}
+  periodSeconds: 2
+  timeoutSeconds: 5
+  failureThreshold: 300
 livenessProbe:
   httpGet: {path: /healthz, port: health{{ with .host }}, host: {{ . }}{{ end }}}
-  initialDelaySeconds: 10
   periodSeconds: 20
   timeoutSeconds: 5
   failureThreshold: 6
