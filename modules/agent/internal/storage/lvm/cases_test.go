@@ -27,6 +27,7 @@ var cases = []struct {
 	{"scattered space is used and reads zero", scatteredSpace},
 	{"an open volume is neither erased nor deleted", openVolume},
 	{"what a killed lvm left suspended is resumed", suspended},
+	{"a volume that somebody else suspends is refreshed", refreshed},
 	{"a drive changes its layout only when it is empty", layouts},
 	{"an unfinished group is replaced", unfinished},
 	{"a foreign physical volume is left alone", foreignDrive},
@@ -132,6 +133,16 @@ func openVolume(e *env) {
 	closeIt()
 	if dirty := e.dirty(e.find(p)); err == nil || dirty != 16*mib {
 		e.Errorf("Delete: %v; %d bytes are left", err, dirty)
+	}
+}
+
+func refreshed(e *env) {
+	p := e.volume(linear, "a", 16*mib)
+	d := e.create(p, nil)
+	e.write(d)
+	e.suspend(d.Name)
+	if dirty := e.dirty(e.find(p)); dirty != 16*mib {
+		e.Errorf("%d bytes are left of 16 MiB", dirty)
 	}
 }
 

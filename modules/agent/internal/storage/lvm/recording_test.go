@@ -138,9 +138,8 @@ func TestTheFakeAnswersAsLVMDid(t *testing.T) {
 			}
 		}
 	}
-	// The fake's tenth command is lvchange --refresh, which no case needs.
-	if len(commands) != 9 {
-		t.Errorf("the recordings have %v, want nine commands", commands)
+	if len(commands) != 10 {
+		t.Errorf("the recordings have %v, want the fake's ten commands", commands)
 	}
 }
 
