@@ -1,19 +1,16 @@
 package lvm_test
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/gpttest"
-	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
 )
 
 func TestALongZeroingLetsOtherVolumesGoFirst(t *testing.T) {
@@ -84,38 +81,17 @@ func TestALargeDeletionSaysAtOnceThatItZeroes(t *testing.T) {
 	}
 }
 
-// zeroings notes the size of each part that is zeroed.
-type zeroings struct {
-	lvm.Blocks
-	sizes *[]int64
-}
-
-func (z zeroings) Writer(path string) (blockdev.Writer, error) {
-	w, err := z.Blocks.Writer(path)
-	return zeroingWriter{w, z.sizes}, err
-}
-
-type zeroingWriter struct {
-	blockdev.Writer
-	sizes *[]int64
-}
-
-func (w zeroingWriter) Zero(ctx context.Context, offset, length int64) error {
-	*w.sizes = append(*w.sizes, length/mib)
-	return w.Writer.Zero(ctx, offset, length)
-}
-
 func TestPartsOfZeroingGrowOnAQuickDrive(t *testing.T) {
 	// The bubble's clock stands still, so each part is quick on any machine.
 	synctest.Test(t, func(t *testing.T) {
 		e := newEnv(t, fakeMachineOf(t, 8<<30))
 		e.create(e.volume(linear, "first", 4*mib), nil)
-		var sizes []int64
-		e.config.Blocks = zeroings{e.config.Blocks, &sizes}
+		zeroed := &gpttest.Zeroings{Drive: e.config.Blocks.(*gpttest.Drive)}
+		e.config.Blocks = zeroed
 		e.restart()
 		d := e.create(e.volume(linear, "large", 4<<30), nil)
-		if want := []int64{256, 512, 1024, 2048, 256}; !slices.Equal(sizes, want) || e.dirty(d) != 0 {
-			t.Errorf("zeroed parts of %v MiB, want %v; %d bytes of old data are left", sizes, want, e.dirty(d))
+		if want := []int64{256, 512, 1024, 2048, 256}; !slices.Equal(zeroed.MiB, want) || e.dirty(d) != 0 {
+			t.Errorf("zeroed parts of %v MiB, want %v; %d bytes of old data are left", zeroed.MiB, want, e.dirty(d))
 		}
 	})
 }
