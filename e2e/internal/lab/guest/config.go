@@ -3,6 +3,9 @@ package guest
 // kubeletText is kubelet's configuration. Nothing is evicted and no image is
 // collected, since a lab's disk is small and its images cannot be pulled again.
 // A grown volume's filesystem is expanded at the next sync of its pod.
+//
+// Containers have their limits, but pods have no cgroups: scanning those took a quarter of
+// kubelet's time, and on one CPU all pods together had less weight than one thread outside them.
 const kubeletText = `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 authentication:
@@ -11,7 +14,7 @@ authentication:
   x509: {clientCAFile: ` + clientCAPath + `}
 authorization: {mode: Webhook}
 cgroupDriver: cgroupfs
-cgroupsPerQOS: true
+cgroupsPerQOS: false
 enforceNodeAllocatable: []
 containerRuntimeEndpoint: unix://` + containerdSocket + `
 failSwapOn: false
