@@ -18,7 +18,8 @@ import (
 )
 
 const (
-	podTimeout  = 4 * time.Minute
+	// podTimeout is twice what a pod with a dataset took on a slow host, beside eight writers.
+	podTimeout  = 10 * time.Minute
 	goneTimeout = 2 * time.Minute
 	// DataDir is where a pod sees its volume.
 	DataDir = "/data"

@@ -3,8 +3,10 @@
 package upgrade
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -98,9 +100,21 @@ func (w *world) installReleased(t *testing.T) {
 	suite.Must(t, w.DeleteKinds(ctx))
 	suite.Must(t, w.lab.ServeSnapshots(ctx))
 	suite.Upgrade(t, w.lab, install.Chart{
-		Dir: filepath.Join(w.released, prepare.ReleasedChart), Images: filepath.Join(w.released, prepare.ImageValues), Values: features,
+		Dir: w.patientChart(t), Images: filepath.Join(w.released, prepare.ImageValues), Values: features,
 	})
 	w.mustRun(t, w.released, w.released)
+}
+
+// patientChart is the released chart with a later first liveness probe. That chart has no startup
+// probes, so on a slow host kubelet restarts the sidecars again and again before they have started.
+func (w *world) patientChart(t *testing.T) string {
+	dir := t.TempDir()
+	suite.Must(t, os.CopyFS(dir, os.DirFS(filepath.Join(w.released, prepare.ReleasedChart))))
+	path := filepath.Join(dir, "templates", "_helpers.tpl")
+	text, err := os.ReadFile(path)
+	suite.Must(t, err)
+	suite.Must(t, os.WriteFile(path, bytes.ReplaceAll(text, []byte("initialDelaySeconds: 10\n"), []byte("initialDelaySeconds: 600\n")), 0o644))
+	return dir
 }
 
 func (w *world) provideStorage(t *testing.T, modules string) {
