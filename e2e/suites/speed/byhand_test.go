@@ -61,38 +61,21 @@ var zfsTools = tools{
 	clear:   `zfs destroy -r $drive/v`,
 }
 
-// The same for every volume manager.
-const (
-	handHost = handNQN + ":host"
-	handPort = "4499"
-	// inTarget also has what the scripts of the consumer need.
-	inTarget = `t=/sys/kernel/config/nvmet; p=$t/ports/900; nqn=` + handNQN + `-$n; s=$t/subsystems/$nqn; at=/run/by-hand
-`
-	openPort = `mkdir $p; cd $p; echo tcp >addr_trtype; echo ipv4 >addr_adrfam; echo $address >addr_traddr; echo ` + handPort + ` >addr_trsvcid`
-	// exportAll runs mkdir and ln once, however many volumes there are.
-	exportAll = `all=; spaces=; i=$first
-while [ $i -le $last ]; do all="$all $t/subsystems/` + handNQN + `-$i"; spaces="$spaces $t/subsystems/` + handNQN + `-$i/namespaces/1"; i=$((i + 1)); done
-mkdir $all $spaces
-for space in $spaces; do i=${space%/namespaces/1}; echo $prefix${i##*-} >$space/device_path; echo 1 >$space/enable; done
-ln -s $all $p/subsystems/`
-	unexportOne = `rm $p/subsystems/$nqn; rmdir $s/namespaces/1 $s; `
-	admit       = `mkdir $t/hosts/` + handHost + `; ln -s $t/hosts/` + handHost + ` $s/allowed_hosts/`
-	revoke      = `rm $s/allowed_hosts/` + handHost + `; rmdir $t/hosts/` + handHost
-	connectOne  = `nvme connect -t tcp -a $address -s ` + handPort + ` -n $nqn -q ` + handHost + ` -I 3d1f0a52-6c1e-4b0f-9a57-0b7a1d2e4c01
-until [ -b "$device" ]; do
-  for d in /sys/block/nvme*; do case $d in *nvme*c*n*) continue;; esac; read -r name <$d/device/subsysnqn || continue; [ $name != $nqn ] || device=/dev/${d##*/}; done
-done; `
-	format      = `mkfs.ext4 -q $device; `
-	mountOne    = `mount --mkdir $device $at`
-	disconnect  = `umount $at; nvme disconnect -n $nqn`
-	unexportAll = `cd $t; rm -f $p/subsystems/*; rmdir $p subsystems/` + handNQN + `-*/namespaces/1 subsystems/` + handNQN + `-*
-udevadm settle; `
-)
+// datasetTools have a pool in $drive.
+var datasetTools = tools{
+	prepare: `zfs create -o mountpoint=$prefix $drive/v`,
+	fill:    `for i in $(seq $first $last); do zfs create -o refquota=4m -o refreservation=4m $drive/v/$i; done`,
+	prefix:  `/var/tmp/by-hand/`,
+	create:  `zfs create -o refquota=$bytes -o refreservation=$bytes $drive/v/$n`,
+	remove:  zfsTools.remove,
+	clear:   zfsTools.clear,
+}
 
 // hand works on a drive of its own.
 type hand struct {
 	*world
 	tools
+	protocol
 	drive string
 	// volumes is how many stay on the drive.
 	volumes int
@@ -103,13 +86,15 @@ func (h *hand) run(node, script string, first, last int, bytes int64) float64 {
 	h.t.Helper()
 	storage, err := layout.Find(storageNode)
 	suite.Must(h.t, err)
+	consumer, err := layout.Find(consumerNode)
+	suite.Must(h.t, err)
 	guest := h.storage
 	if node != storageNode {
 		guest = h.consumer
 	}
-	script = `drive=$1 address=$2 first=$3 last=$4 n=$4 bytes=$5; prefix=` + h.prefix + "\n" + inTarget +
+	script = `drive=$1 address=$2 first=$3 last=$4 n=$4 bytes=$5 host=$6; prefix=` + h.prefix + "\n" + inTarget +
 		"read -r began _ </proc/uptime\n{ " + script + "\n} >&2\nread -r ended _ </proc/uptime; echo $((${ended%.*}${ended#*.} - ${began%.*}${began#*.}))"
-	ticks, err := strconv.ParseFloat(h.sh(guest, script, h.drive, storage.Address(), strconv.Itoa(first), strconv.Itoa(last), strconv.FormatInt(bytes, 10)), 64)
+	ticks, err := strconv.ParseFloat(h.sh(guest, script, h.drive, storage.Address(), strconv.Itoa(first), strconv.Itoa(last), strconv.FormatInt(bytes, 10), consumer.Address()), 64)
 	suite.Must(h.t, err)
 	return max(ticks, 1) / 100
 }
@@ -117,10 +102,10 @@ func (h *hand) run(node, script string, first, last int, bytes int64) float64 {
 // add creates and exports volumes that stay, each tool with all of them at once, and returns the seconds.
 func (h *hand) add(n int) float64 {
 	if h.volumes == 0 {
-		h.run(storageNode, h.prepare+"; udevadm settle; "+openPort, 0, 0, 0)
+		h.run(storageNode, h.prepare+"; udevadm settle; "+h.open, 0, 0, 0)
 	}
 	h.volumes += n
-	return h.run(storageNode, h.tools.fill+"\n"+exportAll, h.volumes-n+1, h.volumes, 0)
+	return h.run(storageNode, h.tools.fill+"\n"+h.export, h.volumes-n+1, h.volumes, 0)
 }
 
 // life takes one volume through the steps.
@@ -128,12 +113,12 @@ func (h *hand) life(bytes int64, all costs) {
 	do := func(step, node, script string) {
 		h.measure(all, step, func() float64 { return h.run(node, script, h.volumes+1, h.volumes+1, bytes) })
 	}
-	do(created, storageNode, h.create+"\n"+exportAll)
-	do(attached, storageNode, admit)
-	do(firstStaged, consumerNode, connectOne+format+mountOne)
-	do(unstaged, consumerNode, disconnect)
-	do(stagedAgain, consumerNode, connectOne+mountOne)
-	h.run(consumerNode, disconnect, 0, h.volumes+1, 0)
-	h.run(storageNode, revoke, 0, h.volumes+1, 0)
-	do(deleted, storageNode, unexportOne+h.remove)
+	do(created, storageNode, h.create+"\n"+h.export)
+	do(attached, storageNode, h.admit)
+	do(firstStaged, consumerNode, h.firstStage)
+	do(unstaged, consumerNode, h.unstage)
+	do(stagedAgain, consumerNode, h.laterStage)
+	h.run(consumerNode, h.unstage, 0, h.volumes+1, 0)
+	h.run(storageNode, h.revoke, 0, h.volumes+1, 0)
+	do(deleted, storageNode, h.unexport+h.remove)
 }

@@ -49,7 +49,7 @@ func (w *world) newCaller(kind client.ObjectList, parameters map[string]string) 
 	socket, err := driver.Controller(w.t.Context(), w.Client())
 	suite.Must(w.t, err)
 	w.sh(w.consumer, `mkdir -p "$1"`, stagingPath)
-	parameters["transport"], parameters["authentication"] = "tcp", "off"
+	parameters["authentication"] = "off"
 	return &caller{
 		world: w, parameters: parameters, clock: w.startClock(kind),
 		controller: csi.NewControllerClient(dial(socket)), node: csi.NewNodeClient(dial(driver.Node(consumerNode))),

@@ -106,8 +106,8 @@ func TestTheLifeOfAVolume(t *testing.T) {
 		if !t.Run(string(manager), func(t *testing.T) {
 			w := open(t)
 			suite.Must(t, w.ClaimDrives(t.Context(), []string{serial}))
-			c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"volume-manager": string(manager)})
-			tables := measureLife(c, &hand{world: w, tools: toolsOf[manager], drive: others})
+			c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"volume-manager": string(manager), "transport": "tcp"})
+			tables := measureLife(c, &hand{world: w, tools: toolsOf[manager], protocol: overNVMe, drive: others})
 			suite.Must(t, w.ReleaseDrives(t.Context(), []string{serial}))
 			w.publish("The life of a volume: " + string(manager) + tables)
 		}) {
@@ -118,16 +118,26 @@ func TestTheLifeOfAVolume(t *testing.T) {
 }
 
 func TestTheLifeOfAZvol(t *testing.T) {
-	const handPool = "by_hand"
 	w := open(t)
+	w.publish("The life of a volume: zvol" + w.lifeInAPool("tcp", zfsTools, overNVMe))
+}
+
+func TestTheLifeOfADataset(t *testing.T) {
+	w := open(t)
+	suite.Must(t, zpool.ServeNFS(t.Context(), w.storage))
+	suite.Upgrade(t, w.lab, install.Chart{Values: []string{"agent.nfs=true"}})
+	tables := w.lifeInAPool("nfs", datasetTools, overNFS)
+	suite.Upgrade(t, w.lab, install.Chart{})
+	w.publish("The life of a volume: dataset" + tables)
+}
+
+// lifeInAPool is measureLife in one pool for both: the agent refuses to work beside a pool that is not declared.
+func (w *world) lifeInAPool(transport string, tools tools, protocol protocol) string {
 	removePool := w.declarePool()
-	_, err := zpool.Create(t.Context(), w.storage, handPool, poolSize)
-	suite.Must(t, err)
-	c := w.newCaller(&v1alpha1.VolumeList{}, map[string]string{"target-backend": "zfs"})
-	tables := measureLife(c, &hand{world: w, tools: zfsTools, drive: handPool})
-	suite.Must(t, zpool.Destroy(t.Context(), w.storage, handPool))
+	c := w.newCaller(&v1alpha1.VolumeList{}, map[string]string{"target-backend": "zfs", "transport": transport})
+	tables := measureLife(c, &hand{world: w, tools: tools, protocol: protocol, drive: pool})
 	removePool()
-	w.publish("The life of a volume: zfs" + tables)
+	return tables
 }
 
 // measureLife returns what follows the heading of its section.
@@ -179,7 +189,7 @@ func measureLife(c *caller, h *hand) string {
 	for ids := range slices.Chunk(c.others, burst) {
 		c.remove(ids...)
 	}
-	h.run(storageNode, unexportAll+h.clear, 0, 0, 0)
+	h.run(storageNode, h.unexportAll+h.clear, 0, 0, 0)
 	return "\n\nMedians, with the least and the most in brackets; [the method](explanation/cost.md#the-real-path).\n\n" +
 		figures.Table(rows) + "\n" + figures.Table(targets)
 }

@@ -18,7 +18,7 @@ func TestTheStepsOfAFirstStage(t *testing.T) {
 	receiver, tracing := suite.ReceiveTraces(t, w.lab)
 	serial, _, removeDrives := w.sparseDrives(tracing)
 	suite.Must(t, w.ClaimDrives(t.Context(), []string{serial}))
-	c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{})
+	c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"transport": "tcp"})
 	for range turns {
 		c.life(gib, costs{})
 		c.life(tib, costs{})
