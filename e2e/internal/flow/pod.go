@@ -18,8 +18,7 @@ import (
 )
 
 const (
-	// podTimeout is twice what a pod with a dataset took on a slow host, beside eight writers.
-	podTimeout  = 10 * time.Minute
+	podTimeout  = 4 * time.Minute
 	goneTimeout = 2 * time.Minute
 	// DataDir is where a pod sees its volume.
 	DataDir = "/data"
@@ -49,6 +48,8 @@ type Pod struct {
 	Command []string
 	// CPU is what it requests; empty means 200m, so that four pods fit on a guest.
 	CPU string
+	// Timeout bounds the wait until it runs; 0 is four minutes.
+	Timeout time.Duration
 }
 
 // Started is how long after its creation a pod reached each state.
@@ -66,7 +67,7 @@ func (f *Flow) StartPod(ctx context.Context, pod Pod) (Started, error) {
 		return Started{}, err
 	}
 	var started Started
-	err := Eventually(ctx, "pod "+pod.Name+" runs", podTimeout, func(ctx context.Context) (string, error) {
+	err := Eventually(ctx, "pod "+pod.Name+" runs", cmp.Or(pod.Timeout, podTimeout), func(ctx context.Context) (string, error) {
 		got := &corev1.Pod{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: pod.Name}, got); err != nil {
 			return "", err

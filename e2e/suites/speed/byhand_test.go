@@ -71,7 +71,7 @@ var datasetTools = tools{
 	clear:   zfsTools.clear,
 }
 
-// hand works on a drive of its own.
+// hand works on a drive of its own, or in the pool.
 type hand struct {
 	*world
 	tools

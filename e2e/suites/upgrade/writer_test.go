@@ -18,6 +18,8 @@ import (
 )
 
 const (
+	// startTimeout is long, because the last writer starts beside nine others.
+	startTimeout = 10 * time.Minute
 	// writeTimeout bounds the wait for a writer's next record.
 	writeTimeout = 3 * time.Minute
 	// logPoll is long, because an emulated kubelet reads the whole log each time.
@@ -45,7 +47,7 @@ func (w *world) startWriter(ctx context.Context, v *volume, node string, acknowl
 	}
 	_, err := w.StartPod(ctx, flow.Pod{
 		Name: v.claim, Image: prepare.WorkloadImage, Claim: v.claim, Node: node, Block: v.block,
-		Command: []string{"fenceio", "sequence", path}, CPU: "50m",
+		Command: []string{"fenceio", "sequence", path}, CPU: "50m", Timeout: startTimeout,
 	})
 	if err != nil {
 		return err
