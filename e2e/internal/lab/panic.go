@@ -61,7 +61,7 @@ func hasReservedFlags(console []byte) bool {
 }
 
 // UntilPanic calls do, and cancels it when the kernel of a guest panics: every later wait
-// for that guest would last until its timeout. If do fails, the error includes Panicked's.
+// for that guest would last until its timeout. A panic is an error even if do succeeds.
 func (l *Lab) UntilPanic(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithCancel(ctx)
 	var watcher wait.Group
@@ -75,8 +75,5 @@ func (l *Lab) UntilPanic(ctx context.Context, do func(context.Context) error) er
 	err := do(ctx)
 	cancel()
 	watcher.Wait()
-	if err != nil {
-		return errors.Join(err, l.Panicked())
-	}
-	return nil
+	return errors.Join(err, l.Panicked())
 }

@@ -69,3 +69,14 @@ func TestAPanicCancelsWhatWaitsForTheGuest(t *testing.T) {
 		t.Errorf("err = %v, want the panic and the error of what was cancelled", err)
 	}
 }
+
+func TestAPanicFailsARunThatDidNotNoticeIt(t *testing.T) {
+	l := New(t.TempDir(), io.Discard)
+	err := l.UntilPanic(t.Context(), func(context.Context) error {
+		writeConsole(t, l, layout.Nodes()[1].Name, recordedPanic(t))
+		return nil
+	})
+	if !errors.Is(err, ErrEmulation) {
+		t.Errorf("err = %v, want the panic", err)
+	}
+}
