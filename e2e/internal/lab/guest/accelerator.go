@@ -26,9 +26,9 @@ const (
 const KVMBootTime = 30 * time.Second
 
 // emulatedCPU is all the emulator has, without what makes its memory accesses
-// slow: five levels of page tables, and protection that is switched at every
-// copy between kernel and user.
-const emulatedCPU = "max,la57=off,smap=off,smep=off,pku=off"
+// slow: five levels of page tables, protection that is switched at every
+// copy between kernel and user, and the claim that copying byte by byte is fast.
+const emulatedCPU = "max,la57=off,smap=off,smep=off,pku=off,erms=off"
 
 // arguments describe the machine without its devices.
 func (a Accelerator) arguments() []string {

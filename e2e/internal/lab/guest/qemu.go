@@ -89,9 +89,11 @@ func (m Machine) Arguments() []string {
 
 // kernelCommandLine: interface names stay eth0 and a panic ends the machine. The
 // rest saves emulated CPU: no mitigations, no auditing, no security module that
-// has no policy here anyway, no zeroing of huge pages, and no verification of the
-// clock, which on a busy host would end in reading an emulated timer.
-const kernelCommandLine = "console=ttyS0 panic=-1 quiet net.ifnames=0 mitigations=off audit=0 lsm=yama transparent_hugepage=never tsc=reliable"
+// has no policy here anyway, no zeroing of huge pages or allocations, and no verification of the
+// clock, which on a busy host would end in reading an emulated timer. Programs and
+// libraries keep their addresses, or the emulator translates them again for each process.
+const kernelCommandLine = "console=ttyS0 panic=-1 quiet net.ifnames=0 mitigations=off audit=0 lsm=yama transparent_hugepage=never tsc=reliable" +
+	" norandmaps init_on_alloc=0"
 
 func virtioDisk(id, serial, file, format string) []string {
 	drive := "if=none,cache=unsafe,id=" + id + ",format=" + format + ",file=" + escape(file)
