@@ -52,7 +52,7 @@ func (f *Flow) WaitDevice(ctx context.Context, name, condition, reason string) (
 
 func (f *Flow) waitReason(ctx context.Context, object client.Object, conditions func() []metav1.Condition, kind, reason string) (message string, err error) {
 	what := fmt.Sprintf("%T %s has %s with reason %s", object, object.GetName(), kind, reason)
-	err = Eventually(ctx, what, driveTimeout, func(ctx context.Context) (string, error) {
+	err = f.eventually(ctx, what, driveTimeout, func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 			return "", err
 		}
@@ -103,7 +103,7 @@ func (f *Flow) deleteAndWait(ctx context.Context, object client.Object, timeout 
 	if err := f.client.Delete(ctx, object); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
-	return Eventually(ctx, what, timeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, what, timeout, func(ctx context.Context) (string, error) {
 		err := f.client.Get(ctx, key, object)
 		if apierrors.IsNotFound(err) {
 			return "", nil

@@ -21,7 +21,7 @@ const eventTimeout = 3 * time.Minute
 func (f *Flow) WaitEvent(ctx context.Context, kind, name, reason string, parts ...string) (message string, err error) {
 	what := fmt.Sprintf("Event %s about %s %s says %q", reason, kind, name, parts)
 	selector := metav1.ListOptions{FieldSelector: "involvedObject.kind=" + kind + ",involvedObject.name=" + name}
-	err = Eventually(ctx, what, eventTimeout, func(ctx context.Context) (string, error) {
+	err = f.eventually(ctx, what, eventTimeout, func(ctx context.Context) (string, error) {
 		events, err := f.set.CoreV1().Events(metav1.NamespaceAll).List(ctx, selector)
 		if err != nil {
 			return "", err

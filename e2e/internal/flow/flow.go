@@ -39,6 +39,8 @@ type Lab interface {
 type Flow struct {
 	// Namespace is where claims and pods are made.
 	Namespace string
+	// Patience multiplies every timeout, for a test that keeps the guests busy. New sets it to 1.
+	Patience int
 
 	config *rest.Config
 	client client.Client
@@ -65,7 +67,7 @@ func New(config *rest.Config, lab Lab, namespace string) (*Flow, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
-	return &Flow{Namespace: namespace, config: config, client: direct, set: set, lab: lab}, nil
+	return &Flow{Namespace: namespace, Patience: 1, config: config, client: direct, set: set, lab: lab}, nil
 }
 
 // Client returns the client that the flow uses.
@@ -111,4 +113,8 @@ func (f *Flow) EnsureNamespace(ctx context.Context) error {
 		return fmt.Errorf("make namespace %s: %w", f.Namespace, err)
 	}
 	return nil
+}
+
+func (f *Flow) eventually(ctx context.Context, what string, timeout time.Duration, check func(context.Context) (missing string, err error)) error {
+	return Eventually(ctx, what, timeout*time.Duration(f.Patience), check)
 }

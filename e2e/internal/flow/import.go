@@ -20,7 +20,7 @@ func (f *Flow) Import(ctx context.Context, name string, spec v1alpha1.VolumeImpo
 	if err := f.client.Create(ctx, i); err != nil {
 		return nil, fmt.Errorf("make VolumeImport %s: %w", name, err)
 	}
-	err = Eventually(ctx, "VolumeImport "+name+" is adopted", poolTimeout, func(ctx context.Context) (string, error) {
+	err = f.eventually(ctx, "VolumeImport "+name+" is adopted", poolTimeout, func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(i), i); err != nil || meta.IsStatusConditionTrue(i.Status.Conditions, v1alpha1.ConditionAdopted) {
 			return "", err
 		}

@@ -26,7 +26,7 @@ var leases = []string{"distort-manager", "storage-distort-io", "external-attache
 // at once, but does nothing while the one that it replaced has the Lease.
 func (f *Flow) WaitLeaders(ctx context.Context) error {
 	var oldOnesGone time.Time
-	return Eventually(ctx, "the controllers hold their Leases", leaderTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, "the controllers hold their Leases", leaderTimeout, func(ctx context.Context) (string, error) {
 		pods, err := f.controllers(ctx)
 		if err != nil {
 			return "", err

@@ -29,7 +29,7 @@ var ErrLeftovers = errors.New("something is left")
 // consumers. It returns what it checked, one line for each place.
 func (f *Flow) NothingLeft(ctx context.Context) ([]string, error) {
 	var seen, left []string
-	err := Eventually(ctx, "nothing is left", leftoverTimeout, func(ctx context.Context) (string, error) {
+	err := f.eventually(ctx, "nothing is left", leftoverTimeout, func(ctx context.Context) (string, error) {
 		var err error
 		seen, left, err = f.listLeftovers(ctx)
 		return strings.Join(left, "; "), err

@@ -39,7 +39,7 @@ func (f *Flow) Evacuate(ctx context.Context, node string) error {
 			}
 		}
 	}
-	err = Eventually(ctx, "the controllers run on other nodes than "+node, moveTimeout, func(ctx context.Context) (string, error) {
+	err = f.eventually(ctx, "the controllers run on other nodes than "+node, moveTimeout, func(ctx context.Context) (string, error) {
 		now, err := f.controllers(ctx)
 		if err != nil {
 			return "", err
@@ -102,7 +102,7 @@ func (f *Flow) Spare(ctx context.Context, node string) error {
 
 // changeNode patches what is an administrator's of a node, whatever else changes.
 func (f *Flow) changeNode(ctx context.Context, name string, change func(*corev1.Node)) error {
-	return Eventually(ctx, "node "+name+" is changed", time.Minute, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, "node "+name+" is changed", time.Minute, func(ctx context.Context) (string, error) {
 		node := &corev1.Node{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err
@@ -119,7 +119,7 @@ func (f *Flow) changeNode(ctx context.Context, name string, change func(*corev1.
 
 // WaitNode waits until a node is Ready, or is not.
 func (f *Flow) WaitNode(ctx context.Context, name string, ready bool, timeout time.Duration) error {
-	return Eventually(ctx, fmt.Sprintf("node %s Ready=%t", name, ready), timeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, fmt.Sprintf("node %s Ready=%t", name, ready), timeout, func(ctx context.Context) (string, error) {
 		node := &corev1.Node{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err

@@ -48,8 +48,6 @@ type Pod struct {
 	Command []string
 	// CPU is what it requests; empty means 200m, so that four pods fit on a guest.
 	CPU string
-	// Timeout bounds the wait until it runs; 0 is four minutes.
-	Timeout time.Duration
 }
 
 // Started is how long after its creation a pod reached each state.
@@ -67,7 +65,7 @@ func (f *Flow) StartPod(ctx context.Context, pod Pod) (Started, error) {
 		return Started{}, err
 	}
 	var started Started
-	err := Eventually(ctx, "pod "+pod.Name+" runs", cmp.Or(pod.Timeout, podTimeout), func(ctx context.Context) (string, error) {
+	err := f.eventually(ctx, "pod "+pod.Name+" runs", podTimeout, func(ctx context.Context) (string, error) {
 		got := &corev1.Pod{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: pod.Name}, got); err != nil {
 			return "", err
@@ -134,7 +132,7 @@ func (p Pod) spec() corev1.PodSpec {
 
 // WaitRestarted waits until a pod runs again after its node was rebooted.
 func (f *Flow) WaitRestarted(ctx context.Context, name string, timeout time.Duration) error {
-	return Eventually(ctx, "pod "+name+" runs again", timeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, "pod "+name+" runs again", timeout, func(ctx context.Context) (string, error) {
 		got := &corev1.Pod{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, got); err != nil {
 			return "", err

@@ -43,7 +43,7 @@ func (f *Flow) WaitStorageNode(ctx context.Context, name, reason string, parts .
 // WaitStorageNodeCondition is WaitStorageNode for any condition.
 func (f *Flow) WaitStorageNodeCondition(ctx context.Context, name, condition, reason string, parts ...string) (message string, err error) {
 	what := fmt.Sprintf("StorageNode %s has %s with reason %s and %q", name, condition, reason, parts)
-	err = Eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
+	err = f.eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
 		node := &v1alpha1.StorageNode{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err
@@ -82,7 +82,7 @@ func (f *Flow) PoolVolume(ctx context.Context, claim string) (*v1alpha1.Volume, 
 // WaitPoolBound waits until a claim is bound to a volume on a pool.
 func (f *Flow) WaitPoolBound(ctx context.Context, name string) (*v1alpha1.Volume, error) {
 	var volume *v1alpha1.Volume
-	err := Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
+	err := f.eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
 		claim := &corev1.PersistentVolumeClaim{}
 		err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim)
 		if err != nil {
@@ -106,7 +106,7 @@ func (f *Flow) WaitPoolBound(ctx context.Context, name string) (*v1alpha1.Volume
 // all of the parts.
 func (f *Flow) WaitVolume(ctx context.Context, name, condition, reason string, parts ...string) error {
 	what := fmt.Sprintf("Volume %s has %s with reason %s and %q", name, condition, reason, parts)
-	return Eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
 		volume := &v1alpha1.Volume{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, volume); err != nil {
 			return "", err

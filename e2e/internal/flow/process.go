@@ -18,7 +18,7 @@ const restartTimeout = 2 * time.Minute
 // Kill ends every process of a program on all nodes with SIGKILL. If there is
 // none, because it was killed a moment ago, it waits for one.
 func (f *Flow) Kill(ctx context.Context, program string) error {
-	return Eventually(ctx, program+" is killed", restartTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, program+" is killed", restartTimeout, func(ctx context.Context) (string, error) {
 		killed, err := f.kill(ctx, program)
 		if err == nil && killed == 0 {
 			return "it does not run", nil

@@ -49,7 +49,7 @@ func (f *Flow) DeleteSet(ctx context.Context, name string) error {
 
 // WaitRunning waits until a pod of that name runs on a node.
 func (f *Flow) WaitRunning(ctx context.Context, name, node string, timeout time.Duration) error {
-	return Eventually(ctx, fmt.Sprintf("pod %s runs on %s", name, node), timeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, fmt.Sprintf("pod %s runs on %s", name, node), timeout, func(ctx context.Context) (string, error) {
 		pod := &corev1.Pod{}
 		err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, pod)
 		switch {

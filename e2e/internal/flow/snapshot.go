@@ -40,7 +40,7 @@ func snapshotObject(kind, namespace, name string) *unstructured.Unstructured {
 }
 
 func (f *Flow) waitReadyToUse(ctx context.Context, object *unstructured.Unstructured) error {
-	return Eventually(ctx, object.GetKind()+" "+object.GetName()+" is ready to use", snapshotTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, object.GetKind()+" "+object.GetName()+" is ready to use", snapshotTimeout, func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 			return "", err
 		}
@@ -125,7 +125,7 @@ func (f *Flow) DeleteSnapshotAsIfJustReady(ctx context.Context, name string) err
 		return fmt.Errorf("annotate VolumeSnapshotContent %s: %w", content.GetName(), err)
 	}
 	// The first patch wakes the sidecar. The second adds only its own annotation, and does not.
-	err := Eventually(ctx, "csi-snapshotter removes its annotation", snapshotTimeout, func(ctx context.Context) (string, error) {
+	err := f.eventually(ctx, "csi-snapshotter removes its annotation", snapshotTimeout, func(ctx context.Context) (string, error) {
 		err := f.client.Get(ctx, client.ObjectKeyFromObject(content), content)
 		return content.GetAnnotations()[beingCreated], err
 	})

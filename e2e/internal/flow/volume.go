@@ -117,7 +117,7 @@ type Bound struct {
 // was exported. The provisioner names volumes and their objects after the claim's UID.
 func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bound, error) {
 	var bound Bound
-	err := Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
+	err := f.eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
 		claim := &corev1.PersistentVolumeClaim{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil {
 			return "", err
@@ -152,7 +152,7 @@ func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bou
 
 // WaitClaimBound waits until a claim is bound to a volume of any kind.
 func (f *Flow) WaitClaimBound(ctx context.Context, name string) error {
-	return Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
 		claim := &corev1.PersistentVolumeClaim{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil || claim.Status.Phase == corev1.ClaimBound {
 			return "", err
@@ -181,7 +181,7 @@ func (f *Flow) GrowClaim(ctx context.Context, name, size string) error {
 		return err
 	}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: name}}
-	return Eventually(ctx, "PersistentVolumeClaim "+name+" has "+size, growTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, "PersistentVolumeClaim "+name+" has "+size, growTimeout, func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
 			return "", err
 		}
@@ -221,7 +221,7 @@ func (f *Flow) WaitDetached(ctx context.Context, name string) error {
 	if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil {
 		return fmt.Errorf("detachment of PersistentVolumeClaim %s: %w", name, err)
 	}
-	return Eventually(ctx, "volume "+claim.Spec.VolumeName+" is detached", goneTimeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, "volume "+claim.Spec.VolumeName+" is detached", goneTimeout, func(ctx context.Context) (string, error) {
 		list := &storagev1.VolumeAttachmentList{}
 		if err := f.client.List(ctx, list); err != nil {
 			return "", err
@@ -285,7 +285,7 @@ func (f *Flow) DeleteClaim(ctx context.Context, name string) error {
 // waitGone waits until somebody else's deletion of an object is complete.
 func (f *Flow) waitGone(ctx context.Context, object client.Object, timeout time.Duration) error {
 	key := client.ObjectKeyFromObject(object)
-	return Eventually(ctx, fmt.Sprintf("%T %s disappears", object, key), timeout, func(ctx context.Context) (string, error) {
+	return f.eventually(ctx, fmt.Sprintf("%T %s disappears", object, key), timeout, func(ctx context.Context) (string, error) {
 		err := f.client.Get(ctx, key, object)
 		if apierrors.IsNotFound(err) {
 			return "", nil

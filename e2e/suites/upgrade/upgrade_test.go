@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -28,8 +29,11 @@ const (
 	snapshotClass = "distort"
 )
 
-// features are the values of the chart that both versions get.
-var features = []string{"snapshots.enabled=true", "agent.nfs=true"}
+// features are the values of the chart that both versions get. The controllers leave the storage
+// node's one CPU to the agent.
+var features = []string{"snapshots.enabled=true", "agent.nfs=true", "manager" + onConsumers, "csiController" + onConsumers}
+
+var onConsumers = ".nodeSelector." + strings.ReplaceAll(layout.RoleLabel, ".", `\.`) + "=" + string(layout.Consumer)
 
 // world is what the steps share.
 type world struct {
@@ -50,6 +54,7 @@ func TestUpgrade(t *testing.T) {
 	state, err := l.State()
 	suite.Must(t, err)
 	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, released: made[prepare.StepReleased], checkout: state.Artifacts[prepare.StepProduct]}
+	w.Patience = 3 // ten pods write all the while
 	consumers := layout.Consumers()
 	early, late := newSet("early", consumers[0], consumers[1]), newSet("late", consumers[1], consumers[0])
 

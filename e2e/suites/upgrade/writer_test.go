@@ -18,8 +18,6 @@ import (
 )
 
 const (
-	// startTimeout is long, because the last writer starts beside nine others.
-	startTimeout = 10 * time.Minute
 	// writeTimeout bounds the wait for a writer's next record.
 	writeTimeout = 3 * time.Minute
 	// logPoll is long, because an emulated kubelet reads the whole log each time.
@@ -47,7 +45,7 @@ func (w *world) startWriter(ctx context.Context, v *volume, node string, acknowl
 	}
 	_, err := w.StartPod(ctx, flow.Pod{
 		Name: v.claim, Image: prepare.WorkloadImage, Claim: v.claim, Node: node, Block: v.block,
-		Command: []string{"fenceio", "sequence", path}, CPU: "50m", Timeout: startTimeout,
+		Command: []string{"fenceio", "sequence", path}, CPU: "50m",
 	})
 	if err != nil {
 		return err
