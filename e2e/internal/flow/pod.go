@@ -151,8 +151,23 @@ func (f *Flow) DeletePod(ctx context.Context, name string) error {
 	return f.deleteAndWait(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: f.Namespace}}, goneTimeout)
 }
 
+// streamTimeout is what the API server answers when a busy node has not opened the streams of
+// a command within 30 seconds. The command has then not started.
+const streamTimeout = "Internal error occurred: Timeout occurred"
+
+const execAttempts = 4
+
 // Exec runs a command in a pod and returns its standard output.
-func (f *Flow) Exec(ctx context.Context, pod string, args ...string) (string, error) {
+func (f *Flow) Exec(ctx context.Context, pod string, args ...string) (out string, err error) {
+	for range execAttempts {
+		if out, err = f.execOnce(ctx, pod, args); err == nil || !strings.Contains(err.Error(), streamTimeout) {
+			break
+		}
+	}
+	return out, err
+}
+
+func (f *Flow) execOnce(ctx context.Context, pod string, args []string) (string, error) {
 	url := f.set.CoreV1().RESTClient().Post().Resource("pods").Namespace(f.Namespace).Name(pod).SubResource("exec").
 		VersionedParams(&corev1.PodExecOptions{Container: containerName, Command: args, Stdout: true, Stderr: true}, scheme.ParameterCodec).URL()
 	executor, err := remotecommand.NewWebSocketExecutor(f.config, "GET", url.String())

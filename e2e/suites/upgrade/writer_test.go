@@ -93,7 +93,14 @@ func (w *world) progress(ctx context.Context, v *volume) (progress, error) {
 	if err := w.Client().Get(ctx, client.ObjectKey{Namespace: namespace, Name: v.claim}, pod); err != nil {
 		return p, err
 	}
-	log, err := w.Log(ctx, v.claim)
+	var log string
+	// A busy kubelet may not answer in time.
+	err := flow.Eventually(ctx, "the writer's log is read", writeTimeout, func(ctx context.Context) (_ string, err error) {
+		if log, err = w.Log(ctx, v.claim); err != nil {
+			return err.Error(), nil
+		}
+		return "", nil
+	})
 	if err != nil {
 		return p, err
 	}
