@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -48,6 +49,7 @@ func TestDrivesOfOthersAreNeverTaken(t *testing.T) {
 	suite.Must(t, err)
 	drive := drive{Client: storage, name: device, path: devicePath(t, storage, serial)}
 
+	useAndRelease(t, f, serial)
 	output(t, storage, "sh", "-c", createForeignExport, "sh", foreignNQN, node.Address())
 
 	suite.Must(t, f.ClaimDrive(ctx, "nowhere", "NOSUCHSERIAL"))
@@ -93,6 +95,23 @@ func TestDrivesOfOthersAreNeverTaken(t *testing.T) {
 	// It is as it was, and can be taken down by its owner.
 	output(t, storage, "test", "-d", "/sys/kernel/config/nvmet/subsystems/"+foreignNQN+"/namespaces/1")
 	output(t, storage, "sh", "-e", "-c", removeForeignExport, "sh", foreignNQN)
+}
+
+// useAndRelease leaves DISTORT's empty partition table on the drive, and waits until the agent has seen it.
+func useAndRelease(t *testing.T, f *flow.Flow, serial string) {
+	const name = "e2e-earlier"
+	ctx := t.Context()
+	suite.Must(t, f.ClaimDrives(ctx, []string{serial}))
+	suite.Must(t, f.CreateClass(ctx, flow.Class{Name: name, Parameters: map[string]string{"transport": "tcp"}}))
+	suite.Must(t, f.CreateClaim(ctx, flow.Claim{Name: name, Class: name, Size: "16Mi"}))
+	suite.Must(t, f.WaitClaimBound(ctx, name))
+	device, err := f.DeviceName(ctx, serial)
+	suite.Must(t, err)
+	_, err = f.WaitDevice(ctx, device, v1alpha1.ConditionMediaUsable, v1alpha1.ReasonOwnLabel)
+	suite.Must(t, err)
+	suite.Must(t, f.DeleteClaim(ctx, name))
+	suite.Must(t, f.DeleteClass(ctx, name))
+	suite.Must(t, f.ReleaseDrives(ctx, []string{serial}))
 }
 
 // drive is a drive of the storage guest.

@@ -153,6 +153,7 @@ func TestTableIsReadWhenItChangedOrTheMediumWasProbed(t *testing.T) {
 	w := newWorld(t)
 	w.tables["B"] = drive.Contents{LargestFree: 100}
 	w.report(t)
+	w.claim("B")
 	if got := w.device(t, "B").Status.LargestFreeExtent; got != 100 {
 		t.Errorf("largest free extent = %d", got)
 	}

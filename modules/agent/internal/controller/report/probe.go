@@ -27,13 +27,14 @@ type probe struct {
 }
 
 // fresh reports whether the finding is still valid. A drive that was blank is not any more
-// when this agent has changed its table since.
-func (p probe) fresh(d inventory.Drive, now time.Time, changes uint64) bool {
+// when this agent has changed its table since. One without a claim is anybody's to format,
+// whatever label it had.
+func (p probe) fresh(d inventory.Drive, claimed bool, now time.Time, changes uint64) bool {
 	if p.drive != d || p.found.Verdict == media.Blank && p.changes != changes {
 		return false
 	}
 	period := mediaPause
-	if p.found.Verdict.Ours() && p.timeouts == 0 {
+	if claimed && p.found.Verdict.Ours() && p.timeouts == 0 {
 		period = mediaPeriod
 	}
 	return now.Sub(p.at) < period

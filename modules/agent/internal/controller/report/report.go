@@ -32,8 +32,8 @@ import (
 const (
 	ScanPeriod   = time.Minute
 	StatusPeriod = 5 * time.Minute
-	// mediaPeriod is how often a drive of ours is probed for damage; one that is not
-	// ours yet is probed with every scan, but not more often than mediaPause.
+	// mediaPeriod is how often a claimed drive of ours is probed for damage; any other
+	// is probed with every scan, but not more often than mediaPause.
 	mediaPeriod = 5 * time.Minute
 	mediaPause  = 20 * time.Second
 	// startGrace is how long a node that is Ready stays so while its agent starts. It was

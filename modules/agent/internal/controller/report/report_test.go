@@ -373,6 +373,8 @@ func TestADriveWhoseNameAnotherNodeHasTakenGetsItsSpareName(t *testing.T) {
 
 func TestMediumIsProbedNoMoreOftenThanNeeded(t *testing.T) {
 	w := newWorld(t)
+	w.report(t)
+	w.claim("B")
 	for range 8 { // four minutes
 		w.report(t)
 		w.report(t) // a change elsewhere woke us
@@ -391,6 +393,16 @@ func TestMediumIsProbedNoMoreOftenThanNeeded(t *testing.T) {
 	if got := w.probed[len(w.probed)-1]; got != "B" {
 		t.Errorf("last probe was of %s", got)
 	}
+}
+
+func TestADriveThatNobodyClaimsMayBecomeAnothersAtAnyTime(t *testing.T) {
+	w := newWorld(t)
+	w.report(t)
+	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionMediaUsable, metav1.ConditionTrue, v1alpha1.ReasonOwnLabel, "ours")
+	w.found["B"] = media.Finding{Verdict: media.Foreign, Message: "ext4"}
+	w.clock = w.clock.Add(mediaPause)
+	w.report(t)
+	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionMediaUsable, metav1.ConditionFalse, v1alpha1.ReasonForeignSignature, "ext4")
 }
 
 func TestNodePortals(t *testing.T) {
