@@ -97,7 +97,7 @@ func (w *world) progress(ctx context.Context, v *volume) (progress, error) {
 	// A busy kubelet may not answer in time.
 	err := flow.Eventually(ctx, "the writer's log is read", writeTimeout, func(ctx context.Context) (_ string, err error) {
 		if log, err = w.Log(ctx, v.claim); err != nil {
-			return err.Error(), nil
+			return fmt.Sprintf("the last answer was: %v", err), nil
 		}
 		return "", nil
 	})
