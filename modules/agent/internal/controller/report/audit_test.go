@@ -154,6 +154,7 @@ func TestTableIsReadWhenItChangedOrTheMediumWasProbed(t *testing.T) {
 	w.tables["B"] = drive.Contents{LargestFree: 100}
 	w.report(t)
 	w.claim("B")
+	w.listed = nil
 	if got := w.device(t, "B").Status.LargestFreeExtent; got != 100 {
 		t.Errorf("largest free extent = %d", got)
 	}

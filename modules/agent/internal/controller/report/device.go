@@ -64,13 +64,15 @@ func (r *Reporter) inspect(ctx context.Context, s *observation, have *v1alpha1.N
 		return
 	}
 	p, changes := r.probes[s.serial], r.Tables.Changes(d.Serial)
-	if !p.fresh(d, have != nil && have.Status.ClaimRef != nil, r.Now(), changes) {
+	claimed := have != nil && have.Status.ClaimRef != nil
+	p.claimed = p.claimed && claimed
+	if !p.fresh(d, r.Now(), changes) {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		p = p.next(d, r.Media.Probe(ctx, d), have, r.Now())
-		p.changes = changes
-		r.probes[s.serial] = p
+		p.changes, p.claimed = changes, claimed
 	}
+	r.probes[s.serial] = p
 	s.found, s.timeouts = p.found, p.timeouts
 }
 

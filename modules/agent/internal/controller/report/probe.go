@@ -24,17 +24,19 @@ type probe struct {
 	timeouts int // looks in a row that timed out since found was seen
 	// changes that this agent had made to the drive's table.
 	changes uint64
+	// claimed is true if the drive has had a claim ever since the probe.
+	claimed bool
 }
 
 // fresh reports whether the finding is still valid. A drive that was blank is not any more
 // when this agent has changed its table since. One without a claim is anybody's to format,
 // whatever label it had.
-func (p probe) fresh(d inventory.Drive, claimed bool, now time.Time, changes uint64) bool {
+func (p probe) fresh(d inventory.Drive, now time.Time, changes uint64) bool {
 	if p.drive != d || p.found.Verdict == media.Blank && p.changes != changes {
 		return false
 	}
 	period := mediaPause
-	if claimed && p.found.Verdict.Ours() && p.timeouts == 0 {
+	if p.claimed && p.found.Verdict.Ours() && p.timeouts == 0 {
 		period = mediaPeriod
 	}
 	return now.Sub(p.at) < period

@@ -375,6 +375,7 @@ func TestMediumIsProbedNoMoreOftenThanNeeded(t *testing.T) {
 	w := newWorld(t)
 	w.report(t)
 	w.claim("B")
+	w.probed, w.clock = nil, w.clock.Add(mediaPause)
 	for range 8 { // four minutes
 		w.report(t)
 		w.report(t) // a change elsewhere woke us
@@ -400,6 +401,16 @@ func TestADriveThatNobodyClaimsMayBecomeAnothersAtAnyTime(t *testing.T) {
 	w.report(t)
 	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionMediaUsable, metav1.ConditionTrue, v1alpha1.ReasonOwnLabel, "ours")
 	w.found["B"] = media.Finding{Verdict: media.Foreign, Message: "ext4"}
+	w.clock = w.clock.Add(mediaPause)
+	w.report(t)
+	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionMediaUsable, metav1.ConditionFalse, v1alpha1.ReasonForeignSignature, "ext4")
+}
+
+func TestAClaimDoesNotProlongAVerdictFromBeforeIt(t *testing.T) {
+	w := newWorld(t)
+	w.report(t)
+	w.found["B"] = media.Finding{Verdict: media.Foreign, Message: "ext4"}
+	w.claim("B")
 	w.clock = w.clock.Add(mediaPause)
 	w.report(t)
 	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionMediaUsable, metav1.ConditionFalse, v1alpha1.ReasonForeignSignature, "ext4")
