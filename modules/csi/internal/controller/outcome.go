@@ -89,6 +89,13 @@ func growth(p v1alpha1.Slice) string {
 	return awaitingAgent(fmt.Sprintf("%d of %d bytes so far", p.GetActualSize(), p.GetSize()), p.GetTargetNode())
 }
 
+// exportedBy reports whether the status describes an export of this node. A volume that has moved from a
+// node that is off keeps that node's status, of an earlier generation, until the new agent writes its own.
+func exportedBy(p v1alpha1.Slice, node string) bool {
+	c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionExported)
+	return p.GetTargetNode() == node && c != nil && c.Status == metav1.ConditionTrue && c.ObservedGeneration >= p.GetGeneration()
+}
+
 // granted reports whether the target admits the host of this attachment.
 func granted(a *v1alpha1.NVMeVolumeAttachment) (bool, error) {
 	c := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady)

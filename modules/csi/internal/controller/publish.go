@@ -83,7 +83,22 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 	if err := s.checkKeys(ctx, a, p); err != nil {
 		return nil, err
 	}
+	if p, err = s.awaitExport(ctx, p, a.Spec.TargetNode); err != nil {
+		return nil, err
+	}
 	return publishContext(p, a, want.Access)
+}
+
+// awaitExport returns the volume as the agent of the node has exported it. Its address may have changed
+// during the wait for access, and Kubernetes keeps an answer for as long as the VolumeAttachment exists.
+func (s *Server) awaitExport(ctx context.Context, p v1alpha1.Slice, node string) (v1alpha1.Slice, error) {
+	p, err := s.family(p.GetReference().Kind).volumes.WaitFor(ctx, client.ObjectKeyFromObject(p), await.Present(p.GetUID(), func(p v1alpha1.Slice) (bool, error) {
+		return exportedBy(p, node), nil
+	}))
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, fmt.Errorf("%s: %w", awaitingAgent("not exported yet", node), err)
+	}
+	return p, err
 }
 
 // attachmentName is one for the volume where it has one user, so that two

@@ -9,6 +9,8 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/identity"
@@ -266,6 +268,7 @@ func TestTakeoverNeedsThePermissionAndTheSameProof(t *testing.T) {
 func TestAVolumeWithManyPortalsAttachesByTheFirstSixteen(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1")
+	h.stub.Become(controlplanetest.Behaviour{HoldExport: true})
 	p := &h.partitions()[0]
 	before := client.MergeFrom(p.DeepCopy())
 	for i := range 20 {
@@ -277,5 +280,63 @@ func TestAVolumeWithManyPortalsAttachesByTheFirstSixteen(t *testing.T) {
 	h.must(err)
 	if portals := strings.Fields(published["portals"]); len(portals) != 16 {
 		t.Errorf("portals %v, want 16", portals)
+	}
+}
+
+// A move gives a volume another node and then another address. The host can be admitted in between, and
+// Kubernetes keeps the first answer for as long as the VolumeAttachment exists.
+func TestPublishOfAMovedVolumeWaitsForItsNewAddress(t *testing.T) {
+	for name, exported := range map[string]metav1.ConditionStatus{
+		"the old node has removed the export": metav1.ConditionFalse,
+		"the old node is off":                 metav1.ConditionTrue,
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := newHarness(t, controlplanetest.Behaviour{})
+			id := h.created("pvc-1")
+			h.stub.Become(controlplanetest.Behaviour{HoldExport: true})
+			p := &h.partitions()[0]
+			before := client.MergeFrom(p.DeepCopy())
+			p.Spec.NodeName, p.Spec.MovedFrom = "storage-new", p.Spec.NodeName
+			h.must(server.Client().Patch(t.Context(), p, before))
+			before = client.MergeFrom(p.DeepCopy())
+			p.Status.Portals[0].Address = "10.9.9.9"
+			meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported).Status = exported
+			h.must(server.Client().Status().Patch(t.Context(), p, before))
+			h.cacheShows("pvc-1", func(cached *v1alpha1.NVMePartition) bool { return cached.ResourceVersion == p.ResourceVersion })
+
+			_, err := h.publish(h.within(brief), id, nodeA, mountCapability())
+			wantError(t, err, codes.DeadlineExceeded, "storage-new")
+
+			h.stub.Become(controlplanetest.Behaviour{})
+			published, err := h.publish(h.within(enough), id, nodeA, mountCapability())
+			h.must(err)
+			if got, want := published["portals"], "tcp://10.0.0.1:4420"; got != want {
+				t.Errorf("portals are %q, want %q", got, want)
+			}
+		})
+	}
+}
+
+func TestPublishAnswersWithTheAddressThatTheVolumeHasWhenTheHostIsAdmitted(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	id := h.created("pvc-1")
+	h.stub.Become(controlplanetest.Behaviour{HoldExport: true, HoldGrant: true})
+	answered := make(chan map[string]string, 1)
+	go func() {
+		published, err := h.publish(h.within(enough), id, nodeA, mountCapability())
+		if err != nil {
+			t.Error(err)
+		}
+		answered <- published
+	}()
+	h.attachmentShows(func(*v1alpha1.NVMeVolumeAttachment) bool { return true })
+	p := &h.partitions()[0]
+	before := client.MergeFrom(p.DeepCopy())
+	p.Status.Portals[0].Address = "10.9.9.9"
+	h.must(server.Client().Status().Patch(t.Context(), p, before))
+	h.cacheShows("pvc-1", func(cached *v1alpha1.NVMePartition) bool { return cached.ResourceVersion == p.ResourceVersion })
+	h.stub.Become(controlplanetest.Behaviour{HoldExport: true})
+	if got, want := (<-answered)["portals"], "tcp://10.9.9.9:4420"; got != want {
+		t.Errorf("portals are %q, want %q", got, want)
 	}
 }
