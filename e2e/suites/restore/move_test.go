@@ -115,6 +115,7 @@ func TestMediaMoveAndANodeIsLost(t *testing.T) {
 	s.mustDistort(erase...)
 	s.Until("the orphans are erased", nodeB, "zfs list -H -t all -o name | grep -c vol- || true", "0")
 	s.Must(errors.Join(s.CordonNode(ctx, storage, false), s.CordonNode(ctx, nodeB, false)))
+	s.Must(s.DeleteStorageNode(ctx, storage)) // the move has left it without pools
 	s.end(nodeB)
 	s.Must(s.RunAgent(ctx, nodeB, false))
 }
