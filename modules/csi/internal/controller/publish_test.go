@@ -286,9 +286,12 @@ func TestAVolumeWithManyPortalsAttachesByTheFirstSixteen(t *testing.T) {
 // A move gives a volume another node and then another address. The host can be admitted in between, and
 // Kubernetes keeps the first answer for as long as the VolumeAttachment exists.
 func TestPublishOfAMovedVolumeWaitsForItsNewAddress(t *testing.T) {
-	for name, exported := range map[string]metav1.ConditionStatus{
-		"the old node has removed the export": metav1.ConditionFalse,
-		"the old node is off":                 metav1.ConditionTrue,
+	for name, status := range map[string]struct {
+		exported          metav1.ConditionStatus
+		generationsBehind int64
+	}{
+		"the new node cannot export it yet": {metav1.ConditionFalse, 0},
+		"the old node is off":               {metav1.ConditionTrue, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHarness(t, controlplanetest.Behaviour{})
@@ -300,7 +303,8 @@ func TestPublishOfAMovedVolumeWaitsForItsNewAddress(t *testing.T) {
 			h.must(server.Client().Patch(t.Context(), p, before))
 			before = client.MergeFrom(p.DeepCopy())
 			p.Status.Portals[0].Address = "10.9.9.9"
-			meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported).Status = exported
+			c := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported)
+			c.Status, c.ObservedGeneration = status.exported, p.Generation-status.generationsBehind
 			h.must(server.Client().Status().Patch(t.Context(), p, before))
 			h.cacheShows("pvc-1", func(cached *v1alpha1.NVMePartition) bool { return cached.ResourceVersion == p.ResourceVersion })
 
