@@ -49,6 +49,18 @@ func TestTheGuestsClocksRunAsTheHostDoes(t *testing.T) {
 	}
 }
 
+// The emulator's cmpxchg16b can corrupt EFLAGS, and a kernel that has it uses it for every allocation.
+func TestTheGuestsKernelsDoWithoutCmpxchg16b(t *testing.T) {
+	l := suite.Open(t)
+	for _, node := range layout.Nodes() {
+		out, err := suite.Guest(t, l, node.Name).Output(t.Context(), "grep", "^flags", "/proc/cpuinfo")
+		suite.Must(t, err)
+		if slices.Contains(strings.Fields(out), "cx16") {
+			t.Errorf("the kernel of %s uses cmpxchg16b: %s", node.Name, out)
+		}
+	}
+}
+
 // A guest whose memory barriers the emulator leaves out loses a doorbell of its
 // drives, or a kick of its network, once in a while.
 func TestTheEmulatorKeepsTheGuestsBarriers(t *testing.T) {

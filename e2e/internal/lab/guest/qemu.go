@@ -92,8 +92,11 @@ func (m Machine) Arguments() []string {
 // has no policy here anyway, no zeroing of huge pages or allocations, and no verification of the
 // clock, which on a busy host would end in reading an emulated timer. Programs and
 // libraries keep their addresses, or the emulator translates them again for each process.
+//
+// The kernel does without cmpxchg16b. QEMU 7.2 can leave an operand of the instruction before it
+// in EFLAGS, and an interrupt at that moment crashes the guest.
 const kernelCommandLine = "console=ttyS0 panic=-1 quiet net.ifnames=0 mitigations=off audit=0 lsm=yama transparent_hugepage=never tsc=reliable" +
-	" norandmaps init_on_alloc=0"
+	" norandmaps init_on_alloc=0 clearcpuid=cx16"
 
 func virtioDisk(id, serial, file, format string) []string {
 	drive := "if=none,cache=unsafe,id=" + id + ",format=" + format + ",file=" + escape(file)
