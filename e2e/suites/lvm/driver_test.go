@@ -22,6 +22,9 @@ func TestDrivers(t *testing.T) {
 		Module: "agent", Package: "./internal/storage/lvm", Env: []string{"DISTORT_TEST_LVM=4096", stride},
 		// Linear volumes have no snapshots, and neither kind has attributes.
 		Run: "OnTheRunningHost$", Skip: "TestOnTheRunningHost/^lvm$/outlives|TestOnTheRunningHost/lvm/Modify",
-		Passes: []string{"TestOnTheRunningHost/lvm-thin", "TestOnTheRunningHost/cases", "TestKilledOnTheRunningHost", "TestRepairsOnTheRunningHost"},
+		Passes: []string{
+			"TestOnTheRunningHost/lvm-thin", "TestOnTheRunningHost/cases", "TestKilledOnTheRunningHost", "TestRepairsOnTheRunningHost",
+			"TestVolumesThatComeAndGoDoNotUseTheirDriveOnTheRunningHost",
+		},
 	})
 }

@@ -10,8 +10,6 @@ import (
 
 	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
-
-	"github.com/distort-io/distort/modules/api/identity"
 )
 
 // UseKind is a way in which the host itself uses a block device.
@@ -171,33 +169,4 @@ func (r *Reader) swaps(of []member) ([]Use, error) {
 		}
 	}
 	return out, nil
-}
-
-func (r *Reader) holders(of []member) ([]Use, error) {
-	var out []Use
-	for _, d := range of {
-		entries, err := os.ReadDir(filepath.Join(d.dir, "holders"))
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read holders of %s: %w", d.name, err)
-		}
-		for _, e := range entries {
-			if !r.ownLogicalVolume(d.name, e.Name()) {
-				out = append(out, Use{d.name, UsedByHolder, "by " + e.Name()})
-			}
-		}
-	}
-	return out, nil
-}
-
-// ownLogicalVolume reports whether the holder of a drive is a logical volume of DISTORT's. Inside
-// a volume, a tenant can make one with such a name.
-func (r *Reader) ownLogicalVolume(device, holder string) bool {
-	if _, err := os.Stat(r.sys("block", device)); err != nil || strings.HasPrefix(device, "dm-") || strings.HasPrefix(device, "zd") {
-		return false
-	}
-	name, err := os.ReadFile(r.sys("block", holder, "dm", "name"))
-	return err == nil && strings.HasPrefix(string(name), identity.VolumeGroupPrefix)
 }

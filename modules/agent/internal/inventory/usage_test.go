@@ -3,7 +3,9 @@ package inventory_test
 import (
 	"os"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -125,5 +127,35 @@ func TestOwnLogicalVolumesUseADriveButNotAVolume(t *testing.T) {
 		if uses, err := newReader(t, roots).Uses(device); err != nil || len(uses) != want {
 			t.Errorf("%s: %v, %v; want %d uses", device, uses, err, want)
 		}
+	}
+}
+
+func TestAHolderWithoutANameIsJudgedWhenItHasOneOrIsGone(t *testing.T) {
+	const link, name = "/block/nvme0n1/holders/dm-9", "/block/dm-9/dm/name"
+	for what, tc := range map[string]struct {
+		then func(t *testing.T, sys string)
+		uses int
+	}{
+		"it is removed":           {func(t *testing.T, sys string) { remove(t, sys+link) }, 0},
+		"it gets a name of ours":  {func(t *testing.T, sys string) { write(t, sys+name, "distort_0123456789abcdef-vol--1\n") }, 0},
+		"it gets another name":    {func(t *testing.T, sys string) { write(t, sys+name, "system-root\n") }, 1},
+		"it stays without a name": {func(*testing.T, string) {}, 1},
+	} {
+		t.Run(what, func(t *testing.T) {
+			roots := unpack(t, "target-nvmet-full")
+			write(t, roots.Sys+link, "")
+			reader := newReader(t, roots)
+			synctest.Test(t, func(t *testing.T) {
+				var reading sync.WaitGroup
+				reading.Go(func() {
+					if uses, err := reader.Uses("nvme0n1"); err != nil || len(uses) != tc.uses {
+						t.Errorf("uses = %v, %v; want %d", uses, err, tc.uses)
+					}
+				})
+				synctest.Wait()
+				tc.then(t, roots.Sys)
+				reading.Wait()
+			})
+		})
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
@@ -25,8 +26,37 @@ import (
 // recordings of the cases.
 func TestOnTheRunningHost(t *testing.T) { runSuites(t, realMachines(t)) }
 
-// realMachines share a loop device, one after the other. DISTORT_TEST_LVM is the size of its sectors.
+// The kernel lists a mapping as a holder before it has a name, and after it has lost it.
+func TestVolumesThatComeAndGoDoNotUseTheirDriveOnTheRunningHost(t *testing.T) {
+	h := shell{t}
+	reader, d := loopDrive(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	var scanning sync.WaitGroup
+	defer scanning.Wait()
+	defer cancel()
+	scanning.Go(func() {
+		for ctx.Err() == nil {
+			if uses, err := reader.Uses(d.Name); err != nil || len(uses) > 0 {
+				t.Errorf("uses = %v, %v", uses, err)
+				return
+			}
+		}
+	})
+	mapping := identity.VolumeGroup(serial) + "-vol--1"
+	for range 20 {
+		h.run("dmsetup", "create", "--noudevsync", "--table", "0 2048 linear "+d.Path+" 0", mapping)
+		h.run("dmsetup", "remove", "--retry", "--noudevsync", mapping)
+	}
+}
+
+// realMachines share a loop device, one after the other.
 func realMachines(t *testing.T) func(*testing.T) *machine {
+	reader, d := loopDrive(t)
+	return func(t *testing.T) *machine { return realMachine(shell{t}, reader, d) }
+}
+
+// loopDrive makes a loop device. DISTORT_TEST_LVM is the size of its sectors.
+func loopDrive(t *testing.T) (*inventory.Reader, inventory.Drive) {
 	sector := os.Getenv("DISTORT_TEST_LVM")
 	if sector == "" {
 		t.Skip("set DISTORT_TEST_LVM to 512 or 4096; needs root, lvm2, thin_check, dm-thin-pool and a kernel of its own")
@@ -42,7 +72,7 @@ func realMachines(t *testing.T) func(*testing.T) *machine {
 	d, err := reader.Scan(t.Context()).Find(identity.LoopSerial("host", h.run("realpath", "--", file)))
 	h.must(err)
 	d.Serial = serial
-	return func(t *testing.T) *machine { return realMachine(shell{t}, reader, d) }
+	return reader, d
 }
 
 // shell runs programs for a test, which ends at an error.

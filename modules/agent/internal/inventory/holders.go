@@ -1,0 +1,62 @@
+package inventory
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/distort-io/distort/modules/api/identity"
+)
+
+const (
+	namePoll = 20 * time.Millisecond
+	// namePatience is how long a mapping may be without a name before it counts as somebody else's.
+	namePatience = 2 * time.Second
+)
+
+func (r *Reader) holders(of []member) ([]Use, error) {
+	var out []Use
+	for _, d := range of {
+		entries, err := os.ReadDir(filepath.Join(d.dir, "holders"))
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read holders of %s: %w", d.name, err)
+		}
+		for _, e := range entries {
+			if r.foreignHolder(d, e.Name()) {
+				out = append(out, Use{d.name, UsedByHolder, "by " + e.Name()})
+			}
+		}
+	}
+	return out, nil
+}
+
+// foreignHolder reports whether a holder is anything but a logical volume of DISTORT's on a drive.
+// Inside a volume, a tenant can make one with such a name.
+func (r *Reader) foreignHolder(d member, holder string) bool {
+	if _, err := os.Stat(r.sys("block", d.name)); err != nil || strings.HasPrefix(d.name, "dm-") || strings.HasPrefix(d.name, "zd") || !strings.HasPrefix(holder, "dm-") {
+		return true
+	}
+	// A mapping that is being created or removed holds its drive and has no name, and sysfs does not
+	// tell when that ends.
+	foreign := true
+	_ = wait.PollUntilContextTimeout(context.Background(), namePoll, namePatience, true, func(context.Context) (bool, error) {
+		if name, err := os.ReadFile(r.sys("block", holder, "dm", "name")); err == nil {
+			foreign = !strings.HasPrefix(string(name), identity.VolumeGroupPrefix)
+			return true, nil
+		}
+		_, err := os.Lstat(filepath.Join(d.dir, "holders", holder))
+		foreign = !errors.Is(err, fs.ErrNotExist)
+		return !foreign, nil
+	})
+	return foreign
+}
