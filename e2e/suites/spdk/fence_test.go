@@ -22,5 +22,5 @@ func TestFencing(t *testing.T) {
 			return // the next would trip over what it has left
 		}
 	}
-	leave(w)
+	w.StopSPDK()
 }

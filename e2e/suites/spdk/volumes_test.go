@@ -187,5 +187,5 @@ func (s *story) end() {
 	if left := s.On(storage, "wipefs "+world.DrivePath(drive)+"; head -c 8 "+world.DrivePath(drive)+" | tr -d '\\0'"); left != "" {
 		s.T.Errorf("the drive is not blank: %s", left)
 	}
-	leave(s.World)
+	s.StopSPDK()
 }
