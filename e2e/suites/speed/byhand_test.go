@@ -45,7 +45,7 @@ var toolsOf = map[v1alpha1.VolumeManager]tools{
 		create: `lvcreate --yes --name v$n --size ${bytes}b by_hand`, remove: eraseVolume + removeLVM, clear: clearLVM,
 	},
 	v1alpha1.VolumeManagerLVMThin: {
-		prepare: prepareLVM + `; lvcreate --extents 90%FREE --poolmetadatasize 64m --chunksize 1m --monitor n --thinpool pool by_hand`,
+		prepare: prepareLVM + `; lvcreate --extents 90%FREE --monitor n --thinpool pool by_hand`,
 		fill:    fillLVM + `--virtualsize 4m --thinpool pool --monitor n by_hand; done | lvm`, prefix: lvmPrefix,
 		create: `lvcreate --yes --name v$n --virtualsize ${bytes}b --thinpool pool --monitor n by_hand`, remove: removeLVM, clear: clearLVM,
 	},
@@ -77,6 +77,8 @@ type hand struct {
 	tools
 	protocol
 	drive string
+	// small says that the drive holds no tebibyte.
+	small bool
 	// volumes is how many stay on the drive.
 	volumes int
 }

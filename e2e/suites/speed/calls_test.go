@@ -57,9 +57,9 @@ func (w *world) newCaller(kind client.ObjectList, parameters map[string]string) 
 }
 
 // together makes the calls at once, and returns the seconds until the last has answered.
-func (c *caller) together(n int, call func(ctx context.Context, i int) error) float64 {
-	c.t.Helper()
-	ctx, cancel := context.WithTimeout(c.t.Context(), callTimeout)
+func (w *world) together(n int, call func(ctx context.Context, i int) error) float64 {
+	w.t.Helper()
+	ctx, cancel := context.WithTimeout(w.t.Context(), callTimeout)
 	defer cancel()
 	errs, began := make([]error, n), time.Now()
 	var all sync.WaitGroup
@@ -69,7 +69,7 @@ func (c *caller) together(n int, call func(ctx context.Context, i int) error) fl
 	all.Wait()
 	took := time.Since(began).Seconds()
 	for _, err := range errs {
-		suite.Must(c.t, err)
+		suite.Must(w.t, err)
 	}
 	return took
 }

@@ -1,16 +1,20 @@
 package speed
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"testing"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/zpool"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	suiteworld "github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -76,10 +80,14 @@ func (w *world) guestsCPU() float64 {
 	return used.Seconds()
 }
 
-// quiet waits for udev, so that no step pays for the one before it.
+// quiet waits for udev, so that no step pays for the one before it. udev has to be asked: its queue
+// looks empty until it has raised an event for each partition of a drive that was closed.
 func (w *world) quiet() {
-	w.sh(w.storage, "[ ! -e /run/udev/queue ] || udevadm settle --timeout 600")
-	w.sh(w.consumer, "[ ! -e /run/udev/queue ] || udevadm settle --timeout 600")
+	guests := []*guestexec.Client{w.storage, w.consumer}
+	w.together(len(guests), func(ctx context.Context, i int) error {
+		_, err := guests[i].Output(ctx, "udevadm", "settle", "--timeout", "600")
+		return err
+	})
 }
 
 // sparseDrives makes two loop devices, because the lab's drives hold no tebibyte. The agent finds the one
@@ -102,7 +110,7 @@ func (w *world) sparseDrives(values ...string) (serial, otherPath string, remove
 
 func TestTheLifeOfAVolume(t *testing.T) {
 	serial, others, removeDrives := open(t).sparseDrives()
-	for _, manager := range []v1alpha1.VolumeManager{v1alpha1.VolumeManagerPartition, v1alpha1.VolumeManagerLVM, v1alpha1.VolumeManagerLVMThin} {
+	for _, manager := range []v1alpha1.VolumeManager{v1alpha1.VolumeManagerPartition, v1alpha1.VolumeManagerLVM} {
 		if !t.Run(string(manager), func(t *testing.T) {
 			w := open(t)
 			suite.Must(t, w.ClaimDrives(t.Context(), []string{serial}))
@@ -115,6 +123,23 @@ func TestTheLifeOfAVolume(t *testing.T) {
 		}
 	}
 	removeDrives()
+}
+
+// Each side has one of the lab's drives. On a loop device, a thin pool of a tebibyte would fill the
+// guest's disk with its metadata.
+func TestTheLifeOfAThinVolume(t *testing.T) {
+	const manager = v1alpha1.VolumeManagerLVMThin
+	w, drives := open(t), layout.Drives()[:1]
+	w.claimOvercommitted(drives[0])
+	c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"volume-manager": string(manager), "transport": "tcp"})
+	tables := measureLife(c, &hand{world: w, tools: toolsOf[manager], protocol: overNVMe, drive: w.driveByHand()})
+	suite.Must(t, w.ReleaseDrives(t.Context(), drives))
+	w.publish("The life of a volume: " + string(manager) + tables)
+}
+
+// driveByHand is the path of a drive of the lab that no test claims.
+func (w *world) driveByHand() string {
+	return w.sh(w.storage, "echo "+suiteworld.DrivePath(layout.Drives()[1]))
 }
 
 func TestTheLifeOfAZvol(t *testing.T) {
@@ -131,6 +156,19 @@ func TestTheLifeOfADataset(t *testing.T) {
 	w.publish("The life of a volume: dataset" + tables)
 }
 
+// The shell has LVM and the kernel's target on a drive like SPDK's. Neither holds a tebibyte.
+func TestTheLifeOfAnSPDKVolume(t *testing.T) {
+	w, target, drives := open(t), suiteworld.Open(t, name), []string{layout.SPDKDrive()}
+	target.NeedSPDK()
+	target.StartSPDK(suiteworld.ExternalSPDK...)
+	suite.Must(t, w.ClaimDrives(t.Context(), drives))
+	c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"target-backend": "spdk", "transport": "tcp"})
+	tables := measureLife(c, &hand{world: w, tools: toolsOf[v1alpha1.VolumeManagerLVM], protocol: overNVMe, drive: w.driveByHand(), small: true})
+	suite.Must(t, w.ReleaseDrives(t.Context(), drives))
+	target.StopSPDK()
+	w.publish("The life of a volume: spdk" + tables)
+}
+
 // lifeInAPool is measureLife in one pool for both: the agent refuses to work beside a pool that is not declared.
 func (w *world) lifeInAPool(transport string, tools tools, protocol protocol) string {
 	removePool := w.declarePool()
@@ -143,6 +181,7 @@ func (w *world) lifeInAPool(transport string, tools tools, protocol protocol) st
 // measureLife returns what follows the heading of its section.
 func measureLife(c *caller, h *hand) string {
 	t := c.t
+	defer c.pauseKubelets()()
 	rows := [][]string{{"volume", "step", "DISTORT", "by hand", "ratio", "ratio of CPU"}}
 	measure := func(title string, bytes int64) (ours, byHand costs) {
 		ours, byHand = costs{}, costs{}
@@ -160,7 +199,10 @@ func measureLife(c *caller, h *hand) string {
 	c.add(1)
 	h.add(1)
 	small, smallByHand := measure("1 GiB beside 1", gib)
-	large, largeByHand := measure("1 TiB beside 1", tib)
+	var large, largeByHand costs
+	if !h.small {
+		large, largeByHand = measure("1 TiB beside 1", tib)
+	}
 	many, manyByHand := costs{}, costs{}
 	for range 3 {
 		c.measure(many, createCall, func() float64 { return c.add(burst) })
@@ -178,8 +220,10 @@ func measureLife(c *caller, h *hand) string {
 	for _, step := range []string{created, deleted, firstStaged} {
 		target(step+", 1 GiB: ≤ %g × by hand", 1, ratios(small[step].wall, smallByHand[step].wall))
 	}
-	target("first stage, 1 TiB: ≤ %g × by hand", .25, ratios(large[firstStaged].wall, largeByHand[firstStaged].wall))
-	target("DeleteVolume, 1 TiB: ≤ %g × 1 GiB", 2, ratios(large[deleteCall].wall, small[deleteCall].wall))
+	if !h.small {
+		target("first stage, 1 TiB: ≤ %g × by hand", .25, ratios(large[firstStaged].wall, largeByHand[firstStaged].wall))
+		target("DeleteVolume, 1 TiB: ≤ %g × 1 GiB", 2, ratios(large[deleteCall].wall, small[deleteCall].wall))
+	}
 	target("30 creations at once: ≤ %g × one", 10, ratios(many[createCall].wall, slices.Repeat([]float64{median(small[createCall].wall)}, 3)))
 	for _, step := range []string{createCall, attached, firstStaged, stagedAgain, unstaged, deleteCall} {
 		target(step+" beside 100: ≤ %g × beside 1", 1.3, ratios(crowded[step].wall, small[step].wall))

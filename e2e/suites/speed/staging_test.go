@@ -78,12 +78,18 @@ The target is 1.5 times at most. ext4 has a descriptor for each 128 MiB, whateve
 %s`, stagings, figures.Table([][]string{{"10 GiB", "1 TiB", "ratio", "met"}, staged.cells()})))
 }
 
-func TestThinVolumesBySize(t *testing.T) {
-	w, ctx := open(t), t.Context()
-	drive := layout.Drives()[0]
+// claimOvercommitted claims a drive of the lab so that it takes a thin volume of a tebibyte.
+func (w *world) claimOvercommitted(drive string) {
+	t, ctx := w.t, w.t.Context()
 	suite.Must(t, w.ClaimDrives(ctx, []string{drive}))
 	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(drive)}}
 	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300}}`))))
+}
+
+func TestThinVolumesBySize(t *testing.T) {
+	w, ctx := open(t), t.Context()
+	drive := layout.Drives()[0]
+	w.claimOvercommitted(drive)
 	clock := w.startClock(&v1alpha1.NVMePartitionList{})
 	removeAnchor := w.anchor(v1alpha1.VolumeManagerLVMThin, clock)
 

@@ -12,46 +12,79 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-func TestTheStepsOfAFirstStage(t *testing.T) {
-	const turns = 7
+const (
+	tracedLives = 7
+	createSpan  = "csi.v1.Controller/CreateVolume"
+	deleteSpan  = "csi.v1.Controller/DeleteVolume"
+)
+
+func TestTheStepsOfTheCalls(t *testing.T) {
 	w := open(t)
 	receiver, tracing := suite.ReceiveTraces(t, w.lab)
 	serial, _, removeDrives := w.sparseDrives(tracing)
 	suite.Must(t, w.ClaimDrives(t.Context(), []string{serial}))
 	c := w.newCaller(&v1alpha1.NVMePartitionList{}, map[string]string{"transport": "tcp"})
-	for range turns {
+	c.add(1) // a drive without partitions is closed after each change
+	resume := w.pauseKubelets()
+	for range tracedLives {
 		c.life(gib, costs{})
 		c.life(tib, costs{})
 	}
-	spans, err := receiver.Wait(t.Context(), func(spans []otlp.Span) bool { return len(firstStages(spans)) == 2*turns })
+	resume()
+	spans, err := receiver.Wait(t.Context(), func(spans []otlp.Span) bool {
+		return len(tracesWith(spans, "format")) == 2*tracedLives && len(tracesWith(spans, deleteSpan)) == 2*tracedLives
+	})
 	suite.Must(t, err)
-	var bySize [2][]otlp.Trace
-	for i, trace := range firstStages(spans) {
-		bySize[i%2] = append(bySize[i%2], trace)
-	}
-	small, large := otlp.Profile(bySize[0]), otlp.Profile(bySize[1])
+
+	small, large := stepsBySize(tracesWith(spans, "format"))
 	if !slices.EqualFunc(small, large, func(a, b otlp.Step) bool { return a.Name == b.Name }) {
 		t.Fatalf("the steps differ by size:\n%v\n%v", small, large)
 	}
-	ms := func(s figures.Sample) string { return fmt.Sprintf("%d ms", s.Quantile(.5).Milliseconds()) }
-	rows := [][]string{{"span", "1 GiB: begins after", "takes", "1 TiB: begins after", "takes"}}
+	staging := [][]string{{"span", "1 GiB: begins after", "takes", "1 TiB: begins after", "takes"}}
 	for i, s := range small {
-		rows = append(rows, []string{strings.Repeat("· ", s.Depth) + s.Name, ms(s.Begins), ms(s.Takes), ms(large[i].Begins), ms(large[i].Takes)})
+		staging = append(staging, []string{indented(s), milliseconds(s.Begins), milliseconds(s.Takes), milliseconds(large[i].Begins), milliseconds(large[i].Takes)})
 	}
+	// These spans come from three nodes, whose clocks differ by more than a step takes.
+	provisioning := [][]string{{"span", "takes"}}
+	for _, traces := range [][]otlp.Trace{tracesWith(spans, createSpan)[1:], tracesWith(spans, deleteSpan)} {
+		steps, _ := stepsBySize(traces)
+		for _, s := range steps {
+			provisioning = append(provisioning, []string{indented(s), milliseconds(s.Takes)})
+		}
+	}
+
+	c.remove(c.others...)
 	suite.Must(t, w.ReleaseDrives(t.Context(), []string{serial}))
 	removeDrives()
-	w.publish(fmt.Sprintf(`The steps of a first stage
+	w.publish(fmt.Sprintf("The steps of a first stage\n\nA partition with ext4, the medians of %d traces.\n\n%s", tracedLives, figures.Table(staging)))
+	w.publish(fmt.Sprintf(`The steps of creating and deleting
 
-A partition with ext4, the medians of %d traces.
+A partition of 1 GiB, the medians of %d traces. Between the spans are writes to the API server and their way through watches.
 
-%s`, turns, figures.Table(rows)))
+%s`, tracedLives, figures.Table(provisioning)))
 }
 
-// firstStages are the complete traces of the calls that made a filesystem, in their order.
-func firstStages(spans []otlp.Span) []otlp.Trace {
+func milliseconds(s figures.Sample) string {
+	return fmt.Sprintf("%d ms", s.Quantile(.5).Milliseconds())
+}
+
+func indented(s otlp.Step) string { return strings.Repeat("· ", s.Depth) + s.Name }
+
+// stepsBySize takes traces of the two sizes in turns, and returns the steps that most of them have.
+func stepsBySize(traces []otlp.Trace) (small, large []otlp.Step) {
+	var bySize [2][]otlp.Trace
+	for i, trace := range traces {
+		bySize[i%2] = append(bySize[i%2], trace)
+	}
+	rare := func(s otlp.Step) bool { return len(s.Takes) <= tracedLives/2 }
+	return slices.DeleteFunc(otlp.Profile(bySize[0]), rare), slices.DeleteFunc(otlp.Profile(bySize[1]), rare)
+}
+
+// tracesWith returns the complete traces that have a span of this name, in their order.
+func tracesWith(spans []otlp.Span, name string) []otlp.Trace {
 	return slices.DeleteFunc(otlp.Traces(spans), func(trace otlp.Trace) bool {
-		formatted := false
-		trace.Walk(func(s *otlp.Span, _ int) { formatted = formatted || s.Name == "format" })
-		return !formatted || len(trace.Orphans) > 0
+		found := false
+		trace.Walk(func(s *otlp.Span, _ int) { found = found || s.Name == name })
+		return !found || len(trace.Orphans) > 0
 	})
 }
