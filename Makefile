@@ -222,7 +222,7 @@ bench: ## Measure the control plane beside its baselines, and write docs/perform
 
 .PHONY: bench-data
 bench-data: ## Measure in the lab I/O, staging and creation beside the same by hand; write docs/performance-data.md (RUN=LVM: some tests)
-	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed $(if $(RUN),-- -run '$(RUN)')
+	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
 
 .PHONY: page-test
 page-test: ## Lay out the trace page of the demo in a headless Chromium (part of make test)
