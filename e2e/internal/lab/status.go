@@ -91,7 +91,7 @@ func (l *Lab) nodes(ctx context.Context) ([]NodeStatus, error) {
 	var nodes []NodeStatus
 	for _, node := range list.Items {
 		condition := "NotReady"
-		if nodeReady(node) {
+		if NodeReady(node) {
 			condition = "Ready"
 		}
 		nodes = append(nodes, NodeStatus{Name: node.Name, Condition: condition})

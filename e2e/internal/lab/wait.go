@@ -112,7 +112,7 @@ func (l *Lab) waitNodes(ctx context.Context, clock *clock) error {
 		list, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
 		if err == nil {
 			for _, node := range list.Items {
-				if nodeReady(node) && !told[node.Name] {
+				if NodeReady(node) && !told[node.Name] {
 					told[node.Name] = true
 					clock.say("node %s is Ready (%s, %s)", node.Name, node.Status.NodeInfo.KubeletVersion, node.Status.NodeInfo.KernelVersion)
 				}
@@ -129,7 +129,8 @@ func (l *Lab) waitNodes(ctx context.Context, clock *clock) error {
 	}
 }
 
-func nodeReady(node corev1.Node) bool {
+// NodeReady reports whether the node's condition Ready is true.
+func NodeReady(node corev1.Node) bool {
 	for _, condition := range node.Status.Conditions {
 		if condition.Type == corev1.NodeReady {
 			return condition.Status == corev1.ConditionTrue

@@ -3,7 +3,6 @@ package speed
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
@@ -49,7 +49,7 @@ func (w *world) pauseKubelets() (resume func()) {
 			return "", err
 		}
 		for _, node := range nodes.Items {
-			if !slices.ContainsFunc(node.Status.Conditions, ready) {
+			if !lab.NodeReady(node) {
 				signal("-CONT")
 				return node.Name + " is not Ready", nil
 			}
@@ -57,10 +57,6 @@ func (w *world) pauseKubelets() (resume func()) {
 		return "", nil
 	}))
 	return resume
-}
-
-func ready(c corev1.NodeCondition) bool {
-	return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
 }
 
 func (w *world) renewLeases(ctx context.Context) {
