@@ -277,9 +277,10 @@ func (e *Exporter) last(volume types.UID) (Volume, bool) {
 	return v.Volume, ok
 }
 
-// ensuredAfter reports whether the volume was exported after that turn.
-func (e *Exporter) ensuredAfter(volume types.UID, turn uint64) bool {
+// changedAfter reports whether the volume was exported after that turn, or is exported no more.
+func (e *Exporter) changedAfter(volume types.UID, turn uint64) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.good[volume].turn > turn
+	v, exported := e.good[volume]
+	return !exported || v.turn > turn
 }

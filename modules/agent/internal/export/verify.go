@@ -41,8 +41,8 @@ func NewVerifier(e *Exporter, d storage.Registry) *Verifier {
 	return &Verifier{exporter: e, drivers: d}
 }
 
-// Verify compares these volumes. Those that this process has not exported yet, or exports
-// after their target was read, are left to their own reconciliation.
+// Verify compares these volumes. Those that this process has not exported yet, or exports or
+// removes after their target was read, are left to their own reconciliation.
 func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verification, error) {
 	turn := v.exporter.turns.Load()
 	observed := map[v1alpha1.TargetBackend]Observation{}
@@ -99,7 +99,7 @@ func (v *Verifier) Verify(ctx context.Context, all []v1alpha1.Slice) (Verificati
 		if err != nil {
 			differences = []string{err.Error()}
 		}
-		if len(differences) > 0 && !v.exporter.ensuredAfter(v1alpha1.OriginalUID(s), turn) {
+		if len(differences) > 0 && !v.exporter.changedAfter(v1alpha1.OriginalUID(s), turn) {
 			out.Broken[v1alpha1.OriginalUID(s)] = differences
 		}
 		out.Orphans = append(out.Orphans, guests...)

@@ -2,6 +2,7 @@ package export_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -142,14 +143,34 @@ func (o *overtakenTarget) List(ctx context.Context) ([]nvmeof.State, error) {
 	return o.KernelTarget.List(ctx)
 }
 
-func TestAVolumeThatIsExportedDuringACheckHasNotDrifted(t *testing.T) {
+// overtakenDriver does something before it looks a volume up.
+type overtakenDriver struct {
+	storage.Driver
+	first func()
+}
+
+func (o *overtakenDriver) Scan(ctx context.Context) storage.Lookup {
+	return func(s v1alpha1.Slice) (string, error) {
+		o.first()
+		return o.Driver.Scan(ctx)(s)
+	}
+}
+
+func TestAVolumeThatIsExportedOrErasedDuringACheckHasNotDrifted(t *testing.T) {
 	node := agenttest.NewNode("storage-0", "S1", 1<<30)
 	p, process := node.Partition("pvc", volumeSize), node.Boot(t, nil)
-	driver, target := gpt.NewDriver(nil, node, process.Manager), &overtakenTarget{KernelTarget: process.Target}
+	driver := &overtakenDriver{Driver: gpt.NewDriver(nil, node, process.Manager), first: func() {}}
+	target := &overtakenTarget{KernelTarget: process.Target}
 	exporter := export.NewExporter(objectstest.NewAPI(t, p.DeepCopy()), export.NewBackends(export.NewKernel(target)), export.NewHostPortals(node, 4420, 4421), node)
 	device, err := driver.Create(t.Context(), p, nil)
 	if err != nil {
 		t.Fatal(err)
+	}
+	verify := func(when string) {
+		v, err := export.NewVerifier(exporter, storage.Registry{backend.GPT: driver}).Verify(t.Context(), []v1alpha1.Slice{p})
+		if err != nil || len(v.Broken) != 0 {
+			t.Errorf("%s: verification = %+v, %v", when, v, err)
+		}
 	}
 	target.then = func() {
 		target.then = func() {}
@@ -157,8 +178,11 @@ func TestAVolumeThatIsExportedDuringACheckHasNotDrifted(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	v, err := export.NewVerifier(exporter, storage.Registry{backend.GPT: driver}).Verify(t.Context(), []v1alpha1.Slice{p})
-	if err != nil || len(v.Broken) != 0 {
-		t.Errorf("verification = %+v, %v", v, err)
+	verify("exported")
+	driver.first = func() {
+		if err := errors.Join(exporter.Remove(t.Context(), p), driver.Delete(t.Context(), p)); err != nil {
+			t.Error(err)
+		}
 	}
+	verify("erased")
 }
