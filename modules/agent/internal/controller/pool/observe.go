@@ -41,9 +41,9 @@ type poolObservation struct {
 	generation int64
 }
 
-// look finds everything out that the status says. Its error is one that says
+// observe finds everything out that the status says. Its error is one that says
 // nothing about the node.
-func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode) (*observation, error) {
+func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode, audit bool) (*observation, error) {
 	volumes, err := r.volumes(ctx)
 	if err != nil {
 		return nil, err
@@ -80,10 +80,10 @@ func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode) (*obser
 	if err := zfs.Authorize(zfs.Declared(n), slices.DeleteFunc(slices.Clone(pools), func(p zfs.Pool) bool { return !p.Online() })); err != nil {
 		no(v1alpha1.ReasonPoolIdentityMismatch, "%s", described(err, pools))
 	}
-	s.pools, s.audited = map[v1alpha1.PoolGUID]poolObservation{}, true
+	s.pools, s.audited = map[v1alpha1.PoolGUID]poolObservation{}, audit
 	for _, p := range pools {
 		if guid := v1alpha1.PoolGUID(p.GUID); slices.Contains(n.Spec.AuthoritativePoolGUIDs, guid) {
-			if err := r.observePool(ctx, n, s, p, volumes); err != nil {
+			if err := r.observePool(ctx, n, s, p, volumes, audit); err != nil {
 				s.audited = false
 				no(v1alpha1.ReasonCapacityAccountingFailed, "%v", err)
 			}
@@ -146,9 +146,9 @@ func (r *Reporter) observeEndpoints(ctx context.Context, s *observation) error {
 	return errors.New("the node has no address that a target can listen on")
 }
 
-// observePool samples a pool, and compares what it holds with the volumes. The
+// observePool samples a pool, and for an audit compares what it holds with the volumes. The
 // generation is given before.
-func (r *Reporter) observePool(ctx context.Context, n *v1alpha1.StorageNode, s *observation, p zfs.Pool, volumes []v1alpha1.Volume) error {
+func (r *Reporter) observePool(ctx context.Context, n *v1alpha1.StorageNode, s *observation, p zfs.Pool, volumes []v1alpha1.Volume, audit bool) error {
 	guid := v1alpha1.PoolGUID(p.GUID)
 	published := int64(0)
 	if at := slices.IndexFunc(n.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == guid }); at >= 0 {
@@ -161,7 +161,14 @@ func (r *Reporter) observePool(ctx context.Context, n *v1alpha1.StorageNode, s *
 	}
 	seen := poolObservation{name: p.Name, generation: r.begin(guid, published, volumes)}
 	err := r.ZFS.Check(ctx, p)
-	if err == nil {
+	switch {
+	case err != nil:
+	case !audit:
+		var space zfs.Space
+		if space, err = r.ZFS.Space(ctx, p, n.Spec.OvercommitRatio); err == nil {
+			seen.space = &space
+		}
+	default:
 		var sample zfs.Sample
 		if sample, err = r.ZFS.Sample(ctx, p); err == nil {
 			seen.space = new(sample.Space(n.Spec.OvercommitRatio))

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,7 +37,7 @@ type Config struct {
 	ZFS      *zfs.Manager
 	// Portals are where targets of this node listen.
 	Portals export.Portals
-	// Delay is the time to the next sample; nil means half a minute to a minute.
+	// Delay is the time to the next audit; nil means half a minute to a minute.
 	Delay func() time.Duration
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
@@ -58,6 +59,8 @@ type Reporter struct {
 	running sync.Mutex
 	// snapshotsOwned is when each snapshot of a pool was last seen to have an object. It is under running.
 	snapshotsOwned map[string]time.Time
+	// nextAudit is when the pools are compared with the objects again. It is under running.
+	nextAudit time.Time
 
 	mu sync.Mutex
 	// begun is the generation of the last sample that began, by the pool's GUID.
@@ -71,6 +74,9 @@ type Reporter struct {
 func NewReporter(c Config) (*Reporter, error) {
 	if c.Client == nil || c.NodeName == "" || c.ZFS == nil || c.Portals == nil {
 		return nil, errors.New("pool reporter: client, node name, ZFS and portals must all be set")
+	}
+	if c.Delay == nil {
+		c.Delay = reconcileutil.Jittered(time.Minute)
 	}
 	if c.Now == nil {
 		c.Now = time.Now
@@ -91,22 +97,40 @@ func (r *Reporter) Reconcile(ctx context.Context, req reconcile.Request) (reconc
 	if req.Name != r.NodeName {
 		return reconcile.Result{}, nil
 	}
-	switch err := r.Publish(ctx); {
+	r.running.Lock()
+	defer r.running.Unlock()
+	switch err := r.publish(ctx); {
 	case apierrors.IsConflict(err):
 		// The cache does not show yet what was written; it will.
 		return reconcile.Result{RequeueAfter: time.Second}, nil
 	case err != nil:
 		return reconcile.Result{}, err
 	}
+	if left := r.nextAudit.Sub(r.Now()); left > 0 {
+		return reconcile.Result{RequeueAfter: left}, nil
+	}
 	return reconcile.Result{RequeueAfter: r.Delay()}, nil
 }
 
-// Publish samples the pools and writes the status if it has changed.
+// Publish samples and audits the pools, and writes the status if it has changed.
 // Without an error, what is published contains everything that existed when
 // Publish was called.
 func (r *Reporter) Publish(ctx context.Context) error {
 	r.running.Lock()
 	defer r.running.Unlock()
+	r.nextAudit = time.Time{}
+	return r.publish(ctx)
+}
+
+// auditDue reports whether the next sample comes with an audit. An audit reads every volume, so
+// while all is well the samples that follow creations and deletions go without.
+func (r *Reporter) auditDue(n *v1alpha1.StorageNode) bool {
+	return !r.Now().Before(r.nextAudit) || r.first(n) || n.Status.ObservedGeneration != n.Generation ||
+		!meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionReady) ||
+		!meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionAudited)
+}
+
+func (r *Reporter) publish(ctx context.Context) error {
 	have := &v1alpha1.StorageNode{}
 	switch err := r.Client.Get(ctx, client.ObjectKey{Name: r.NodeName}, have); {
 	case apierrors.IsNotFound(err):
@@ -118,9 +142,12 @@ func (r *Reporter) Publish(ctx context.Context) error {
 	have = r.writer.Latest(have)
 	sampleCtx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
-	seen, err := r.observe(sampleCtx, have)
+	seen, err := r.observe(sampleCtx, have, r.auditDue(have))
 	if err != nil {
 		return err
+	}
+	if seen.audited {
+		r.nextAudit = r.Now().Add(r.Delay())
 	}
 	want := have.DeepCopy()
 	want.Status = r.status(have, seen)
@@ -131,7 +158,10 @@ func (r *Reporter) Publish(ctx context.Context) error {
 		return nil
 	}
 	want.Status.LastObservedTime = &now
-	return r.write(ctx, have, want)
+	if err = r.write(ctx, have, want); err != nil && seen.audited {
+		r.nextAudit = time.Time{} // what the audit found is not published
+	}
+	return err
 }
 
 // first reports whether this life has not yet written the object.

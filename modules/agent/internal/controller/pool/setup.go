@@ -26,9 +26,6 @@ const gather = time.Second
 
 // SetupWithManager registers the reporter.
 func (r *Reporter) SetupWithManager(mgr ctrl.Manager) error {
-	if r.Delay == nil {
-		r.Delay = reconcileutil.Jittered(time.Minute)
-	}
 	request := func(context.Context, client.Object) []reconcile.Request { return []reconcile.Request{r.request()} }
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("pool").

@@ -50,12 +50,16 @@ func (m *Manager) create(ctx context.Context, p Pool, s Spec) (Volume, error) {
 		}
 		args = append(args, "-o", "encryption=aes-256-gcm", "-o", "keyformat=raw", "-o", "keylocation=prompt")
 	}
-	for _, parent := range []string{p.Name + root, path.Dir(s.On(p))} {
-		if err := m.parent(ctx, parent); err != nil {
-			return Volume{}, err
+	args = append(args, "--", s.On(p))
+	if _, err = m.feed(ctx, key, "zfs", args...); errors.Is(err, ErrNoParent) {
+		for _, parent := range []string{p.Name + root, path.Dir(s.On(p))} {
+			if err := m.parent(ctx, parent); err != nil {
+				return Volume{}, err
+			}
 		}
+		_, err = m.feed(ctx, key, "zfs", args...)
 	}
-	if _, err := m.feed(ctx, key, "zfs", append(args, "--", s.On(p))...); err != nil {
+	if err != nil {
 		return Volume{}, err
 	}
 	return m.sized(ctx, p, s)

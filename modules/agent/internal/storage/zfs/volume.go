@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 )
@@ -225,62 +224,8 @@ func (m *Manager) find(ctx context.Context, p Pool, s Spec) (Volume, error) {
 	return v, err
 }
 
-// Find returns the volume of the spec: ErrNotFound, ErrForeign.
+// Find returns the volume of the spec: ErrNotFound, ErrForeign. It has a lock of its own, so that
+// an attachment does not wait for a sample or for the changes of other volumes.
 func (m *Manager) Find(ctx context.Context, p Pool, s Spec) (Volume, error) {
-	return onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.find(ctx, p, s) })
-}
-
-// Sample is one read of a pool.
-type Sample struct {
-	// FreeBytes is what ZFS has available for volumes, quotas considered; see Space.
-	FreeBytes int64
-	// Volumes are those that DISTORT made.
-	Volumes []Volume
-	// Others are the datasets below DISTORT's that are not.
-	Others []string
-}
-
-// Sample reads all of DISTORT's datasets at once, and how much space is left.
-func (m *Manager) Sample(ctx context.Context, p Pool) (Sample, error) {
-	s, err := onPool(ctx, m, p, func(ctx context.Context) (Sample, error) { return m.sample(ctx, p) })
-	if err != nil {
-		return Sample{}, fmt.Errorf("sample pool %s: %w", p, err)
-	}
-	return s, nil
-}
-
-func (m *Manager) sample(ctx context.Context, p Pool) (Sample, error) {
-	all, err := m.get(ctx, "-r", "-t", "filesystem,volume", properties, "--", p.Name+root)
-	if errors.Is(err, ErrNotFound) {
-		// Nothing was ever made on this pool.
-		all, err = m.get(ctx, properties, "--", p.Name)
-	}
-	if err != nil {
-		return Sample{}, err
-	}
-	var s Sample
-	for _, d := range all {
-		switch name := d.name; {
-		case name == p.Name, name == p.Name+root, name == p.Name+blocks:
-			// The last of them is the closest to what new volumes are made in.
-			if s.FreeBytes, err = d.number("available"); err != nil {
-				return Sample{}, err
-			}
-		case name == p.Name+filesystems:
-		case d.values[UIDProperty] != "" && p.holds(name):
-			v, err := d.volume()
-			if err != nil {
-				return Sample{}, err
-			}
-			s.Volumes = append(s.Volumes, v)
-		default:
-			s.Others = append(s.Others, name)
-		}
-	}
-	if slices.ContainsFunc(s.Volumes, func(v Volume) bool { return v.Thin }) {
-		m.reservedOnly.Delete(p.GUID)
-	} else {
-		m.reservedOnly.Store(p.GUID, true)
-	}
-	return s, nil
+	return locked(ctx, m.finds, p.GUID, func(ctx context.Context) (Volume, error) { return m.find(ctx, p, s) })
 }

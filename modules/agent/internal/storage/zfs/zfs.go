@@ -84,10 +84,10 @@ type Manager struct {
 	devices Devices
 	blocks  Blocks
 	wait    func(context.Context, time.Duration) error
-	// pools are locked by their GUID, vdevs and zvols by their path.
-	pools, opens *lock.Locks
-	// reservedOnly has the GUIDs of the pools whose last sample had no thin volume. A new volume
-	// with a reservation needs no sample there.
+	// pools and finds are locked by the pool's GUID, vdevs and zvols by their path.
+	pools, finds, opens *lock.Locks
+	// reservedOnly has the GUIDs of the pools whose last sample had no thin volume. Their
+	// space is known without reading each volume.
 	reservedOnly sync.Map
 	// versions is nil until they were read.
 	versions atomic.Pointer[Versions]
@@ -100,7 +100,7 @@ func New(c Config) (*Manager, error) {
 	}
 	m := &Manager{
 		runner: c.Runner, devices: c.Devices, blocks: c.Blocks, wait: c.Wait,
-		pools: lock.New("pool"), opens: lock.New("device"),
+		pools: lock.New("pool"), finds: lock.New("pool"), opens: lock.New("device"),
 	}
 	if m.wait == nil {
 		m.wait = steps.Wait
@@ -108,7 +108,7 @@ func New(c Config) (*Manager, error) {
 	return m, nil
 }
 
-// onPool runs work while nothing else of this process is done to the pool.
+// onPool runs work while this process neither changes nor samples the pool.
 func onPool[T any](ctx context.Context, m *Manager, p Pool, work func(context.Context) (T, error)) (T, error) {
 	return locked(ctx, m.pools, p.GUID, work)
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -301,16 +303,16 @@ func TestCheckReadsTheDisks(t *testing.T) {
 	}
 }
 
-// hanging is a runner in which programs about one pool never return.
+// hanging is a runner in which programs with this text in their command line do not return.
 type hanging struct {
 	command.Runner
-	pool    string
+	text    string
 	started chan struct{}
 	release chan struct{}
 }
 
 func (r *hanging) Run(ctx context.Context, c command.Cmd) (command.Result, error) {
-	if strings.Contains(c.String(), r.pool+"/") {
+	if strings.Contains(c.String(), r.text) {
 		r.started <- struct{}{}
 		<-r.release // in the kernel, whatever becomes of ctx
 	}
@@ -321,7 +323,7 @@ func TestPoolThatHangsBlocksNothingElse(t *testing.T) {
 	h := zfstest.NewHost()
 	h.Import("bad", "1", 1<<30)
 	h.Import("good", "2", 1<<30)
-	r := &hanging{Runner: h.Runner(), pool: "bad", started: make(chan struct{}, 1), release: make(chan struct{})}
+	r := &hanging{Runner: h.Runner(), text: "bad/", started: make(chan struct{}, 1), release: make(chan struct{})}
 	m := manager(t, h, r)
 	ctx, cancel := context.WithCancel(t.Context())
 	result := make(chan error, 1)
@@ -346,4 +348,44 @@ func TestPoolThatHangsBlocksNothingElse(t *testing.T) {
 		t.Errorf("the same pool: %v", err)
 	}
 	close(r.release)
+}
+
+func TestFindDoesNotWaitForASample(t *testing.T) {
+	h, m, p := world(t)
+	want, err := m.Create(t.Context(), p, spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		r := &hanging{Runner: h.Runner(), text: " -r ", started: make(chan struct{}), release: make(chan struct{})}
+		m := manager(t, h, r)
+		go func() {
+			if _, err := m.Sample(context.WithoutCancel(t.Context()), p); err != nil {
+				t.Error(err)
+			}
+		}()
+		<-r.started
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if got, err := m.Find(ctx, p, spec); err != nil || got != want {
+			t.Errorf("found %+v, %v", got, err)
+		}
+		close(r.release)
+		synctest.Wait()
+	})
+}
+
+func TestParentsAreCreatedOnlyWhenTheyAreMissing(t *testing.T) {
+	h, m, p := world(t)
+	for i, want := range []int{4, 1} {
+		s, from := spec, len(h.Runner().Calls())
+		s.ID += strconv.Itoa(i)
+		if _, err := m.Create(t.Context(), p, s); err != nil {
+			t.Fatal(err)
+		}
+		creates := slices.DeleteFunc(h.Runner().Calls()[from:], func(c command.Cmd) bool { return c.Args[0] != "create" })
+		if len(creates) != want {
+			t.Errorf("volume %d: %v, want %d of zfs create", i, creates, want)
+		}
+	}
 }
