@@ -389,3 +389,24 @@ func TestParentsAreCreatedOnlyWhenTheyAreMissing(t *testing.T) {
 		}
 	}
 }
+
+func TestSpaceIsThatOfASampleWhicheverParentsExist(t *testing.T) {
+	_, m, p := world(t)
+	compare := func(when string) {
+		t.Helper()
+		sample, err := m.Sample(t.Context(), p)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := m.Space(t.Context(), p, 1); err != nil || got != sample.Space(1) {
+			t.Errorf("%s: %+v, %v; want %+v", when, got, err, sample.Space(1))
+		}
+	}
+	compare("a new pool")
+	for _, s := range []zfs.Spec{{ID: "vol-2", UID: "uid-2", SizeBytes: 64 * mib, Filesystem: true}, spec} {
+		if _, err := m.Create(t.Context(), p, s); err != nil {
+			t.Fatal(err)
+		}
+		compare("after " + s.String())
+	}
+}
