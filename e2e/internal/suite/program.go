@@ -51,7 +51,7 @@ func RunInGuest(t *testing.T, guest *guestexec.Client, p Program) {
 	}
 	var out bytes.Buffer
 	code, err := guest.Run(t.Context(), guestexec.Request{
-		Args: []string{binary, "-test.v", "-test.run=" + p.Run, "-test.skip=" + p.Skip, "-test.timeout=45m"},
+		Args: []string{binary, "-test.v", "-test.run=" + p.Run, "-test.skip=" + p.Skip, "-test.timeout=" + (timeout / 2).String()},
 		Env:  append([]string{"TMPDIR=" + scratch, "PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, p.Env...),
 	}, guestexec.Streams{Out: &out, Err: &out})
 	t.Log("\n" + out.String())

@@ -19,6 +19,9 @@ import (
 // EnvLab names the directory of the running lab; without it the suites skip.
 const EnvLab = "DISTORT_E2E_LAB"
 
+// timeout ends a suite that hangs. With emulated guests on a slow machine, a sound one takes up to half of it.
+const timeout = 3 * time.Hour
+
 // stopDelay is what an interrupted test run may take to end.
 const stopDelay = 10 * time.Second
 
@@ -59,7 +62,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	for i, name := range names {
-		args := append([]string{"test", "-count=1", "-v", "-timeout=60m"}, o.Flags...)
+		args := append([]string{"test", "-count=1", "-v", "-timeout=" + timeout.String()}, o.Flags...)
 		folder, test, one := strings.Cut(name, "/")
 		if one {
 			args = append(args, "-run=^"+test+"$")
