@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/repo"
@@ -51,7 +52,7 @@ func RunInGuest(t *testing.T, guest *guestexec.Client, p Program) {
 	}
 	var out bytes.Buffer
 	code, err := guest.Run(t.Context(), guestexec.Request{
-		Args: []string{binary, "-test.v", "-test.run=" + p.Run, "-test.skip=" + p.Skip, "-test.timeout=" + (timeout / 2).String()},
+		Args: []string{binary, "-test.v", "-test.run=" + p.Run, "-test.skip=" + p.Skip, "-test.timeout=" + timeLeft(t).String()},
 		Env:  append([]string{"TMPDIR=" + scratch, "PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, p.Env...),
 	}, guestexec.Streams{Out: &out, Err: &out})
 	t.Log("\n" + out.String())
@@ -64,6 +65,15 @@ func RunInGuest(t *testing.T, guest *guestexec.Client, p Program) {
 			t.Errorf("%s has not passed", name)
 		}
 	}
+}
+
+// timeLeft ends a program in a guest before the test ends, so that its stacks are logged. 0 is no limit.
+func timeLeft(t *testing.T) time.Duration {
+	deadline, limited := t.Deadline()
+	if !limited {
+		return 0
+	}
+	return time.Until(deadline) * 9 / 10
 }
 
 // buildTests compiles the test binary and returns its content.
