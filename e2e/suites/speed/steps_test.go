@@ -44,10 +44,12 @@ func TestTheStepsOfTheCalls(t *testing.T) {
 	for i, s := range small {
 		staging = append(staging, []string{indented(s), milliseconds(s.Begins), milliseconds(s.Takes), milliseconds(large[i].Begins), milliseconds(large[i].Takes)})
 	}
-	// These spans come from three nodes, whose clocks differ by more than a step takes.
+	// These spans come from three nodes, whose clocks differ by more than a step takes: the programs give their order.
+	programs := []string{"distort-csi-controller", "distort-manager", "distort-agent"}
 	provisioning := [][]string{{"span", "takes"}}
 	for _, traces := range [][]otlp.Trace{tracesWith(spans, createSpan)[1:], tracesWith(spans, deleteSpan)} {
 		steps, _ := stepsBySize(traces)
+		slices.SortStableFunc(steps, func(a, b otlp.Step) int { return slices.Index(programs, a.Service) - slices.Index(programs, b.Service) })
 		for _, s := range steps {
 			provisioning = append(provisioning, []string{indented(s), milliseconds(s.Takes)})
 		}
