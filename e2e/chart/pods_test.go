@@ -193,12 +193,14 @@ func problems(c corev1.Container) []string {
 	if c.SecurityContext == nil || c.SecurityContext.ReadOnlyRootFilesystem == nil || !*c.SecurityContext.ReadOnlyRootFilesystem {
 		out = append(out, "its root file system can be written")
 	}
-	if c.LivenessProbe == nil {
+	if p := c.LivenessProbe; p == nil {
 		out = append(out, "no liveness probe")
+	} else if p.TimeoutSeconds < 60 || p.PeriodSeconds*p.FailureThreshold < 600 {
+		out = append(out, "its liveness probe would kill it when it is only slow")
 	}
 	// On a busy node the liveness probe alone would restart a container before it has started.
-	if p := c.StartupProbe; p == nil || p.PeriodSeconds*p.FailureThreshold < 600 {
-		out = append(out, "less than ten minutes to start")
+	if p := c.StartupProbe; p == nil || p.TimeoutSeconds < 60 || p.PeriodSeconds*p.FailureThreshold < 3600 {
+		out = append(out, "less than an hour to start, or than a minute to answer")
 	}
 	if c.Resources.Requests.Cpu().IsZero() || c.Resources.Requests.Memory().IsZero() || c.Resources.Limits.Memory().IsZero() {
 		out = append(out, "it does not say what it needs")

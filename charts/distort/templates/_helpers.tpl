@@ -128,41 +128,40 @@ capabilities: {drop: [ALL]}
 seccompProfile: {type: RuntimeDefault}
 {{- end -}}
 
+{{/* Probes that restart a container only when it is dead: it has an hour to start, and a minute
+     for each answer, of which it may miss ten in a row. A restart makes a busy node busier.
+     The argument is the body of httpGet. */}}
+{{- define "distort.lifeProbes" -}}
+startupProbe:
+  httpGet: {{ . }}
+  periodSeconds: 3
+  timeoutSeconds: 60
+  failureThreshold: 1200
+livenessProbe:
+  httpGet: {{ . }}
+  periodSeconds: 60
+  timeoutSeconds: 60
+  failureThreshold: 10
+{{- end -}}
+
 {{/* Probes of the health server on a port called health; host is where it listens
      when that is not the pod's address. */}}
 {{- define "distort.probes" -}}
-startupProbe:
-  httpGet: {path: /healthz, port: health{{ with .host }}, host: {{ . }}{{ end }}}
-  periodSeconds: 2
-  timeoutSeconds: 5
-  failureThreshold: 300
-livenessProbe:
-  httpGet: {path: /healthz, port: health{{ with .host }}, host: {{ . }}{{ end }}}
-  periodSeconds: 20
-  timeoutSeconds: 5
-  failureThreshold: 6
+{{- $where := "port: health" }}
+{{- with .host }}{{ $where = printf "port: health, host: %s" . }}{{ end -}}
+{{ include "distort.lifeProbes" (printf "{path: /healthz, %s}" $where) }}
 readinessProbe:
-  httpGet: {path: /readyz, port: health{{ with .host }}, host: {{ . }}{{ end }}}
+  httpGet: {path: /readyz, {{ $where }}}
   periodSeconds: 5
-  timeoutSeconds: 5
+  timeoutSeconds: 30
 {{- end -}}
 
 {{/* The rest of a sidecar's container: its port shows whether its election hangs,
-     and serves metrics. */}}
+     and serves metrics. It opens only when the driver has answered. */}}
 {{- define "distort.sidecar" -}}
 ports:
   - {name: {{ .port }}, containerPort: {{ .number }}}
-# A sidecar opens its port only when the driver has answered, which is late on a busy node.
-startupProbe:
-  httpGet: {path: /healthz/leader-election, port: {{ .port }}}
-  periodSeconds: 5
-  timeoutSeconds: 5
-  failureThreshold: 120
-livenessProbe:
-  httpGet: {path: /healthz/leader-election, port: {{ .port }}}
-  periodSeconds: 20
-  timeoutSeconds: 5
-  failureThreshold: 6
+{{ include "distort.lifeProbes" (printf "{path: /healthz/leader-election, port: %s}" .port) }}
 resources:
   {{- toYaml .root.Values.csiController.sidecarResources | nindent 2 }}
 securityContext:
