@@ -421,8 +421,12 @@ func (f flow) dies(t *testing.T, c *crash, found *findings) {
 	})
 }
 
-// end checks all of a flow's end.
+// end checks all of a flow's end. The audit comes last: books that were right before the
+// flow's last step say nothing of the writes that follow it.
 func (f flow) end(ctx context.Context) error {
+	if err := f.done(ctx); err != nil {
+		return err
+	}
 	w, err := look(ctx)
-	return errors.Join(err, w.audit().err(), f.done(ctx))
+	return errors.Join(err, w.audit().err())
 }
