@@ -43,7 +43,7 @@ type cluster struct {
 func newCluster(t *testing.T) *cluster {
 	t.Helper()
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
-		t.Fatal("KUBEBUILDER_ASSETS is not set: it names the directory with kube-apiserver and etcd; `make test` sets it")
+		t.Skip("needs kube-apiserver and etcd in KUBEBUILDER_ASSETS, which `make test` prepares")
 	}
 	ctrl.SetLogger(logr.Discard())
 	// go list finds the module in the workspace and in the module cache alike.

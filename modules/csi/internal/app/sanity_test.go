@@ -37,6 +37,7 @@ const envSanityBackend = "TEST_SANITY_TARGET_BACKEND"
 func TestSanityOfOtherBackends(t *testing.T) {
 	for _, backend := range []string{"spdk", "zfs", "zfs/nfs"} {
 		t.Run(backend, func(t *testing.T) {
+			t.Parallel()
 			self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSanity$", "-test.count=1")
 			self.Env = append(os.Environ(), envSanityBackend+"="+backend)
 			if out, err := self.CombinedOutput(); err != nil || !strings.Contains(string(out), "PASS") {

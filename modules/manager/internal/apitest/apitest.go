@@ -29,9 +29,11 @@ func Main(m *testing.M, prepare func(*envtest.Environment, *rest.Config) error) 
 
 func run(m *testing.M, prepare func(*envtest.Environment, *rest.Config) error) (code int, err error) {
 	ctrl.SetLogger(logr.Discard())
-	assets := os.Getenv("KUBEBUILDER_ASSETS")
-	if assets == "" {
-		return 1, fmt.Errorf("KUBEBUILDER_ASSETS must name a directory with kube-apiserver and etcd: run `make test`, which prepares one")
+	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
+		fmt.Fprintln(os.Stderr, "skipped: these tests need kube-apiserver and etcd in KUBEBUILDER_ASSETS, which `make test` prepares")
+		// go test then marks the package with "[no tests to run]".
+		os.Args = append(os.Args, "-test.run=^$")
+		return m.Run(), nil
 	}
 	env := &envtest.Environment{
 		// From the package of the test.
@@ -42,7 +44,7 @@ func run(m *testing.M, prepare func(*envtest.Environment, *rest.Config) error) (
 	}
 	config, err := env.Start()
 	if err != nil {
-		return 1, fmt.Errorf("start kube-apiserver and etcd from KUBEBUILDER_ASSETS=%s: %w", assets, err)
+		return 1, fmt.Errorf("start kube-apiserver and etcd from KUBEBUILDER_ASSETS=%s: %w", os.Getenv("KUBEBUILDER_ASSETS"), err)
 	}
 	defer func() {
 		if stopErr := env.Stop(); stopErr != nil && err == nil {

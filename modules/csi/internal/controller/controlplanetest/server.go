@@ -24,9 +24,6 @@ import (
 
 const apiModule = "github.com/distort-io/distort/modules/api"
 
-// assets is where envtest finds its programs.
-const assets = "KUBEBUILDER_ASSETS"
-
 const startTimeout = 2 * time.Minute
 
 // Server is a running API server.
@@ -39,6 +36,12 @@ type Server struct {
 // Main runs the tests of a package with a server, and gives the exit code for
 // os.Exit.
 func Main(m *testing.M, use func(*Server)) int {
+	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
+		fmt.Fprintln(os.Stderr, "skipped: these tests need kube-apiserver and etcd in KUBEBUILDER_ASSETS, which `make test` prepares")
+		// go test then marks the package with "[no tests to run]".
+		os.Args = append(os.Args, "-test.run=^$")
+		return m.Run()
+	}
 	s, stop, err := start()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -54,9 +57,6 @@ func Main(m *testing.M, use func(*Server)) int {
 }
 
 func start() (*Server, func() error, error) {
-	if os.Getenv(assets) == "" {
-		return nil, nil, errors.New(assets + " is not set: it names the directory with kube-apiserver and etcd; `make test` sets it")
-	}
 	// go list finds the module in the workspace and in the module cache alike.
 	dir, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", apiModule).Output()
 	if err != nil {
