@@ -1,5 +1,9 @@
-# The released commits, oldest first, each with the version of the format that it stores.
+# The released commits, oldest first, each with its version and that of the format that it stores.
 # Every later commit keeps what they offered and reads what they stored (VERSIONING.md).
-# Entries are added and never changed; after adding one, run make release-record.
-- commit: b9cc91ea803d2bee98b37cf6944740ec246d0a21
+# Entries are added and never changed; RELEASING.md says what else a new one needs.
+- version: v0.0.1
+  commit: b9cc91ea803d2bee98b37cf6944740ec246d0a21
+  format: 1
+- version: v0.0.2
+  commit: 4367b39a34471cb446b2b3ea1e49281d0e6630ef
   format: 1

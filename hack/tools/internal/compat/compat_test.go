@@ -45,7 +45,7 @@ func changedSinceRelease(t *testing.T, changes []change) (*repo.Tree, git.Repo) 
 	}
 	g := gittest.Init(t, dir)
 	commit := strings.TrimSpace(gittest.Run(t, dir, "rev-parse", "HEAD"))
-	gittest.Write(t, dir, listFile, fmt.Sprintf("- {commit: %q, format: 1}\n", commit))
+	gittest.Write(t, dir, listFile, fmt.Sprintf("- {version: v0.1.0, commit: %q, format: 1}\n", commit))
 	gittest.Write(t, dir, documentFile, "Format version 1: "+commit[:7]+"\n")
 	for _, c := range changes {
 		raw, err := os.ReadFile(filepath.Join(dir, c.file))

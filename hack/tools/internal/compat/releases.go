@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 
+	"golang.org/x/mod/semver"
 	"sigs.k8s.io/yaml"
 
 	"github.com/distort-io/distort/hack/tools/internal/repo"
@@ -28,7 +29,8 @@ var (
 
 // release is a commit that users may have installed.
 type release struct {
-	Commit string `json:"commit"`
+	Version string `json:"version"`
+	Commit  string `json:"commit"`
 	// Format is the version of what that commit stores.
 	Format int `json:"format"`
 }
@@ -53,10 +55,13 @@ func releases(tree *repo.Tree) ([]release, error) {
 	if len(all) == 0 {
 		return nil, errors.New(listFile + " lists no release")
 	}
-	first, last := map[string]string{}, 0
+	first, last, before := map[string]string{}, 0, ""
 	for _, r := range all {
 		if !fullHash.MatchString(r.Commit) {
 			return nil, fmt.Errorf("%s: commit %q: want the full hash", listFile, r.Commit)
+		}
+		if semver.Compare(r.Version, before) <= 0 {
+			return nil, fmt.Errorf("%s: commit %s has version %q: want one such as v0.1.0, higher than those before it", listFile, r.short(), r.Version)
 		}
 		if r.Format < max(last, 1) || r.Format > last+1 {
 			return nil, fmt.Errorf("%s: commit %s has format %d: formats begin at 1 and rise by one at most", listFile, r.short(), r.Format)
@@ -64,7 +69,7 @@ func releases(tree *repo.Tree) ([]release, error) {
 		if r.Format > last {
 			first[strconv.Itoa(r.Format)] = r.short()
 		}
-		last = r.Format
+		last, before = r.Format, r.Version
 	}
 	document, err := os.ReadFile(filepath.Join(tree.Root, documentFile))
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 func TestListAndDocumentAgree(t *testing.T) {
 	entry := func(digit string, format int) string {
-		return fmt.Sprintf("- {commit: %s, format: %d}\n", strings.Repeat(digit, 40), format)
+		return fmt.Sprintf("- {version: v0.0.%d, commit: %s, format: %d}\n", digit[0], strings.Repeat(digit, 40), format)
 	}
 	const one, two = "Format version 1: aaaaaaa\n", "Format version 2: ccccccc\n"
 	for name, c := range map[string]struct{ list, document, refused string }{
@@ -22,6 +22,8 @@ func TestListAndDocumentAgree(t *testing.T) {
 		"a format that is skipped":         {entry("a", 1) + entry("c", 3), one, "has format 3"},
 		"no format":                        {entry("a", 0), one, "has format 0"},
 		"an abbreviated hash":              {"- {commit: aaaaaaa, format: 1}", one, "want the full hash"},
+		"a version twice":                  {entry("a", 1) + entry("a", 1), one, "higher than those before"},
+		"no version":                       {"- {commit: " + strings.Repeat("a", 40) + ", format: 1}", one, `has version ""`},
 		"no release":                       {"", "", "lists no release"},
 	} {
 		t.Run(name, func(t *testing.T) {

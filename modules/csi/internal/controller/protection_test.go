@@ -58,7 +58,7 @@ func TestVolumesOfAnEarlierDriverAreProtectedAndOthersAreNot(t *testing.T) {
 	}
 }
 
-// A backup of the first release has neither protection nor handles, and its PersistentVolumes may come last.
+// A backup of version 0.0.1 has neither protection nor handles, and its PersistentVolumes may come last.
 func TestARestoredVolumeIsProtectedOnceItHasItsHandle(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{})
 	h.created("pvc-1")

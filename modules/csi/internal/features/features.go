@@ -1,5 +1,5 @@
 // Package features is how the plugin of a node tells the controller what it can do: by an
-// annotation of its CSINode. A plugin of the first release says nothing.
+// annotation of its CSINode. A plugin of version 0.0.1 says nothing.
 package features
 
 import (

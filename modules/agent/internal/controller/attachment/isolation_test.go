@@ -47,7 +47,7 @@ func TestANodeThatLeavesASharedVolumeDisturbsNoOther(t *testing.T) {
 	p := w.Node.Partition("pvc-1", scenario.VolumeSize)
 	p.Spec.AccessMode, p.Spec.AccessType, p.Spec.Filesystem = v1alpha1.ReadWriteMany, v1alpha1.AccessBlock, ""
 	w.Create(p)
-	// One of the hosts that stay has a plugin of the first release.
+	// One of the hosts that stay has a plugin of version 0.0.1.
 	older := w.Node.Attachment(p, "older")
 	older.Name = identity.SharedAttachmentName(string(p.UID), "older")
 	w.Create(older)

@@ -26,7 +26,7 @@ func TestAnExpandedVolumeOutlivesItsSnapshotAndARestart(t *testing.T) {
 	for name, deleteSnapshot := range map[string]func(*scenario.World){
 		"by this agent": func(*scenario.World) {},
 		// It wrote no labels, and left the deletion to SPDK.
-		"by the first release": func(w *scenario.World) {
+		"by version 0.0.1": func(w *scenario.World) {
 			c := rpc.New(w.Node.SPDK.Socket())
 			defer c.Close()
 			for _, l := range w.Node.SPDK.Lvols() {

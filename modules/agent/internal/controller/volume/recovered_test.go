@@ -99,7 +99,7 @@ func TestAStoreIsReadOnlyWithAClaim(t *testing.T) {
 	}
 }
 
-// The first release wrote no UID on a drive, so such a volume is recovered under another.
+// Version 0.0.1 wrote no UID on a drive, so such a volume is recovered under another.
 func TestAVolumeThatIsRecoveredAndRestoredHasOneObject(t *testing.T) {
 	scenario.OnEachTarget(t, func(t *testing.T, on scenario.Site) {
 		w := on.Open(t)

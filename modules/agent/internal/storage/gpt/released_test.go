@@ -74,6 +74,9 @@ func partitionsByDrive(t *testing.T, file string) map[string]map[string]drive.Sp
 	}
 	drives := map[string]map[string]drive.Spec{}
 	for _, p := range list.Items {
+		if p.Spec.VolumeManager != v1alpha1.VolumeManagerPartition {
+			continue
+		}
 		serial, uid := p.Spec.ParentDeviceSerialNumber, string(p.UID)
 		if drives[serial] == nil {
 			drives[serial] = map[string]drive.Spec{}

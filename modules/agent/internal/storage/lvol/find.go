@@ -39,7 +39,7 @@ func (l *Driver) Find(ctx context.Context, v v1alpha1.Slice) (storage.Device, er
 	return deviceOf(v, found.store, found.Volume), nil
 }
 
-// repair inflates an expanded volume of the first release, whose agent may have deleted a smaller
+// repair inflates an expanded volume of version 0.0.1, whose agent may have deleted a smaller
 // snapshot of it. SPDK would lose the volume at its next start, and shows no sign of that before.
 // Such a volume has no label, and gets one when it is safe.
 func (l *Driver) repair(ctx context.Context, v v1alpha1.Slice, found lvol.Volume) error {

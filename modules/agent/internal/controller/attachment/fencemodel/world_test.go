@@ -45,7 +45,7 @@ type bounds struct {
 type bugs struct {
 	configfs func(kernel.FS) kernel.FS
 	backend  func(export.Backend) export.Backend
-	// nodeNQN: all attachments of a node have its host NQN, as in the first release.
+	// nodeNQN: all attachments of a node have its host NQN, as in version 0.0.1.
 	nodeNQN bool
 	// keepsHead: a node connects for a new attachment while it has the old disk, whose queue
 	// native multipath then sends down the new path.
