@@ -154,3 +154,14 @@ func newRelay() *cobra.Command {
 		RunE:   func(cmd *cobra.Command, args []string) error { return lab.Relay(cmd.Context(), args[0]) },
 	}
 }
+
+func newStandIn() *cobra.Command {
+	return &cobra.Command{
+		Use:    lab.StandInCommand + " directory",
+		Hidden: true,
+		Args:   cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return lab.New(args[0], cmd.ErrOrStderr()).RunStandIn(cmd.Context())
+		},
+	}
+}

@@ -2,8 +2,10 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,7 +40,7 @@ func newInstall() *cobra.Command {
 				if _, err := linkClients(l); err != nil {
 					return err
 				}
-				return upgradeProduct(ctx, out, l, chart)
+				return installProduct(ctx, out, l, chart)
 			})
 		},
 	}
@@ -46,35 +48,34 @@ func newInstall() *cobra.Command {
 	return cmd
 }
 
-// installProduct installs the chart and keeps its values for later; if that fails, it
-// shows why.
+// installProduct installs or upgrades the chart, and keeps its values for later. It returns when the controllers work.
 func installProduct(ctx context.Context, out io.Writer, l *lab.Lab, chart install.Chart) error {
 	begin := time.Now()
 	fmt.Fprintf(out, "install       the chart\n")
-	if err := l.Install(ctx, chart); err != nil {
-		if f, flowErr := newFlow(l); flowErr != nil {
-			fmt.Fprintln(out, "no diagnosis:", flowErr)
-		} else {
-			f.Diagnose(ctx, out)
-		}
+	f, err := newFlow(l)
+	if err != nil {
 		return err
+	}
+	if err = l.Install(ctx, chart); err == nil {
+		err = f.WaitLeaders(ctx)
+	}
+	if err != nil {
+		return diagnosed(ctx, l, f, err)
 	}
 	fmt.Fprintf(out, "install %6.1fs ok: all pods of %s are ready\n", time.Since(begin).Seconds(), install.Namespace)
 	return l.KeepValues(chart)
 }
 
-// upgradeProduct is installProduct for a lab that is in use: it returns when the
-// controllers that were replaced work again.
-func upgradeProduct(ctx context.Context, out io.Writer, l *lab.Lab, chart install.Chart) error {
-	if err := installProduct(ctx, out, l, chart); err != nil {
-		return err
+// diagnosed writes what the cluster knows to a file, and adds the next step to the error.
+func diagnosed(ctx context.Context, l *lab.Lab, f *flow.Flow, cause error) error {
+	if ctx.Err() != nil {
+		return cause
 	}
-	f, err := newFlow(l)
-	if err != nil {
-		return err
+	path := filepath.Join(l.LogDir(), "diagnosis.txt")
+	if err := f.WriteDiagnosis(ctx, path); err != nil {
+		return errors.Join(cause, err)
 	}
-	fmt.Fprintln(out, "install       waiting for the controllers to hold their Leases")
-	return f.WaitLeaders(ctx)
+	return fmt.Errorf("%w\nNext: read %s, which begins with the first step that each volume did not pass. %s=1 keeps the lab of a demo for a closer look", cause, path, envKeep)
 }
 
 func newFlow(l *lab.Lab) (*flow.Flow, error) {

@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/spf13/cobra"
+
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
 func newPrepare() *cobra.Command {

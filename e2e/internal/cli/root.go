@@ -7,7 +7,10 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
+	"k8s.io/klog/v2"
+	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 )
 
 // exitError makes the program end with the exit code of something it ran.
@@ -17,6 +20,9 @@ func (e exitError) Error() string { return fmt.Sprintf("exit code %d", e.code) }
 
 // Run executes the command line and returns the exit code of the process.
 func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	// Without a logger the client library prints a stack trace. What it has to say is in the errors it returns.
+	ctrllog.SetLogger(logr.Discard())
+	klog.SetLogger(logr.Discard())
 	root := newRoot()
 	root.SetArgs(args)
 	root.SetIn(stdin)
@@ -45,7 +51,7 @@ func newRoot() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(newPrepare(), newUp(), newDown(), newStatus(), newExplain(), newShell(), newLogs(), newKubeconfig(), newRelay(), newCollector(),
-		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newUpstream(), newSuiteOf())
+	root.AddCommand(newPrepare(), newUp(), newDown(), newStatus(), newExplain(), newShell(), newLogs(), newKubeconfig(), newRelay(), newStandIn(), newCollector(),
+		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newUpstream())
 	return root
 }

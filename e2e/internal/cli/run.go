@@ -15,8 +15,6 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/install"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
-	"github.com/distort-io/distort/e2e/internal/repo"
-	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
 // envKeep, when not empty, keeps the lab after demo and e2e.
@@ -35,71 +33,6 @@ func newDemo() *cobra.Command {
 			return withLab(cmd, p, func(ctx context.Context, l *lab.Lab) error { return showDemo(ctx, cmd.OutOrStdout(), l) })
 		},
 	})
-}
-
-func newE2E() *cobra.Command {
-	var names []string
-	cmd := &cobra.Command{
-		Use:   "e2e [-- go test flags]",
-		Short: "Run the suites in a lab of their own; KEEP=1 keeps it",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			p := plan{storageNodes: 1, disk: suite.ImageDisk(names)}
-			if err := p.check(); err != nil {
-				return err
-			}
-			root, err := repo.Root()
-			if err != nil {
-				return err
-			}
-			if err := suite.Prepare(cmd.Context(), cmd.OutOrStdout(), root, names); err != nil {
-				return err
-			}
-			run := func(ctx context.Context, l *lab.Lab) error {
-				return l.UntilPanic(ctx, func(ctx context.Context) error {
-					return suite.Run(ctx, suite.Options{
-						Repo: root, Lab: l.Dir(), Suites: names, Flags: args, Out: cmd.OutOrStdout(), Err: cmd.ErrOrStderr(),
-					})
-				})
-			}
-			err = withLab(cmd, p, run)
-			var failed *suite.FailedError
-			if errors.As(err, &failed) && errors.Is(err, lab.ErrEmulation) && !errors.Is(err, lab.ErrPanicked) && os.Getenv(envKeep) == "" {
-				// What else a kernel dies of may be our doing, and fails the run.
-				names = failed.Left
-				fmt.Fprintf(cmd.ErrOrStderr(), "e2e           %v\ne2e           once more, in a new lab\n", err)
-				err = withLab(cmd, p, run)
-			}
-			return err
-		},
-	}
-	cmd.Flags().StringSliceVar(&names, "suites", nil, "run these, in this order, instead of all")
-	return withKubernetesFlag(cmd)
-}
-
-func newSuiteOf() *cobra.Command {
-	var short bool
-	cmd := &cobra.Command{
-		Use:   "suite-of commit",
-		Short: "Print the suite that CI runs beside mainflow for the commit with this hash",
-		Args:  cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			root, err := repo.Root()
-			if err != nil {
-				return err
-			}
-			name, err := suite.OfCommit(root, args[0])
-			if short {
-				name, err = suite.ShortOfCommit(args[0])
-			}
-			if err != nil {
-				return err
-			}
-			fmt.Fprintln(cmd.OutOrStdout(), name)
-			return nil
-		},
-	}
-	cmd.Flags().BoolVar(&short, "short", false, "choose among the short suites, as CI does on a slow machine")
-	return cmd
 }
 
 // withLab starts a lab, installs DISTORT, does something and stops the lab,
@@ -137,9 +70,8 @@ func showDemo(ctx context.Context, out io.Writer, l *lab.Lab) error {
 		return err
 	}
 	show := &demo.Demo{Flow: f, Image: prepare.WorkloadImage, Out: out, Drives: layout.Drives(), Nodes: layout.Consumers()}
-	err = show.Run(ctx)
-	if err != nil && ctx.Err() == nil {
-		f.Diagnose(ctx, out)
+	if err := show.Run(ctx); err != nil {
+		return diagnosed(ctx, l, f, errors.Join(err, showTraces(ctx, io.Discard, l, "http://"+collector)))
 	}
-	return errors.Join(err, showTraces(ctx, out, l, "http://"+collector))
+	return showTraces(ctx, out, l, "http://"+collector)
 }

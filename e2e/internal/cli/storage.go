@@ -65,7 +65,7 @@ func serveSnapshots(ctx context.Context, out io.Writer, l *lab.Lab) error {
 	if err := l.ServeSnapshots(ctx); err != nil {
 		return err
 	}
-	return upgradeProduct(ctx, out, l, install.Chart{Values: []string{snapshotsEnabled}})
+	return installProduct(ctx, out, l, install.Chart{Values: []string{snapshotsEnabled}})
 }
 
 func newPool() *cobra.Command {

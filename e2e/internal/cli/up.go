@@ -24,7 +24,9 @@ type plan struct {
 	// snapshots gives the cluster VolumeSnapshots before the chart is installed.
 	snapshots bool
 	// bare is a cluster without DISTORT.
-	bare         bool
+	bare bool
+	// fast is the lab without kubelet.
+	fast         bool
 	storageNodes int
 	// disk is one of prepare.ImageDisks; empty means the usual one.
 	disk string
@@ -62,6 +64,8 @@ func newUp() *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&p.bare, "bare", false, "a cluster without DISTORT and its images")
+	cmd.Flags().BoolVar(&p.fast, "fast", false, "the fast lab: no kubelet in the guests, and the controllers run on the host")
+	cmd.MarkFlagsMutuallyExclusive("bare", "fast")
 	cmd.Flags().IntVar(&p.storageNodes, "storage-nodes", 1, "how many nodes have drives: storage, storage-2, ...")
 	return withKubernetesFlag(cmd)
 }
@@ -79,11 +83,15 @@ func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 	if p.bare {
 		p.disk = prepare.StepBareDisk
 	}
-	made, err := prepare.Make(ctx, out, prepare.ClusterSteps(cmp.Or(p.disk, prepare.StepImageDisk)))
+	images := []string{cmp.Or(p.disk, prepare.StepImageDisk)}
+	if p.fast {
+		images = []string{prepare.StepBaseImages, prepare.StepProduct}
+	}
+	made, err := prepare.Make(ctx, out, prepare.ClusterSteps(images...))
 	if err != nil {
 		return err
 	}
-	if err := l.Up(ctx, made, p.storageNodes); err != nil || p.bare {
+	if err := l.Up(ctx, made, p.storageNodes, p.fast); err != nil || p.bare {
 		return err
 	}
 	if p.snapshots {

@@ -152,7 +152,7 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 		if err := claimDrives(ctx, out, l); err != nil {
 			return err
 		}
-		return upgradeProduct(ctx, out, l, install.Chart{Values: []string{fewVolumes}})
+		return installProduct(ctx, out, l, install.Chart{Values: []string{fewVolumes}})
 	case "lvm-thin":
 		err = claimDrives(ctx, out, l)
 	default:

@@ -1,9 +1,11 @@
 package flow
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +18,19 @@ import (
 )
 
 const (
-	diagnoseTimeout = 60 * time.Second
+	// diagnoseTimeout ends the report on a cluster whose nodes do not answer.
+	diagnoseTimeout = 3 * time.Minute
 	// eventCount and logLines bound the report.
 	eventCount = 25
 	logLines   = 25
 )
+
+// WriteDiagnosis writes what Diagnose prints to a file.
+func (f *Flow) WriteDiagnosis(ctx context.Context, path string) error {
+	var text bytes.Buffer
+	f.Diagnose(ctx, &text)
+	return os.WriteFile(path, text.Bytes(), 0o644)
+}
 
 // Diagnose prints which boundary failed, and what helps to see why: every object
 // along the way of a volume with its conditions, the last events, and the ends of

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -12,11 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-)
-
-const (
-	driveTimeout   = 90 * time.Second
-	releaseTimeout = 60 * time.Second
 )
 
 // DriveClaimName is the name of the claim of a drive.
@@ -52,7 +46,7 @@ func (f *Flow) WaitDevice(ctx context.Context, name, condition, reason string) (
 
 func (f *Flow) waitReason(ctx context.Context, object client.Object, conditions func() []metav1.Condition, kind, reason string) (message string, err error) {
 	what := fmt.Sprintf("%T %s has %s with reason %s", object, object.GetName(), kind, reason)
-	err = f.eventually(ctx, what, driveTimeout, func(ctx context.Context) (string, error) {
+	err = f.Eventually(ctx, what, func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 			return "", err
 		}
@@ -68,7 +62,7 @@ func (f *Flow) waitReason(ctx context.Context, object client.Object, conditions 
 // DeleteDriveClaim deletes a claim and waits until it is gone.
 func (f *Flow) DeleteDriveClaim(ctx context.Context, name string) error {
 	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: v1alpha1.DefaultNamespace}}
-	return f.deleteAndWait(ctx, claim, releaseTimeout)
+	return f.deleteAndWait(ctx, claim)
 }
 
 // ClaimDrives claims drives by serial number and waits until each is Bound.
@@ -97,13 +91,13 @@ func (f *Flow) ReleaseDrives(ctx context.Context, serials []string) error {
 }
 
 // deleteAndWait deletes an object and waits until it is gone.
-func (f *Flow) deleteAndWait(ctx context.Context, object client.Object, timeout time.Duration) error {
+func (f *Flow) deleteAndWait(ctx context.Context, object client.Object) error {
 	key := client.ObjectKeyFromObject(object)
 	what := fmt.Sprintf("deletion of %T %s", object, key)
 	if err := f.client.Delete(ctx, object); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
-	return f.eventually(ctx, what, timeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, what, func(ctx context.Context) (string, error) {
 		err := f.client.Get(ctx, key, object)
 		if apierrors.IsNotFound(err) {
 			return "", nil

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -12,16 +11,12 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// eventTimeout is how long an expected Event may take: kubelet tells of a failed
-// mount only after it tried.
-const eventTimeout = 3 * time.Minute
-
 // WaitEvent waits until an Event about an object of the flow's namespace, of DISTORT's or of none, has
 // that reason and a message with all of the parts, and returns the message.
 func (f *Flow) WaitEvent(ctx context.Context, kind, name, reason string, parts ...string) (message string, err error) {
 	what := fmt.Sprintf("Event %s about %s %s says %q", reason, kind, name, parts)
 	selector := metav1.ListOptions{FieldSelector: "involvedObject.kind=" + kind + ",involvedObject.name=" + name}
-	err = f.eventually(ctx, what, eventTimeout, func(ctx context.Context) (string, error) {
+	err = f.Eventually(ctx, what, func(ctx context.Context) (string, error) {
 		events, err := f.set.CoreV1().Events(metav1.NamespaceAll).List(ctx, selector)
 		if err != nil {
 			return "", err

@@ -5,10 +5,9 @@ package flow
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"time"
+	"os"
 
 	"github.com/go-logr/logr"
 	appsv1 "k8s.io/api/apps/v1"
@@ -18,15 +17,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+	"k8s.io/klog/v2"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// pollInterval is how often an expected state is looked for.
-const pollInterval = 100 * time.Millisecond
 
 // Lab is what a flow needs of the lab beside its API server.
 type Lab interface {
@@ -34,14 +32,15 @@ type Lab interface {
 	Guest(name string) (*guestexec.Client, error)
 	// Explain says which boundary each volume did not pass.
 	Explain(ctx context.Context, out io.Writer, flags ...string) error
+	// Busy reports whether a node is computing at this moment.
+	Busy() bool
 }
 
 // Flow works in one namespace of a running lab.
 type Flow struct {
+	await.Waiter
 	// Namespace is where claims and pods are made.
 	Namespace string
-	// Patience multiplies every timeout, for a test that keeps the guests busy. New sets it to 1.
-	Patience int
 
 	config *rest.Config
 	client client.Client
@@ -60,6 +59,7 @@ func New(config *rest.Config, lab Lab, namespace string) (*Flow, error) {
 	// The client library would print a stack trace for want of a logger; what it
 	// has to say is in the errors it returns.
 	ctrllog.SetLogger(logr.Discard())
+	klog.SetLogger(logr.Discard())
 	direct, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
@@ -68,43 +68,12 @@ func New(config *rest.Config, lab Lab, namespace string) (*Flow, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
-	return &Flow{Namespace: namespace, Patience: 1, config: config, client: direct, set: set, lab: lab}, nil
+	waiter := await.Waiter{Out: os.Stdout, Activity: await.ClusterActivity(set), Busy: func() bool { return lab != nil && lab.Busy() }}
+	return &Flow{Waiter: waiter, Namespace: namespace, config: config, client: direct, set: set, lab: lab}, nil
 }
 
 // Client returns the client that the flow uses.
 func (f *Flow) Client() client.Client { return f.client }
-
-// ErrTimeout says that something expected did not happen in time.
-var ErrTimeout = errors.New("timed out")
-
-// Eventually looks until check is satisfied. Check returns what is still
-// missing, empty when nothing is, or an error that waiting will not mend.
-func Eventually(ctx context.Context, what string, timeout time.Duration, check func(context.Context) (missing string, err error)) error {
-	limited, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	ticker := time.NewTicker(pollInterval)
-	defer ticker.Stop()
-	last := ""
-	for {
-		missing, err := check(limited)
-		if err == nil && missing == "" {
-			return nil
-		}
-		if err != nil && limited.Err() == nil {
-			return fmt.Errorf("%s: %w", what, err)
-		}
-		if missing != "" {
-			last = missing
-		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s: %w", what, ctx.Err())
-		case <-limited.Done():
-			return fmt.Errorf("%s: %w after %s: %s", what, ErrTimeout, timeout, last)
-		case <-ticker.C:
-		}
-	}
-}
 
 // EnsureNamespace makes the flow's namespace.
 func (f *Flow) EnsureNamespace(ctx context.Context) error {
@@ -114,8 +83,4 @@ func (f *Flow) EnsureNamespace(ctx context.Context) error {
 		return fmt.Errorf("make namespace %s: %w", f.Namespace, err)
 	}
 	return nil
-}
-
-func (f *Flow) eventually(ctx context.Context, what string, timeout time.Duration, check func(context.Context) (missing string, err error)) error {
-	return Eventually(ctx, what, timeout*time.Duration(f.Patience), check)
 }

@@ -20,7 +20,7 @@ func (f *Flow) Import(ctx context.Context, name string, spec v1alpha1.VolumeImpo
 	if err := f.client.Create(ctx, i); err != nil {
 		return nil, fmt.Errorf("make VolumeImport %s: %w", name, err)
 	}
-	err = f.eventually(ctx, "VolumeImport "+name+" is adopted", poolTimeout, func(ctx context.Context) (string, error) {
+	err = f.Eventually(ctx, "VolumeImport "+name+" is adopted", func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(i), i); err != nil || meta.IsStatusConditionTrue(i.Status.Conditions, v1alpha1.ConditionAdopted) {
 			return "", err
 		}
@@ -44,7 +44,7 @@ func (f *Flow) Import(ctx context.Context, name string, spec v1alpha1.VolumeImpo
 	return func(ctx context.Context) error {
 		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: name}}
 		for _, o := range []client.Object{claim, volume, i} {
-			if err := f.deleteAndWait(ctx, o, poolTimeout); err != nil {
+			if err := f.deleteAndWait(ctx, o); err != nil {
 				return err
 			}
 		}

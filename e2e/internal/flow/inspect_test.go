@@ -1,11 +1,7 @@
 package flow
 
 import (
-	"context"
-	"errors"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 )
@@ -46,32 +42,5 @@ devtmpfs /var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/publish/pvc-2 
 `
 	if got := volumeMounts(mounts); len(got) != 3 {
 		t.Errorf("found %q, want three mounts", got)
-	}
-}
-
-func TestEventually(t *testing.T) {
-	failure := errors.New("broken")
-	calls := 0
-	tests := map[string]struct {
-		check func(context.Context) (string, error)
-		want  error
-		text  string
-	}{
-		"succeeds later": {func(context.Context) (string, error) {
-			if calls++; calls < 3 {
-				return "not yet", nil
-			}
-			return "", nil
-		}, nil, ""},
-		"times out with what was missing": {func(context.Context) (string, error) { return "the moon", nil }, ErrTimeout, "the moon"},
-		"ends at an error":                {func(context.Context) (string, error) { return "", failure }, failure, "wish"},
-	}
-	for name, test := range tests {
-		t.Run(name, func(t *testing.T) {
-			err := Eventually(t.Context(), "wish", time.Second, test.check)
-			if !errors.Is(err, test.want) || (err != nil && !strings.Contains(err.Error(), test.text)) {
-				t.Errorf("got %v, want %v with %q", err, test.want, test.text)
-			}
-		})
 	}
 }

@@ -22,7 +22,7 @@ func (f *Flow) DeleteKinds(ctx context.Context) error {
 		if !strings.HasSuffix(definition.GetName(), "."+v1alpha1.GroupVersion.Group) {
 			continue
 		}
-		if err := f.deleteAndWait(ctx, &definition, deleteTimeout); err != nil {
+		if err := f.deleteAndWait(ctx, &definition); err != nil {
 			return err
 		}
 	}

@@ -15,9 +15,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// leaderTimeout is several of the lab's lease durations.
-const leaderTimeout = 5 * time.Minute
-
 // leases are those of the controllers that every installation has: manager, provisioner,
 // attacher and resizer.
 var leases = []string{"distort-manager", "storage-distort-io", "external-attacher-leader-storage-distort-io", "external-resizer-storage-distort-io"}
@@ -26,7 +23,7 @@ var leases = []string{"distort-manager", "storage-distort-io", "external-attache
 // at once, but does nothing while the one that it replaced has the Lease.
 func (f *Flow) WaitLeaders(ctx context.Context) error {
 	var oldOnesGone time.Time
-	return f.eventually(ctx, "the controllers hold their Leases", leaderTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, "the controllers hold their Leases", func(ctx context.Context) (string, error) {
 		pods, err := f.controllers(ctx)
 		if err != nil {
 			return "", err

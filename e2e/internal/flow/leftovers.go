@@ -18,7 +18,8 @@ import (
 )
 
 // leftoverTimeout is how long traces may take to go after the last deletion:
-// there is none that comes later than the object it belongs to.
+// there is none that comes later than the object it belongs to. Only a listing that
+// began after that time fails, however long a listing takes.
 const leftoverTimeout = 15 * time.Second
 
 // ErrLeftovers says that something outlived the volumes.
@@ -29,14 +30,15 @@ var ErrLeftovers = errors.New("something is left")
 // consumers. It returns what it checked, one line for each place.
 func (f *Flow) NothingLeft(ctx context.Context) ([]string, error) {
 	var seen, left []string
-	err := f.eventually(ctx, "nothing is left", leftoverTimeout, func(ctx context.Context) (string, error) {
+	begin := time.Now()
+	err := f.Eventually(ctx, "nothing is left", func(ctx context.Context) (string, error) {
+		late := time.Since(begin) > leftoverTimeout
 		var err error
-		seen, left, err = f.listLeftovers(ctx)
+		if seen, left, err = f.listLeftovers(ctx); err == nil && late && len(left) > 0 {
+			err = fmt.Errorf("%w: %s", ErrLeftovers, strings.Join(left, "; "))
+		}
 		return strings.Join(left, "; "), err
 	})
-	if errors.Is(err, ErrTimeout) {
-		err = fmt.Errorf("%w: %s", ErrLeftovers, strings.Join(left, "; "))
-	}
 	return seen, err
 }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,9 +14,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// moveTimeout bounds the time in which a Deployment's pod starts on another node.
-const moveTimeout = 4 * time.Minute
 
 // outOfService is what an administrator puts on a node that is certain to be off.
 var outOfService = corev1.Taint{Key: corev1.TaintNodeOutOfService, Value: "nodeshutdown", Effect: corev1.TaintEffectNoExecute}
@@ -39,7 +35,7 @@ func (f *Flow) Evacuate(ctx context.Context, node string) error {
 			}
 		}
 	}
-	err = f.eventually(ctx, "the controllers run on other nodes than "+node, moveTimeout, func(ctx context.Context) (string, error) {
+	err = f.Eventually(ctx, "the controllers run on other nodes than "+node, func(ctx context.Context) (string, error) {
 		now, err := f.controllers(ctx)
 		if err != nil {
 			return "", err
@@ -102,7 +98,7 @@ func (f *Flow) Spare(ctx context.Context, node string) error {
 
 // changeNode patches what is an administrator's of a node, whatever else changes.
 func (f *Flow) changeNode(ctx context.Context, name string, change func(*corev1.Node)) error {
-	return f.eventually(ctx, "node "+name+" is changed", time.Minute, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, "node "+name+" is changed", func(ctx context.Context) (string, error) {
 		node := &corev1.Node{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err
@@ -118,8 +114,8 @@ func (f *Flow) changeNode(ctx context.Context, name string, change func(*corev1.
 }
 
 // WaitNode waits until a node is Ready, or is not.
-func (f *Flow) WaitNode(ctx context.Context, name string, ready bool, timeout time.Duration) error {
-	return f.eventually(ctx, fmt.Sprintf("node %s Ready=%t", name, ready), timeout, func(ctx context.Context) (string, error) {
+func (f *Flow) WaitNode(ctx context.Context, name string, ready bool) error {
+	return f.Eventually(ctx, fmt.Sprintf("node %s Ready=%t", name, ready), func(ctx context.Context) (string, error) {
 		node := &corev1.Node{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err

@@ -15,11 +15,11 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/tools/remotecommand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/await"
 )
 
 const (
-	podTimeout  = 4 * time.Minute
-	goneTimeout = 2 * time.Minute
 	// DataDir is where a pod sees its volume.
 	DataDir = "/data"
 	// DevicePath is where a pod sees a raw volume.
@@ -65,7 +65,7 @@ func (f *Flow) StartPod(ctx context.Context, pod Pod) (Started, error) {
 		return Started{}, err
 	}
 	var started Started
-	err := f.eventually(ctx, "pod "+pod.Name+" runs", podTimeout, func(ctx context.Context) (string, error) {
+	err := f.Eventually(ctx, "pod "+pod.Name+" runs", func(ctx context.Context) (string, error) {
 		got := &corev1.Pod{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: pod.Name}, got); err != nil {
 			return "", err
@@ -81,7 +81,7 @@ func (f *Flow) StartPod(ctx context.Context, pod Pod) (Started, error) {
 			log, err := f.Log(ctx, pod.Name)
 			return "", errors.Join(fmt.Errorf("it has failed: %s", log), err)
 		}
-		return podState(got), nil
+		return podState(got), await.NeverStarts(got)
 	})
 	return started, err
 }
@@ -131,8 +131,8 @@ func (p Pod) spec() corev1.PodSpec {
 }
 
 // WaitRestarted waits until a pod runs again after its node was rebooted.
-func (f *Flow) WaitRestarted(ctx context.Context, name string, timeout time.Duration) error {
-	return f.eventually(ctx, "pod "+name+" runs again", timeout, func(ctx context.Context) (string, error) {
+func (f *Flow) WaitRestarted(ctx context.Context, name string) error {
+	return f.Eventually(ctx, "pod "+name+" runs again", func(ctx context.Context) (string, error) {
 		got := &corev1.Pod{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, got); err != nil {
 			return "", err
@@ -148,7 +148,7 @@ func (f *Flow) WaitRestarted(ctx context.Context, name string, timeout time.Dura
 
 // DeletePod deletes a pod and waits until it is gone.
 func (f *Flow) DeletePod(ctx context.Context, name string) error {
-	return f.deleteAndWait(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: f.Namespace}}, goneTimeout)
+	return f.deleteAndWait(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: f.Namespace}})
 }
 
 // streamTimeout is what the API server answers when a busy node has not opened the streams of

@@ -15,10 +15,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// poolTimeout bounds how long an agent may take to notice what became of a pool: it
-// samples its pools at least once a minute, and reconciles a volume that waits for one.
-const poolTimeout = 4 * time.Minute
-
 // DeclarePools makes the StorageNode of a node, which declares pools by GUID.
 func (f *Flow) DeclarePools(ctx context.Context, node, domain string, guids ...string) error {
 	object := &v1alpha1.StorageNode{
@@ -43,7 +39,7 @@ func (f *Flow) WaitStorageNode(ctx context.Context, name, reason string, parts .
 // WaitStorageNodeCondition is WaitStorageNode for any condition.
 func (f *Flow) WaitStorageNodeCondition(ctx context.Context, name, condition, reason string, parts ...string) (message string, err error) {
 	what := fmt.Sprintf("StorageNode %s has %s with reason %s and %q", name, condition, reason, parts)
-	err = f.eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
+	err = f.Eventually(ctx, what, func(ctx context.Context) (string, error) {
 		node := &v1alpha1.StorageNode{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, node); err != nil {
 			return "", err
@@ -59,7 +55,7 @@ func (f *Flow) WaitStorageNodeCondition(ctx context.Context, name, condition, re
 
 // DeleteStorageNode deletes a StorageNode and waits until it is gone.
 func (f *Flow) DeleteStorageNode(ctx context.Context, name string) error {
-	return f.deleteAndWait(ctx, &v1alpha1.StorageNode{ObjectMeta: metav1.ObjectMeta{Name: name}}, releaseTimeout)
+	return f.deleteAndWait(ctx, &v1alpha1.StorageNode{ObjectMeta: metav1.ObjectMeta{Name: name}})
 }
 
 // PoolVolume returns the Volume of a claim, nil if there is none.
@@ -81,32 +77,18 @@ func (f *Flow) PoolVolume(ctx context.Context, claim string) (*v1alpha1.Volume, 
 
 // WaitPoolBound waits until a claim is bound to a volume on a pool.
 func (f *Flow) WaitPoolBound(ctx context.Context, name string) (*v1alpha1.Volume, error) {
-	var volume *v1alpha1.Volume
-	err := f.eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
-		claim := &corev1.PersistentVolumeClaim{}
-		err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim)
-		if err != nil {
-			return "", err
-		}
-		if volume, err = f.PoolVolume(ctx, name); err != nil {
-			return "", err
-		}
-		switch {
-		case volume == nil:
-			return "claim is " + string(claim.Status.Phase) + ", no Volume yet", nil
-		case claim.Status.Phase != corev1.ClaimBound:
-			return "claim is " + string(claim.Status.Phase) + ", Volume " + volume.Name + ": " + Conditions(volume.Status.Conditions), nil
-		}
-		return "", nil
-	})
-	return volume, err
+	bound, err := f.WaitBound(ctx, name, time.Now())
+	if err == nil && bound.Pooled == nil {
+		err = fmt.Errorf("PersistentVolumeClaim %s has no volume on a pool", name)
+	}
+	return bound.Pooled, err
 }
 
 // WaitVolume waits until a condition of a Volume has that reason and a message with
 // all of the parts.
 func (f *Flow) WaitVolume(ctx context.Context, name, condition, reason string, parts ...string) error {
 	what := fmt.Sprintf("Volume %s has %s with reason %s and %q", name, condition, reason, parts)
-	return f.eventually(ctx, what, poolTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, what, func(ctx context.Context) (string, error) {
 		volume := &v1alpha1.Volume{}
 		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, volume); err != nil {
 			return "", err
@@ -134,7 +116,7 @@ func (f *Flow) RequestDeletion(ctx context.Context, name string) (gone func(cont
 			&v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: objectName(claim)}},
 			&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}},
 		} {
-			if err := f.waitGone(ctx, object, poolTimeout); err != nil {
+			if err := f.waitGone(ctx, object); err != nil {
 				return err
 			}
 		}

@@ -5,20 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"time"
+
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
-	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
-
-// restartTimeout bounds how long kubelet waits before it starts again what was
-// killed a few times.
-const restartTimeout = 2 * time.Minute
 
 // Kill ends every process of a program on all nodes with SIGKILL. If there is
 // none, because it was killed a moment ago, it waits for one.
 func (f *Flow) Kill(ctx context.Context, program string) error {
-	return f.eventually(ctx, program+" is killed", restartTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, program+" is killed", func(ctx context.Context) (string, error) {
 		killed, err := f.kill(ctx, program)
 		if err == nil && killed == 0 {
 			return "it does not run", nil
@@ -29,7 +25,11 @@ func (f *Flow) Kill(ctx context.Context, program string) error {
 
 func (f *Flow) kill(ctx context.Context, program string) (int, error) {
 	killed := 0
-	for _, node := range layout.Nodes() {
+	nodes := &corev1.NodeList{}
+	if err := f.client.List(ctx, nodes); err != nil {
+		return 0, err
+	}
+	for _, node := range nodes.Items {
 		guest, err := f.lab.Guest(node.Name)
 		if err != nil {
 			return killed, err

@@ -3,7 +3,6 @@ package flow
 import (
 	"context"
 	"fmt"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -11,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
@@ -41,15 +41,15 @@ func (f *Flow) CreateSet(ctx context.Context, pod Pod) (string, error) {
 
 // DeleteSet deletes a StatefulSet and waits until its pod is gone.
 func (f *Flow) DeleteSet(ctx context.Context, name string) error {
-	if err := f.deleteAndWait(ctx, &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: f.Namespace}}, goneTimeout); err != nil {
+	if err := f.deleteAndWait(ctx, &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Name: name, Namespace: f.Namespace}}); err != nil {
 		return err
 	}
-	return f.waitGone(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name + "-0", Namespace: f.Namespace}}, goneTimeout)
+	return f.waitGone(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name + "-0", Namespace: f.Namespace}})
 }
 
 // WaitRunning waits until a pod of that name runs on a node.
-func (f *Flow) WaitRunning(ctx context.Context, name, node string, timeout time.Duration) error {
-	return f.eventually(ctx, fmt.Sprintf("pod %s runs on %s", name, node), timeout, func(ctx context.Context) (string, error) {
+func (f *Flow) WaitRunning(ctx context.Context, name, node string) error {
+	return f.Eventually(ctx, fmt.Sprintf("pod %s runs on %s", name, node), func(ctx context.Context) (string, error) {
 		pod := &corev1.Pod{}
 		err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, pod)
 		switch {
@@ -60,6 +60,6 @@ func (f *Flow) WaitRunning(ctx context.Context, name, node string, timeout time.
 		case pod.Spec.NodeName == node && PodReady(pod):
 			return "", nil
 		}
-		return fmt.Sprintf("on node %q, deleted %v: %s", pod.Spec.NodeName, pod.DeletionTimestamp, podState(pod)), nil
+		return fmt.Sprintf("on node %q, deleted %v: %s", pod.Spec.NodeName, pod.DeletionTimestamp, podState(pod)), await.NeverStarts(pod)
 	})
 }

@@ -3,7 +3,6 @@ package flow
 import (
 	"context"
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,9 +13,6 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// snapshotTimeout bounds the work of three controllers for one VolumeSnapshot.
-const snapshotTimeout = 4 * time.Minute
 
 // snapshotGroup is the API group of VolumeSnapshots.
 var snapshotGroup = schema.GroupVersion{Group: "snapshot.storage.k8s.io", Version: "v1"}
@@ -40,7 +36,7 @@ func snapshotObject(kind, namespace, name string) *unstructured.Unstructured {
 }
 
 func (f *Flow) waitReadyToUse(ctx context.Context, object *unstructured.Unstructured) error {
-	return f.eventually(ctx, object.GetKind()+" "+object.GetName()+" is ready to use", snapshotTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, object.GetKind()+" "+object.GetName()+" is ready to use", func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
 			return "", err
 		}
@@ -95,11 +91,11 @@ func (f *Flow) DeleteSnapshot(ctx context.Context, name string) error {
 	}
 	content := contentOf(object)
 	snapshot := &v1alpha1.Snapshot{ObjectMeta: metav1.ObjectMeta{Name: snapshotName(object)}}
-	if err := f.deleteAndWait(ctx, object, snapshotTimeout); err != nil {
+	if err := f.deleteAndWait(ctx, object); err != nil {
 		return err
 	}
 	for _, behind := range []client.Object{content, snapshot} {
-		if err := f.waitGone(ctx, behind, snapshotTimeout); err != nil {
+		if err := f.waitGone(ctx, behind); err != nil {
 			return err
 		}
 	}
@@ -125,7 +121,7 @@ func (f *Flow) DeleteSnapshotAsIfJustReady(ctx context.Context, name string) err
 		return fmt.Errorf("annotate VolumeSnapshotContent %s: %w", content.GetName(), err)
 	}
 	// The first patch wakes the sidecar. The second adds only its own annotation, and does not.
-	err := f.eventually(ctx, "csi-snapshotter removes its annotation", snapshotTimeout, func(ctx context.Context) (string, error) {
+	err := f.Eventually(ctx, "csi-snapshotter removes its annotation", func(ctx context.Context) (string, error) {
 		err := f.client.Get(ctx, client.ObjectKeyFromObject(content), content)
 		return content.GetAnnotations()[beingCreated], err
 	})

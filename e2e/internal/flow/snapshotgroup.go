@@ -46,5 +46,5 @@ func (f *Flow) TakeGroupSnapshot(ctx context.Context, name, class string) (map[s
 
 // DeleteGroupSnapshot deletes a VolumeGroupSnapshot and waits until it is gone.
 func (f *Flow) DeleteGroupSnapshot(ctx context.Context, name string) error {
-	return f.deleteAndWait(ctx, f.groupSnapshot(name), snapshotTimeout)
+	return f.deleteAndWait(ctx, f.groupSnapshot(name))
 }

@@ -20,12 +20,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-const (
-	provisionTimeout = 4 * time.Minute
-	deleteTimeout    = 2 * time.Minute
-	growTimeout      = 3 * time.Minute
-)
-
 // Class describes a StorageClass of the driver.
 type Class struct {
 	Name         string
@@ -106,34 +100,64 @@ func (f *Flow) CreateClaim(ctx context.Context, claim Claim) error {
 type Bound struct {
 	// Volume is the name of the PersistentVolume, Handle the driver's name of it.
 	Volume, Handle string
-	// Partition is the NVMePartition behind it.
+	// Partition is the NVMePartition behind it, or Pooled the Volume.
 	Partition *v1alpha1.NVMePartition
-	// Exported and Bound are how long after since the partition was exported and the
+	Pooled    *v1alpha1.Volume
+	// Exported and Bound are how long after since the volume was exported and the
 	// claim bound.
 	Exported, Bound time.Duration
 }
 
-// WaitBound waits until the claim is bound, and notes on the way when its partition
+// Object is the volume's object, of whichever family.
+func (b Bound) Object() client.Object {
+	if b.Pooled != nil {
+		return b.Pooled
+	}
+	return b.Partition
+}
+
+// Export returns the NQN and the portals of a block volume.
+func (b Bound) Export() (string, []v1alpha1.Portal) {
+	if b.Pooled != nil {
+		return b.Pooled.Status.TargetNQN, b.Pooled.Status.Portals
+	}
+	return b.Partition.Status.NQN, b.Partition.Status.Portals
+}
+
+// Capacity is the size that the volume's status has.
+func (b Bound) Capacity() int64 {
+	if b.Pooled != nil {
+		return b.Pooled.Status.ActualCapacity
+	}
+	return b.Partition.Status.AllocatedCapacity
+}
+
+// WaitBound waits until the claim is bound, and notes on the way when its volume
 // was exported. The provisioner names volumes and their objects after the claim's UID.
 func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bound, error) {
 	var bound Bound
-	err := f.eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
+	err := f.Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", func(ctx context.Context) (string, error) {
 		claim := &corev1.PersistentVolumeClaim{}
-		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil {
-			return "", err
-		}
-		partition, err := f.PartitionOf(ctx, claim)
+		err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim)
 		if err != nil {
 			return "", err
 		}
-		state := "no NVMePartition yet"
-		if partition != nil {
-			state = "NVMePartition " + partition.Name + ": " + Conditions(partition.Status.Conditions)
-			if bound.Exported == 0 && meta.IsStatusConditionTrue(partition.Status.Conditions, v1alpha1.ConditionExported) {
-				bound.Exported, bound.Partition = time.Since(since), partition
+		var conditions []metav1.Condition
+		if bound.Partition, err = f.PartitionOf(ctx, claim); bound.Partition != nil {
+			conditions = bound.Partition.Status.Conditions
+		} else if err == nil {
+			if bound.Pooled, err = f.PoolVolume(ctx, name); bound.Pooled != nil {
+				conditions = bound.Pooled.Status.Conditions
 			}
 		}
-		if claim.Status.Phase == corev1.ClaimBound && bound.Partition != nil {
+		if err != nil {
+			return "", err
+		}
+		exported := meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionExported)
+		if bound.Exported == 0 && exported {
+			bound.Exported = time.Since(since)
+		}
+		if claim.Status.Phase == corev1.ClaimBound && exported {
 			bound.Volume, bound.Bound = claim.Spec.VolumeName, time.Since(since)
 			volume := &corev1.PersistentVolume{}
 			if err := f.client.Get(ctx, client.ObjectKey{Name: bound.Volume}, volume); err != nil {
@@ -145,14 +169,14 @@ func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bou
 			bound.Handle = volume.Spec.CSI.VolumeHandle
 			return "", nil
 		}
-		return "claim is " + string(claim.Status.Phase) + ", " + state, nil
+		return "claim is " + string(claim.Status.Phase) + ", conditions of its volume: " + Conditions(conditions), nil
 	})
 	return bound, err
 }
 
 // WaitClaimBound waits until a claim is bound to a volume of any kind.
 func (f *Flow) WaitClaimBound(ctx context.Context, name string) error {
-	return f.eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", provisionTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, "PersistentVolumeClaim "+name+" becomes Bound", func(ctx context.Context) (string, error) {
 		claim := &corev1.PersistentVolumeClaim{}
 		if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil || claim.Status.Phase == corev1.ClaimBound {
 			return "", err
@@ -181,7 +205,7 @@ func (f *Flow) GrowClaim(ctx context.Context, name, size string) error {
 		return err
 	}
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: name}}
-	return f.eventually(ctx, "PersistentVolumeClaim "+name+" has "+size, growTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, "PersistentVolumeClaim "+name+" has "+size, func(ctx context.Context) (string, error) {
 		if err := f.client.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
 			return "", err
 		}
@@ -221,7 +245,7 @@ func (f *Flow) WaitDetached(ctx context.Context, name string) error {
 	if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil {
 		return fmt.Errorf("detachment of PersistentVolumeClaim %s: %w", name, err)
 	}
-	return f.eventually(ctx, "volume "+claim.Spec.VolumeName+" is detached", goneTimeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, "volume "+claim.Spec.VolumeName+" is detached", func(ctx context.Context) (string, error) {
 		list := &storagev1.VolumeAttachmentList{}
 		if err := f.client.List(ctx, list); err != nil {
 			return "", err
@@ -268,14 +292,14 @@ func (f *Flow) DeleteClaim(ctx context.Context, name string) error {
 	if err := f.WaitDetached(ctx, name); err != nil {
 		return err
 	}
-	if err := f.deleteAndWait(ctx, claim, deleteTimeout); err != nil {
+	if err := f.deleteAndWait(ctx, claim); err != nil {
 		return err
 	}
 	for _, object := range []client.Object{volume, partition, zvol} {
 		if object.GetName() == "" {
 			continue
 		}
-		if err := f.waitGone(ctx, object, deleteTimeout); err != nil {
+		if err := f.waitGone(ctx, object); err != nil {
 			return err
 		}
 	}
@@ -283,9 +307,9 @@ func (f *Flow) DeleteClaim(ctx context.Context, name string) error {
 }
 
 // waitGone waits until somebody else's deletion of an object is complete.
-func (f *Flow) waitGone(ctx context.Context, object client.Object, timeout time.Duration) error {
+func (f *Flow) waitGone(ctx context.Context, object client.Object) error {
 	key := client.ObjectKeyFromObject(object)
-	return f.eventually(ctx, fmt.Sprintf("%T %s disappears", object, key), timeout, func(ctx context.Context) (string, error) {
+	return f.Eventually(ctx, fmt.Sprintf("%T %s disappears", object, key), func(ctx context.Context) (string, error) {
 		err := f.client.Get(ctx, key, object)
 		if apierrors.IsNotFound(err) {
 			return "", nil

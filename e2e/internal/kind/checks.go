@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"time"
 
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
@@ -19,8 +18,7 @@ import (
 )
 
 const (
-	namespace    = "kind-check"
-	checkTimeout = 3 * time.Minute
+	namespace = "kind-check"
 )
 
 // checks are what is shown of an installation. Each reports what it saw.
@@ -35,7 +33,7 @@ func newChecks(c cluster, product string, say func(format string, args ...any)) 
 	if err != nil {
 		return checks{}, fmt.Errorf("read the cluster's kubeconfig: %w", err)
 	}
-	config.QPS = -1 // flow.Eventually asks more often than the default allows
+	config.QPS = -1 // a wait asks more often than the default allows
 	f, err := flow.New(config, explainer{cluster: c, program: filepath.Join(product, prepare.Explainer)}, namespace)
 	return checks{config: config, flow: f, say: say}, err
 }
@@ -72,7 +70,7 @@ func (c checks) all(ctx context.Context, drive string, dataPath bool) error {
 // findDevice waits until the inventory has the loop device.
 func (c checks) findDevice(ctx context.Context, drive string) (*v1alpha1.NVMeDevice, error) {
 	var found *v1alpha1.NVMeDevice
-	err := flow.Eventually(ctx, drive+" is in the inventory", checkTimeout, func(ctx context.Context) (string, error) {
+	err := c.flow.Eventually(ctx, drive+" is in the inventory", func(ctx context.Context) (string, error) {
 		devices := &v1alpha1.NVMeDeviceList{}
 		if err := c.flow.Client().List(ctx, devices); err != nil {
 			return "", err
@@ -94,6 +92,8 @@ type explainer struct {
 	cluster cluster
 	program string
 }
+
+func (explainer) Busy() bool { return false }
 
 func (explainer) Guest(name string) (*guestexec.Client, error) {
 	return nil, fmt.Errorf("node %s of kind is a container, not a guest of the lab", name)

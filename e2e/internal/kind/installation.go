@@ -19,11 +19,11 @@ import (
 // components are the chart's workloads.
 var components = []string{"manager", "agent", "csi-controller", "csi-node"}
 
-// podsAreReady asks for a ready pod of each component. Helm's wait is also content
+// podsAreReady asks for a ready pod of each component. The installation's wait is also content
 // with a DaemonSet that has none.
 func (c checks) podsAreReady(ctx context.Context) error {
 	for _, component := range components {
-		err := flow.Eventually(ctx, "a pod of "+component+" is ready", checkTimeout, func(ctx context.Context) (string, error) {
+		err := c.flow.Eventually(ctx, "a pod of "+component+" is ready", func(ctx context.Context) (string, error) {
 			pods := &corev1.PodList{}
 			err := c.flow.Client().List(ctx, pods, client.InNamespace(install.Namespace), client.MatchingLabels{"app.kubernetes.io/component": component})
 			if err != nil || slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return flow.PodReady(&p) }) {
@@ -43,7 +43,7 @@ func (c checks) driverIsRegistered(ctx context.Context) error {
 	if err := c.flow.Client().Get(ctx, client.ObjectKey{Name: v1alpha1.DriverName}, &storagev1.CSIDriver{}); err != nil {
 		return fmt.Errorf("get the CSIDriver: %w", err)
 	}
-	return flow.Eventually(ctx, "kubelet registers the driver", checkTimeout, func(ctx context.Context) (string, error) {
+	return c.flow.Eventually(ctx, "kubelet registers the driver", func(ctx context.Context) (string, error) {
 		node := &storagev1.CSINode{}
 		if err := c.flow.Client().Get(ctx, client.ObjectKey{Name: nodeName}, node); err != nil {
 			return "", err
@@ -65,7 +65,7 @@ func (c checks) policiesAreEnforced(ctx context.Context, device *v1alpha1.NVMeDe
 	if err != nil {
 		return fmt.Errorf("create a client with the agent's account: %w", err)
 	}
-	return flow.Eventually(ctx, "an admission policy refuses an agent without a node", checkTimeout, func(ctx context.Context) (string, error) {
+	return c.flow.Eventually(ctx, "an admission policy refuses an agent without a node", func(ctx context.Context) (string, error) {
 		switch err := agent.Status().Patch(ctx, device.DeepCopy(), client.MergeFrom(device), client.DryRunAll); {
 		case err == nil:
 			return "the request was admitted", nil

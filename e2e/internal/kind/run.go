@@ -80,7 +80,7 @@ func (r runner) installAndCheck(ctx context.Context, made prepare.Artifacts, dat
 	r.say("installing the chart")
 	err = install.Chart{
 		Helm: filepath.Join(made[prepare.StepHelm], "helm"), Repo: root, Images: filepath.Join(made[prepare.StepProduct], prepare.ImageValues),
-		Kubeconfig: r.cluster.kubeconfig(), Values: values, Run: r.cluster.run,
+		Kubeconfig: r.cluster.kubeconfig(), Values: values, Run: r.cluster.run, Waiter: c.flow.Waiter,
 	}.Install(ctx)
 	if err == nil {
 		err = c.all(ctx, drive, dataPath)

@@ -51,7 +51,7 @@ func (c checks) volume(ctx context.Context, dataPath bool) error {
 // asks for this one again as long as its StorageClass exists.
 func (c checks) createAndDeletePartition(ctx context.Context) error {
 	var partition *v1alpha1.NVMePartition
-	err := flow.Eventually(ctx, "the volume is placed and has a partition", checkTimeout, func(ctx context.Context) (string, error) {
+	err := c.flow.Eventually(ctx, "the volume is placed and has a partition", func(ctx context.Context) (string, error) {
 		claim := &corev1.PersistentVolumeClaim{}
 		err := c.flow.Client().Get(ctx, client.ObjectKey{Namespace: namespace, Name: volumeName}, claim)
 		if err != nil {

@@ -2,10 +2,7 @@ package lab
 
 import (
 	"context"
-	"errors"
 	"fmt"
-
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
@@ -31,13 +28,14 @@ func (l *Lab) Lend(ctx context.Context, name, serial, to string) error {
 		return err
 	}
 	// The emulator refuses until the guest has let the drive go.
-	var refusal error
-	err := wait.PollUntilContextTimeout(ctx, guestPoll, guestTimeout, true, func(context.Context) (bool, error) {
-		refusal = l.driveCommand(name, serial, "blockdev-del", func(d guest.Drive) any { return map[string]string{"node-name": d.Medium} })
-		return refusal == nil, nil
+	err := l.Waiter().Eventually(ctx, "guest "+name+" releases drive "+serial, func(context.Context) (string, error) {
+		if refusal := l.driveCommand(name, serial, "blockdev-del", func(d guest.Drive) any { return map[string]string{"node-name": d.Medium} }); refusal != nil {
+			return fmt.Sprint(refusal), nil
+		}
+		return "", nil
 	})
 	if err != nil {
-		return errors.Join(err, refusal)
+		return err
 	}
 	return l.insert(name, serial, to)
 }

@@ -53,6 +53,7 @@ func (l *Lab) helm(chart install.Chart, do func(install.Chart) error) error {
 	chart.Helm, chart.Kubeconfig = filepath.Join(state.Artifacts[prepare.StepHelm], "helm"), l.Kubeconfig()
 	chart.Images = cmp.Or(chart.Images, filepath.Join(state.Artifacts[prepare.StepProduct], prepare.ImageValues))
 	chart.Set, chart.Values = slices.Concat(state.ChartSet, chart.Set), slices.Concat(state.ChartValues, chart.Values)
+	chart.Fast, chart.Waiter = state.Fast, l.Waiter()
 	chart.Run = command.Runner{Log: log}
 	return do(chart)
 }

@@ -60,8 +60,13 @@ func (l *Lab) guestDir(name string) string { return filepath.Join(l.dir, "guests
 // Console returns the file with a guest's console output.
 func (l *Lab) Console(name string) string { return filepath.Join(l.guestDir(name), "console.log") }
 
-// Guest returns a client that runs commands in a guest.
+// Guest returns a client that runs commands in a guest, or on the fast lab's node that is not emulated.
 func (l *Lab) Guest(name string) (*guestexec.Client, error) {
+	if state, err := l.State(); err == nil && state.Fast && name == hostNode {
+		return guestexec.NewClient(name, func(ctx context.Context) (net.Conn, error) {
+			return (&net.Dialer{}).DialContext(ctx, "unix", l.hostSocket())
+		}), nil
+	}
 	node, err := l.node(name)
 	if err != nil {
 		return nil, err

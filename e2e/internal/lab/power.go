@@ -8,11 +8,7 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
-	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
-
-// offTimeout bounds how long an emulator takes to end.
-const offTimeout = 30 * time.Second
 
 // PowerOff takes a guest's power away: it has no time to write or say anything.
 // Its disks keep what it had written to them.
@@ -25,7 +21,7 @@ func (l *Lab) PowerOff(ctx context.Context, name string) error {
 	if err := monitor.run("quit", nil); err != nil {
 		return err
 	}
-	return l.WaitOff(ctx, name, offTimeout)
+	return l.waitOff(ctx, name)
 }
 
 // Freeze stops the guest's clock and processors: it answers nothing, and nobody who
@@ -54,14 +50,14 @@ func (l *Lab) Shutdown(ctx context.Context, name string, timeout time.Duration) 
 	}
 	begin := time.Now()
 	// The connection ends with the guest, without a word.
-	asking, stop := context.WithCancel(ctx)
+	asking, stop := context.WithTimeout(ctx, timeout)
 	defer stop()
 	refused := make(chan error, 1)
 	go func() {
 		_, err := guest.Output(asking, guestspec.Program, guestspec.Shutdown)
 		refused <- err
 	}()
-	if err := l.WaitOff(ctx, name, timeout); err != nil {
+	if err := l.waitOff(asking, name); err != nil {
 		select {
 		case because := <-refused:
 			err = errors.Join(err, because)
@@ -72,8 +68,8 @@ func (l *Lab) Shutdown(ctx context.Context, name string, timeout time.Duration) 
 	return time.Since(begin), nil
 }
 
-// WaitOff waits until a guest that was told to reboot or to power off is off.
-func (l *Lab) WaitOff(ctx context.Context, name string, timeout time.Duration) error {
+// waitOff waits until a guest that was told to reboot or to power off is off.
+func (l *Lab) waitOff(ctx context.Context, name string) error {
 	state, err := l.State()
 	if err != nil {
 		return err
@@ -82,18 +78,12 @@ func (l *Lab) WaitOff(ctx context.Context, name string, timeout time.Duration) e
 	if !ok {
 		return fmt.Errorf("%w: guest %s was never started", ErrNotUp, name)
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	ticker := time.NewTicker(guestPoll)
-	defer ticker.Stop()
-	for l.table.Running(id) {
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("guest %s still runs: %w", name, ctx.Err())
-		case <-ticker.C:
+	return l.Waiter().Eventually(ctx, "guest "+name+" is off", func(context.Context) (string, error) {
+		if l.table.Running(id) {
+			return "it still runs", nil
 		}
-	}
-	return nil
+		return "", nil
+	})
 }
 
 // PowerOn boots a guest that is off, with the disks and drives it had. It
@@ -107,7 +97,7 @@ func (l *Lab) PowerOn(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return l.boot(ctx, rec, guest.In(l.guestDir(name), node, prepare.GuestFiles(rec.state.Artifacts)))
+	return l.boot(ctx, rec, guest.In(l.guestDir(name), node, l.guestFiles(rec.state)))
 }
 
 // Powered reports whether a guest's emulator runs.

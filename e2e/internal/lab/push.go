@@ -18,18 +18,27 @@ func (l *Lab) Push(ctx context.Context, step string, made prepare.Artifacts) (bo
 	if err != nil || rec.state.Artifacts[step] == made[step] {
 		return false, err
 	}
-	images, err := prepare.Images(made[step])
+	if rec.state.Fast {
+		err = l.unpack(ctx, made[step])
+	} else {
+		err = l.importEverywhere(ctx, made[step])
+	}
 	if err != nil {
 		return false, err
+	}
+	return true, rec.change(func(s *State) { s.Artifacts[step] = made[step] })
+}
+
+func (l *Lab) importEverywhere(ctx context.Context, artifact string) error {
+	images, err := prepare.Images(artifact)
+	if err != nil {
+		return err
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	for _, node := range l.Nodes() {
 		group.Go(func() error { return l.importImages(ctx, node.Name, images) })
 	}
-	if err := group.Wait(); err != nil {
-		return false, err
-	}
-	return true, rec.change(func(s *State) { s.Artifacts[step] = made[step] })
+	return group.Wait()
 }
 
 func (l *Lab) importImages(ctx context.Context, name string, images []string) error {

@@ -24,23 +24,20 @@ func (l *Lab) Rebuild(ctx context.Context) error {
 			return err
 		}
 	}
-	for _, name := range slices.Backward(controlplane.Names()) {
+	for _, name := range slices.Backward(append(controlplane.Names(), hostNode, StandInCommand)) {
 		if err := l.table.Stop(ctx, rec.state.Processes[name], stopGrace); err != nil {
 			return err
 		}
 	}
-	runner := &controlplane.Runner{
-		Programs: rec.state.Artifacts[prepare.StepEnvtest], Dir: l.dir, LogDir: l.LogDir(), Namespace: l.namespace, Table: l.table, Started: rec.started,
-	}
 	failures := make([]error, len(nodes))
 	var group sync.WaitGroup
 	for i, node := range nodes {
-		machine := guest.In(l.guestDir(node.Name), node, prepare.GuestFiles(rec.state.Artifacts))
+		machine := guest.In(l.guestDir(node.Name), node, l.guestFiles(rec.state))
 		group.Go(func() { failures[i] = l.boot(ctx, rec, machine) })
 	}
-	err = runner.StartEmpty(ctx, l.credentialsDir())
+	err = l.controlPlane(rec, prepare.StepEnvtest).StartEmpty(ctx, l.credentialsDir())
 	if group.Wait(); err != nil || errors.Join(failures...) != nil {
 		return errors.Join(append(failures, err)...)
 	}
-	return l.waitNodes(ctx, newClock(l.out))
+	return l.joinNodes(ctx, newClock(l.out), rec)
 }

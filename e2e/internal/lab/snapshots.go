@@ -7,19 +7,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
-
-// establishTimeout bounds the time until the API server serves a new kind.
-const establishTimeout = time.Minute
 
 // ServeSnapshots gives the running cluster VolumeSnapshots, as a distribution
 // does: their kinds, and their controller beside the control plane's others.
@@ -60,13 +55,12 @@ func (l *Lab) serveSnapshots(ctx context.Context) error {
 			return err
 		}
 		for _, object := range objects {
-			if err := createObject(ctx, api, object); err != nil {
+			if err := l.createObject(ctx, api, object); err != nil {
 				return err
 			}
 		}
 	}
-	runner := &controlplane.Runner{Programs: artifact, LogDir: l.LogDir(), Namespace: l.namespace, Table: l.table, Started: rec.started}
-	return runner.StartSnapshots(ctx, l.credentialsDir())
+	return l.controlPlane(rec, prepare.StepSidecars).StartSnapshots(ctx, l.credentialsDir())
 }
 
 // readObjects reads a file of Kubernetes objects.
@@ -95,7 +89,7 @@ func readObjects(path string) ([]*unstructured.Unstructured, error) {
 
 // createObject makes an object, unless it is there, and waits until a new kind is
 // served.
-func createObject(ctx context.Context, api client.Client, object *unstructured.Unstructured) error {
+func (l *Lab) createObject(ctx context.Context, api client.Client, object *unstructured.Unstructured) error {
 	switch object.GetKind() {
 	case "Role", "RoleBinding":
 		return nil // they let replicas elect a leader, and there is only one
@@ -106,16 +100,12 @@ func createObject(ctx context.Context, api client.Client, object *unstructured.U
 	if object.GetKind() != "CustomResourceDefinition" {
 		return nil
 	}
-	err := wait.PollUntilContextTimeout(ctx, nodesPoll, establishTimeout, true, func(ctx context.Context) (bool, error) {
-		if err := api.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil {
-			return false, err
+	return l.Waiter().Eventually(ctx, object.GetName()+" is served", func(ctx context.Context) (string, error) {
+		if err := api.Get(ctx, client.ObjectKeyFromObject(object), object); err != nil || established(object) {
+			return "", err
 		}
-		return established(object), nil
+		return "it is not Established", nil
 	})
-	if err != nil {
-		return fmt.Errorf("%s is not served: %w", object.GetName(), err)
-	}
-	return nil
 }
 
 func established(kind *unstructured.Unstructured) bool {

@@ -30,6 +30,10 @@ type State struct {
 	Created time.Time `json:"created"`
 	// Artifacts are what it was started from, by preparation step.
 	Artifacts map[string]string `json:"artifacts"`
+	// Fast is set if the guests have no kubelet and the controllers run on the host.
+	Fast bool `json:"fast,omitempty"`
+	// Program is the one that started the lab.
+	Program string `json:"program"`
 	// StorageNodes is how many guests have drives.
 	StorageNodes int `json:"storageNodes"`
 	// Accelerator runs the guests' processors.

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/kubernetes"
 
 	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
@@ -76,11 +76,7 @@ func (l *Lab) Status(ctx context.Context) (Status, error) {
 func (l *Lab) nodes(ctx context.Context) ([]NodeStatus, error) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	config, err := l.Config()
-	if err != nil {
-		return nil, err
-	}
-	client, err := kubernetes.NewForConfig(config)
+	client, err := l.clientset()
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +98,7 @@ func (l *Lab) nodes(ctx context.Context) ([]NodeStatus, error) {
 // Log returns a log by name: a component of the control plane, a guest for its
 // console, or guest/service for a service in it.
 func (l *Lab) Log(ctx context.Context, name string) (string, error) {
-	if slices.Contains(controlplane.Names(), name) || name == relayName {
+	if slices.Contains(controlplane.Names(), name) || name == relayName || name == StandInCommand {
 		return readLog(controlplane.LogFile(l.LogDir(), name))
 	}
 	guestName, service, inGuest := strings.Cut(name, "/")
@@ -125,4 +121,28 @@ func readLog(path string) (string, error) {
 		return "", fmt.Errorf("%w: %w", ErrNotUp, err)
 	}
 	return string(data), nil
+}
+
+// PodLogs returns all that the containers in a namespace have printed, also before they were restarted.
+func (l *Lab) PodLogs(ctx context.Context, namespace string) (string, error) {
+	state, err := l.State()
+	if err != nil {
+		return "", err
+	}
+	if state.Fast {
+		return l.run.Output(ctx, "sh", "-c", `cat "$0"_*`, filepath.Join(l.podLogDir(), namespace))
+	}
+	var all string
+	for _, node := range l.Nodes() {
+		guest, err := l.Guest(node.Name)
+		if err != nil {
+			return "", err
+		}
+		text, err := guest.Output(ctx, "sh", "-c", `cat "/var/log/pods/$0"_*/*/*.log`, namespace)
+		if err != nil {
+			return "", err
+		}
+		all += text
+	}
+	return all, nil
 }

@@ -2,12 +2,14 @@ package lab
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"sync"
 	"time"
 
+	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
@@ -15,14 +17,15 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
-// guestTimeout bounds the boot of a guest, on two CPUs that do other work too.
-const guestTimeout = 4 * time.Minute
-
 // Up starts the lab from prepared artifacts, after cleaning up what an earlier
 // one may have left. It returns when every node is Ready. The caller has
 // reserved the lab.
-func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int) error {
+func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int, fast bool) error {
 	accelerator, err := prepare.Accelerator(made)
+	if err != nil {
+		return err
+	}
+	program, err := os.Executable()
 	if err != nil {
 		return err
 	}
@@ -30,11 +33,11 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int) 
 	if err := l.clean(ctx, clock); err != nil {
 		return err
 	}
-	if err := os.MkdirAll(l.LogDir(), 0o755); err != nil {
+	if err := errors.Join(os.MkdirAll(l.LogDir(), 0o755), os.RemoveAll(l.podLogDir())); err != nil {
 		return fmt.Errorf("lab directory: %w", err)
 	}
 	rec := &record{path: filepath.Join(l.dir, stateFile), state: State{
-		Created: time.Now(), Artifacts: made, StorageNodes: storageNodes, Accelerator: accelerator,
+		Created: time.Now(), Artifacts: made, StorageNodes: storageNodes, Accelerator: accelerator, Fast: fast, Program: program,
 		Processes: map[string]process.Identity{},
 	}}
 	if err := rec.change(func(*State) {}); err != nil {
@@ -51,10 +54,15 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int) 
 		return err
 	}
 	clock.say("network namespace %s, bridge and %d taps; guests run with %s", l.namespace.Name(), len(l.Nodes()), accelerator)
-	if err := l.startMachines(ctx, clock, rec, made, credentials); err != nil {
+	if fast {
+		if err := l.unpack(ctx, made[prepare.StepBaseImages], made[prepare.StepProduct]); err != nil {
+			return err
+		}
+	}
+	if err := l.startMachines(ctx, clock, rec, credentials); err != nil {
 		return err
 	}
-	if err := l.waitNodes(ctx, clock); err != nil {
+	if err := l.joinNodes(ctx, clock, rec); err != nil {
 		return err
 	}
 	return rec.change(func(s *State) { s.Ready = true })
@@ -76,18 +84,14 @@ func (l *Lab) createNetwork(ctx context.Context) error {
 
 // startMachines starts control plane and guests side by side: the guests'
 // kubelets try until the API server answers.
-func (l *Lab) startMachines(ctx context.Context, clock *clock, rec *record, made prepare.Artifacts, credentials *controlplane.Credentials) error {
+func (l *Lab) startMachines(ctx context.Context, clock *clock, rec *record, credentials *controlplane.Credentials) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var group sync.WaitGroup
 	nodes := l.Nodes()
 	failures := make(chan error, len(nodes)+1)
 	group.Go(func() {
-		runner := &controlplane.Runner{
-			Programs: made[prepare.StepEnvtest], Dir: l.dir, LogDir: l.LogDir(),
-			Namespace: l.namespace, Table: l.table, Started: rec.started,
-		}
-		if err := runner.Start(ctx, credentials); err != nil {
+		if err := l.controlPlane(rec, prepare.StepEnvtest).Start(ctx, credentials); err != nil {
 			failures <- err
 			cancel()
 			return
@@ -96,7 +100,7 @@ func (l *Lab) startMachines(ctx context.Context, clock *clock, rec *record, made
 	})
 	for _, node := range nodes {
 		group.Go(func() {
-			if err := l.startGuest(ctx, rec, made, node, credentials); err != nil {
+			if err := l.startGuest(ctx, rec, node, credentials); err != nil {
 				failures <- err
 				cancel()
 				return
@@ -109,7 +113,7 @@ func (l *Lab) startMachines(ctx context.Context, clock *clock, rec *record, made
 	return <-failures
 }
 
-func (l *Lab) startGuest(ctx context.Context, rec *record, made prepare.Artifacts, node layout.Node, credentials *controlplane.Credentials) error {
+func (l *Lab) startGuest(ctx context.Context, rec *record, node layout.Node, credentials *controlplane.Credentials) error {
 	kubeconfig, err := credentials.NodeKubeconfig(node.Name)
 	if err != nil {
 		return err
@@ -117,7 +121,10 @@ func (l *Lab) startGuest(ctx context.Context, rec *record, made prepare.Artifact
 	spec := guest.Spec(node, l.Nodes(), guest.SpecInput{
 		Kubeconfig: kubeconfig, ClientCA: credentials.CA(), PauseImage: prepare.PauseImage,
 	})
-	machine, err := guest.Prepare(ctx, l.run, l.guestDir(node.Name), node, prepare.GuestFiles(made), spec)
+	if rec.state.Fast {
+		spec = guest.FastSpec(node, l.Nodes())
+	}
+	machine, err := guest.Prepare(ctx, l.run, l.guestDir(node.Name), node, l.guestFiles(rec.state), spec)
 	if err != nil {
 		return err
 	}
@@ -129,17 +136,39 @@ func (l *Lab) boot(ctx context.Context, rec *record, machine guest.Machine) erro
 	machine.Accelerator = rec.state.Accelerator
 	machine.SPDK = machine.Node.Role == layout.Storage && prepare.HasSPDK(rec.state.Artifacts)
 	program, args := machine.Emulator()
-	name := machine.Node.Name
-	var id process.Identity
-	err := l.namespace.Do(func() (err error) {
+	id, err := l.start(rec, machine.Node.Name, program, args...)
+	if err != nil {
+		return err
+	}
+	return l.waitGuest(ctx, machine.Node.Name, id)
+}
+
+// start starts a program in the lab's network, and records it under that name.
+func (l *Lab) start(rec *record, name, program string, args ...string) (id process.Identity, err error) {
+	err = l.namespace.Do(func() (err error) {
 		id, err = l.table.Start(filepath.Join(l.LogDir(), name+".log"), nil, program, args...)
 		return err
 	})
 	if err != nil {
-		return err
+		return id, err
 	}
-	if err := rec.started(name, id); err != nil {
-		return err
+	return id, rec.started(name, id)
+}
+
+// controlPlane starts the components that a step has made.
+func (l *Lab) controlPlane(rec *record, step string) *controlplane.Runner {
+	return &controlplane.Runner{
+		Programs: rec.state.Artifacts[step], Dir: l.dir, LogDir: l.LogDir(), Namespace: l.namespace, Table: l.table,
+		Started: rec.started, Waiter: await.Waiter{Out: l.out, Busy: l.Busy}, Fast: rec.state.Fast,
 	}
-	return l.waitGuest(ctx, name, id)
+}
+
+// joinNodes waits until the guests are Ready nodes. In the fast lab it starts what makes them so.
+func (l *Lab) joinNodes(ctx context.Context, clock *clock, rec *record) error {
+	if rec.state.Fast {
+		if err := l.startStandIn(rec); err != nil {
+			return err
+		}
+	}
+	return l.waitNodes(ctx, clock)
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
-// GuestsCPU returns the processor time that the emulators of storage node and consumers have used.
+// GuestsCPU returns the processor time that the emulators have used.
 func (l *Lab) GuestsCPU() (time.Duration, error) {
 	state, err := l.State()
 	if err != nil {
 		return 0, err
 	}
 	var seconds float64
-	for _, node := range layout.Nodes() {
+	for _, node := range l.Nodes() {
 		process, err := procfs.NewProc(state.Processes[node.Name].PID)
 		if err != nil {
 			return 0, err
@@ -27,4 +27,22 @@ func (l *Lab) GuestsCPU() (time.Duration, error) {
 		seconds += stat.CPUTime()
 	}
 	return time.Duration(seconds * float64(time.Second)), nil
+}
+
+// Busy reports whether a guest's emulator computes at this moment, or waits for a processor.
+func (l *Lab) Busy() bool {
+	state, err := l.State()
+	if err != nil {
+		return false
+	}
+	for _, node := range layout.WithStorageNodes(state.StorageNodes) {
+		// A guest that is off has no threads.
+		threads, _ := procfs.AllThreads(state.Processes[node.Name].PID)
+		for _, thread := range threads {
+			if stat, err := thread.Stat(); err == nil && stat.State == "R" {
+				return true
+			}
+		}
+	}
+	return false
 }

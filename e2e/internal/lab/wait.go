@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
 	"github.com/distort-io/distort/e2e/internal/lab/process"
@@ -22,38 +23,24 @@ const (
 	guestPoll = 250 * time.Millisecond
 	// guestProbe bounds one question to a guest that may not answer yet.
 	guestProbe = 5 * time.Second
-	// nodesTimeout bounds the time from guests set up to nodes Ready.
-	nodesTimeout = 3 * time.Minute
-	nodesPoll    = 500 * time.Millisecond
 )
 
 // waitGuest waits until the guest says that it is set up, or that it is not.
 func (l *Lab) waitGuest(ctx context.Context, name string, id process.Identity) error {
-	ctx, cancel := context.WithTimeout(ctx, guestTimeout)
-	defer cancel()
 	client, err := l.Guest(name)
 	if err != nil {
 		return err
 	}
-	ticker := time.NewTicker(guestPoll)
-	defer ticker.Stop()
-	for {
-		ready, err := askGuest(ctx, client)
-		if ready {
-			return nil
-		}
-		if err != nil {
-			return fmt.Errorf("guest %s: %w (console: %s)", name, err, l.Console(name))
+	what := fmt.Sprintf("guest %s is set up (console: %s)", name, l.Console(name))
+	return await.Waiter{Out: l.out, Busy: l.Busy}.Eventually(ctx, what, func(ctx context.Context) (string, error) {
+		if ready, err := askGuest(ctx, client); ready || err != nil {
+			return "", err
 		}
 		if !l.table.Running(id) {
-			return fmt.Errorf("guest %s: its emulator ended (log: %s, console: %s)", name, l.LogDir(), l.Console(name))
+			return "", fmt.Errorf("its emulator ended (logs: %s)", l.LogDir())
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("guest %s is not set up: %w (console: %s)", name, ctx.Err(), l.Console(name))
-		case <-ticker.C:
-		}
-	}
+		return "it boots", nil
+	})
 }
 
 // askGuest says whether set-up has succeeded; an error means it has failed.
@@ -95,38 +82,46 @@ func (l *Lab) Config() (*rest.Config, error) {
 
 // waitNodes waits until every guest is a Ready node.
 func (l *Lab) waitNodes(ctx context.Context, clock *clock) error {
-	ctx, cancel := context.WithTimeout(ctx, nodesTimeout)
-	defer cancel()
-	config, err := l.Config()
+	client, err := l.clientset()
 	if err != nil {
 		return err
 	}
-	client, err := kubernetes.NewForConfig(config)
-	if err != nil {
-		return fmt.Errorf("wait for nodes: %w", err)
-	}
-	ticker := time.NewTicker(nodesPoll)
-	defer ticker.Stop()
 	told := map[string]bool{}
-	for {
+	return l.Waiter().Eventually(ctx, "the nodes are Ready", func(ctx context.Context) (string, error) {
 		list, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{})
-		if err == nil {
-			for _, node := range list.Items {
-				if NodeReady(node) && !told[node.Name] {
-					told[node.Name] = true
-					clock.say("node %s is Ready (%s, %s)", node.Name, node.Status.NodeInfo.KubeletVersion, node.Status.NodeInfo.KernelVersion)
-				}
-			}
-			if len(told) == len(l.Nodes()) {
-				return nil
+		if err != nil {
+			return err.Error(), nil //nolint:nilerr // the API server may be slow
+		}
+		for _, node := range list.Items {
+			if NodeReady(node) && !told[node.Name] {
+				told[node.Name] = true
+				clock.say("node %s is Ready (%s, %s)", node.Name, node.Status.NodeInfo.KubeletVersion, node.Status.NodeInfo.KernelVersion)
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%d of %d nodes are Ready: %w (see: lab logs <node>/kubelet)", len(told), len(l.Nodes()), ctx.Err())
-		case <-ticker.C:
+		for _, node := range l.Nodes() {
+			if !told[node.Name] {
+				return fmt.Sprintf("%s is not (see: lab logs %[1]s/kubelet)", node.Name), nil
+			}
 		}
+		return "", nil
+	})
+}
+
+func (l *Lab) clientset() (*kubernetes.Clientset, error) {
+	config, err := l.Config()
+	if err != nil {
+		return nil, err
 	}
+	return kubernetes.NewForConfig(config)
+}
+
+// Waiter waits for something in the lab's cluster.
+func (l *Lab) Waiter() await.Waiter {
+	waiter := await.Waiter{Out: l.out, Busy: l.Busy}
+	if client, err := l.clientset(); err == nil {
+		waiter.Activity = await.ClusterActivity(client)
+	}
+	return waiter
 }
 
 // NodeReady reports whether the node's condition Ready is true.

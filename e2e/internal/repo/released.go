@@ -4,25 +4,37 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"sigs.k8s.io/yaml"
 )
 
-// Released returns the last of the released commits that releases.yaml lists.
-func Released(root string) (string, error) {
+// EnvRelease names the release that an upgrade starts from, by its version or its commit.
+const EnvRelease = "DISTORT_RELEASE"
+
+// Release is an entry of releases.yaml.
+type Release struct {
+	Version string `json:"version"`
+	Commit  string `json:"commit"`
+}
+
+// Released returns the release that EnvRelease names, or the last one.
+func Released(root string) (Release, error) {
 	path := filepath.Join(root, "releases.yaml")
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return "", fmt.Errorf("find the released commit: %w", err)
+		return Release{}, fmt.Errorf("find the released commit: %w", err)
 	}
-	var releases []struct {
-		Commit string `json:"commit"`
-	}
+	var releases []Release
 	if err := yaml.Unmarshal(text, &releases); err != nil {
-		return "", fmt.Errorf("read %s: %w", path, err)
+		return Release{}, fmt.Errorf("read %s: %w", path, err)
 	}
-	if len(releases) == 0 {
-		return "", fmt.Errorf("%s lists no commit", path)
+	wanted := strings.ToLower(strings.TrimSpace(os.Getenv(EnvRelease)))
+	for _, r := range slices.Backward(releases) {
+		if wanted == "" || r.Version == "v"+strings.TrimPrefix(wanted, "v") || len(wanted) >= 7 && strings.HasPrefix(r.Commit, wanted) {
+			return r, nil
+		}
 	}
-	return releases[len(releases)-1].Commit, nil
+	return Release{}, fmt.Errorf("FROM %q: must be the version or the commit of a release in %s: %v", wanted, path, releases)
 }

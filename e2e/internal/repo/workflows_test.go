@@ -94,7 +94,7 @@ func TestWorkflowsRunWhatWasReviewed(t *testing.T) {
 			t.Errorf("%s: %s", filepath.Base(file), problem)
 		}
 	}
-	for _, want := range []string{"ci.yaml", "release.yaml"} {
+	for _, want := range []string{"ci.yaml", "nightly.yaml", "release.yaml"} {
 		if !slices.Contains(names, want) {
 			t.Errorf("workflows are %q, %s is missing", names, want)
 		}

@@ -38,9 +38,12 @@ func TestWaits(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	done := make(chan error, 1)
+	var left []Test
 	go func() {
 		defer listener.Close()
-		done <- Run(ctx, Options{Repo: repo, Out: io.Discard, Err: io.Discard})
+		var err error
+		left, err = Run(ctx, quiet(repo), []Test{{"a", "TestNone"}, {"b", "TestWaits"}, {"c", "TestLater"}})
+		done <- err
 	}()
 	conn, err := listener.Accept()
 	if err != nil {
@@ -49,9 +52,13 @@ func TestWaits(t *testing.T) {
 	defer conn.Close()
 	cancel()
 	var failed *FailedError
-	if err := <-done; !errors.As(err, &failed) || !slices.Equal(failed.Left, []string{"b", "c"}) {
-		t.Errorf("err = %v, want b and c to be left", err)
+	if err := <-done; !errors.As(err, &failed) || failed.Test.Suite != "b" || !slices.Equal(left, []Test{{"c", "TestLater"}}) {
+		t.Errorf("err = %v and %v are left, want b to fail and c to be left", err, left)
 	}
 	_, err = io.ReadAll(conn) // returns when the test binary has ended
 	Must(t, err)
+}
+
+func quiet(repo string) Options {
+	return Options{Repo: repo, Out: io.Discard, Err: io.Discard, Ended: func(Test, Outcome) error { return nil }}
 }

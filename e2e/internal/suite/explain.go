@@ -7,9 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
 )
 
@@ -17,7 +15,7 @@ import (
 // a claim does not pass, with a message that has this part.
 func MustBreakAt(t *testing.T, l *lab.Lab, claim, boundary, part string) {
 	t.Helper()
-	Must(t, flow.Eventually(t.Context(), "claim "+claim+" is broken at "+boundary, time.Minute, func(ctx context.Context) (string, error) {
+	Must(t, l.Waiter().Eventually(t.Context(), "claim "+claim+" is broken at "+boundary, func(ctx context.Context) (string, error) {
 		var out bytes.Buffer
 		if err := l.Explain(ctx, &out, "--output=json"); err != nil {
 			return "", err

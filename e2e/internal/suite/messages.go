@@ -16,8 +16,8 @@ const (
 // testMessage matches the first line of what go test -v prints for t.Log, t.Error and t.Fatal.
 var testMessage = regexp.MustCompile(`^\s+\w+\.go:\d+: `)
 
-// lastMessages keeps the last messages in the output of go test. The diagnosis that follows
-// a failure is hundreds of lines, and CI services show only the end of a log.
+// lastMessages keeps the last messages in the output of go test. The error
+// repeats them, since CI services show only the end of a log.
 type lastMessages struct {
 	line     []byte
 	messages []string

@@ -22,8 +22,8 @@ func TestOne(t *testing.T) {
 	t.Fatal("timed out")
 }`), 0o644))
 	t.Setenv("GOWORK", "off")
-	err := Run(t.Context(), Options{Repo: repo, Out: io.Discard, Err: io.Discard})
-	want := "not run: []\n  a_test.go:5: two\n  a_test.go:5: three\n  a_test.go:6: timed out"
+	_, err := Run(t.Context(), quiet(repo), []Test{{"a", "TestOne"}})
+	want := "a/TestOne: exit status 1\n  a_test.go:5: two\n  a_test.go:5: three\n  a_test.go:6: timed out"
 	if err == nil || !strings.HasSuffix(err.Error(), want) {
 		t.Errorf("the error is %q, want it to end with %q", err, want)
 	}

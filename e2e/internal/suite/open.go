@@ -2,6 +2,7 @@ package suite
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -20,8 +21,8 @@ func Open(t *testing.T) *lab.Lab {
 	return lab.New(dir, os.Stdout)
 }
 
-// Flow returns a flow in a namespace of the test. If the test fails, it prints
-// what the cluster knows.
+// Flow returns a flow in a namespace of the test. If the test fails, it writes
+// what the cluster knows to a file.
 func Flow(t *testing.T, l *lab.Lab, namespace string) *flow.Flow {
 	t.Helper()
 	config, err := l.Config()
@@ -36,8 +37,9 @@ func Flow(t *testing.T, l *lab.Lab, namespace string) *flow.Flow {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if t.Failed() {
-			f.Diagnose(t.Context(), os.Stdout)
+		if path := filepath.Join(l.LogDir(), "diagnosis-"+namespace+".txt"); t.Failed() {
+			Must(t, f.WriteDiagnosis(t.Context(), path))
+			t.Log("what the cluster knew is in", path)
 		}
 	})
 	return f

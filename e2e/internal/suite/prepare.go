@@ -4,9 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
@@ -20,43 +18,48 @@ var steps = map[string][]string{
 	"upgrade": {prepare.StepZFS, prepare.StepReleased},
 }
 
-// Prepare makes what the named suites need, all suites when none is named. It is done
-// before the lab runs, whose guests it would starve.
-func Prepare(ctx context.Context, progress io.Writer, repo string, names []string) error {
-	names, err := choose(filepath.Join(repo, "e2e"), names)
-	if err != nil {
-		return err
-	}
-	if needed := needs(names); len(needed) > 0 {
+// ofScenarios are the suites that need ZFS if one of Backends does.
+var ofScenarios = []string{"copies", "expansion", "fence", "foreign", "powerloss", "recovery"}
+
+// Prepare makes what the tests need. It is done before the lab runs, whose guests it would starve.
+func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {
+	needed, err := needs(tests)
+	if len(needed) > 0 {
 		_, err = prepare.Make(ctx, progress, needed)
 	}
 	return err
 }
 
-// ImageDisk returns the disk to boot from for the named suites, all when none is named.
+// ImageDisk returns the disk that the full lab boots from for the tests.
 // Emulated guests take minutes to import the released images, so they boot with them.
-func ImageDisk(names []string) string {
-	if len(names) == 0 || slices.Contains(needs(names), prepare.StepReleased) {
+func ImageDisk(tests []Test) string {
+	if slices.ContainsFunc(tests, func(t Test) bool { return slices.Contains(steps[t.Suite], prepare.StepReleased) }) {
 		return prepare.StepUpgradeDisk
 	}
 	return prepare.StepImageDisk
 }
 
-// needs are the steps of suites.
-func needs(names []string) []string {
+// needs are the steps of tests.
+func needs(tests []Test) ([]string, error) {
+	backends, err := Backends()
+	if err != nil {
+		return nil, err
+	}
 	var needed []string
-	for _, name := range names {
-		folder, _, _ := strings.Cut(name, "/")
-		needed = append(needed, steps[folder]...)
+	for _, test := range tests {
+		needed = append(needed, steps[test.Suite]...)
+		if slices.Contains(ofScenarios, test.Suite) && slices.ContainsFunc(backends, func(b Backend) bool { return b.OnPool }) {
+			needed = append(needed, prepare.StepZFS)
+		}
 	}
 	slices.Sort(needed)
-	return slices.Compact(needed)
+	return slices.Compact(needed), nil
 }
 
-// Prepared returns what the named suite needs, and makes what is missing.
-func Prepared(t *testing.T, name string) prepare.Artifacts {
+// Prepared returns the artifact of a step, and makes it if it is missing.
+func Prepared(t *testing.T, step string) string {
 	t.Helper()
-	made, err := prepare.Make(t.Context(), os.Stdout, needs([]string{name}))
+	made, err := prepare.Make(t.Context(), os.Stdout, []string{step})
 	Must(t, err)
-	return made
+	return made[step]
 }

@@ -3,13 +3,15 @@
 package suite
 
 import (
+	"bufio"
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -19,7 +21,7 @@ import (
 // EnvLab names the directory of the running lab; without it the suites skip.
 const EnvLab = "DISTORT_E2E_LAB"
 
-// timeout ends a suite that hangs. With emulated guests on a slow machine, a sound one takes up to half of it.
+// timeout ends a suite that hangs outside of a wait. On a slow machine, a sound one takes up to half of it.
 const timeout = 3 * time.Hour
 
 // stopDelay is what an interrupted test run may take to end.
@@ -29,106 +31,110 @@ const stopDelay = 10 * time.Second
 type Options struct {
 	// Repo is the checkout, Lab the directory of the running lab.
 	Repo, Lab string
-	// Suites are run in this order; all that there are when empty. "pools/TestPools" is one test of a suite.
-	Suites []string
 	// Flags are further ones of go test.
 	Flags []string
 	// Out and Err receive what go test prints.
 	Out, Err io.Writer
+	// Ended is told each outcome at once.
+	Ended func(Test, Outcome) error
 }
 
-// FailedError is the failure of a suite.
+// FailedError is the failure of a test.
 type FailedError struct {
-	// Left are that suite and those that were to follow it.
-	Left []string
+	Test Test
 
 	cause    error
 	messages string
 }
 
-func (e *FailedError) Error() string {
-	return fmt.Sprintf("suite %s: %v; not run: %v%s", e.Left[0], e.cause, e.Left[1:], e.messages)
-}
+func (e *FailedError) Error() string { return fmt.Sprintf("%s: %v%s", e.Test, e.cause, e.messages) }
 
 func (e *FailedError) Unwrap() error { return e.cause }
 
-// Run runs suites against a lab. They share its drives, so they run one after the
-// other, and what a failed suite leaves ends the run: the next would only trip
-// over it.
-func Run(ctx context.Context, o Options) error {
-	module := filepath.Join(o.Repo, "e2e")
-	names, err := choose(module, o.Suites)
-	if err != nil {
-		return err
-	}
-	for i, name := range names {
-		args := append([]string{"test", "-count=1", "-v", "-timeout=" + timeout.String()}, o.Flags...)
-		folder, test, one := strings.Cut(name, "/")
-		if one {
-			args = append(args, "-run=^"+test+"$")
+// Run runs tests against a lab. They share its drives, so they run one after the
+// other, and the first that fails ends the run: the next would only trip over what
+// it has left. Run returns the tests that it has not begun.
+func Run(ctx context.Context, o Options, tests []Test) (left []Test, err error) {
+	for len(tests) > 0 {
+		end := 1
+		for end < len(tests) && tests[end].Suite == tests[0].Suite {
+			end++
 		}
-		cmd := exec.CommandContext(ctx, "go", append(args, "./"+suitesDir+"/"+folder)...)
-		cmd.Dir = module
-		cmd.Env = append(os.Environ(), EnvLab+"="+o.Lab)
-		var last lastMessages
-		cmd.Stdout, cmd.Stderr = io.MultiWriter(o.Out, &last), o.Err
-		// go test does not pass a signal on to the test binary.
-		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
-		cmd.WaitDelay = stopDelay
-		if err := cmd.Run(); err != nil {
-			return &FailedError{Left: names[i:], cause: err, messages: last.String()}
+		if left, err := runSuite(ctx, o, tests[:end]); err != nil {
+			return slices.Concat(left, tests[end:]), err
 		}
+		tests = tests[end:]
 	}
-	return nil
+	return nil, nil
 }
 
-// suitesDir holds a folder for each suite.
-const suitesDir = "suites"
-
-// choose returns the suites to run.
-func choose(module string, wanted []string) ([]string, error) {
-	entries, err := os.ReadDir(filepath.Join(module, suitesDir))
-	if err != nil {
-		return nil, fmt.Errorf("suites: %w", err)
-	}
+// runSuite is Run for tests of one suite.
+func runSuite(ctx context.Context, o Options, tests []Test) ([]Test, error) {
 	var names []string
-	for _, entry := range entries {
-		if entry.IsDir() {
-			names = append(names, entry.Name())
-		}
+	for _, test := range tests {
+		names = append(names, test.Name)
 	}
-	for _, name := range wanted {
-		folder, _, one := strings.Cut(name, "/")
-		if !slices.Contains(names, folder) {
-			return nil, fmt.Errorf("no suite %q; there are %v", folder, names)
-		}
-		if tests, err := testsOf(module, folder); err != nil {
-			return nil, err
-		} else if one && !slices.Contains(tests, name) {
-			return nil, fmt.Errorf("no test %q; there are %v", name, tests)
-		}
+	args := []string{"test", "-count=1", "-json", "-vet=off", "-failfast", "-timeout=" + timeout.String(), "-run=^(" + strings.Join(names, "|") + ")$"}
+	cmd := exec.CommandContext(ctx, "go", slices.Concat(args, []string{"./" + suitesDir + "/" + tests[0].Suite}, o.Flags)...)
+	cmd.Dir = filepath.Join(o.Repo, "e2e")
+	cmd.Env = append(os.Environ(), EnvLab+"="+o.Lab)
+	cmd.Stderr = o.Err
+	// go test does not pass a signal on to the test binary.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
+	cmd.WaitDelay = stopDelay
+	events, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
 	}
-	if len(wanted) > 0 {
-		return wanted, nil
+	if err != nil {
+		return tests, err
 	}
-	return names, nil
+	run := &suiteRun{Options: o, left: slices.Clone(tests), current: tests[0], begin: time.Now()}
+	if err := errors.Join(run.read(events), cmd.Wait()); err != nil {
+		// That covers a test binary that did not compile, or died.
+		run.left = slices.DeleteFunc(run.left, func(t Test) bool { return t == run.current })
+		return run.left, errors.Join(&FailedError{Test: run.current, cause: err, messages: run.last.String()}, run.end(Failed))
+	}
+	return nil, nil
 }
 
-var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\)`)
+// suiteRun follows one go test.
+type suiteRun struct {
+	Options
+	left    []Test
+	current Test
+	begin   time.Time
+	last    lastMessages
+}
 
-// testsOf lists the tests of a suite as "suite/TestName".
-func testsOf(module, suite string) ([]string, error) {
-	files, err := filepath.Glob(filepath.Join(module, suitesDir, suite, "*_test.go"))
-	var tests []string
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			return nil, err
+// read prints what the events of go test -json have as output, and passes on which tests have passed or skipped.
+func (r *suiteRun) read(events io.Reader) error {
+	var failures []error
+	for decoder := json.NewDecoder(bufio.NewReader(events)); ; {
+		var event struct{ Action, Test, Output string }
+		if err := decoder.Decode(&event); errors.Is(err, io.EOF) {
+			return errors.Join(failures...)
+		} else if err != nil {
+			_, _ = io.Copy(r.Out, events) // or go test would block
+			return fmt.Errorf("read the output of go test: %w", err)
 		}
-		for _, m := range testFunction.FindAllSubmatch(text, -1) {
-			tests = append(tests, suite+"/"+string(m[1]))
+		fmt.Fprint(io.MultiWriter(r.Out, &r.last), event.Output)
+		if event.Test == "" || strings.Contains(event.Test, "/") {
+			continue
+		}
+		switch event.Action {
+		case "run":
+			r.current.Name, r.begin = event.Test, time.Now()
+			r.left = slices.DeleteFunc(r.left, func(t Test) bool { return t == r.current })
+		case "pass":
+			failures = append(failures, r.end(Passed))
+		case "skip":
+			failures = append(failures, r.end(Skipped))
 		}
 	}
-	return tests, err
+}
+
+func (r *suiteRun) end(state State) error {
+	return r.Ended(r.current, Outcome{State: state, Took: time.Since(r.begin).Round(time.Second)})
 }

@@ -1,57 +1,110 @@
 package suite
 
 import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
-func TestSuitesAreChosenByName(t *testing.T) {
-	module := t.TempDir()
-	for _, name := range []string{"b", "a"} {
-		Must(t, os.MkdirAll(filepath.Join(module, suitesDir, name), 0o755))
-	}
-	Must(t, os.WriteFile(filepath.Join(module, suitesDir, "a", "a_test.go"), []byte("func TestOne(t *testing.T) {}\n"), 0o644))
-	for _, c := range []struct{ wanted, want []string }{
-		{nil, []string{"a", "b"}},
-		{[]string{"b"}, []string{"b"}},
-		{[]string{"a/TestOne"}, []string{"a/TestOne"}},
-		{[]string{"b", "a"}, []string{"b", "a"}},
+// checkout has a suite of the full lab and two of the fast one, of which one has a test that fails.
+func checkout(t *testing.T) string {
+	repo := t.TempDir()
+	for suite, tests := range map[string]string{
+		"cluster": "func TestFull(t *testing.T) {}",
+		"speed":   "func TestSpeed(t *testing.T) {}",
+		"d":       "func TestSkips(t *testing.T) { t.Skip() }\nfunc TestFails(t *testing.T) { t.Error(`the cause`) }\nfunc TestLater(t *testing.T) {}",
+		"e":       "func TestOne(t *testing.T) { t.Run(`part`, func(*testing.T) {}) }",
 	} {
-		got, err := choose(module, c.wanted)
-		Must(t, err)
-		if !slices.Equal(got, c.want) {
-			t.Errorf("choose(%v) = %v, want %v", c.wanted, got, c.want)
+		dir := filepath.Join(repo, "e2e", suitesDir, suite)
+		Must(t, os.MkdirAll(dir, 0o755))
+		Must(t, os.WriteFile(filepath.Join(dir, "a_test.go"), []byte("package a\nimport \"testing\"\n"+tests+"\n"), 0o644))
+	}
+	Must(t, os.WriteFile(filepath.Join(repo, "e2e", "go.mod"), []byte("module example.com/e2e\n"), 0o644))
+	return repo
+}
+
+func TestSuitesAreChosenByName(t *testing.T) {
+	repo := checkout(t)
+	for wanted, want := range map[string]string{
+		"":              "[d/TestSkips d/TestFails d/TestLater e/TestOne cluster/TestFull]",
+		"speed e":       "[speed/TestSpeed e/TestOne]",
+		"d/TestLater d": "[d/TestLater d/TestSkips d/TestFails]",
+		"c":             `no suite "c"`,
+		"e/TestTwo":     "there are [e/TestOne]",
+	} {
+		got, err := Choose(repo, strings.Fields(wanted))
+		if said := fmt.Sprint(got, err); !strings.Contains(said, want) {
+			t.Errorf("%q: got %s, want %s", wanted, said, want)
 		}
-	}
-	if _, err := choose(module, []string{"c"}); err == nil || !strings.Contains(err.Error(), `"c"`) {
-		t.Errorf("an unknown suite: %v", err)
-	}
-	if _, err := choose(module, []string{"a/TestTwo"}); err == nil || !strings.Contains(err.Error(), "a/TestOne") {
-		t.Errorf("an unknown test: %v", err)
 	}
 }
 
-// Every suite that needs steps exists, and so do the steps.
-func TestNeedsOfSuites(t *testing.T) {
+func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
+	t.Setenv("GOWORK", "off")
+	repo, file := checkout(t), filepath.Join(t.TempDir(), "dist", "results.json")
+	tests, err := Choose(repo, []string{"e", "d", "cluster"})
+	Must(t, err)
+	results, err := OpenResults(file, "one run")
+	Must(t, err)
+	left, err := Run(t.Context(), Options{Repo: repo, Out: io.Discard, Err: io.Discard, Ended: results.Add}, tests)
+	if failed, ok := errors.AsType[*FailedError](err); !ok || failed.Test.Name != "TestFails" || !strings.Contains(err.Error(), "the cause") {
+		t.Errorf("the run ended with %v", err)
+	}
+	if got, want := fmt.Sprint(left), "[d/TestLater cluster/TestFull]"; got != want {
+		t.Errorf("left are %s, want %s", got, want)
+	}
+
+	resumed, err := OpenResults(file, "one run")
+	Must(t, err)
+	if got, want := fmt.Sprint(resumed.Pending(tests)), "[d/TestFails d/TestLater cluster/TestFull]"; got != want {
+		t.Errorf("pending are %s, want %s", got, want)
+	}
+	Must(t, resumed.Add(tests[2], Outcome{State: Passed, Took: time.Minute}))
+	var table strings.Builder
+	Must(t, resumed.Print(&table, tests, func(Test) string { return "fast" }))
+	for _, want := range []string{"passed earlier, ", "d/TestFails fast 1m0s passed d/TestLater fast not run", "2 passed, 0 failed, 1 skipped"} {
+		if !strings.Contains(strings.Join(strings.Fields(table.String()), " "), want) {
+			t.Errorf("the table lacks %q:%s", want, table.String())
+		}
+	}
+	if other, err := OpenResults(file, "another run"); err != nil || !slices.Equal(other.Pending(tests), tests) {
+		t.Errorf("another run takes over outcomes: %v", err)
+	}
+}
+
+func TestListsNameSuitesAndStepsThatExist(t *testing.T) {
 	catalogue, err := prepare.Catalogue("")
 	Must(t, err)
-	for name := range steps {
+	for _, name := range slices.Concat(slices.Collect(maps.Keys(steps)), ofScenarios, inFullLab) {
 		if _, err := os.Stat(filepath.Join("..", "..", suitesDir, name)); err != nil {
 			t.Error(err)
 		}
-		if _, err := prepare.Plan(catalogue, needs([]string{name})); err != nil {
+		if _, err := prepare.Plan(catalogue, steps[name]); err != nil {
 			t.Errorf("suite %s: %v", name, err)
 		}
 	}
-	if got := needs([]string{"mainflow"}); len(got) > 0 {
-		t.Errorf("a suite without needs has %v", got)
-	}
-	if got := needs([]string{"pools", "pools"}); len(got) != len(steps["pools"]) {
-		t.Errorf("needs of a suite that is named twice are %v", got)
+}
+
+func TestZFSIsCompiledOnlyForTestsThatNeedIt(t *testing.T) {
+	for _, c := range []struct{ backends, suite, want string }{
+		{"", "mainflow", "[] <nil>"},
+		{"", "fence", "[zfs] <nil>"},
+		{"Partition, lvm-thin", "fence", "[] <nil>"},
+		{"partition", "pools", "[zfs] <nil>"},
+		{"thin", "fence", `[] BACKENDS has "thin": each must be one of partition, lvm, lvm-thin, zvol, dataset`},
+	} {
+		t.Setenv(EnvBackends, c.backends)
+		if got := fmt.Sprint(needs([]Test{{c.suite, "TestOne"}, {c.suite, "TestTwo"}})); got != c.want {
+			t.Errorf("%s with backends %q needs %s, want %s", c.suite, c.backends, got, c.want)
+		}
 	}
 }

@@ -6,7 +6,6 @@ package badinput
 import (
 	"context"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -61,7 +60,7 @@ func TestRequestsAreRefused(t *testing.T) {
 		suite.Must(t, f.DeleteClass(ctx, c.claim.Class))
 	}
 	// A retry of the provisioner may be under way, which withdraws its object again.
-	suite.Must(t, flow.Eventually(ctx, "no NVMePartition is left", 4*time.Minute, func(ctx context.Context) (string, error) {
+	suite.Must(t, f.Eventually(ctx, "no NVMePartition is left", func(ctx context.Context) (string, error) {
 		partitions := &v1alpha1.NVMePartitionList{}
 		if err := f.Client().List(ctx, partitions, client.InNamespace(v1alpha1.DefaultNamespace)); err != nil || len(partitions.Items) == 0 {
 			return "", err

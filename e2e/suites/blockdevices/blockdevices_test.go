@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,8 +26,6 @@ const (
 	virtioPath   = "/dev/disk/by-id/virtio-" + virtioSerial
 	absentPath   = "/dev/disk/by-id/virtio-ONANOTHERNODE"
 	mountpoint   = "/run/blockdevices"
-	// scanTimeout is several of the lab's scan intervals.
-	scanTimeout = 2 * time.Minute
 )
 
 // disk is a named block device of the storage guest.
@@ -114,9 +111,7 @@ func attach(t *testing.T, storage *guestexec.Client, name, size string, options 
 // shell runs a script in a guest, in cleanups too, where the test's context has ended.
 func shell(t *testing.T, guest *guestexec.Client, script string, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), scanTimeout)
-	defer cancel()
-	out, err := guest.Output(ctx, append([]string{"sh", "-e", "-c", script, "sh"}, args...)...)
+	out, err := guest.Output(context.WithoutCancel(t.Context()), append([]string{"sh", "-e", "-c", script, "sh"}, args...)...)
 	suite.Must(t, err)
 	return strings.TrimSpace(out)
 }
@@ -137,7 +132,7 @@ func noneListed(t *testing.T, f *flow.Flow) {
 func waitNodeCondition(t *testing.T, f *flow.Flow, reason string) (message string) {
 	t.Helper()
 	what := fmt.Sprintf("%s has reason %q", v1alpha1.ConditionBlockDevicesAccepted, reason)
-	suite.Must(t, flow.Eventually(t.Context(), what, scanTimeout, func(ctx context.Context) (string, error) {
+	suite.Must(t, f.Eventually(t.Context(), what, func(ctx context.Context) (string, error) {
 		node := &v1alpha1.RDMAStorageNode{}
 		if err := f.Client().Get(ctx, client.ObjectKey{Name: storageNode}, node); err != nil {
 			return "", err

@@ -5,24 +5,7 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/suite/fencing"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-func TestPodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
-	fencing.Kernel.PodOfADeadNodeStartsElsewhereWithItsData(t)
-}
-
-func TestForcedTakeoverOfADeadNode(t *testing.T) {
-	fencing.Kernel.ForcedTakeoverOfADeadNode(t)
-}
-
-func TestOldHostNeverWritesAfterTheNew(t *testing.T) {
-	fencing.Kernel.OldHostNeverWritesAfterTheNew(t)
-}
-
-func TestTheOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
-	fencing.Kernel.TheOtherHostOfASharedVolumeNoticesNothing(t)
-}
-
-func TestStorageNodeWithoutPowerReleasesNothing(t *testing.T) {
-	fencing.Kernel.StorageNodeWithoutPowerReleasesNothing(t)
-}
+func TestFencing(t *testing.T) { world.ForEachBackend(t, "e2e-fence", fencing.Scenarios...) }

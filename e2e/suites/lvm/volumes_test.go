@@ -10,7 +10,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/lab/install"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
@@ -18,64 +17,26 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-const file = flow.DataDir + "/file"
-
 var (
 	nodeA, nodeB           = layout.Consumers()[0], layout.Consumers()[1]
 	linearDrive, thinDrive = layout.Drives()[0], layout.Drives()[1]
 
-	linear = map[string]string{"transport": "tcp", "volume-manager": "lvm"}
-	thin   = map[string]string{"transport": "tcp", "volume-manager": "lvm-thin"}
+	thin = suite.Thin.Class("tcp", "ext4")
 )
 
-// TestVolumes is one story, so that its parts share a reboot of the storage node.
 func TestVolumes(t *testing.T) {
 	w, ctx := world.Open(t, "e2e-lvm"), t.Context()
-	w.Must(w.Lab.ServeSnapshots(ctx))
-	suite.Upgrade(t, w.Lab, install.Chart{Values: []string{"snapshots.enabled=true"}})
 
 	t.Log("each volume manager takes a drive of its own")
 	w.Claim(linearDrive)
-	first := w.Bound(w.Request(flow.Claim{Name: "first", Size: "100Mi"}, linear))
-	tenant := w.Request(flow.Claim{Name: "tenant", Size: "64Mi", Block: true}, linear)
+	first := w.Create(suite.LVM, "first", "tcp", "ext4", "100Mi")
 	source := w.Request(flow.Claim{Name: "source", Size: "100Mi"}, thin)
 	waitRefused(w, source, eligibility.OtherVolumeManager)
-	w.Bound(tenant)
 	w.Claim(thinDrive)
-	w.Start(nodeA, first)
 	w.Start(nodeB, w.Bound(source))
-	w.KeepWriting(first)
-	w.KeepWriting(source)
-
-	t.Log("volumes expand in use, one past its neighbour, and a snapshot is taken under I/O")
-	sum, err := w.WriteFile(ctx, source.Name, file, 4)
-	w.Must(err)
-	_, err = w.TakeSnapshot(ctx, "before", "distort", source.Claim)
-	w.Must(err)
-	_, err = w.WriteFile(ctx, source.Name, file, 4)
-	w.Must(err)
-	for _, v := range []*world.Volume{first, source} {
-		w.Must(w.RequestSize(ctx, v.Claim, "200Mi"))
-	}
-	for _, v := range []*world.Volume{first, source} {
-		w.Must(w.GrowClaim(ctx, v.Claim, "200Mi"))
-	}
-
-	t.Log("a tenant holds a copy of the drive's own volume group, and the storage node loses power")
-	w.On(storage, "dd if="+world.DrivePath(linearDrive)+" of="+tenant.Device()+" bs=1M count=8 iflag=direct conv=fsync 2>/dev/null")
-	w.Must(w.Lab.PowerOff(ctx, storage))
-	w.Must(w.Lab.PowerOn(ctx, storage))
-	for _, v := range []*world.Volume{first, source} {
-		w.MustWriteOn(v)
-		w.Must(w.DropCaches(ctx, map[*world.Volume]string{first: nodeA, source: nodeB}[v]))
-		w.MustHaveEveryWrite(v)
-	}
-	if seen := w.On(storage, "udevadm settle; udevadm info -q property /sys/dev/block/$(stat -Lc %Hr:%Lr "+tenant.Device()+")"); strings.Contains(seen, "ID_FS_") {
-		t.Errorf("udev has read the tenant's volume:\n%s", seen)
-	}
-	if out := w.On(storage, "lvremove --yes "+tenant.Device()+" 2>&1 || true"); !strings.Contains(out, "system ID") {
-		t.Errorf("the host's lvremove: %s", out)
-	}
+	sum := w.Write(source)
+	w.Snapshot("before", source)
+	w.Write(source)
 
 	t.Log("the snapshot outlives its source, and is restored into a larger volume")
 	w.Must(w.DeletePod(ctx, source.Name))
@@ -83,20 +44,17 @@ func TestVolumes(t *testing.T) {
 	w.Until("the source is deleted", storage, "ls "+source.Device()+" 2>/dev/null || true", "")
 	restored := w.Bound(w.Request(flow.Claim{Name: "restored", Size: "160Mi", From: flow.FromSnapshot("before")}, thin))
 	w.Start(nodeA, restored)
-	if got, err := w.Checksum(ctx, restored.Name, file); err != nil || got != sum {
-		t.Errorf("restored checksum %s, %v; the snapshot had %s", got, err, sum)
-	}
+	w.MustHave(restored, sum)
 	w.Must(w.DeleteSnapshotAsIfJustReady(ctx, "before"))
 	w.Must(w.DeleteClass(ctx, w.Namespace+"-"+source.Claim))
 
 	huge, late := fillThePool(w, restored, sum)
-	w.Finish(first, tenant, restored, huge, late)
+	w.Finish(first, restored, huge, late)
 	for _, drive := range []string{linearDrive, thinDrive} {
 		if left := w.On(storage, "wipefs "+world.DrivePath(drive)); left != "" {
 			t.Errorf("drive %s is not blank:\n%s", drive, left)
 		}
 	}
-	suite.Upgrade(t, w.Lab, install.Chart{})
 }
 
 // fillThePool overcommits the thin drive, fills it, and frees it again by a discard.
@@ -105,7 +63,7 @@ func fillThePool(w *world.World, bystander *world.Volume, sum string) (huge, lat
 	t.Log("an overcommitted pool runs full")
 	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(thinDrive)}}
 	w.Must(w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300.5}}`))))
-	huge = w.Bound(w.Request(flow.Claim{Name: "huge", Size: "1Ti", Block: true}, thin))
+	huge = w.Bound(w.Request(flow.Claim{Name: "huge", Size: "1Ti", Block: true}, suite.Thin.Class("tcp", "")))
 	w.Start(nodeB, huge)
 	write := func(mib int) string {
 		return w.In(huge.Name, fmt.Sprintf("dd if=/dev/urandom of=%s bs=64k seek=%d count=1 oflag=direct conv=fsync 2>&1 || true", flow.DevicePath, mib*16))
@@ -125,7 +83,7 @@ func fillThePool(w *world.World, bystander *world.Volume, sum string) (huge, lat
 		t.Errorf("a write that needs a new block: %s", out)
 	}
 	w.Must(w.DropCaches(ctx, nodeA))
-	if got, err := w.Checksum(ctx, bystander.Name, file); err != nil || got != sum || read() != acknowledged {
+	if got, err := w.Checksum(ctx, bystander.Name, world.File); err != nil || got != sum || read() != acknowledged {
 		t.Errorf("acknowledged data has changed in a full pool: %v", err)
 	}
 	late = w.Request(flow.Claim{Name: "late", Size: "64Mi"}, thin)

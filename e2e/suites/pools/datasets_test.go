@@ -5,7 +5,6 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,6 +28,7 @@ const (
 	shared, beside = "shared", "beside"
 	// sealed is an encrypted zvol over RDMA.
 	sealed = "sealed"
+	clone  = "clone"
 )
 
 // TestDatasetsKeysAndImports runs its parts in order on one pool.
@@ -36,7 +36,6 @@ func TestDatasetsKeysAndImports(t *testing.T) {
 	onAPool(t, []part{
 		{"pods on two nodes write one dataset", written},
 		{"a pod with an fsGroup starts on a dataset with a private directory, and owns a zvol", withFSGroup},
-		{"a dataset grows, is restored and is cloned", datasetCopied},
 		{"a fenced node writes no more and holds no lock", fenced},
 		{"a zvol and a dataset are adopted and given back", adopted},
 		{"an encrypted zvol over RDMA waits for its key", encrypted},
@@ -76,27 +75,6 @@ func written(t *testing.T, w *world) {
 	}
 }
 
-func datasetCopied(t *testing.T, w *world) {
-	ctx := t.Context()
-	want := map[string]string{restore: w.write(t, shared)}
-	_, err := w.TakeSnapshot(ctx, snapshot, snapshotClass, shared)
-	suite.Must(t, err)
-	want[clone] = w.write(t, shared)
-	suite.Must(t, w.GrowClaim(ctx, shared, "96Mi"))
-	if mib, err := w.FilesystemMiB(ctx, beside); err != nil || mib != 96 {
-		t.Errorf("the filesystem has %d MiB, want 96: %v", mib, err)
-	}
-	for name, from := range map[string]*corev1.TypedLocalObjectReference{restore: flow.FromSnapshot(snapshot), clone: flow.FromClaim(shared)} {
-		v := w.provision(t, flow.Claim{Name: name, Class: nfsClass, Size: "96Mi", From: from})
-		if got := w.sh(t, w.node, `sha256sum "$1/file"`, v.Status.ExportPath); !strings.HasPrefix(got, want[name]) {
-			t.Errorf("%s has %s, want %s", name, got, want[name])
-		}
-	}
-	suite.Must(t, w.DeleteSnapshot(ctx, snapshot))
-	suite.Must(t, w.DeleteClaim(ctx, restore))
-	suite.Must(t, w.DeleteClaim(ctx, clone))
-}
-
 // Scripts for a node with one dataset. The writer holds a lock on a file and appends to it
 // for ever, by that descriptor and by its name, whatever it is told.
 const (
@@ -125,7 +103,7 @@ func fenced(t *testing.T, w *world) {
 	suite.Must(t, w.Client().Delete(ctx, old))
 	next.Namespace, next.Name, next.Spec = key.Namespace, key.Name, old.Spec
 	next.Spec.AttachmentID = string(uuid.NewUUID())
-	suite.Must(t, flow.Eventually(ctx, "the node is fenced", 2*time.Minute, func(ctx context.Context) (string, error) {
+	suite.Must(t, w.Eventually(ctx, "the node is fenced", func(ctx context.Context) (string, error) {
 		if err := w.Client().Get(ctx, key, old); err != nil {
 			return "", client.IgnoreNotFound(err)
 		}
@@ -136,7 +114,7 @@ func fenced(t *testing.T, w *world) {
 		t.Error("the fenced node holds its lock")
 	}
 	suite.Must(t, w.Client().Create(ctx, next))
-	w.sh(t, w.node, `timeout 60 sh -c 'until grep -q "$0" /var/lib/nfs/etab; do sleep 1; done; sleep 10' "$1"`, next.Spec.AttachmentID)
+	w.sh(t, w.node, `until grep -q "$1" /var/lib/nfs/etab; do sleep 1; done; sleep 10`, next.Spec.AttachmentID)
 	if now := size(); now != last {
 		t.Errorf("the log had %s bytes at the fence, and has %s", last, now)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc"
@@ -17,7 +16,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/zpool"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/driver"
@@ -87,7 +85,7 @@ func byAttributesClass(t *testing.T, w *world, attributes *storagev1.VolumeAttri
 	ctx := t.Context()
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: source}}
 	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"volumeAttributesClassName":"e2e-pools"}}`))))
-	suite.Must(t, flow.Eventually(ctx, "the claim has its attributes class", 3*time.Minute, func(ctx context.Context) (string, error) {
+	suite.Must(t, w.Eventually(ctx, "the claim has its attributes class", func(ctx context.Context) (string, error) {
 		if err := w.Client().Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil || claim.Status.CurrentVolumeAttributesClassName != nil {
 			return "", err
 		}

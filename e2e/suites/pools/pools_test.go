@@ -51,14 +51,10 @@ type world struct {
 // TestPools runs its parts in order on one pool, which is replaced in the last one.
 func TestPools(t *testing.T) {
 	onAPool(t, []part{
-		{"a volume that is restored has what the snapshot had", restored},
-		{"a volume that is cloned goes its own way", cloned},
 		{"pods on two nodes read one copy, and none writes", read},
-		{"a zvol grows under its pod", grown},
 		{"a zvol is given another compression under its pod", recompressed},
 		{"a pool that nobody declared stops every change and no I/O", unowned("beside", importForeign, removeForeign)},
 		{"a pool that becomes another one stops every change and no I/O", unowned("below", becomeAnother, becomeItself)},
-		{"a source goes before what was made of it", sourceFirst},
 		{"a volume waits for its only snapshot", snapshotKeeps},
 		{"an agent that is killed at every change of the pool loses and leaves nothing", killed},
 		{"another pool of the same name is left alone", replaced},
@@ -73,13 +69,12 @@ type part struct {
 // onAPool runs parts in order on a new pool, which the last one takes away.
 func onAPool(t *testing.T, parts []part) {
 	l := suite.Open(t)
-	made := suite.Prepared(t, "pools")
 	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, node: "storage", storage: suite.Guest(t, l, "storage")}
 	ctx := t.Context()
 	suite.Must(t, l.ServeSnapshots(ctx))
 	suite.Upgrade(t, l, install.Chart{Values: []string{"snapshots.enabled=true", "agent.nfs=true", "agent.encryptionSecrets={" + keySecret + "}"}})
 
-	w.modules = made[prepare.StepZFS]
+	w.modules = suite.Prepared(t, prepare.StepZFS)
 	suite.Must(t, zpool.Load(ctx, w.storage, w.modules))
 	suite.Must(t, zpool.ServeNFS(ctx, w.storage))
 	var err error

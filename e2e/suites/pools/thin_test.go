@@ -64,7 +64,7 @@ func grouped(t *testing.T, w *world) {
 		_, err := w.storage.Output(ctx, "nice", "sh", "-ec", count, "sh", zvolDevice(sources[0]), zvolDevice(sources[1]))
 		counted <- err
 	}()
-	w.sh(t, w.node, "timeout 240 sh -c 'until [ -e /var/tmp/counting ]; do sleep 0.1; done'")
+	w.sh(t, w.node, "until [ -e /var/tmp/counting ]; do sleep 0.1; done")
 	members, err := w.TakeGroupSnapshot(ctx, "together", snapshotClass)
 	w.sh(t, w.node, "touch /var/tmp/stop")
 	suite.Must(t, errors.Join(err, <-counted))

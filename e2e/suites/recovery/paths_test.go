@@ -14,21 +14,19 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-const (
-	// portalTimeout is more than an agent's time between two scans of the network.
-	portalTimeout = 90 * time.Second
-	// pathTimeout is what a lost path may hold up I/O, and take to come back.
-	pathTimeout = 2 * time.Minute
-)
+// pathTimeout is what a lost path may hold up I/O.
+const pathTimeout = 2 * time.Minute
 
 // A second address of the storage node's RDMA port becomes a portal of the
 // volumes made from then on, and a host has a path to each.
 func TestIOGoesOnWhenAPathIsLost(t *testing.T) {
-	l, f, done := open(t)
-	defer done()
+	w := world.Open(t, namespace)
+	l, f := w.Lab, w.Flow
+	w.Provide(suite.Partition)
 	target, err := layout.Find(storage)
 	suite.Must(t, err)
 	host, err := layout.Find(layout.Consumers()[0])
@@ -40,28 +38,27 @@ func TestIOGoesOnWhenAPathIsLost(t *testing.T) {
 	}
 	p.waitPortals(t.Context(), 2)
 
-	v := inUse(t, f, "two-paths", "rdma")
-	bound, err := f.WaitBound(t.Context(), v.name, time.Now())
-	suite.Must(t, err)
-	p.nqn = bound.Partition.Status.NQN
+	v := w.Create(suite.Partition, "two-paths", "rdma", "ext4", "64Mi")
+	w.Start(host.Name, v)
+	sum := w.Write(v)
+	p.nqn = v.Partition.Status.NQN
 	p.waitLive(target.Address(), second(target))
-	v.writeForEver(t, f)
-	v.waitWritten(t, f, 1, time.Minute)
+	w.KeepWriting(v)
 	for _, lost := range []struct{ portal, other string }{
 		{second(target), target.Address()},
 		{target.Address(), second(target)},
 	} {
 		heal := p.cut(lost.portal)
 		p.waitLive(lost.other)
-		before, err := v.written(t.Context(), f)
-		suite.Must(t, err)
-		now := v.waitWritten(t, f, before+1, pathTimeout)
-		t.Logf("without the path to %s: wrote %d, and %d a moment later", lost.portal, before, now)
+		since := time.Now()
+		if w.MustWriteOn(v); time.Since(since) > pathTimeout {
+			t.Errorf("without the path to %s, I/O waited for %s", lost.portal, time.Since(since))
+		}
 		heal()
 		p.waitLive(target.Address(), second(target))
 	}
-	v.check(t, f)
-	v.remove(t, f)
+	w.MustHave(v, sum)
+	w.Finish(v)
 }
 
 // second is the address that a node gets for this test, in a network of its own.
@@ -91,7 +88,7 @@ func (p *paths) secondAddress(guest *guestexec.Client, address string) {
 // waitPortals waits until the storage node has that many addresses for RDMA.
 func (p *paths) waitPortals(ctx context.Context, count int) {
 	p.t.Helper()
-	suite.Must(p.t, flow.Eventually(ctx, "the storage node's portals", portalTimeout, func(ctx context.Context) (string, error) {
+	suite.Must(p.t, p.flow.Eventually(ctx, "the storage node's portals", func(ctx context.Context) (string, error) {
 		node := &v1alpha1.RDMAStorageNode{}
 		if err := p.flow.Client().Get(ctx, client.ObjectKey{Name: storage}, node); err != nil {
 			return "", err
@@ -115,7 +112,7 @@ func (p *paths) waitLive(addresses ...string) {
 	p.t.Helper()
 	slices.Sort(addresses)
 	const script = `for c in /sys/class/nvme/*; do echo $(cat $c/subsysnqn $c/state $c/address); done 2>/dev/null`
-	suite.Must(p.t, flow.Eventually(p.t.Context(), fmt.Sprintf("live paths to %v", addresses), pathTimeout, func(ctx context.Context) (string, error) {
+	suite.Must(p.t, p.flow.Eventually(p.t.Context(), fmt.Sprintf("live paths to %v", addresses), func(ctx context.Context) (string, error) {
 		out, err := p.host.Output(ctx, "sh", "-c", script)
 		if err != nil {
 			return "", err

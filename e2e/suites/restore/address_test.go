@@ -21,7 +21,7 @@ func TestAStorageNodeGetsAnotherAddress(t *testing.T) {
 	suite.Upgrade(t, s.Lab, install.Chart{Values: []string{"agent.tcpInterface=eth0", "agent.tcpCIDRs={10.77.1.0/24}"}})
 	s.Claim(layout.Drives()[0])
 	v := s.create(flow.Claim{Name: "partition"}, "partition")
-	s.start(nodeA, v)
+	s.Start(nodeA, v)
 	s.write(v)
 
 	s.On(storage, "ip addr del "+before+"; ip addr add "+after)

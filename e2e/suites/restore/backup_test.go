@@ -51,7 +51,7 @@ func TestObjectsAreRestoredFromABackup(t *testing.T) {
 	s, ctx := begin(t, "e2e-restore", "partition", "lvm", "thin", "zvol", "dataset"), t.Context()
 	s.restoreSnapshot("copy", "thin")
 
-	t.Log("the backup has attachments to one node, which end after it; one volume lacks its handle, as in the first release")
+	t.Log("the backup has attachments to one node, which end after it; one volume lacks its handle, as in 0.0.1")
 	backup := s.backUp()
 	for _, o := range backup {
 		if manager, _, _ := unstructured.NestedString(o.Object, "spec", "volumeManager"); manager == "partition" {
@@ -69,7 +69,7 @@ func TestObjectsAreRestoredFromABackup(t *testing.T) {
 			s.Must(s.BindSnapshot(ctx, name, o.GetName()))
 		}
 	}
-	s.start(nodeB, s.volumes...)
+	s.Start(nodeB, s.volumes...)
 	s.check(s.volumes...)
 	s.checkWhole(s.thin, s.zvol)
 	s.end(storage)

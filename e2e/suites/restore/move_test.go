@@ -29,7 +29,7 @@ func (s *story) restart(volumes ...*world.Volume) {
 		s.Must(s.CreatePod(s.T.Context(), v.Pod(v.Name, nodeA)))
 	}
 	for _, v := range volumes {
-		s.Must(s.WaitRunning(s.T.Context(), v.Name, nodeA, world.Patience))
+		s.Must(s.WaitRunning(s.T.Context(), v.Name, nodeA))
 	}
 	s.check(volumes...)
 }
@@ -58,7 +58,7 @@ func TestMediaMoveAndANodeIsLost(t *testing.T) {
 	s.Must(s.Lab.PowerOff(ctx, storage))
 	s.block(s.volumes...)
 	s.Must(s.Lab.PowerOn(ctx, storage))
-	s.Must(zpool.Load(ctx, suite.Guest(t, s.Lab, storage), suite.Prepared(t, "restore")[prepare.StepZFS]))
+	s.Must(zpool.Load(ctx, suite.Guest(t, s.Lab, storage), suite.Prepared(t, prepare.StepZFS)))
 	s.Must(zpool.ServeNFS(ctx, suite.Guest(t, s.Lab, storage)))
 	s.Must(zpool.Carry(ctx, suite.Guest(t, s.Lab, storage), suite.Guest(t, s.Lab, nodeB), pool))
 	s.On(storage, "rm /var/tmp/"+pool+".pool")
@@ -91,7 +91,7 @@ func TestMediaMoveAndANodeIsLost(t *testing.T) {
 	s.mustDistort("abandon", nodeB)
 	s.mustDistort("abandon", nodeB, "--apply", "--powered-off")
 	s.until("DISTORT has nothing on node", 1, "abandon", nodeB)
-	s.stop(pooled...)
+	s.Stop(pooled...)
 	s.Must(s.DeleteSnapshot(ctx, s.zvol.Name))
 	for _, v := range pooled {
 		s.Must(errors.Join(s.DeleteClaim(ctx, v.Claim), s.DeleteClass(ctx, s.Namespace+"-"+v.Claim)))

@@ -33,9 +33,9 @@ func (s *story) orphans(count int) []orphan {
 func TestVolumesAreRecoveredWithoutABackup(t *testing.T) {
 	s, ctx := begin(t, "e2e-recover", "partition", "lvm", "thin", "zvol", "dataset"), t.Context()
 
-	t.Log("a partition and a zvol lose their labels, as in the first release; a snapshot outlives its volume")
+	t.Log("a partition and a zvol lose their labels, as in 0.0.1; a snapshot outlives its volume")
 	old := []*world.Volume{s.create(flow.Claim{Name: "old-partition"}, "partition"), s.create(flow.Claim{Name: "old-zvol"}, "zvol")}
-	s.start(nodeB, old...)
+	s.Start(nodeB, old...)
 	s.write(old...)
 	zvol, err := s.PoolVolume(ctx, "old-zvol")
 	s.Must(err)
@@ -74,7 +74,7 @@ func TestVolumesAreRecoveredWithoutABackup(t *testing.T) {
 		policy := client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`))
 		s.Must(s.Client().Patch(ctx, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: o.Name}}, policy))
 	}
-	s.start(nodeB, s.volumes...)
+	s.Start(nodeB, s.volumes...)
 	s.check(s.volumes...)
 	s.checkWhole(s.thin, s.zvol)
 	s.Must(s.GrowClaim(ctx, old[0].Claim, "128Mi"))
@@ -82,7 +82,7 @@ func TestVolumesAreRecoveredWithoutABackup(t *testing.T) {
 	t.Log("the snapshot of the deleted volume is restored, and a recovered volume gets a new one")
 	s.sums["from-gone"] = s.sums["gone"]
 	late := s.create(flow.Claim{Name: "from-gone", From: flow.FromSnapshot("of-gone")}, "thin")
-	s.start(nodeA, late)
+	s.Start(nodeA, late)
 	s.check(late)
 	_, err = s.TakeSnapshot(ctx, "new", "distort", old[1].Claim)
 	s.Must(errors.Join(err, s.DeleteSnapshot(ctx, "new"), s.DeleteSnapshot(ctx, "of-gone")))

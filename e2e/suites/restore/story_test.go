@@ -59,7 +59,7 @@ func begin(t *testing.T, namespace string, classes ...string) *story {
 		s.create(flow.Claim{Name: class}, class)
 	}
 	s.thin, s.zvol = s.volumes[slices.Index(classes, "thin")], s.volumes[slices.Index(classes, "zvol")]
-	s.start(nodeA, s.volumes...)
+	s.Start(nodeA, s.volumes...)
 	s.write(s.volumes...)
 	for _, v := range []*world.Volume{s.thin, s.zvol} {
 		_, err := s.TakeSnapshot(ctx, v.Name, "distort", v.Claim)
@@ -78,7 +78,7 @@ func (s *story) install() {
 // importPool creates the pool if the node has none.
 func (s *story) importPool(node string) {
 	ctx, guest := s.T.Context(), suite.Guest(s.T, s.Lab, node)
-	s.Must(zpool.Load(ctx, guest, suite.Prepared(s.T, "restore")[prepare.StepZFS]))
+	s.Must(zpool.Load(ctx, guest, suite.Prepared(s.T, prepare.StepZFS)))
 	s.Must(zpool.ServeNFS(ctx, guest))
 	var err error
 	s.guid, err = zpool.Ensure(ctx, guest, pool, "2G")
@@ -88,7 +88,7 @@ func (s *story) importPool(node string) {
 // wipeEtcd leaves a new cluster with DISTORT installed, on the same drives and pool.
 func (s *story) wipeEtcd() {
 	ctx := s.T.Context()
-	s.stop(s.volumes...)
+	s.Stop(s.volumes...)
 	for _, node := range layout.Nodes() {
 		s.On(node.Name, "sync")
 	}
@@ -115,7 +115,7 @@ func (s *story) mustDistort(args ...string) {
 // until waits for the plugin to print a text so many times.
 func (s *story) until(text string, times int, args ...string) {
 	s.T.Helper()
-	s.Must(flow.Eventually(s.T.Context(), "kubectl distort "+args[0]+" prints "+text, world.Patience, func(context.Context) (string, error) {
+	s.Must(s.Eventually(s.T.Context(), "kubectl distort "+args[0]+" prints "+text, func(context.Context) (string, error) {
 		out, err := s.distort(args...)
 		if strings.Count(out, text) == times {
 			return "", err
@@ -130,27 +130,6 @@ func (s *story) create(claim flow.Claim, class string) *world.Volume {
 	s.Must(s.WaitClaimBound(s.T.Context(), v.Claim))
 	s.volumes = append(s.volumes, v)
 	return v
-}
-
-// start is World.Start for more pods than a node takes with their usual requests.
-func (s *story) start(node string, volumes ...*world.Volume) {
-	for _, v := range volumes {
-		pod := v.Pod(v.Name, node)
-		pod.CPU = "50m"
-		s.Must(s.CreatePod(s.T.Context(), pod))
-	}
-	for _, v := range volumes {
-		s.Must(s.WaitRunning(s.T.Context(), v.Name, node, world.Patience))
-	}
-}
-
-func (s *story) stop(volumes ...*world.Volume) {
-	for _, v := range volumes {
-		s.Must(s.DeletePod(s.T.Context(), v.Name))
-	}
-	for _, v := range volumes {
-		s.Must(s.WaitDetached(s.T.Context(), v.Claim))
-	}
 }
 
 func (s *story) write(volumes ...*world.Volume) {
@@ -182,7 +161,7 @@ func (s *story) checkWhole(volumes ...*world.Volume) {
 		s.Must(s.RequestSize(ctx, v.Claim, "128Mi"))
 		copies = append(copies, s.restoreSnapshot(v.Name+"-again", v.Name))
 	}
-	s.start(nodeA, copies...)
+	s.Start(nodeA, copies...)
 	s.check(copies...)
 	for _, v := range volumes {
 		s.Must(s.GrowClaim(ctx, v.Claim, "128Mi"))

@@ -1,5 +1,5 @@
-// Package safety holds the product to its promises about data on the real kernel: one writer,
-// no lost volume, and nothing of one tenant where another can see it or the host acts on it.
+// Package safety holds the product to its promises about data on the real kernel: a node that
+// was fenced writes nothing old, a detach loses no write, and deleting objects deletes no data.
 package safety
 
 import (
@@ -12,7 +12,6 @@ import (
 const (
 	namespace = "e2e-safety"
 	storage   = "storage"
-	patience  = world.Patience
 )
 
 var nodeA, nodeB = layout.Consumers()[0], layout.Consumers()[1]

@@ -24,7 +24,7 @@ import (
 func TestAFencedNodeThatGetsItsVolumesBackWritesNothingOld(t *testing.T) {
 	w, ctx := open(t), t.Context()
 	w.Claim(layout.Drives()[0])
-	raw, files := w.Provision("raw", "tcp", "", "32Mi"), w.Provision("files", "tcp", "ext4", "64Mi")
+	raw, files := w.Create(suite.Partition, "raw", "tcp", "", "32Mi"), w.Create(suite.Partition, "files", "tcp", "ext4", "64Mi")
 	volumes, paths := []*world.Volume{raw, files}, []string{flow.DevicePath, flow.DataDir + "/f"}
 	write := func(i int, text string) string {
 		return fmt.Sprintf("echo %s | dd of=%s bs=4096 conv=sync,fsync,notrunc 2>/dev/null", text, paths[i])
@@ -48,7 +48,7 @@ func TestAFencedNodeThatGetsItsVolumesBackWritesNothingOld(t *testing.T) {
 	}
 	w.Must(w.Client().Patch(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeA}}, taint(`[{"key":"node.kubernetes.io/out-of-service","effect":"NoSchedule"}]`)))
 	for i := range volumes {
-		w.Must(w.WaitRunning(ctx, fmt.Sprint("b-", i), nodeB, patience))
+		w.Must(w.WaitRunning(ctx, fmt.Sprint("b-", i), nodeB))
 		w.In(fmt.Sprint("b-", i), write(i, "newer-write-of-B"))
 		w.Must(w.DeletePod(ctx, fmt.Sprint("b-", i)))
 	}
@@ -62,7 +62,7 @@ func TestAFencedNodeThatGetsItsVolumesBackWritesNothingOld(t *testing.T) {
 	heal()
 
 	for i, v := range volumes {
-		w.Must(w.WaitRunning(ctx, v.Name, nodeA, patience))
+		w.Must(w.WaitRunning(ctx, v.Name, nodeA))
 		if got := w.In(v.Name, fmt.Sprintf(`dd if=%s bs=4096 count=1 iflag=direct 2>/dev/null | tr -d '\000'`, paths[i])); got != "newer-write-of-B" {
 			t.Errorf("%s has %q", v.Claim, got)
 		}
@@ -76,7 +76,7 @@ func taint(list string) client.Patch {
 
 func (w safety) waitAttached(node string, count int) {
 	w.T.Helper()
-	w.Must(flow.Eventually(w.T.Context(), "the volumes are attached to "+node, patience, func(ctx context.Context) (string, error) {
+	w.Must(w.Eventually(w.T.Context(), "the volumes are attached to "+node, func(ctx context.Context) (string, error) {
 		var all storagev1.VolumeAttachmentList
 		attached := 0
 		err := w.Client().List(ctx, &all)
@@ -97,7 +97,7 @@ func (w safety) waitAttached(node string, count int) {
 func TestAFilesystemIsAtRestBeforeItsDeviceGoes(t *testing.T) {
 	w, ctx := open(t), t.Context()
 	w.Claim(layout.Drives()[0])
-	volumes := []*world.Volume{w.Provision("copied", "tcp", "ext4", "64Mi"), w.Provision("open-ext4", "tcp", "ext4", "64Mi"), w.Provision("open-xfs", "tcp", "xfs", "320Mi")}
+	volumes := []*world.Volume{w.Create(suite.Partition, "copied", "tcp", "ext4", "64Mi"), w.Create(suite.Partition, "open-ext4", "tcp", "ext4", "64Mi"), w.Create(suite.Partition, "open-xfs", "tcp", "xfs", "320Mi")}
 	w.Start(nodeA, volumes...)
 	for _, v := range volumes[1:] {
 		w.In(v.Name, "touch "+flow.DataDir+"/held")

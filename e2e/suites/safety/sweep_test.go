@@ -24,7 +24,7 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 	w, ctx := open(t), t.Context()
 	drive := layout.Drives()[0]
 	w.Claim(drive)
-	v := w.Provision("swept", "tcp", "ext4", "64Mi")
+	v := w.Create(suite.Partition, "swept", "tcp", "ext4", "64Mi")
 	w.Start(nodeA, v)
 	w.KeepWriting(v)
 	var attachments v1alpha1.NVMeVolumeAttachmentList
@@ -41,7 +41,7 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 		w.Must(w.Client().Delete(ctx, definition))
 		definitions = append(definitions, definition)
 	}
-	w.Must(flow.Eventually(ctx, "both objects say that they are retained", patience, func(ctx context.Context) (string, error) {
+	w.Must(w.Eventually(ctx, "both objects say that they are retained", func(ctx context.Context) (string, error) {
 		for _, o := range []client.Object{v.Partition, attachment} {
 			if err := w.Client().Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
 				return "", err
@@ -61,7 +61,7 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 	w.Must(w.Lab.Uninstall(ctx))
 	system := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: v1alpha1.DefaultNamespace}}
 	w.Must(w.Client().Delete(ctx, system))
-	w.Must(flow.Eventually(ctx, "the namespace waits for finalizers", patience, func(ctx context.Context) (string, error) {
+	w.Must(w.Eventually(ctx, "the namespace waits for finalizers", func(ctx context.Context) (string, error) {
 		err := w.Client().Get(ctx, client.ObjectKeyFromObject(system), system)
 		for _, c := range system.Status.Conditions {
 			if c.Type == corev1.NamespaceFinalizersRemaining && c.Status == corev1.ConditionTrue {
@@ -77,7 +77,7 @@ func TestDeletingObjectsCRDsOrTheNamespaceLeavesDataAndIOAlone(t *testing.T) {
 	for _, o := range []client.Object{attachment, v.Partition, claim} {
 		w.Must(w.Client().Patch(ctx, o, client.RawPatch(client.Merge.Type(), []byte(`{"metadata":{"finalizers":null}}`))))
 	}
-	w.Must(flow.Eventually(ctx, "namespace and CRDs are gone", patience, func(ctx context.Context) (string, error) {
+	w.Must(w.Eventually(ctx, "namespace and CRDs are gone", func(ctx context.Context) (string, error) {
 		for _, o := range append(definitions, system) {
 			if err := w.Client().Get(ctx, client.ObjectKeyFromObject(o), o); !apierrors.IsNotFound(err) {
 				return o.GetName() + " is there", err

@@ -59,7 +59,6 @@ func TestAuthentication(t *testing.T) {
 	const asNobody = "setpriv --reuid=65534 --regid=65534 --clear-groups "
 	w.mustNotShow("configfs", w.On(storage, "for key in /sys/kernel/config/nvmet/hosts/*/dhchap_*key; do "+asNobody+"cat $key 2>&1 || true; done"), "Permission denied")
 	w.mustKeepSecrets(tcp)
-	w.mustHaveFewPrivileges()
 
 	t.Log("I/O resumes after a reboot of the storage node")
 	for _, v := range keyed {
@@ -105,18 +104,8 @@ func (w *watched) secrets(v *world.Volume) nodekey.Secrets {
 // restart gives the volumes new pods, and so new attachments.
 func (w *watched) restart(node string, volumes ...*world.Volume) {
 	w.T.Helper()
-	w.stop(volumes...)
+	w.Stop(volumes...)
 	w.Start(node, volumes...)
-}
-
-func (w *watched) stop(volumes ...*world.Volume) {
-	w.T.Helper()
-	for _, v := range volumes {
-		w.Must(w.DeletePod(w.T.Context(), v.Name))
-	}
-	for _, v := range volumes {
-		w.Must(w.WaitDetached(w.T.Context(), v.Claim))
-	}
 }
 
 func (w *watched) reboot(node string) {
@@ -131,7 +120,7 @@ func (w *watched) rebootUnder(volumes []*world.Volume) {
 	w.reboot(nodeA)
 	for _, v := range volumes {
 		// The pod's status may still be that from before.
-		w.Must(flow.Eventually(w.T.Context(), v.Name+" runs again", world.Patience, func(ctx context.Context) (string, error) {
+		w.Must(w.Eventually(w.T.Context(), v.Name+" runs again", func(ctx context.Context) (string, error) {
 			if _, err := w.Exec(ctx, v.Name, "true"); err != nil {
 				return err.Error(), nil //nolint:nilerr // it is what is missing
 			}

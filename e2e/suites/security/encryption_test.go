@@ -67,7 +67,7 @@ func TestEncryption(t *testing.T) {
 	}
 
 	t.Log("a wrong or missing passphrase is refused by name, and nothing is written")
-	w.stop(files)
+	w.Stop(files)
 	digest := "dd if=" + files.Device() + " bs=1M count=24 iflag=direct 2>/dev/null | cksum"
 	before := w.On(storage, digest)
 	w.setSecret(map[string]string{"passphrase": wrong})
@@ -83,7 +83,7 @@ func TestEncryption(t *testing.T) {
 
 	t.Log("the passphrase is changed")
 	w.setSecret(map[string]string{"passphrase": second, "previous-passphrase": first})
-	w.Must(w.WaitRunning(ctx, files.Name, nodeB, world.Patience))
+	w.Must(w.WaitRunning(ctx, files.Name, nodeB))
 	w.mustHave(files, sum)
 	for passphrase, want := range map[string]string{first: "2", second: "0"} {
 		if got := w.On(storage, "printf "+passphrase+" | cryptsetup open --test-passphrase --key-file=- "+files.Device()+" >/dev/null 2>&1 && echo 0 || echo $?"); got != want {
@@ -94,7 +94,7 @@ func TestEncryption(t *testing.T) {
 
 	t.Log("volumes open again after a reboot of their node")
 	w.reboot(nodeA)
-	w.Must(w.WaitRestarted(ctx, raw.Name, world.Patience))
+	w.Must(w.WaitRestarted(ctx, raw.Name))
 	if got := w.In(raw.Name, "head -n 1 "+flow.DevicePath); got != textOf(raw) {
 		t.Errorf("%s begins with %q", raw.Claim, got)
 	}

@@ -85,9 +85,10 @@ func (w *watched) mustNotShow(where, text, known string) {
 func (w *watched) mustKeepSecrets(v *world.Volume) {
 	w.T.Helper()
 	w.T.Logf("none of %d secrets is in a log, object, Event, metric, trace or support bundle", len(w.canaries))
-	var logs string
+	logs, err := w.Lab.PodLogs(w.T.Context(), install.Namespace)
+	w.Must(err)
 	for _, node := range layout.Nodes() {
-		logs += w.On(node.Name, "dmesg; cat /var/log/pods/"+install.Namespace+"_*/*/*.log")
+		logs += w.On(node.Name, "dmesg")
 	}
 	name := v.Partition.Name
 	w.mustNotShow("logs", logs, name)

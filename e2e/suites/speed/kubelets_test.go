@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -42,7 +41,7 @@ func (w *world) pauseKubelets() (resume func()) {
 	})
 	w.t.Cleanup(resume)
 	// A kubelet that was just resumed reports its node as not Ready for a moment.
-	suite.Must(w.t, flow.Eventually(w.t.Context(), "the kubelets are stopped on Ready nodes", callTimeout, func(ctx context.Context) (string, error) {
+	suite.Must(w.t, w.Eventually(w.t.Context(), "the kubelets are stopped on Ready nodes", func(ctx context.Context) (string, error) {
 		signal("-STOP")
 		nodes := &corev1.NodeList{}
 		if err := w.Client().List(ctx, nodes); err != nil {

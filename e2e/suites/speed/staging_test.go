@@ -48,7 +48,7 @@ func (s bySize) cells() []string {
 // declarePool gives the storage node a sparse pool.
 func (w *world) declarePool() (remove func()) {
 	t, ctx := w.t, w.t.Context()
-	suite.Must(t, zpool.Load(ctx, w.storage, suite.Prepared(t, "speed")[prepare.StepZFS]))
+	suite.Must(t, zpool.Load(ctx, w.storage, suite.Prepared(t, prepare.StepZFS)))
 	guid, err := zpool.Create(ctx, w.storage, pool, poolSize)
 	suite.Must(t, err)
 	suite.Must(t, w.DeclarePools(ctx, storageNode, "default", guid))

@@ -25,34 +25,39 @@ func (w *world) record(t *testing.T) {
 		return
 	}
 	ctx, run := t.Context(), command.Runner{}
-	w.recordObjects(t, fixtures(t, "e2e/apiserver"), "distort")
-	w.recordObjects(t, fixtures(t, "modules/csi/internal/request/volumecontext"), "persistentvolumes")
-	w.recordObjects(t, fixtures(t, "modules/csi/internal/request/publishcontext"), "volumeattachments")
+	w.recordObjects(t, w.fixtures(t, "e2e/apiserver"), "distort")
+	w.recordObjects(t, w.fixtures(t, "modules/csi/internal/request/volumecontext"), "persistentvolumes")
+	w.recordObjects(t, w.fixtures(t, "modules/csi/internal/request/publishcontext"), "volumeattachments")
 
-	dir := fixtures(t, "modules/csi/internal/node/staging")
+	dir := w.fixtures(t, "modules/csi/internal/node/staging")
 	for _, node := range layout.Consumers() {
 		archive, err := suite.Guest(t, w.lab, node).Output(ctx, "tar", "-C", stagingRecords, "-c", ".")
 		suite.Must(t, err)
 		suite.Must(t, run.Pipe(ctx, strings.NewReader(archive), nil, "tar", "-C", dir, "-x", "--no-overwrite-dir"))
 	}
 
-	dir, scratch := fixtures(t, "modules/agent/internal/storage/gpt"), t.TempDir()
+	dir, scratch := w.fixtures(t, "modules/agent/internal/storage/gpt"), t.TempDir()
 	w.recordObjects(t, dir, "nvmepartitions")
-	for _, serial := range layout.Drives() {
+	// Only the real LVM reads its drives, which this suite shows.
+	var partitioned []string
+	for _, k := range w.kinds {
+		if k.drive == 0 || k.parameters["volume-manager"] != "" {
+			continue
+		}
+		serial := layout.Drives()[k.drive-1]
+		partitioned = append(partitioned, serial)
 		// The copy has a hole wherever the drive has zeros.
 		suite.Must(t, run.Run(ctx, "cp", "--sparse=always", w.lab.DriveFile(storageNode, serial), filepath.Join(scratch, serial)))
 	}
-	suite.Must(t, run.Run(ctx, "tar", append([]string{"-C", scratch, "--sparse", "-czf", filepath.Join(dir, "drives.tar.gz")}, layout.Drives()...)...))
+	suite.Must(t, run.Run(ctx, "tar", append([]string{"-C", scratch, "--sparse", "-czf", filepath.Join(dir, "drives.tar.gz")}, partitioned...)...))
 }
 
 // fixtures returns a package's empty directory for the released commit.
-func fixtures(t *testing.T, pkg string) string {
+func (w *world) fixtures(t *testing.T, pkg string) string {
 	t.Helper()
 	root, err := repo.Root()
 	suite.Must(t, err)
-	commit, err := repo.Released(root)
-	suite.Must(t, err)
-	dir := filepath.Join(root, pkg, "testdata", "released", commit[:7])
+	dir := filepath.Join(root, pkg, "testdata", "released", w.from.Commit[:7])
 	suite.Must(t, os.RemoveAll(dir))
 	suite.Must(t, os.MkdirAll(dir, 0o755))
 	return dir

@@ -1,15 +1,20 @@
-// Package upgrade holds the last released commit to account: it installs that commit,
-// creates a volume of every kind, and upgrades to the checkout while they are written.
+// Package upgrade holds a released commit to account, the last one unless FROM names another: it
+// installs that commit, creates a volume of every kind, and upgrades to the checkout while they are written.
 package upgrade
 
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
@@ -17,6 +22,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/lab/zpool"
+	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -29,10 +35,10 @@ const (
 	snapshotClass = "distort"
 )
 
-// features are the values of the chart that both versions get. The controllers leave the storage
-// node's one CPU to the agent.
-var features = []string{"snapshots.enabled=true", "agent.nfs=true", "manager" + onConsumers, "csiController" + onConsumers}
+// features are the values of the chart that both versions get.
+var features = []string{"snapshots.enabled=true", "agent.nfs=true"}
 
+// onConsumers keeps emulated controllers off the storage node, whose one CPU the agent needs.
 var onConsumers = ".nodeSelector." + strings.ReplaceAll(layout.RoleLabel, ".", `\.`) + "=" + string(layout.Consumer)
 
 // world is what the steps share.
@@ -41,6 +47,10 @@ type world struct {
 	lab *lab.Lab
 	// released and checkout are artifacts with the images of each version.
 	released, checkout string
+	// from is the release, kinds are its kinds of volumes, and values those of the chart.
+	from   repo.Release
+	kinds  []kind
+	values []string
 }
 
 // TestUpgrade has the released version create two sets of volumes. One is moved, expanded
@@ -48,15 +58,26 @@ type world struct {
 // upgraded.
 func TestUpgrade(t *testing.T) {
 	l := suite.Open(t)
-	made := suite.Prepared(t, "upgrade")
-	_, err := l.Push(t.Context(), prepare.StepReleased, made)
+	released := suite.Prepared(t, prepare.StepReleased)
+	_, err := l.Push(t.Context(), prepare.StepReleased, prepare.Artifacts{prepare.StepReleased: released})
 	suite.Must(t, err)
 	state, err := l.State()
 	suite.Must(t, err)
-	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, released: made[prepare.StepReleased], checkout: state.Artifacts[prepare.StepProduct]}
-	w.Patience = 3 // ten pods write all the while
+	root, err := repo.Root()
+	suite.Must(t, err)
+	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, released: released, checkout: state.Artifacts[prepare.StepProduct], kinds: kinds, values: features}
+	w.from, err = repo.Released(root)
+	suite.Must(t, err)
+	t.Logf("from %s, commit %.7s", w.from.Version, w.from.Commit)
+	keys := w.from.Version != firstVersion
+	if !keys {
+		w.kinds = firstKinds
+	}
+	if !state.Fast {
+		w.values = append(w.values, "manager"+onConsumers, "csiController"+onConsumers)
+	}
 	consumers := layout.Consumers()
-	early, late := newSet("early", consumers[0], consumers[1]), newSet("late", consumers[1], consumers[0])
+	early, late := w.newSet("early", consumers[0], consumers[1]), w.newSet("late", consumers[1], consumers[0])
 
 	for _, step := range []struct {
 		name string
@@ -64,7 +85,7 @@ func TestUpgrade(t *testing.T) {
 	}{
 		{"the released version is installed", func(t *testing.T) {
 			w.installReleased(t)
-			w.provideStorage(t, made[prepare.StepZFS])
+			w.provideStorage(t, suite.Prepared(t, prepare.StepZFS))
 		}},
 		{"it creates volumes, and pods write them", func(t *testing.T) {
 			// Only the last partition of a drive can be expanded: the set that is expanded
@@ -77,19 +98,19 @@ func TestUpgrade(t *testing.T) {
 		}},
 		{"the controllers are upgraded without an I/O error", func(t *testing.T) {
 			held := []string{"agent.updateStrategy.type=OnDelete", "csiNode.updateStrategy.type=OnDelete"}
-			suite.Upgrade(t, l, install.Chart{Values: append(held, features...)})
+			suite.Upgrade(t, l, install.Chart{Values: append(held, w.values...)})
 			w.mustRun(t, w.checkout, w.released)
 			w.mustBeProtected(t)
 			w.mustWriteOn(t, late, early)
 		}},
-		{"with the nodes one version behind, old volumes move, expand and are deleted", func(t *testing.T) { w.useUp(t, early, false) }},
+		{"with the nodes one version behind, old volumes move, expand and are deleted", func(t *testing.T) { w.useUp(t, early, keys) }},
 		{"the nodes are upgraded without an I/O error", func(t *testing.T) {
-			suite.Upgrade(t, l, install.Chart{Values: features})
+			suite.Upgrade(t, l, install.Chart{Values: w.values})
 			w.mustRun(t, w.checkout, w.checkout)
 			w.mustWriteOn(t, late)
-			w.mustHaveKeys(t, false)
+			w.mustHaveKeys(t, keys)
 		}},
-		{"old volumes move, get keys, expand and are deleted", func(t *testing.T) { w.useUp(t, late, true) }},
+		{"old volumes move, have keys, expand and are deleted", func(t *testing.T) { w.useUp(t, late, true) }},
 		{"nothing is left", w.removeStorage},
 	} {
 		if !t.Run(step.name, step.run) {
@@ -105,12 +126,12 @@ func (w *world) installReleased(t *testing.T) {
 	suite.Must(t, w.DeleteKinds(ctx))
 	suite.Must(t, w.lab.ServeSnapshots(ctx))
 	suite.Upgrade(t, w.lab, install.Chart{
-		Dir: w.patientChart(t), Images: filepath.Join(w.released, prepare.ImageValues), Values: features,
+		Dir: w.patientChart(t), Images: filepath.Join(w.released, prepare.ImageValues), Values: w.values,
 	})
 	w.mustRun(t, w.released, w.released)
 }
 
-// patientChart is the released chart with a later first liveness probe. That chart has no startup
+// patientChart is the released chart with a later first liveness probe. The chart of 0.0.1 has no startup
 // probes, so on a slow host kubelet restarts the sidecars again and again before they have started.
 func (w *world) patientChart(t *testing.T) string {
 	dir := t.TempDir()
@@ -131,15 +152,17 @@ func (w *world) provideStorage(t *testing.T, modules string) {
 	suite.Must(t, w.DeclarePools(ctx, storageNode, "default", guid))
 	_, err = w.WaitStorageNode(ctx, storageNode, v1alpha1.ReasonObservationSucceeded)
 	suite.Must(t, err)
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: secretName}, StringData: map[string]string{"passphrase": rand.Text()}}
+	suite.Must(t, client.IgnoreAlreadyExists(w.Client().Create(ctx, secret)))
 	suite.Must(t, w.ClaimDrives(ctx, layout.Drives()))
-	for _, k := range kinds {
+	for _, k := range w.kinds {
 		suite.Must(t, w.CreateClass(ctx, flow.Class{Name: k.class(), Parameters: k.parameters}))
 	}
 }
 
 func (w *world) removeStorage(t *testing.T) {
 	ctx, storage := t.Context(), suite.Guest(t, w.lab, storageNode)
-	for _, k := range kinds {
+	for _, k := range w.kinds {
 		suite.Must(t, w.DeleteClass(ctx, k.class()))
 	}
 	suite.Must(t, w.ReleaseDrives(ctx, layout.Drives()))

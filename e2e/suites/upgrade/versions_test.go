@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,9 +19,6 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// rolloutTimeout bounds the wait for old pods that helm has not waited for.
-const rolloutTimeout = 5 * time.Minute
 
 // imagesOf returns the references of the images in an artifact.
 func imagesOf(t *testing.T, artifact string) []string {
@@ -45,7 +41,7 @@ func imagesOf(t *testing.T, artifact string) []string {
 func (w *world) mustRun(t *testing.T, controllers, nodes string) {
 	t.Helper()
 	wanted := map[string][]string{"ReplicaSet": imagesOf(t, controllers), "DaemonSet": imagesOf(t, nodes)}
-	suite.Must(t, flow.Eventually(t.Context(), "the product's pods run their version", rolloutTimeout, func(ctx context.Context) (string, error) {
+	suite.Must(t, w.Eventually(t.Context(), "the product's pods run their version", func(ctx context.Context) (string, error) {
 		pods := &corev1.PodList{}
 		if err := w.Client().List(ctx, pods, client.InNamespace(install.Namespace)); err != nil {
 			return "", err
@@ -73,7 +69,7 @@ func (w *world) mustRun(t *testing.T, controllers, nodes string) {
 func (w *world) mustBeProtected(t *testing.T) {
 	t.Helper()
 	for _, kind := range []string{"NVMePartition", "Volume", "Snapshot", "NVMeVolumeAttachment"} {
-		suite.Must(t, flow.Eventually(t.Context(), "each "+kind+" is protected", rolloutTimeout, func(ctx context.Context) (string, error) {
+		suite.Must(t, w.Eventually(t.Context(), "each "+kind+" is protected", func(ctx context.Context) (string, error) {
 			list := &metav1.PartialObjectMetadataList{}
 			list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
 			if err := w.Client().List(ctx, list); err != nil || len(list.Items) == 0 {

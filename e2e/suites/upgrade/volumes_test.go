@@ -3,6 +3,7 @@ package upgrade
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,8 @@ type kind struct {
 	name       string
 	parameters map[string]string
 	block      bool
+	// drive is the number of its drive, from 1; 0 means the pool.
+	drive      int
 	accessMode corev1.PersistentVolumeAccessMode
 	// snapshot: one is taken by the released version, and restored by the checkout.
 	snapshot bool
@@ -31,14 +34,37 @@ type kind struct {
 
 func (k kind) class() string { return namespace + "-" + k.name }
 
-// kinds begin with one kind of partition for each drive.
-var kinds = []kind{
-	{name: "ext4", parameters: map[string]string{"transport": "tcp", "csi.storage.k8s.io/fstype": "ext4"}},
-	{name: "xfs", parameters: map[string]string{"transport": "rdma", "csi.storage.k8s.io/fstype": "xfs"}},
-	{name: "raw", parameters: map[string]string{"transport": "tcp"}, block: true},
-	{name: "zvol", parameters: map[string]string{"target-backend": "zfs", "transport": "tcp", "csi.storage.k8s.io/fstype": "ext4"}, snapshot: true},
-	{name: "nfs", parameters: map[string]string{"target-backend": "zfs", "transport": "nfs"}, accessMode: corev1.ReadWriteMany},
+const (
+	// firstVersion has no LVM, LUKS or authentication.
+	firstVersion = "v0.0.1"
+	secretName   = "luks"
+)
+
+func with(class, more map[string]string) map[string]string {
+	maps.Copy(class, more)
+	return class
 }
+
+var (
+	onPool = []kind{
+		{name: "zvol", parameters: suite.Zvol.Class("tcp", "ext4"), snapshot: true},
+		{name: "nfs", parameters: suite.Dataset.Class("", ""), accessMode: corev1.ReadWriteMany},
+	}
+	// A set has at most one partition on a drive, so that the space behind it is free.
+	firstKinds = append([]kind{
+		{name: "ext4", drive: 1, parameters: suite.Partition.Class("tcp", "ext4")},
+		{name: "xfs", drive: 2, parameters: suite.Partition.Class("rdma", "xfs")},
+		{name: "raw", drive: 3, parameters: suite.Partition.Class("tcp", ""), block: true},
+	}, onPool...)
+	kinds = append([]kind{
+		{name: "ext4", drive: 1, parameters: suite.Partition.Class("tcp", "ext4")},
+		{name: "xfs", drive: 2, parameters: with(suite.LVM.Class("rdma", "xfs"), map[string]string{"authentication": "required"})},
+		{name: "raw", drive: 2, parameters: suite.LVM.Class("tcp", ""), block: true},
+		{name: "luks", drive: 3, snapshot: true, parameters: with(suite.Thin.Class("tcp", "ext4"), map[string]string{
+			"encrypted": "true", "csi.storage.k8s.io/node-stage-secret-name": secretName, "csi.storage.k8s.io/node-stage-secret-namespace": namespace,
+		})},
+	}, onPool...)
+)
 
 // volume is a claim, and the pod of the same name that writes it.
 type volume struct {
@@ -55,28 +81,23 @@ func (v *volume) String() string { return v.claim }
 // set has a volume of each kind.
 type set []*volume
 
-func newSet(name, from, to string) set {
+func (w *world) newSet(name, from, to string) set {
 	var s set
-	for _, k := range kinds {
+	for _, k := range w.kinds {
 		s = append(s, &volume{kind: k, claim: name + "-" + k.name, from: from, to: to})
 	}
 	return s
 }
 
-// create puts each partition of the set on a drive of its own, so that the space behind it is free.
-// Placement alone skips a drive that is unusable for a moment.
+// create puts each volume on the drive of its kind. Placement alone would take any blank one.
 func (w *world) create(t *testing.T, s set) {
-	ctx, drives := t.Context(), layout.Drives()
-	for i, v := range s[:len(drives)] {
-		for j, drive := range drives {
-			suite.Must(t, w.Cordon(ctx, drive, j != i))
+	ctx := t.Context()
+	for _, v := range s {
+		for i, drive := range layout.Drives() {
+			suite.Must(t, w.Cordon(ctx, drive, v.drive != 0 && v.drive != i+1))
 		}
 		suite.Must(t, w.provision(ctx, v, nil))
 	}
-	for _, drive := range drives {
-		suite.Must(t, w.Cordon(ctx, drive, false))
-	}
-	together(t, s[len(drives):], func(ctx context.Context, v *volume) error { return w.provision(ctx, v, nil) })
 }
 
 func (w *world) provision(ctx context.Context, v *volume, from *corev1.TypedLocalObjectReference) error {

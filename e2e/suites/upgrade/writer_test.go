@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -18,8 +17,6 @@ import (
 )
 
 const (
-	// writeTimeout bounds the wait for a writer's next record.
-	writeTimeout = 3 * time.Minute
 	// logPoll is long, because an emulated kubelet reads the whole log each time.
 	logPoll = 2 * time.Second
 )
@@ -27,7 +24,7 @@ const (
 // startWriters starts one pod of each set at a time. Five at once keep an emulated node so busy
 // that mkfs misses kubelet's two minutes, and the released version then begins it again.
 func (w *world) startWriters(t *testing.T, sets ...set) {
-	for i := range kinds {
+	for i := range w.kinds {
 		var next set
 		for _, s := range sets {
 			next = append(next, s[i])
@@ -77,14 +74,17 @@ func (w *world) writesOn(ctx context.Context, v *volume) (progress, error) {
 		return before, err
 	}
 	var now progress
-	err = wait.PollUntilContextTimeout(ctx, logPoll, writeTimeout, false, func(ctx context.Context) (done bool, err error) {
-		now, err = w.progress(ctx, v)
-		return now.last > before.last, err
+	err = w.Eventually(ctx, fmt.Sprintf("%s writes the record after %d", v, before.last), func(ctx context.Context) (missing string, err error) {
+		select {
+		case <-ctx.Done():
+		case <-time.After(logPoll):
+		}
+		if now, err = w.progress(ctx, v); now.last <= before.last {
+			missing = "it has not"
+		}
+		return missing, err
 	})
-	if err != nil {
-		return now, fmt.Errorf("wait for the record after %d: %w", before.last, err)
-	}
-	return now, nil
+	return now, err
 }
 
 func (w *world) progress(ctx context.Context, v *volume) (progress, error) {
@@ -95,7 +95,7 @@ func (w *world) progress(ctx context.Context, v *volume) (progress, error) {
 	}
 	var log string
 	// A busy kubelet may not answer in time.
-	err := flow.Eventually(ctx, "the writer's log is read", writeTimeout, func(ctx context.Context) (_ string, err error) {
+	err := w.Eventually(ctx, "the writer's log is read", func(ctx context.Context) (_ string, err error) {
 		if log, err = w.Log(ctx, v.claim); err != nil {
 			return fmt.Sprintf("the last answer was: %v", err), nil
 		}

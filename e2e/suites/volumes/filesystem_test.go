@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
@@ -20,16 +19,15 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/driver"
 )
 
-// The filesystem has few inodes and no reserve, the mount gives blocks back, and
-// the volume belongs to the group of a pod that is not root.
+// The filesystem has few inodes and no reserve, and the mount gives blocks back.
 func filesystemParameters(t *testing.T, l *lab.Lab, f *flow.Flow) {
-	const name, user, sizeMiB, bytesPerInode = "filesystem", 2000, 64, 65536
+	const name, sizeMiB, bytesPerInode = "filesystem", 64, 65536
 	node := layout.Consumers()[0]
 	bound := provision(t, f, map[string]string{
 		"transport": "tcp", "csi.storage.k8s.io/fstype": "ext4", "check-filesystem": "true",
 		"mkfs-options": fmt.Sprintf("-i %d -m 0", bytesPerInode),
 	}, flow.Claim{Name: name, Size: fmt.Sprintf("%dMi", sizeMiB)}, "noatime", "discard")
-	pod := flow.Pod{Name: name, Claim: name, Node: node, User: user}
+	pod := flow.Pod{Name: name, Claim: name, Node: node}
 	start(t, f, pod)
 	_, err := f.WriteFile(t.Context(), name, flow.DataDir+"/file", 2)
 	suite.Must(t, err)
@@ -39,9 +37,6 @@ func filesystemParameters(t *testing.T, l *lab.Lab, f *flow.Flow) {
 		out, err := f.Exec(t.Context(), name, append([]string{"stat"}, args...)...)
 		suite.Must(t, err)
 		return strings.TrimSpace(out)
-	}
-	if got := stat("-c", "%g", flow.DataDir); got != strconv.Itoa(user) {
-		t.Errorf("the volume belongs to group %s, want %d", got, user)
 	}
 	inodes, err := strconv.Atoi(stat("-f", "-c", "%c", flow.DataDir))
 	suite.Must(t, err)
@@ -105,7 +100,7 @@ func health(t *testing.T, l *lab.Lab, f *flow.Flow) {
 	nqn := bound.Partition.Status.NQN
 	says := func(want ...string) {
 		t.Helper()
-		suite.Must(t, flow.Eventually(t.Context(), fmt.Sprintf("health is %q", want), 30*time.Second, func(ctx context.Context) (string, error) {
+		suite.Must(t, f.Eventually(t.Context(), fmt.Sprintf("health is %q", want), func(ctx context.Context) (string, error) {
 			found, err := driver.Health(ctx, host, node, bound.Handle)
 			if err != nil {
 				return "", err

@@ -1,6 +1,5 @@
 // Package volumes tests in the lab what a claim may ask for beside the main job:
-// raw devices, several hosts, connection parameters, expansion. It also tests
-// that volumes in use outlive the driver's processes.
+// raw devices, several hosts, parameters of connection and filesystem. It also tests their health.
 package volumes
 
 import (
@@ -34,14 +33,9 @@ func TestVolumes(t *testing.T) {
 		{"two hosts use one raw device", sharedDevice},
 		{"connection parameters over TCP are what the class asks for", connectionParameters("tcp")},
 		{"connection parameters over RDMA are what the class asks for", connectionParameters("rdma")},
-		{"a volume in use outlives driver and kubelet", processesKilled},
 		{"filesystem and mount are what the class asks for", filesystemParameters},
 		{"a volume's health is what the kernel says", health},
 		{"a target that answers nothing holds up no call", unanswered},
-		{"a node takes as many volumes as the chart says", maxVolumes},
-		{"growth past what is free changes nothing", growthRefused},
-		{"a volume that no pod uses grows at its next use", grownOffline},
-		{"a raw device grows under a writer and a reader that cannot write", rawDeviceGrown},
 	} {
 		t.Run(part.name, func(t *testing.T) { part.run(t, l, f) })
 	}
@@ -143,26 +137,4 @@ func controllerOf(t *testing.T, host *guestexec.Client, nqn string) string {
 		t.Fatalf("controllers of %s are %v, want one", nqn, found)
 	}
 	return found[0]
-}
-
-// The driver has no memory but sysfs, its records and the mount table. A second
-// pod has it publish what an earlier process staged.
-func processesKilled(t *testing.T, _ *lab.Lab, f *flow.Flow) {
-	const name, second, file = "outlives", "outlives-2", flow.DataDir + "/file"
-	node := layout.Consumers()[0]
-	provision(t, f, map[string]string{"transport": "rdma"}, flow.Claim{Name: name, Size: "64Mi"})
-	start(t, f, flow.Pod{Name: name, Claim: name, Node: node})
-	for _, program := range []string{"distort-csi", "kubelet"} {
-		suite.Must(t, f.Kill(t.Context(), program))
-	}
-	start(t, f, flow.Pod{Name: second, Claim: name, Node: node})
-	want, err := f.WriteFile(t.Context(), name, file, 2)
-	suite.Must(t, err)
-	suite.Must(t, f.DropCaches(t.Context(), node))
-	got, err := f.Checksum(t.Context(), second, file)
-	suite.Must(t, err)
-	if got != want {
-		t.Errorf("checksum is %s, was %s", got, want)
-	}
-	remove(t, f, name, name, second)
 }

@@ -50,7 +50,8 @@ func storage(c *Credentials, dataDir string) []Component {
 			"--tls-cert-file=" + c.path(fileServerCert), "--tls-private-key-file=" + c.path(fileServerKey),
 			"--client-ca-file=" + c.path(fileCA),
 			"--kubelet-client-certificate=" + c.path(fileKubeletCert), "--kubelet-client-key=" + c.path(fileKubeletKey),
-			"--kubelet-preferred-address-types=InternalIP",
+			// Only the fast lab's nodes have the first kind of address: that of their stand-in for kubelet.
+			"--kubelet-preferred-address-types=InternalDNS,InternalIP",
 			"--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction",
 			"--service-account-issuer=https://kubernetes.default.svc",
 			"--service-account-key-file=" + c.path(fileSigningKey), "--service-account-signing-key-file=" + c.path(fileSigningKey),
@@ -60,7 +61,11 @@ func storage(c *Credentials, dataDir string) []Component {
 }
 
 // controllers are the programs that need an API server to start.
-func controllers(c *Credentials) []Component {
+func controllers(c *Credentials, fast bool) []Component {
+	grace := "50s"
+	if fast {
+		grace = "20s"
+	}
 	client := func(kubeconfig string) []string {
 		return []string{
 			"--kubeconfig=" + kubeconfig, "--authentication-kubeconfig=" + kubeconfig, "--authorization-kubeconfig=" + kubeconfig,
@@ -70,7 +75,7 @@ func controllers(c *Credentials) []Component {
 	return []Component{
 		{Name: ControllerManager, Args: append(client(c.path(ControllerManager+".kubeconfig")),
 			"--service-account-private-key-file="+c.path(fileSigningKey), "--root-ca-file="+c.path(fileCA),
-			"--use-service-account-credentials=true", "--allocate-node-cidrs=false",
+			"--use-service-account-credentials=true", "--allocate-node-cidrs=false", "--node-monitor-grace-period="+grace,
 			"--controllers=*,-horizontal-pod-autoscaler-controller,-cronjob-controller")},
 		{Name: Scheduler, Args: client(c.path(Scheduler + ".kubeconfig"))},
 	}

@@ -4,6 +4,8 @@
 package controlplane
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"net"
 	"os"
@@ -84,6 +86,19 @@ func (c *Credentials) path(name string) string { return filepath.Join(c.dir, nam
 
 // CA is the authority's certificate, PEM encoded.
 func (c *Credentials) CA() string { return string(c.authority.Cert) }
+
+// KubeletTLS is for a server that only the API server may call, with the credentials that were made in dir.
+func KubeletTLS(dir string) (*tls.Config, error) {
+	c := &Credentials{dir: dir}
+	pair, err := tls.LoadX509KeyPair(c.path(fileServerCert), c.path(fileServerKey))
+	if err != nil {
+		return nil, err
+	}
+	authority, err := os.ReadFile(c.path(fileCA))
+	clients := x509.NewCertPool()
+	clients.AppendCertsFromPEM(authority)
+	return &tls.Config{Certificates: []tls.Certificate{pair}, ClientCAs: clients, ClientAuth: tls.RequireAndVerifyClientCert}, err
+}
 
 // NodeKubeconfig is that of a node's kubelet.
 func (c *Credentials) NodeKubeconfig(node string) (string, error) {

@@ -11,15 +11,13 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/network"
 	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 const (
-	// readyTimeout bounds the start of one component on a busy machine.
-	readyTimeout = 3 * time.Minute
-	pollInterval = 100 * time.Millisecond
 	// probeTimeout bounds one question to a component.
 	probeTimeout = 5 * time.Second
 )
@@ -34,6 +32,10 @@ type Runner struct {
 	Namespace network.Namespace
 	// Table starts and finds processes.
 	Table process.Table
+	// Waiter waits for a component.
+	Waiter await.Waiter
+	// Fast has Kubernetes notice sooner that a node is off. An emulated kubelet can be silent for that long.
+	Fast bool
 	// Started is told of each process as soon as it runs.
 	Started func(name string, id process.Identity) error
 }
@@ -62,7 +64,7 @@ func (r *Runner) start(ctx context.Context, c *Credentials) error {
 	if err := r.waitHealthy(ctx, APIServer, layout.APIServer()+"/readyz"); err != nil {
 		return err
 	}
-	if err := r.startAll(controllers(c)); err != nil {
+	if err := r.startAll(controllers(c, r.Fast)); err != nil {
 		return err
 	}
 	if err := r.waitHealthy(ctx, ControllerManager, "https://127.0.0.1:10257/healthz"); err != nil {
@@ -100,8 +102,6 @@ func (r *Runner) startAll(components []Component) error {
 
 // waitHealthy asks until the answer is 200.
 func (r *Runner) waitHealthy(ctx context.Context, name, url string) error {
-	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
-	defer cancel()
 	// The health of a component is no secret and is asked for before anything
 	// is trusted, so its certificate is not verified.
 	client := &http.Client{Transport: &http.Transport{
@@ -111,23 +111,17 @@ func (r *Runner) waitHealthy(ctx context.Context, name, url string) error {
 			return r.Namespace.Dial(ctx, network, address)
 		},
 	}}
-	ticker := time.NewTicker(pollInterval)
-	defer ticker.Stop()
-	var last string
-	for {
+	what := fmt.Sprintf("%s is healthy (log: %s)", name, LogFile(r.LogDir, name))
+	return r.Waiter.Eventually(ctx, what, func(ctx context.Context) (string, error) {
 		answer, err := probe(ctx, client, url)
-		if err == nil && answer == http.StatusText(http.StatusOK) {
-			return nil
+		if err != nil {
+			return err.Error(), nil //nolint:nilerr // it does not listen yet
 		}
-		if last = answer; err != nil {
-			last = err.Error()
+		if answer == http.StatusText(http.StatusOK) {
+			return "", nil
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("%s is not healthy (last: %s, log: %s): %w", name, last, LogFile(r.LogDir, name), ctx.Err())
-		case <-ticker.C:
-		}
-	}
+		return answer, nil
+	})
 }
 
 // probe asks once and returns the status text, or that and the body.

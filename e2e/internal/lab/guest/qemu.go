@@ -33,6 +33,8 @@ type Machine struct {
 	Kernel, Initrd string
 	// RootDisk and ImageDisk are this guest's own (qcow2), LabDisk is shared.
 	RootDisk, ImageDisk, LabDisk string
+	// Layers is a directory that a guest of the fast lab reads in place of ImageDisk.
+	Layers string
 	// DriveFile returns the file behind an emulated NVMe drive or a spare disk.
 	DriveFile func(serial string) string
 	// Console receives the serial console, Monitor is the path of the control
@@ -71,7 +73,11 @@ func (m Machine) Arguments() []string {
 		"-device", "virtio-rng-pci",
 	)
 	args = append(args, virtioDisk("root", serialRoot, m.RootDisk, "qcow2")...)
-	args = append(args, virtioDisk("images", serialImages, m.ImageDisk, "qcow2")...)
+	if m.Layers != "" {
+		args = append(args, "-virtfs", "local,security_model=none,readonly=on,mount_tag="+serialImages+",path="+escape(m.Layers))
+	} else {
+		args = append(args, virtioDisk("images", serialImages, m.ImageDisk, "qcow2")...)
+	}
 	args = append(args, virtioDisk("lab", serialLab, m.LabDisk, "raw")...)
 	for i, serial := range m.Node.Drives {
 		drive, err := FindDrive(m.Node, serial)

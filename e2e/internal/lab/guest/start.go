@@ -18,13 +18,15 @@ import (
 
 // Files are what all guests are made from.
 type Files struct {
-	Kernel, Initrd, RootDisk, LabDisk, ImageDisk string
+	Kernel, Initrd, RootDisk, LabDisk string
+	// Guests of the full lab have ImageDisk, those of the fast lab the directory Layers.
+	ImageDisk, Layers string
 }
 
 // In returns the machine whose own files are in dir.
 func In(dir string, node layout.Node, files Files) Machine {
 	return Machine{
-		Node: node, Tap: network.Tap(node.Number), Kernel: files.Kernel, LabDisk: files.LabDisk,
+		Node: node, Tap: network.Tap(node.Number), Kernel: files.Kernel, LabDisk: files.LabDisk, Layers: files.Layers,
 		Initrd:   filepath.Join(dir, "initrd.cpio"),
 		RootDisk: filepath.Join(dir, "root.qcow2"), ImageDisk: filepath.Join(dir, "images.qcow2"),
 		Console: filepath.Join(dir, "console.log"), Monitor: filepath.Join(dir, "qmp.sock"),
@@ -39,7 +41,11 @@ func Prepare(ctx context.Context, run command.Runner, dir string, node layout.No
 		return Machine{}, fmt.Errorf("prepare guest %s: %w", node.Name, err)
 	}
 	machine := In(dir, node, files)
-	for overlay, base := range map[string]string{machine.RootDisk: files.RootDisk, machine.ImageDisk: files.ImageDisk} {
+	disks := map[string]string{machine.RootDisk: files.RootDisk}
+	if files.Layers == "" {
+		disks[machine.ImageDisk] = files.ImageDisk
+	}
+	for overlay, base := range disks {
 		if err := run.Run(ctx, "qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", base, overlay); err != nil {
 			return Machine{}, fmt.Errorf("prepare guest %s: %w", node.Name, err)
 		}

@@ -8,6 +8,10 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/command"
 )
 
@@ -16,9 +20,6 @@ const (
 	Release = "distort"
 	// Namespace is where it is installed.
 	Namespace = "distort-system"
-	// timeout is what the product's pods may take to become ready in emulated
-	// guests.
-	timeout = "10m"
 )
 
 // Chart is an installation of the chart.
@@ -39,6 +40,10 @@ type Chart struct {
 	Values []string
 	// Run runs helm.
 	Run command.Runner
+	// Fast adds the values of the fast lab.
+	Fast bool
+	// Waiter waits for the pods.
+	Waiter await.Waiter
 }
 
 // Install installs or upgrades the release and waits until its pods are ready.
@@ -46,12 +51,24 @@ func (c Chart) Install(ctx context.Context) error {
 	if err := c.helm(ctx, c.upgrade()...); err != nil {
 		return fmt.Errorf("install the chart: %w", err)
 	}
-	return nil
+	config, err := clientcmd.BuildConfigFromFlags("", c.Kubeconfig)
+	if err != nil {
+		return err
+	}
+	config.QPS = -1
+	set, err := kubernetes.NewForConfig(config)
+	if err != nil {
+		return err
+	}
+	return c.Waiter.Eventually(ctx, "the chart's pods are ready", rolledOut(set))
 }
 
 func (c Chart) upgrade() []string {
 	args := []string{"upgrade", "--install", Release, cmp.Or(c.Dir, filepath.Join(c.Repo, "charts", "distort")), "--create-namespace",
-		"--values", filepath.Join(c.Repo, "e2e", "values.yaml"), "--values", c.Images, "--wait", "--timeout", timeout}
+		"--values", filepath.Join(c.Repo, "e2e", "values.yaml"), "--values", c.Images}
+	if c.Fast {
+		args = append(args, "--values", filepath.Join(c.Repo, "e2e", "values-fast.yaml"))
+	}
 	for _, value := range c.Set {
 		args = append(args, "--set-string", value)
 	}
@@ -63,7 +80,7 @@ func (c Chart) upgrade() []string {
 
 // Uninstall removes the release. Its CRDs stay, as the chart wants it.
 func (c Chart) Uninstall(ctx context.Context) error {
-	if err := c.helm(ctx, "uninstall", Release, "--ignore-not-found", "--wait", "--timeout", timeout); err != nil {
+	if err := c.helm(ctx, "uninstall", Release, "--ignore-not-found", "--wait"); err != nil {
 		return fmt.Errorf("uninstall the chart: %w", err)
 	}
 	return nil

@@ -37,12 +37,16 @@ const (
 	Storage Role = "storage"
 	// Consumer guests run pods that use volumes.
 	Consumer Role = "consumer"
+	// Host is the role and the name of the fast lab's node that is not emulated. It runs the controllers.
+	Host Role = "host"
 )
 
 // Labels of nodes.
 const (
 	// RoleLabel holds the role.
 	RoleLabel = "lab.distort.io/role"
+	// GuestLabel is on every node that has a kernel of its own.
+	GuestLabel = "lab.distort.io/guest"
 	// StorageNodeLabel is the one by which the chart finds storage nodes.
 	StorageNodeLabel = "storage.distort.io/storage-node"
 )
@@ -114,6 +118,15 @@ func FindIn(nodes []Node, name string) (Node, error) {
 	return Node{}, fmt.Errorf("no guest %q; there are %v", name, names)
 }
 
+// Labels are those of the guest's Node.
+func (n Node) Labels() map[string]string {
+	labels := map[string]string{RoleLabel: string(n.Role), GuestLabel: "true"}
+	if n.Role == Storage {
+		labels[StorageNodeLabel] = "true"
+	}
+	return labels
+}
+
 // Address is the guest's address.
 func (n Node) Address() string { return fmt.Sprintf("10.77.0.%d", 10+n.Number) }
 
@@ -136,6 +149,9 @@ func (n Node) HostID() string {
 	id := n.MachineID()
 	return fmt.Sprintf("%s-%s-4%s-8%s-%s", id[:8], id[8:12], id[13:16], id[17:20], id[20:32])
 }
+
+// ControllerAddress is the address of the nth pod on the node Host. Addresses are used in turn.
+func ControllerAddress(n int) string { return fmt.Sprintf("10.77.0.%d", 100+n%150) }
 
 // APIServer is the URL of the API server inside the lab's network.
 func APIServer() string { return fmt.Sprintf("https://%s:%d", HostAddress, APIPort) }

@@ -10,6 +10,9 @@ import (
 // Bridge is the name of the bridge in the namespace.
 const Bridge = "lab0"
 
+// bridgeMAC is fixed, or it would change with the ports that pods add and remove.
+const bridgeMAC = "52:54:00:77:00:01"
+
 // Tap returns the name of the tap device with that number.
 func Tap(number int) string { return fmt.Sprintf("tap%d", number) }
 
@@ -19,7 +22,7 @@ func (n Namespace) Create(ctx context.Context, run command.Runner, address strin
 	commands := [][]string{
 		{"netns", "add", n.name},
 		{"-n", n.name, "link", "set", "lo", "up"},
-		{"-n", n.name, "link", "add", Bridge, "type", "bridge", "stp_state", "0", "forward_delay", "0"},
+		{"-n", n.name, "link", "add", Bridge, "address", bridgeMAC, "type", "bridge", "stp_state", "0", "forward_delay", "0"},
 		{"-n", n.name, "addr", "add", address, "dev", Bridge},
 		{"-n", n.name, "link", "set", Bridge, "up"},
 	}

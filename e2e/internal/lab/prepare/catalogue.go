@@ -67,9 +67,10 @@ func onDemand(step Step) Step {
 // ImageDisks are the steps of which a cluster has one, for its guests' image store.
 var ImageDisks = []string{StepImageDisk, StepBareDisk, StepUpgradeDisk}
 
-// ClusterSteps are those that a running cluster needs, with one of ImageDisks.
-func ClusterSteps(disk string) []string {
-	return []string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepRootDisk, StepLabDisk, disk}
+// ClusterSteps are those that a running cluster needs, with the steps that make its images: one
+// of ImageDisks, or for the fast lab those that it unpacks.
+func ClusterSteps(images ...string) []string {
+	return append([]string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepRootDisk, StepLabDisk}, images...)
 }
 
 // GuestFiles names the files that guests boot from.

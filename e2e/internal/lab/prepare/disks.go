@@ -37,7 +37,7 @@ var guestModules = []string{
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",
 	"nf_tables", "nft_compat", "nft_chain_nat", "nft_ct", "nft_masq", "xt_MASQUERADE", "xt_conntrack", "xt_comment", "xt_mark",
 	"xt_addrtype", "xt_nat", "xt_tcpudp", "xt_multiport", "xt_REDIRECT", "xt_statistic", "nf_conntrack", "nf_nat",
-	"ip_tables", "iptable_nat", "iptable_filter", "iptable_mangle", "virtio_rng",
+	"ip_tables", "iptable_nat", "iptable_filter", "iptable_mangle", "virtio_rng", "9p", "9pnet_virtio",
 }
 
 // rootDiskStep makes the disk that every guest boots from.

@@ -29,6 +29,9 @@ var guestExcludes = []string{
 // guestTree is the root file system in the artifact of guestTreeStep.
 const guestTree = "tree"
 
+// GuestTree returns the directory with the guests' root file system.
+func GuestTree(made Artifacts) string { return filepath.Join(made["guest-tree"], guestTree) }
+
 // guestTreeStep installs the guests' root into a directory. The workload's busybox is
 // taken from it too.
 func guestTreeStep() Step {

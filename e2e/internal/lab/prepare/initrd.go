@@ -22,8 +22,11 @@ var bootModules = []string{"virtio_pci", "virtio_blk", "virtio_net", "crc32c_gen
 // guest's spec is appended for each guest.
 const initrdFile = "initrd.cpio"
 
+// GuestProgram is the guests' first process, in the artifact of StepInitrd.
+const GuestProgram = "labguest"
+
 // guestProgram lists the directories that the guest's program is made of.
-var guestProgram = []string{"cmd/labguest", "internal/lab/guest/guestinit", "internal/lab/guest/guestexec", "internal/lab/guest/guestspec"}
+var guestProgram = []string{"cmd/labguest", "internal/lab/guest/guestinit", "internal/lab/guest/guestexec", "internal/lab/guest/guestspec", "internal/lab/guest/container"}
 
 func initrdStep() Step {
 	return Step{
@@ -43,7 +46,7 @@ func initrdStep() Step {
 }
 
 func buildInitrd(ctx context.Context, w *Workshop, dir string) error {
-	program := filepath.Join(dir, "labguest")
+	program := filepath.Join(dir, GuestProgram)
 	if err := w.buildProgram(ctx, program, "./e2e/cmd/labguest"); err != nil {
 		return err
 	}

@@ -54,19 +54,19 @@ func productStep() Step {
 	}
 }
 
-// releasedStep builds the images of the last released commit, and keeps its chart.
+// releasedStep builds the images of a released commit, and keeps its chart.
 func releasedStep() Step {
 	return Step{
 		Name: StepReleased, Summary: "images and chart of the released commit", Lane: LaneCompile, Keep: 2,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			commit, err := repo.Released(w.Repo)
+			release, err := repo.Released(w.Repo)
 			if err != nil {
 				return "", err
 			}
-			return imageRecipe(w, "released 1").String("commit", commit).Sum()
+			return imageRecipe(w, "released 1").String("commit", release.Commit).Sum()
 		},
 		Build: func(ctx context.Context, w *Workshop, dir string) error {
-			commit, err := repo.Released(w.Repo)
+			release, err := repo.Released(w.Repo)
 			if err != nil {
 				return err
 			}
@@ -76,7 +76,7 @@ func releasedStep() Step {
 			if err := os.Mkdir(source, 0o755); err != nil {
 				return err
 			}
-			if err := w.Run.In(w.Repo).Run(ctx, "git", "archive", "--output", archive, commit); err != nil {
+			if err := w.Run.In(w.Repo).Run(ctx, "git", "archive", "--output", archive, release.Commit); err != nil {
 				return fmt.Errorf("export the released commit (a shallow clone needs `git fetch --unshallow`): %w", err)
 			}
 			if err := w.Run.In(source).Run(ctx, "tar", "--extract", "--file", archive); err != nil {

@@ -59,7 +59,7 @@ func Options(ctx context.Context, guest *guestexec.Client, socket Socket) []grpc
 	return []grpc.DialOption{
 		grpc.WithTransportCredentials(insecure.NewCredentials()),
 		grpc.WithContextDialer(func(context.Context, string) (net.Conn, error) {
-			return guest.DialUnix(ctx, socket.Path), nil
+			return guest.Dial(ctx, "unix", socket.Path), nil
 		}),
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -12,7 +11,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -21,7 +19,7 @@ func (s *stage) attach(ctx context.Context, node string) {
 	s.t.Helper()
 	va := s.attachment(node)
 	s.must(client.IgnoreAlreadyExists(s.flow.Client().Create(ctx, va)))
-	s.must(flow.Eventually(ctx, "the volume is attached to "+node, attachTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, "the volume is attached to "+node, func(ctx context.Context) (string, error) {
 		if err := s.flow.Client().Get(ctx, client.ObjectKeyFromObject(va), va); err != nil {
 			return "", err
 		}
@@ -41,7 +39,7 @@ func (s *stage) attachIsRefused(ctx context.Context, node, because string) {
 	s.t.Helper()
 	va := s.attachment(node)
 	s.must(s.flow.Client().Create(ctx, va))
-	s.must(flow.Eventually(ctx, "the volume is not attached to "+node, attachTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, "the volume is not attached to "+node, func(ctx context.Context) (string, error) {
 		if err := s.flow.Client().Get(ctx, client.ObjectKeyFromObject(va), va); err != nil {
 			return "", err
 		}
@@ -62,7 +60,7 @@ func (s *stage) attachIsRefused(ctx context.Context, node, because string) {
 func (s *stage) detach(ctx context.Context, node string) {
 	s.t.Helper()
 	s.askDetach(ctx, node)
-	s.waitDetached(ctx, node, attachTimeout)
+	s.waitDetached(ctx, node)
 }
 
 func (s *stage) askDetach(ctx context.Context, node string) {
@@ -70,10 +68,10 @@ func (s *stage) askDetach(ctx context.Context, node string) {
 	s.must(client.IgnoreNotFound(s.flow.Client().Delete(ctx, s.attachment(node))))
 }
 
-func (s *stage) waitDetached(ctx context.Context, node string, timeout time.Duration) {
+func (s *stage) waitDetached(ctx context.Context, node string) {
 	s.t.Helper()
 	va := s.attachment(node)
-	s.must(flow.Eventually(ctx, "the volume is detached from "+node, timeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, "the volume is detached from "+node, func(ctx context.Context) (string, error) {
 		err := s.flow.Client().Get(ctx, client.ObjectKeyFromObject(va), va)
 		switch {
 		case apierrors.IsNotFound(err):
@@ -89,7 +87,7 @@ func (s *stage) waitDetached(ctx context.Context, node string, timeout time.Dura
 
 func (s *stage) attachment(node string) *storagev1.VolumeAttachment {
 	return &storagev1.VolumeAttachment{
-		ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + s.bound.Partition.Name + "-" + node},
+		ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + s.bound.Volume + "-" + node},
 		Spec: storagev1.VolumeAttachmentSpec{
 			Attacher: v1alpha1.DriverName, NodeName: node,
 			Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: &s.bound.Volume},
@@ -103,12 +101,12 @@ func (s *stage) held(ctx context.Context, node string) *v1alpha1.NVMeVolumeAttac
 	list := &v1alpha1.NVMeVolumeAttachmentList{}
 	s.must(s.flow.Client().List(ctx, list, client.InNamespace(v1alpha1.DefaultNamespace)))
 	for i, a := range list.Items {
-		if a.Spec.VolumeRef.UID == s.bound.Partition.UID && a.Spec.NodeID == node {
+		if a.Spec.VolumeRef.UID == s.bound.Object().GetUID() && a.Spec.NodeID == node {
 			s.last[node] = &list.Items[i]
 			return s.last[node]
 		}
 	}
-	s.t.Fatalf("no NVMeVolumeAttachment of %s to %s", s.bound.Partition.Name, node)
+	s.t.Fatalf("no NVMeVolumeAttachment of %s to %s", s.bound.Volume, node)
 	return nil
 }
 
@@ -116,12 +114,10 @@ func (s *stage) held(ctx context.Context, node string) *v1alpha1.NVMeVolumeAttac
 // attachment that is gone, and checks that it is the only one.
 func (s *stage) wantEvidence(ctx context.Context, of *v1alpha1.NVMeVolumeAttachment) {
 	s.t.Helper()
-	p := s.bound.Partition
 	var notes []string
-	s.must(flow.Eventually(ctx, "an Event has the evidence of attachment "+of.Spec.AttachmentID, goneTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, "an Event has the evidence of attachment "+of.Spec.AttachmentID, func(ctx context.Context) (string, error) {
 		events := &corev1.EventList{}
-		err := s.flow.Client().List(ctx, events, client.InNamespace(p.Namespace),
-			client.MatchingFields{"involvedObject.kind": string(v1alpha1.KindNVMePartition), "involvedObject.name": p.Name})
+		err := s.flow.Client().List(ctx, events, client.MatchingFields{"involvedObject.uid": string(s.bound.Object().GetUID())})
 		if err != nil {
 			return "", err
 		}

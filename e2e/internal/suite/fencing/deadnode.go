@@ -15,30 +15,28 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// PodOfADeadNodeStartsElsewhereWithItsData takes a node's power away and puts
+// podOfADeadNodeStartsElsewhereWithItsData takes a node's power away and puts
 // it out of service, which detaches its volumes without a word to it. When it is
 // back, it is refused what it had, and works.
-func (b Backend) PodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
+func (r rig) podOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
 	const name, file, mib = "fence-dead", flow.DataDir + "/file", 2
-	r, done := b.open(t)
 	l, f, guests := r.lab, r.flow, r.guests
-	defer done()
 	ctx := t.Context()
 	older, newer := layout.Consumers()[0], layout.Consumers()[1]
 	suite.Must(t, f.Evacuate(ctx, older))
 	s := r.setUp(t, volume{name: name, transport: "tcp", filesystem: true})
 	pod, err := f.CreateSet(ctx, flow.Pod{Name: name, Image: prepare.WorkloadImage, Claim: name, Node: older})
 	suite.Must(t, err)
-	suite.Must(t, f.WaitRunning(ctx, pod, older, powerTimeout))
+	suite.Must(t, f.WaitRunning(ctx, pod, older))
 	written, err := f.WriteFile(ctx, pod, file, mib)
 	suite.Must(t, err)
 	held := s.held(ctx, older)
 
 	suite.Must(t, l.PowerOff(ctx, older))
-	suite.Must(t, f.WaitNode(ctx, older, false, powerTimeout))
+	suite.Must(t, f.WaitNode(ctx, older, false))
 	suite.Must(t, f.PutOutOfService(ctx, older))
 	began := time.Now()
-	suite.Must(t, f.WaitRunning(ctx, pod, newer, powerTimeout))
+	suite.Must(t, f.WaitRunning(ctx, pod, newer))
 	t.Logf("the pod runs on %s %s after the taint", newer, time.Since(began).Round(time.Second))
 	s.wantEvidence(ctx, held)
 	check := func() {
@@ -54,7 +52,7 @@ func (b Backend) PodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
 
 	suite.Must(t, l.PowerOn(ctx, older))
 	install(t, map[string]*guestexec.Client{older: guests[older]})
-	suite.Must(t, f.WaitNode(ctx, older, true, powerTimeout))
+	suite.Must(t, f.WaitNode(ctx, older, true))
 	suite.Must(t, f.PutInService(ctx, older))
 	s.waitRefused(ctx, older)
 	check()
@@ -70,12 +68,10 @@ func (b Backend) PodOfADeadNodeStartsElsewhereWithItsData(t *testing.T) {
 	s.tearDown(ctx)
 }
 
-// ForcedTakeoverOfADeadNode takes a volume over that Kubernetes has not
+// forcedTakeoverOfADeadNode takes a volume over that Kubernetes has not
 // detached, with an administrator's permission and not without.
-func (b Backend) ForcedTakeoverOfADeadNode(t *testing.T) {
-	r, done := b.open(t)
+func (r rig) forcedTakeoverOfADeadNode(t *testing.T) {
 	l, f, guests := r.lab, r.flow, r.guests
-	defer done()
 	ctx := t.Context()
 	older, newer := layout.Consumers()[0], layout.Consumers()[1]
 	suite.Must(t, f.Evacuate(ctx, older))
@@ -118,5 +114,5 @@ func (b Backend) ForcedTakeoverOfADeadNode(t *testing.T) {
 	s.disconnect(ctx, newer)
 	s.detach(ctx, newer)
 	s.tearDown(ctx)
-	suite.Must(t, f.WaitNode(ctx, older, true, powerTimeout))
+	suite.Must(t, f.WaitNode(ctx, older, true))
 }

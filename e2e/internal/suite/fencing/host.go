@@ -10,7 +10,6 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -23,7 +22,7 @@ func (s *stage) subsystem(node string) string {
 	if a := s.last[node]; a != nil && a.Status.SubsystemNQN != "" {
 		return a.Status.SubsystemNQN
 	}
-	return s.bound.Partition.Status.NQN
+	return s.nqn
 }
 
 // connect connects a host, and returns its device.
@@ -38,7 +37,7 @@ func (s *stage) connect(ctx context.Context, node string) (string, error) {
 func (s *stage) disconnect(ctx context.Context, node string) {
 	s.t.Helper()
 	nqn := s.subsystem(node)
-	s.must(flow.Eventually(ctx, node+" has no controller of the volume", goneTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, node+" has no controller of the volume", func(ctx context.Context) (string, error) {
 		if _, err := s.guests[node].Output(ctx, "nvme", "disconnect", "-n", nqn); err != nil {
 			return "", err
 		}
@@ -61,7 +60,7 @@ func (s *stage) states(ctx context.Context, node string) ([]string, error) {
 // states, and no other.
 func (s *stage) waitStates(ctx context.Context, node string, want ...string) {
 	s.t.Helper()
-	s.must(flow.Eventually(ctx, fmt.Sprintf("controllers of %s are %q", node, want), refuseTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, fmt.Sprintf("controllers of %s are %q", node, want), func(ctx context.Context) (string, error) {
 		got, err := s.states(ctx, node)
 		if err != nil || slices.Equal(got, want) {
 			return "", err
@@ -75,7 +74,7 @@ func (s *stage) waitStates(ctx context.Context, node string, want ...string) {
 // EIO is what the kernel answers for a host that is not on the list.
 func (s *stage) waitRefused(ctx context.Context, node string) {
 	s.t.Helper()
-	if s.backend == SPDK {
+	if s.backend.Is(suite.SPDK) {
 		s.endRetries(ctx, node)
 	}
 	s.waitStates(ctx, node)
@@ -94,7 +93,7 @@ func (s *stage) waitRefused(ctx context.Context, node string) {
 func (s *stage) endRetries(ctx context.Context, node string) {
 	s.t.Helper()
 	first := -1
-	s.must(flow.Eventually(ctx, node+" is refused", refuseTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, node+" is refused", func(ctx context.Context) (string, error) {
 		states, err := s.states(ctx, node)
 		if err != nil || len(states) == 0 {
 			return "", err

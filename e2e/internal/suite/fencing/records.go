@@ -7,9 +7,9 @@ import (
 	"os"
 	"strings"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/flow/fenceio"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
@@ -17,11 +17,11 @@ import (
 // it has booted.
 func (s *stage) findDevice(ctx context.Context) {
 	s.t.Helper()
-	if s.backend == SPDK {
+	if s.backend.Is(suite.SPDK) {
 		return
 	}
 	path, err := s.guests[storage].Output(ctx, "cat",
-		fmt.Sprintf("/sys/kernel/config/nvmet/subsystems/%s/namespaces/%d/device_path", s.bound.Partition.Status.NQN, identity.NSID))
+		fmt.Sprintf("/sys/kernel/config/nvmet/subsystems/%s/namespaces/%d/device_path", s.nqn, identity.NSID))
 	s.must(err)
 	s.device = strings.TrimSpace(path)
 }
@@ -29,7 +29,7 @@ func (s *stage) findDevice(ctx context.Context) {
 // records are what the volume has now, read past the target.
 func (s *stage) records(ctx context.Context) []fenceio.Record {
 	s.t.Helper()
-	if s.backend == SPDK {
+	if s.backend.Is(suite.SPDK) {
 		return s.recordsOnDrive(ctx)
 	}
 	out, err := s.run(ctx, storage, "read", s.device)
@@ -57,7 +57,7 @@ func (s *stage) readDrive(offset int64, slots int) ([]fenceio.Record, error) {
 // locate reports whether it is known where the volume is. One of SPDK is found by its first writer.
 func (s *stage) locate(writer string) bool {
 	s.t.Helper()
-	for offset := int64(clusterBytes); s.backend == SPDK && s.offset == 0; offset += clusterBytes {
+	for offset := int64(clusterBytes); s.backend.Is(suite.SPDK) && s.offset == 0; offset += clusterBytes {
 		if offset >= layout.DriveBytes {
 			return false
 		}
@@ -72,7 +72,7 @@ func (s *stage) locate(writer string) bool {
 // recordsOnDrive reads again if it has met the emulator in the middle of a write.
 func (s *stage) recordsOnDrive(ctx context.Context) (records []fenceio.Record) {
 	s.t.Helper()
-	s.must(flow.Eventually(ctx, "the drive has whole records", goneTimeout, func(context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, "the drive has whole records", func(context.Context) (string, error) {
 		var torn error
 		if records, torn = s.readDrive(s.offset, fenceio.Slots); torn != nil {
 			return fmt.Sprint(torn), nil

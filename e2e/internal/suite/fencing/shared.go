@@ -8,11 +8,9 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
-// TheOtherHostOfASharedVolumeNoticesNothing lets the host that stays write through one descriptor, and
+// theOtherHostOfASharedVolumeNoticesNothing lets the host that stays write through one descriptor, and
 // end at its first error. Its controller is never reset, which the kernel would log.
-func (b Backend) TheOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
-	r, done := b.open(t)
-	defer done()
+func (r rig) theOtherHostOfASharedVolumeNoticesNothing(t *testing.T) {
 	ctx := t.Context()
 	s := r.setUp(t, volume{name: "fence-shared", transport: "tcp", shared: true})
 	leaves, stays := layout.Consumers()[0], layout.Consumers()[1]

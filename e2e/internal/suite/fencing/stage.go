@@ -18,68 +18,46 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const (
-	storage = "storage"
+	storage = world.Storage
 	program = "/run/lab/fenceio"
 
-	// attachTimeout is longer than another replica of a sidecar waits for a leader
-	// that was moved away.
-	attachTimeout = 3 * time.Minute
-	goneTimeout   = time.Minute
-	// refuseTimeout bounds the time in which a host that lost its connection learns
-	// that it is not wanted: one try over RDMA takes some ten seconds.
-	refuseTimeout = 2 * time.Minute
-	// powerTimeout bounds what waits for a guest that boots, or for Kubernetes to see
-	// that one is off.
-	powerTimeout = 8 * time.Minute
 	// ownLimit ends a writer that nobody stops.
 	ownLimit = 15 * time.Minute
 )
 
-// Backend is the target-backend of the volumes, which the lab's installation must serve.
-type Backend string
-
-// Backends.
-const (
-	Kernel Backend = "kernel"
-	SPDK   Backend = "spdk"
-)
+// Scenarios are the cases, for each backend with block volumes.
+var Scenarios = []world.Scenario{
+	scenario("the old host never writes after the new", rig.oldHostNeverWritesAfterTheNew),
+	scenario("the other host of a shared volume notices nothing", rig.theOtherHostOfASharedVolumeNoticesNothing),
+	scenario("the pod of a dead node starts elsewhere with its data", rig.podOfADeadNodeStartsElsewhereWithItsData),
+	scenario("a dead node is taken over by force", rig.forcedTakeoverOfADeadNode),
+	scenario("a storage node without power releases nothing", rig.storageNodeWithoutPowerReleasesNothing),
+}
 
 // rig is the lab as a case uses it.
 type rig struct {
-	backend Backend
+	backend suite.Backend
+	world   *world.World
 	lab     *lab.Lab
 	flow    *flow.Flow
 	guests  map[string]*guestexec.Client
 }
 
-// open prepares one drive and fenceio in all guests; done gives the drive back and
-// proves that nothing is left.
-func (b Backend) open(t *testing.T) (r rig, done func()) {
-	t.Helper()
-	l := suite.Open(t)
-	f := suite.Flow(t, l, namespace)
-	guests := map[string]*guestexec.Client{}
-	for _, node := range layout.Nodes() {
-		guests[node.Name] = suite.Guest(t, l, node.Name)
-	}
-	install(t, guests)
-	drives := layout.Drives()[:1]
-	if b == SPDK {
-		drives = []string{layout.SPDKDrive()}
-	}
-	suite.Must(t, f.ClaimDrives(t.Context(), drives))
-	return rig{backend: b, lab: l, flow: f, guests: guests}, func() {
-		if t.Failed() {
-			return // what is left helps to see why
+// scenario runs a case with fenceio in all guests.
+func scenario(name string, run func(rig, *testing.T)) world.Scenario {
+	return world.Scenario{Name: name, Fits: world.Block, Run: func(w *world.World, b suite.Backend) {
+		guests := map[string]*guestexec.Client{}
+		for _, node := range layout.Nodes() {
+			guests[node.Name] = suite.Guest(w.T, w.Lab, node.Name)
 		}
-		suite.Must(t, f.ReleaseDrives(t.Context(), drives))
-		_, err := f.NothingLeft(t.Context())
-		suite.Must(t, err)
-	}
+		install(w.T, guests)
+		run(rig{backend: b, world: w, lab: w.Lab, flow: w.Flow, guests: guests}, w.T)
+	}}
 }
 
 // stage is one volume and those who write to it.
@@ -88,6 +66,7 @@ type stage struct {
 	t      *testing.T
 	name   string // of the claim
 	bound  flow.Bound
+	nqn    string
 	portal v1alpha1.Portal
 	// device is the volume on the storage node. One of SPDK has none: it begins at offset in the drive's file.
 	device string
@@ -166,7 +145,7 @@ func (r rig) setUp(t *testing.T, v volume) *stage {
 	t.Helper()
 	ctx, f := t.Context(), r.flow
 	s := &stage{last: map[string]*v1alpha1.NVMeVolumeAttachment{}, t: t, rig: r, name: v.name}
-	parameters := map[string]string{"transport": v.transport, "target-backend": string(r.backend)}
+	parameters := r.backend.Class(v.transport, "")
 	claim := flow.Claim{Name: v.name, Class: className(v.name), Size: "64Mi", Block: !v.filesystem}
 	if v.shared {
 		parameters["allow-multi-writer"] = "true"
@@ -178,13 +157,15 @@ func (r rig) setUp(t *testing.T, v volume) *stage {
 	bound, err := f.WaitBound(ctx, v.name, since)
 	s.must(err)
 	s.bound = bound
-	for _, p := range bound.Partition.Status.Portals {
+	var portals []v1alpha1.Portal
+	s.nqn, portals = bound.Export()
+	for _, p := range portals {
 		if string(p.Transport) == v.transport {
 			s.portal = p
 		}
 	}
 	if s.portal.Port == 0 {
-		t.Fatalf("no portal for %s among %v", v.transport, bound.Partition.Status.Portals)
+		t.Fatalf("no portal for %s among %v", v.transport, portals)
 	}
 	s.findDevice(ctx)
 	return s

@@ -19,13 +19,11 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// StorageNodeWithoutPowerReleasesNothing detaches a host while its storage node
+// storageNodeWithoutPowerReleasesNothing detaches a host while its storage node
 // is off: nothing is answered and the condition says which proof is missing. When
 // the node is back, the host is not served once before it is revoked.
-func (b Backend) StorageNodeWithoutPowerReleasesNothing(t *testing.T) {
-	r, done := b.open(t)
+func (r rig) storageNodeWithoutPowerReleasesNothing(t *testing.T) {
 	l, f, guests := r.lab, r.flow, r.guests
-	defer done()
 	ctx := t.Context()
 	suite.Must(t, f.Evacuate(ctx, storage))
 	s := r.setUp(t, volume{name: "fence-silent", transport: "tcp"})
@@ -47,9 +45,9 @@ func (b Backend) StorageNodeWithoutPowerReleasesNothing(t *testing.T) {
 	s.waitStates(ctx, older, "connecting")
 	before := s.reconnects(ctx, older)
 
-	suite.Must(t, l.PowerOn(ctx, storage))
+	r.world.PowerOn(storage)
 	install(t, map[string]*guestexec.Client{storage: guests[storage]})
-	s.waitDetached(ctx, older, powerTimeout)
+	s.waitDetached(ctx, older)
 	s.wantEvidence(ctx, held)
 	s.waitRefused(ctx, older)
 	if n := s.reconnects(ctx, older); n != before {
@@ -75,7 +73,7 @@ func (b Backend) StorageNodeWithoutPowerReleasesNothing(t *testing.T) {
 // waitAccess waits until an attachment's condition says all that.
 func (s *stage) waitAccess(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, status metav1.ConditionStatus, reason string, parts ...string) {
 	s.t.Helper()
-	s.must(flow.Eventually(ctx, fmt.Sprintf("AccessReady of %s is %s/%s", a.Name, status, reason), powerTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, fmt.Sprintf("AccessReady of %s is %s/%s", a.Name, status, reason), func(ctx context.Context) (string, error) {
 		now := &v1alpha1.NVMeVolumeAttachment{}
 		if err := s.flow.Client().Get(ctx, client.ObjectKeyFromObject(a), now); err != nil {
 			return "", err
@@ -93,7 +91,7 @@ func (s *stage) waitAccess(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 func (s *stage) waitDetachError(ctx context.Context, node string, parts ...string) {
 	s.t.Helper()
 	va := s.attachment(node)
-	s.must(flow.Eventually(ctx, "the detachment from "+node+" fails", powerTimeout, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, "the detachment from "+node+" fails", func(ctx context.Context) (string, error) {
 		if err := s.flow.Client().Get(ctx, client.ObjectKeyFromObject(va), va); err != nil {
 			return "", err
 		}

@@ -13,13 +13,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/flow/fenceio"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 const (
-	namespace = "e2e-fence"
 	// envRounds is how often each kind of takeover is repeated over each transport.
 	envRounds     = "DISTORT_FENCE_ROUNDS"
 	defaultRounds = 2
@@ -28,13 +26,11 @@ const (
 	watched = 4 * time.Second
 )
 
-// OldHostNeverWritesAfterTheNew repeats takeovers with random timing, of a host
+// oldHostNeverWritesAfterTheNew repeats takeovers with random timing, of a host
 // that is connected and of one that is cut off from the network and comes back
 // while the new host writes. The transports take turns beside each other: each cut
 // is of one of them.
-func (b Backend) OldHostNeverWritesAfterTheNew(t *testing.T) {
-	r, done := b.open(t)
-	defer done()
+func (r rig) oldHostNeverWritesAfterTheNew(t *testing.T) {
 	t.Run("over", func(t *testing.T) {
 		for _, transport := range []string{"tcp", "rdma"} {
 			t.Run(transport, func(t *testing.T) {
@@ -139,7 +135,7 @@ func (s *stage) writeFrom(ctx context.Context, node, name string) (stop func()) 
 	_, err := s.connect(ctx, node)
 	s.must(err)
 	stop = s.background(ctx, node, "write", s.subsystem(node), name)
-	s.must(flow.Eventually(ctx, node+" writes", time.Minute, func(ctx context.Context) (string, error) {
+	s.must(s.flow.Eventually(ctx, node+" writes", func(ctx context.Context) (string, error) {
 		if !s.locate(name) {
 			return "the drive has none of its records", nil
 		}

@@ -22,7 +22,7 @@ func (w *World) Attachment(v *Volume) *v1alpha1.NVMeVolumeAttachment {
 	list := &v1alpha1.NVMeVolumeAttachmentList{}
 	w.Must(w.Client().List(w.T.Context(), list, client.InNamespace(v1alpha1.DefaultNamespace)))
 	for i, a := range list.Items {
-		if a.Spec.VolumeRef.UID == v.Partition.UID {
+		if a.Spec.VolumeRef.UID == v.Object().GetUID() {
 			return &list.Items[i]
 		}
 	}

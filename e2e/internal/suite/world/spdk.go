@@ -14,7 +14,6 @@ import (
 )
 
 const (
-	spdkNode = "storage"
 	// SPDKProcess is the name that nvmf_tgt gives its process.
 	SPDKProcess = "reactor_0"
 )
@@ -37,9 +36,9 @@ func (w *World) NeedSPDK() {
 func (w *World) StartSPDK(values ...string) {
 	w.T.Helper()
 	suite.Upgrade(w.T, w.Lab, install.Chart{Values: values})
-	w.Must(flow.Eventually(w.T.Context(), "SPDK is ready", Patience, func(ctx context.Context) (string, error) {
+	w.Must(w.Eventually(w.T.Context(), "SPDK is ready", func(ctx context.Context) (string, error) {
 		node := &v1alpha1.RDMAStorageNode{}
-		if err := w.Client().Get(ctx, client.ObjectKey{Name: spdkNode}, node); err != nil {
+		if err := w.Client().Get(ctx, client.ObjectKey{Name: Storage}, node); err != nil {
 			return "", err
 		}
 		if !meta.IsStatusConditionTrue(node.Status.Conditions, v1alpha1.ConditionSPDKReady) {
@@ -58,5 +57,5 @@ func (w *World) StopSPDK() {
 		return
 	}
 	suite.Upgrade(w.T, w.Lab, install.Chart{})
-	w.Until("the target has ended", spdkNode, "pgrep -x "+SPDKProcess+" || true", "")
+	w.Until("the target has ended", Storage, "pgrep -x "+SPDKProcess+" || true", "")
 }

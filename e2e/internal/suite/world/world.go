@@ -1,38 +1,44 @@
-// Package world has the steps of suites that keep I/O running on volumes of drives while they break
-// something. A step that fails ends the test.
+// Package world has the steps of suites that keep I/O running on volumes while they break something,
+// and runs scenarios for each backend. A step that fails ends the test.
 package world
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// Patience bounds a wait that may include the boot of a guest and the start of its pods.
-const Patience = 8 * time.Minute
 
 // World is the lab as one test uses it.
 type World struct {
 	*flow.Flow
 	T   *testing.T
 	Lab *lab.Lab
-	// drives are those that the test has claimed.
-	drives []string
+	*provided
+}
+
+// provided is what a test and its parts have added to the lab, and Finish removes.
+type provided struct {
+	drives  []string
+	hasPool bool
+	// values are those of the chart.
+	values []string
 }
 
 // Open returns the running lab, with a namespace for the test.
 func Open(t *testing.T, namespace string) *World {
 	l := suite.Open(t)
-	return &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l}
+	return &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l, provided: &provided{}}
 }
 
 // Must ends the test at an error.
@@ -54,17 +60,38 @@ func (w *World) Finish(volumes ...*Volume) {
 	if w.T.Failed() {
 		return // what is left helps to see why
 	}
-	ctx := w.T.Context()
+	w.Remove(volumes...)
+	w.releaseStorage()
+	w.resetChart()
+}
+
+// Remove deletes the volumes, with their pods and classes.
+func (w *World) Remove(volumes ...*Volume) {
+	w.T.Helper()
+	w.together(volumes, func(ctx context.Context, v *Volume) error { return w.DeletePod(ctx, v.Name) })
+	w.together(volumes, func(ctx context.Context, v *Volume) error {
+		return errors.Join(w.DeleteClaim(ctx, v.Claim), w.DeleteClass(ctx, w.Namespace+"-"+v.Claim))
+	})
+}
+
+// Stop deletes the pods of the volumes, and waits until those are detached.
+func (w *World) Stop(volumes ...*Volume) {
+	w.T.Helper()
+	w.together(volumes, func(ctx context.Context, v *Volume) error {
+		if err := w.DeletePod(ctx, v.Name); err != nil {
+			return err
+		}
+		return w.WaitDetached(ctx, v.Claim)
+	})
+}
+
+func (w *World) together(volumes []*Volume, do func(context.Context, *Volume) error) {
+	w.T.Helper()
+	group, ctx := errgroup.WithContext(w.T.Context())
 	for _, v := range volumes {
-		w.Must(w.DeletePod(ctx, v.Name))
+		group.Go(func() error { return do(ctx, v) })
 	}
-	for _, v := range volumes {
-		w.Must(w.DeleteClaim(ctx, v.Claim))
-		w.Must(w.DeleteClass(ctx, w.Namespace+"-"+v.Claim))
-	}
-	w.Must(w.ReleaseDrives(ctx, w.drives))
-	_, err := w.NothingLeft(ctx)
-	w.Must(err)
+	w.Must(group.Wait())
 }
 
 // On runs a script on a node.
@@ -86,7 +113,7 @@ func (w *World) In(pod, script string) string {
 // Until waits for a script on a node to print this.
 func (w *World) Until(what, node, script, want string) {
 	w.T.Helper()
-	w.Must(flow.Eventually(w.T.Context(), what, Patience, func(context.Context) (string, error) {
+	w.Must(w.Eventually(w.T.Context(), what, func(context.Context) (string, error) {
 		if got := w.On(node, script); got != want {
 			return fmt.Sprintf("%s printed %q", node, got), nil
 		}
@@ -98,17 +125,9 @@ func (w *World) Until(what, node, script, want string) {
 type Volume struct {
 	Claim, Name string
 	Block       bool
-	Partition   *v1alpha1.NVMePartition
-}
-
-// Provision creates a partition; without a filesystem a raw one.
-func (w *World) Provision(name, transport, filesystem, size string) *Volume {
-	w.T.Helper()
-	parameters := map[string]string{"transport": transport}
-	if filesystem != "" {
-		parameters["csi.storage.k8s.io/fstype"] = filesystem
-	}
-	return w.Bound(w.Request(flow.Claim{Name: name, Size: size, Block: filesystem == ""}, parameters))
+	// Node is where Start has put the pod.
+	Node string
+	flow.Bound
 }
 
 // Request creates a claim with a class of its own, without waiting.
@@ -125,12 +144,15 @@ func (w *World) Bound(v *Volume) *Volume {
 	w.T.Helper()
 	bound, err := w.WaitBound(w.T.Context(), v.Claim, time.Now())
 	w.Must(err)
-	v.Partition = bound.Partition
+	v.Bound = bound
 	return v
 }
 
-// Device is the volume's partition or logical volume on the storage node.
+// Device is the volume's partition, logical volume or zvol on the storage node.
 func (v *Volume) Device() string {
+	if v.Pooled != nil {
+		return "/dev/zvol/" + v.Pooled.Status.DatasetPath
+	}
 	if b := v.Partition.Status.Backend; b.PartitionUUID == "" {
 		return "/dev/" + b.LvstoreName + "/" + b.LvolName
 	}
@@ -139,17 +161,18 @@ func (v *Volume) Device() string {
 
 // Pod is one with this name that uses the volume on a node.
 func (v *Volume) Pod(name, node string) flow.Pod {
-	return flow.Pod{Name: name, Image: prepare.WorkloadImage, Claim: v.Claim, Node: node, Block: v.Block}
+	return flow.Pod{Name: name, Image: prepare.WorkloadImage, Claim: v.Claim, Node: node, Block: v.Block, CPU: "50m"}
 }
 
 // Start runs a pod for each volume.
 func (w *World) Start(node string, volumes ...*Volume) {
 	w.T.Helper()
 	for _, v := range volumes {
+		v.Node = node
 		w.Must(w.CreatePod(w.T.Context(), v.Pod(v.Name, node)))
 	}
 	for _, v := range volumes {
-		w.Must(w.WaitRunning(w.T.Context(), v.Name, node, Patience))
+		w.Must(w.WaitRunning(w.T.Context(), v.Name, node))
 	}
 }
 
@@ -175,11 +198,10 @@ func (w *World) Written(v *Volume) int {
 }
 
 // MustWriteOn waits for a write that began after the call.
-// Must ends the test at an error.
 func (w *World) MustWriteOn(v *Volume) {
 	w.T.Helper()
 	before := w.Written(v)
-	w.Must(flow.Eventually(w.T.Context(), v.Name+" goes on writing", Patience, func(context.Context) (string, error) {
+	w.Must(w.Eventually(w.T.Context(), v.Name+" goes on writing", func(context.Context) (string, error) {
 		if now := w.Written(v); now < before+2 {
 			return fmt.Sprintf("%d writes, %d before", now, before), nil
 		}

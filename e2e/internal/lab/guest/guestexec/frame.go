@@ -35,6 +35,10 @@ type Request struct {
 	Args []string `json:"args"`
 	// Env is added to the guest's environment, "NAME=value".
 	Env []string `json:"env,omitempty"`
+	// KeepRunning leaves the command's processes alone when the connection ends.
+	KeepRunning bool `json:"keepRunning,omitempty"`
+	// Socket takes the place of a command: the streams are joined with it.
+	Socket *Socket `json:"socket,omitempty"`
 	// Terminal asks for a pseudo-terminal of the given size.
 	Terminal bool   `json:"terminal,omitempty"`
 	Rows     uint16 `json:"rows,omitempty"`

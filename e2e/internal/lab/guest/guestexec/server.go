@@ -49,19 +49,27 @@ func serveOne(conn net.Conn, frames *writer) (int, error) {
 	if err := json.Unmarshal(payload, &request); err != nil {
 		return 0, fmt.Errorf("read request: %w", err)
 	}
+	if request.Socket != nil {
+		return 0, join(*request.Socket, conn, frames)
+	}
 	if len(request.Args) == 0 {
 		return 0, errors.New("request names no program")
 	}
 	cmd := exec.Command(request.Args[0], request.Args[1:]...)
 	cmd.Env = append(os.Environ(), request.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	if request.Terminal {
-		return runTerminal(cmd, request, conn, frames)
+	abandoned := func() {
+		if !request.KeepRunning {
+			_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		}
 	}
-	return runPipes(cmd, conn, frames)
+	if request.Terminal {
+		return runTerminal(cmd, request, conn, frames, abandoned)
+	}
+	return runPipes(cmd, conn, frames, abandoned)
 }
 
-func runPipes(cmd *exec.Cmd, conn net.Conn, frames *writer) (int, error) {
+func runPipes(cmd *exec.Cmd, conn net.Conn, frames *writer, abandoned func()) (int, error) {
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return 0, err
@@ -70,18 +78,17 @@ func runPipes(cmd *exec.Cmd, conn net.Conn, frames *writer) (int, error) {
 	if err := cmd.Start(); err != nil {
 		return 0, err
 	}
-	go feed(conn, stdin, cmd.Process)
+	go feed(conn, stdin, abandoned)
 	return exitCode(cmd.Wait())
 }
 
-// feed copies standard input from the client; if the connection breaks, it
-// kills the command's session.
-func feed(conn io.Reader, stdin io.WriteCloser, process *os.Process) {
+// feed copies standard input from the client; if the connection breaks, it calls abandoned.
+func feed(conn io.Reader, stdin io.WriteCloser, abandoned func()) {
 	for {
 		kind, payload, err := readFrame(conn)
 		switch {
 		case err != nil:
-			_ = syscall.Kill(-process.Pid, syscall.SIGKILL)
+			abandoned()
 			stdin.Close()
 			return
 		case kind == kindStdin:

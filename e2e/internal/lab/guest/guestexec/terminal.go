@@ -11,7 +11,7 @@ import (
 )
 
 // runTerminal runs a command on a pseudo-terminal of its own.
-func runTerminal(cmd *exec.Cmd, request Request, conn net.Conn, frames *writer) (int, error) {
+func runTerminal(cmd *exec.Cmd, request Request, conn net.Conn, frames *writer, abandoned func()) (int, error) {
 	master, slave, err := openTerminal(request.Rows, request.Columns)
 	if err != nil {
 		return 0, err
@@ -24,7 +24,7 @@ func runTerminal(cmd *exec.Cmd, request Request, conn net.Conn, frames *writer) 
 	if err != nil {
 		return 0, err
 	}
-	go feed(conn, terminalInput{master}, cmd.Process)
+	go feed(conn, terminalInput{master}, abandoned)
 	// Reading the master ends with EIO when the last process on it is gone.
 	_, _ = io.Copy(stream{frames, kindStdout}, master)
 	return exitCode(cmd.Wait())

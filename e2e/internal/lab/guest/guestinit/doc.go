@@ -6,7 +6,7 @@
 // process that waits for anything cannot also wait for commands it runs itself.
 // The child (stage three) makes the guest what its spec says and serves
 // commands of the host. Two of these are the program itself: one takes the guest
-// down as an ordinary host goes down, the other reaches a Unix socket.
+// down as an ordinary host goes down, the other starts a container.
 package guestinit
 
 import (
@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/distort-io/distort/e2e/internal/lab/guest/container"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
 )
 
@@ -38,11 +39,13 @@ func Main(args []string) error {
 		return node()
 	case guestspec.Shutdown:
 		return shutdown()
-	case guestspec.Dial:
-		if len(args) != 3 {
-			return fmt.Errorf("%s takes the path of a socket", guestspec.Dial)
+	case guestspec.Container:
+		return container.Run()
+	case guestspec.Host:
+		if len(args) != 5 {
+			return fmt.Errorf("%s takes the guests' tree, the directory of images and the path of a socket", guestspec.Host)
 		}
-		return dial(args[2])
+		return host(args[2], args[3], args[4])
 	default:
 		return boot()
 	}

@@ -1,6 +1,7 @@
 package guestinit
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
@@ -44,7 +45,8 @@ func node() error {
 	if err != nil {
 		return err
 	}
-	listener, err := net.Listen("tcp", fmt.Sprintf(":%d", guestspec.ExecPort))
+	// Without keep-alive, a container of the fast lab outlives a long outage of the network.
+	listener, err := (&net.ListenConfig{KeepAlive: -1}).Listen(context.Background(), "tcp", fmt.Sprintf(":%d", guestspec.ExecPort))
 	if err != nil {
 		return err
 	}

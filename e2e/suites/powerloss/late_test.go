@@ -1,4 +1,4 @@
-package safety
+package powerloss
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -14,21 +15,21 @@ import (
 // One reboot of the storage node serves two purposes: the node sees what tenants wrote before
 // the agent runs, and an address and a drive come back after the agent has started.
 func TestARebootWithTenantsLabelsAndLateHardware(t *testing.T) {
-	w, ctx := open(t), t.Context()
+	w, ctx := world.Open(t, namespace), t.Context()
 	early, late := layout.Drives()[0], layout.Drives()[1]
 	w.Claim(late)
-	onLateDrive := w.Provision("late-drive", "tcp", "ext4", "64Mi")
+	onLateDrive := w.Create(suite.Partition, "late-drive", "tcp", "ext4", "64Mi")
 	w.Claim(early)
 	w.Must(w.Cordon(ctx, late, true))
 
 	// The first volume of a drive begins at 4 MiB.
 	w.On(storage, "echo earlier-owner | dd of="+world.DrivePath(early)+" bs=1M seek=20 conv=fsync,notrunc 2>/dev/null")
-	luks, lvm, md := w.Provision("luks", "tcp", "", "64Mi"), w.Provision("lvm", "tcp", "", "32Mi"), w.Provision("md", "tcp", "", "32Mi")
+	luks, lvm, md := w.Create(suite.Partition, "luks", "tcp", "", "64Mi"), w.Create(suite.Partition, "lvm", "tcp", "", "32Mi"), w.Create(suite.Partition, "md", "tcp", "", "32Mi")
 	if got := w.On(storage, "dd if="+luks.Device()+` bs=1M iflag=direct 2>/dev/null | tr -d '\000' | wc -c`); got != "0" {
 		t.Errorf("a new volume has %s bytes that are not zero", got)
 	}
-	ready := w.Provision("ready", "tcp", "ext4", "64Mi")
-	onLateLink := []*world.Volume{w.Provision("late-link-1", "rdma", "ext4", "64Mi"), w.Provision("late-link-2", "rdma", "ext4", "64Mi")}
+	ready := w.Create(suite.Partition, "ready", "tcp", "ext4", "64Mi")
+	onLateLink := []*world.Volume{w.Create(suite.Partition, "late-link-1", "rdma", "ext4", "64Mi"), w.Create(suite.Partition, "late-link-2", "rdma", "ext4", "64Mi")}
 	inUse := slices.Concat([]*world.Volume{ready, onLateDrive}, onLateLink)
 	for i, v := range inUse {
 		w.Must(w.CreatePod(ctx, v.Pod(v.Name, layout.Consumers()[i%2])))
@@ -41,16 +42,19 @@ export DM_DISABLE_UDEV=1 MDADM_NO_UDEV=1; vgcreate -q tenant $loop; lvcreate -q 
 mdadm --create /dev/md9 -q --run --level=1 --raid-devices=1 --force $loop; mdadm -q --stop /dev/md9
 dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; wipefs -aq $loop; losetup -d $loop; rm label; udevadm control --start-exec-queue`, luks.Device(), lvm.Device(), md.Device()))
 	for i, v := range inUse {
-		w.Must(w.WaitRunning(ctx, v.Name, layout.Consumers()[i%2], patience))
+		w.Must(w.WaitRunning(ctx, v.Name, layout.Consumers()[i%2]))
 		w.KeepWriting(v)
 	}
 
 	w.Must(w.Lab.PowerOff(ctx, storage))
-	w.Must(w.Lab.PowerOn(ctx, storage))
+	w.Must(w.RunAgent(ctx, storage, false)) // until the hardware is gone
+	w.PowerOn(storage)
 	w.On(storage, "rdma link delete rxe0")
 	w.Must(w.Lab.Unplug(storage, late))
+	w.Until("the drive is gone", storage, "lsblk -dno SERIAL | grep -c "+late+" || true", "0")
+	w.Must(w.RunAgent(ctx, storage, true))
 	w.MustWriteOn(ready)
-	w.Until("the host of the late drive waits", nodeB, "cat /sys/class/nvme/*/nvme*/ana_state | grep -c inaccessible || true", "1")
+	w.Until("the host of the late drive waits", world.NodeB, "cat /sys/class/nvme/*/nvme*/ana_state | grep -c inaccessible || true", "1")
 	waiting := w.Written(onLateDrive)
 	w.MustWriteOn(ready)
 	if now := w.Written(onLateDrive); now != waiting {

@@ -1,4 +1,4 @@
-package badinput
+package foreign
 
 import (
 	"strings"
@@ -141,4 +141,11 @@ func mustContain(t *testing.T, text, part string) {
 	if !strings.Contains(text, part) {
 		t.Errorf("message %q does not name %q", text, part)
 	}
+}
+
+func output(t *testing.T, guest *guestexec.Client, args ...string) string {
+	t.Helper()
+	out, err := guest.Output(t.Context(), args...)
+	suite.Must(t, err)
+	return strings.TrimSpace(out)
 }

@@ -1,7 +1,8 @@
-package security
+package kubelet
 
 import (
 	"strings"
+	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,11 +12,11 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-// mustHaveFewPrivileges checks that the agent does without the host's processes, and that the reason why it
-// is privileged holds: no capability lets a container open a drive.
-func (w *watched) mustHaveFewPrivileges() {
-	w.T.Helper()
-	w.T.Log("the agent does not see the host's processes, and no list of capabilities would do for it")
+// The agent does without the host's processes, and the reason why it is privileged holds: no
+// capability lets a container open a drive.
+func TestTheAgentHasFewPrivileges(t *testing.T) {
+	const storage = world.Storage
+	w := world.Open(t, "e2e-kubelet")
 	if own, host, _ := strings.Cut(w.On(storage, "readlink /proc/$(pgrep -xo distort-agent)/ns/pid /proc/1/ns/pid"), "\n"); own == host {
 		w.T.Errorf("the agent is in the host's PID namespace %s", host)
 	}
@@ -30,7 +31,7 @@ func (w *watched) mustHaveFewPrivileges() {
 		}},
 	}}
 	w.Must(w.Client().Create(ctx, pod))
-	w.Must(w.WaitRunning(ctx, pod.Name, storage, world.Patience))
+	w.Must(w.WaitRunning(ctx, pod.Name, storage))
 	for _, device := range []string{w.On(storage, "echo "+world.DrivePath(layout.Drives()[1])), "/dev/mapper/control"} {
 		if out := w.In(pod.Name, "dd if=/host"+device+" count=0 2>&1 || true"); !strings.Contains(out, "Operation not permitted") {
 			w.T.Errorf("a pod with every capability opens %s: %s", device, out)

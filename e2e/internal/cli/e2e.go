@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare/cache"
+	"github.com/distort-io/distort/e2e/internal/repo"
+	"github.com/distort-io/distort/e2e/internal/suite"
+)
+
+// The two labs.
+const fastLab, fullLab = "fast", "full"
+
+// e2e is one run of suites.
+type e2e struct {
+	cmd *cobra.Command
+	// suites, lab and fresh are the command's flags.
+	suites []string
+	lab    string
+	fresh  bool
+	// options lack the lab's directory.
+	options suite.Options
+}
+
+func newE2E() *cobra.Command {
+	e := &e2e{}
+	e.cmd = &cobra.Command{
+		Use:   "e2e [-- go test flags]",
+		Short: "Run or resume the suites, in labs of their own; KEEP=1 keeps the last",
+		RunE:  func(_ *cobra.Command, args []string) error { return e.run(args) },
+	}
+	e.cmd.Flags().StringSliceVar(&e.suites, "suites", nil, "run these, in this order, instead of all")
+	e.cmd.Flags().StringVar(&e.lab, "lab", "", "fast or full: run the named suites in that lab; without --suites, run the suites of that lab")
+	e.cmd.Flags().BoolVar(&e.fresh, "fresh", false, "start over, instead of resuming a run that has not passed")
+	return withKubernetesFlag(e.cmd)
+}
+
+// labOf returns the lab in which a test runs.
+func (e *e2e) labOf(test suite.Test) string {
+	switch {
+	case e.lab != "" && len(e.suites) > 0:
+		return e.lab
+	case test.Fast():
+		return fastLab
+	}
+	return fullLab
+}
+
+func (e *e2e) run(flags []string) error {
+	if e.lab = strings.ToLower(e.lab); e.lab != "" && e.lab != fastLab && e.lab != fullLab {
+		return fmt.Errorf("--lab %q: must be %s or %s", e.lab, fastLab, fullLab)
+	}
+	if err := (plan{storageNodes: 1}).check(); err != nil {
+		return err
+	}
+	root, err := repo.Root()
+	if err != nil {
+		return err
+	}
+	tests, err := suite.Choose(root, e.suites)
+	if err != nil {
+		return err
+	}
+	tests = slices.DeleteFunc(tests, func(t suite.Test) bool { return e.lab != "" && e.labOf(t) != e.lab })
+
+	labDir, err := cache.LabDir()
+	if err != nil {
+		return err
+	}
+	// Runs in two labs at once have a file each.
+	file := filepath.Join(root, "dist", "e2e-"+filepath.Base(labDir)+".json")
+	if len(flags) > 0 {
+		file = "" // flags may leave out parts of a test, which must not count as passed later
+	} else if e.fresh {
+		if err := os.RemoveAll(file); err != nil {
+			return err
+		}
+	}
+	results, err := suite.OpenResults(file, fmt.Sprintf("suites=%s lab=%s backends=%s kubernetes=%s spdk=%s release=%s", strings.Join(e.suites, ","), e.lab,
+		os.Getenv(suite.EnvBackends), os.Getenv(prepare.EnvKubernetes), os.Getenv(prepare.EnvSPDK), os.Getenv(repo.EnvRelease)))
+	if err != nil {
+		return err
+	}
+	out, pending := e.cmd.OutOrStdout(), results.Pending(tests)
+	if done := len(tests) - len(pending); done > 0 {
+		fmt.Fprintf(out, "e2e           resuming after %d of %d tests (FRESH=1 starts over)\n", done, len(tests))
+	}
+	if err := suite.Prepare(e.cmd.Context(), out, pending); err != nil {
+		return err
+	}
+	e.options = suite.Options{Repo: root, Flags: flags, Out: out, Err: e.cmd.ErrOrStderr(), Ended: results.Add}
+	if err := errors.Join(e.runAll(pending), results.Print(out, tests, e.labOf)); err != nil {
+		return fmt.Errorf("%w\nNext: the same command runs what has not passed. %s=1 keeps the lab of the first failure", err, envKeep)
+	}
+	return os.RemoveAll(file)
+}
+
+// runAll starts a new lab for each change of its kind, and after each failure.
+func (e *e2e) runAll(tests []suite.Test) error {
+	var failures []error
+	repeated := false
+	for len(tests) > 0 {
+		end := 1
+		for end < len(tests) && e.labOf(tests[end]) == e.labOf(tests[0]) {
+			end++
+		}
+		left, err := e.runInOneLab(tests[:end])
+		tests = slices.Concat(left, tests[end:])
+		failed, ofATest := errors.AsType[*suite.FailedError](err)
+		switch {
+		case err == nil:
+		case !ofATest || e.cmd.Context().Err() != nil || os.Getenv(envKeep) != "":
+			return errors.Join(append(failures, err)...)
+		case errors.Is(err, lab.ErrEmulation) && !errors.Is(err, lab.ErrPanicked) && !repeated:
+			// What else a kernel dies of may be our doing, and fails the run.
+			fmt.Fprintf(e.options.Err, "e2e           %v\ne2e           once more, in a new lab\n", err)
+			tests, repeated = slices.Insert(tests, 0, failed.Test), true
+		default:
+			failures = append(failures, err)
+		}
+	}
+	return errors.Join(failures...)
+}
+
+func (e *e2e) runInOneLab(tests []suite.Test) (left []suite.Test, err error) {
+	p := plan{storageNodes: 1, fast: e.labOf(tests[0]) == fastLab, disk: suite.ImageDisk(tests)}
+	err = withLab(e.cmd, p, func(ctx context.Context, l *lab.Lab) error {
+		return l.UntilPanic(ctx, func(ctx context.Context) (err error) {
+			options := e.options
+			options.Lab = l.Dir()
+			left, err = suite.Run(ctx, options, tests)
+			return err
+		})
+	})
+	return left, err
+}

@@ -1,0 +1,86 @@
+package suite
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// suitesDir holds a folder for each suite.
+const suitesDir = "suites"
+
+// inFullLab are the suites that test kubelet, the container runtime or the lab itself. All others run in the fast lab.
+var inFullLab = []string{"cluster", "kubelet", "mainflow", "spdk", "speed", "teardown", "upgrade"}
+
+// benchmark runs only when it is named.
+const benchmark = "speed"
+
+// Test is a test function of a suite.
+type Test struct{ Suite, Name string }
+
+func (t Test) String() string { return t.Suite + "/" + t.Name }
+
+// Fast reports whether the test runs in the fast lab.
+func (t Test) Fast() bool { return !slices.Contains(inFullLab, t.Suite) }
+
+// Choose returns the tests of the wanted suites, in that order; "pools/TestPools" is one test.
+// When none is wanted it returns all, those of the fast lab first.
+func Choose(repo string, wanted []string) ([]Test, error) {
+	dir := filepath.Join(repo, "e2e", suitesDir)
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, fmt.Errorf("suites: %w", err)
+	}
+	var suites, fast, full []string
+	for _, entry := range entries {
+		switch suites = append(suites, entry.Name()); {
+		case Test{Suite: entry.Name()}.Fast():
+			fast = append(fast, entry.Name())
+		case entry.Name() != benchmark:
+			full = append(full, entry.Name())
+		}
+	}
+	if len(wanted) == 0 {
+		wanted = append(fast, full...)
+	}
+	var chosen []Test
+	for _, name := range wanted {
+		suite, function, one := strings.Cut(strings.TrimSpace(name), "/")
+		if !slices.Contains(suites, suite) {
+			return nil, fmt.Errorf("no suite %q; there are %v", suite, suites)
+		}
+		tests, err := testsOf(dir, suite)
+		if err != nil {
+			return nil, err
+		}
+		if one && !slices.Contains(tests, Test{suite, function}) {
+			return nil, fmt.Errorf("no test %q; there are %v", name, tests)
+		}
+		for _, test := range tests {
+			if (!one || test.Name == function) && !slices.Contains(chosen, test) {
+				chosen = append(chosen, test)
+			}
+		}
+	}
+	return chosen, nil
+}
+
+var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\)`)
+
+func testsOf(dir, suite string) ([]Test, error) {
+	files, err := filepath.Glob(filepath.Join(dir, suite, "*_test.go"))
+	var tests []Test
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		for _, m := range testFunction.FindAllSubmatch(text, -1) {
+			tests = append(tests, Test{suite, string(m[1])})
+		}
+	}
+	return tests, err
+}

@@ -1,0 +1,101 @@
+package suite
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"text/tabwriter"
+	"time"
+)
+
+// State is how a test ended.
+type State string
+
+// States.
+const (
+	Passed  State = "passed"
+	Skipped State = "skipped"
+	Failed  State = "FAILED"
+)
+
+// Outcome is the result of one test.
+type Outcome struct {
+	State State         `json:"state"`
+	Took  time.Duration `json:"took"`
+	At    time.Time     `json:"at"`
+}
+
+// Results are the outcomes of a run, kept in a file so that it can be resumed.
+type Results struct {
+	file   string
+	opened time.Time
+	// saved is the content of the file.
+	saved struct {
+		Run      string             `json:"run"`
+		Outcomes map[string]Outcome `json:"outcomes"`
+	}
+}
+
+// OpenResults continues the run in a file, if that has the same description, and otherwise begins
+// a new one. With no file nothing is kept.
+func OpenResults(file, run string) (*Results, error) {
+	r := &Results{file: file, opened: time.Now()}
+	text, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(text, &r.saved)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s: %w; FRESH=1 starts over", file, err)
+	}
+	if r.saved.Run != run || r.saved.Outcomes == nil {
+		r.saved.Run, r.saved.Outcomes = run, map[string]Outcome{}
+	}
+	return r, nil
+}
+
+// Add saves an outcome.
+func (r *Results) Add(test Test, outcome Outcome) error {
+	outcome.At = time.Now()
+	r.saved.Outcomes[test.String()] = outcome
+	text, err := json.MarshalIndent(r.saved, "", "  ")
+	if err != nil || r.file == "" {
+		return err
+	}
+	if err := errors.Join(os.MkdirAll(filepath.Dir(r.file), 0o755), os.WriteFile(r.file+".new", text, 0o644)); err != nil {
+		return err
+	}
+	return os.Rename(r.file+".new", r.file)
+}
+
+// Pending returns the tests that have neither passed nor skipped.
+func (r *Results) Pending(tests []Test) (pending []Test) {
+	for _, test := range tests {
+		if state := r.saved.Outcomes[test.String()].State; state != Passed && state != Skipped {
+			pending = append(pending, test)
+		}
+	}
+	return pending
+}
+
+// Print writes a row for each test, and the counts.
+func (r *Results) Print(out io.Writer, tests []Test, lab func(Test) string) error {
+	table, counts := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0), map[State]int{}
+	fmt.Fprintln(table, "\nTEST\tLAB\tTIME\tRESULT")
+	for _, test := range tests {
+		o := r.saved.Outcomes[test.String()]
+		counts[o.State]++
+		took, result := o.Took.String(), string(o.State)
+		if o.State == "" {
+			took, result = "", "not run"
+		} else if o.At.Before(r.opened) {
+			result += " earlier, " + o.At.Format(time.DateTime)
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", test, lab(test), took, result)
+	}
+	fmt.Fprintf(table, "%d passed, %d failed, %d skipped\n", counts[Passed], counts[Failed], counts[Skipped])
+	return table.Flush()
+}
