@@ -25,11 +25,22 @@ CHART := charts/distort
 export CGO_ENABLED := 0
 export GOFLAGS := $(filter-out -trimpath,$(shell go env GOFLAGS)) -trimpath
 RACE := $(if $(findstring -race,$(GO_TEST_FLAGS)),CGO_ENABLED=1)
-GO_TEST := $(RACE) go test $(GO_TEST_FLAGS)
+# make lint runs go vet. As part of go test it would analyze every library once more.
+GO_TEST := $(RACE) go test -vet=off $(GO_TEST_FLAGS)
+# Begins a command that needs kube-apiserver and etcd.
+WITH_API_SERVER = KUBEBUILDER_ASSETS=$$($(BIN)/lab prepare --only envtest --print); export KUBEBUILDER_ASSETS;
 
 # The version of Kubernetes in the lab and in the tests with an API server.
 ifdef KUBERNETES
 export DISTORT_KUBERNETES := $(KUBERNETES)
+endif
+
+# The backends that the lab's scenarios run for, and the release that the suite upgrade starts from.
+ifdef BACKENDS
+export DISTORT_BACKENDS := $(BACKENDS)
+endif
+ifdef FROM
+export DISTORT_RELEASE := $(FROM)
 endif
 
 # A built or installed SPDK, for the images, the lab and the conformance suite.
@@ -56,17 +67,19 @@ demo: preflight $(BIN)/lab ## A PVC becomes a mounted NVMe-oF volume in a lab of
 images: ## Build the images and print their Helm values (REGISTRY=host/path pushes, OUTPUT=dir writes archives; SPDK_DIR=dir adds SPDK; PLATFORMS=, REFRESH=1)
 	@go run ./hack/tools/cmd/images --registry="$(REGISTRY)" --output="$(OUTPUT:~/%=$(HOME)/%)" --platforms="$(PLATFORMS)" --spdk-dir="$(DISTORT_SPDK_DIR)" $(if $(REFRESH),--refresh-bases)
 
-.PHONY: e2e
-e2e: preflight $(BIN)/lab ## Run the lab's suites (SUITES=cluster,mainflow: some of them; KUBERNETES=1.31: on that version; SPDK_DIR=dir: spdk too)
-	$(BIN)/lab e2e $(if $(SUITES),--suites=$(SUITES))
+.PHONY: e2e e2e-fast
+e2e: preflight $(BIN)/lab ## Run or resume all suites, each in its lab (SUITES=fence,mainflow: some; BACKENDS=partition,zvol; LAB=full; FRESH=1; KUBERNETES=1.31; SPDK_DIR=dir: spdk too)
+	$(BIN)/lab e2e $(if $(SUITES),--suites="$(SUITES)") $(if $(LAB),--lab=$(LAB)) $(if $(FRESH),--fresh)
+e2e-fast: LAB = fast
+e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no kubelet
 
 .PHONY: e2e-upstream
 e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
 	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$${FOCUS:-}" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(FRESH),--fresh)
 
 .PHONY: lab-up lab-down lab-status
-lab-up: preflight $(BIN)/lab ## Start the lab with DISTORT installed and leave it running; bin/ gets lab, kubectl and helm (STORAGE_NODES=2)
-	$(BIN)/lab up $(if $(STORAGE_NODES),--storage-nodes=$(STORAGE_NODES))
+lab-up: preflight $(BIN)/lab ## Start the lab with DISTORT installed and leave it running; bin/ gets lab, kubectl and helm (LAB=fast; STORAGE_NODES=2)
+	$(BIN)/lab up $(if $(filter fast,$(LAB)),--fast) $(if $(STORAGE_NODES),--storage-nodes=$(STORAGE_NODES))
 lab-down: $(BIN)/lab ## Stop the lab
 	$(BIN)/lab down
 lab-status: $(BIN)/lab ## Show what of the lab is running
@@ -82,9 +95,9 @@ kind-down: ## Delete the kind cluster and its loop device
 
 .PHONY: preflight $(BIN)/lab
 preflight:
-	@go run ./e2e/cmd/preflight
+	@hack/progress "compiling the check of this machine" go run ./e2e/cmd/preflight
 $(BIN)/lab:
-	@hack/retry go build -o $@ ./e2e/cmd/lab
+	@hack/progress "compiling the lab and the libraries of Kubernetes, which takes minutes the first time" hack/retry go build -o $@ ./e2e/cmd/lab
 
 ##@ Development
 
@@ -162,24 +175,36 @@ verify-security: $(BIN)/golangci-lint $(BIN)/govulncheck
 	hack/vulnerabilities $(VULNDB)
 
 .PHONY: test
-test: fetch lint unit chart-test page-test standalone install-test compat-test ## Lint, unit, envtest, csi-sanity, the chart and the trace page, for every module
+test: fetch unit chart-test lint ## What a contributor runs: unit and API server tests, csi-sanity, the chart and lint
+
+.PHONY: release-test
+release-test: fetch standalone install-test compat-test chart-test-helm4 page-test ## What guards a release: standalone builds, go install, compatibility, Helm 4 and a browser
 
 .PHONY: lint
-lint: $(BIN)/golangci-lint ## Run golangci-lint on every module
-	@for m in $(WORKSPACE); do echo "lint $$m"; (cd $$m && $(BIN)/golangci-lint run --config $(CURDIR)/.golangci.yml ./...); done
+lint: $(BIN)/golangci-lint ## Run golangci-lint, with go vet, on every module
+	hack/progress "golangci-lint reads all modules" $(BIN)/golangci-lint run $(WORKSPACE:%=./%/...)
 
-# The agent's crash test calls one reconciler at a time, thousands of times. The race detector
-# makes it several times slower, and watches the same code in the tests of each package.
-CRASH_TEST := modules/agent/internal/controller/crashtest
+# The crash-point tests start their program hundreds of times. The race detector makes them several times
+# slower, and watches the same code in the other tests. make crash-points runs them with it.
+CRASH_TESTS := ./modules/manager/internal/app ./modules/agent/internal/controller/crashtest
+# These have nothing to run without a lab, without the tools of chart-test, or beside their crash points.
+# make lint checks that they compile.
+NOT_UNIT := e2e/suites/.*|e2e/chart|e2e/alerts|crashtest
+# These mostly wait for an API server. They start first, and the others are linked and run meanwhile.
+LONG_TESTS := modules/manager/internal/app modules/csi/internal/app e2e/traces
 GOTESTSUM := $(BIN)/gotestsum --format pkgname-and-test-fails
 
+# Compiler, linker and API server trade memory for less garbage collection.
+unit: export GOGC ?= 200
+
 .PHONY: unit
-unit: $(BIN)/gotestsum ## Run the tests of every module, all but the agent's crash test with the race detector
-	go run ./e2e/cmd/lab prepare --only sfdisk
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	packages=$$(go list $(WORKSPACE:%=./%/...) | grep -v '/$(CRASH_TEST)$$'); \
-	KUBEBUILDER_ASSETS=$$assets $(RACE) $(GOTESTSUM) --jsonfile $(BIN)/unit.json -- $(GO_TEST_FLAGS) -timeout 40m $$packages
-	$(GOTESTSUM) --jsonfile $(BIN)/crash.json -- $(filter-out -race,$(GO_TEST_FLAGS)) -timeout 40m ./$(CRASH_TEST)
+unit: $(BIN)/gotestsum $(BIN)/lab ## Run the tests of every module, all but the crash-point tests with the race detector
+	$(BIN)/lab prepare --only sfdisk
+	$(WITH_API_SERVER) \
+	$(GOTESTSUM) --jsonfile $(BIN)/crash.json -- -vet=off $(filter-out -race,$(GO_TEST_FLAGS)) -timeout 1h -run '^TestCrashPoints$$' $(CRASH_TESTS)
+	$(WITH_API_SERVER) \
+	packages=$$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(WORKSPACE:%=./%/...) | grep -vE '/($(NOT_UNIT))$$'); \
+	$(RACE) $(GOTESTSUM) --jsonfile $(BIN)/unit.json -- -vet=off $(GO_TEST_FLAGS) -p $$(($$(nproc) + 2)) -timeout 1h -skip '^TestCrashPoints$$' $(LONG_TESTS:%=./%) $$packages
 	awk -f hack/crash-points.awk $(BIN)/unit.json $(BIN)/crash.json
 
 FUZZTIME ?= 10m
@@ -205,58 +230,58 @@ conformance: ## Run the targets' conformance suite: kernel model, SPDK fake, and
 	$(if $(STEPS),go test -count=1 -v -timeout 3h -run RandomSequences ./modules/nvmeof/spdk/lvol -steps $(STEPS))
 
 .PHONY: trace-test
-trace-test: ## Take a volume through its life with the real programs and check their spans (part of make test)
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -v ./e2e/traces
+trace-test: $(BIN)/lab ## Take a volume through its life with the real programs and check their spans (part of make test)
+	$(WITH_API_SERVER) \
+	$(GO_TEST) -count=1 -v ./e2e/traces
 
 .PHONY: jaeger-test
-jaeger-test: $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets DISTORT_JAEGER=$< $(GO_TEST) -count=1 -v -run Jaeger ./e2e/traces
+jaeger-test: $(BIN)/lab $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
+	$(WITH_API_SERVER) \
+	DISTORT_JAEGER=$< $(GO_TEST) -count=1 -v -run Jaeger ./e2e/traces
 
 .PHONY: bench
-bench: ## Measure the control plane beside its baselines, and write docs/performance.md (SCALE=100,10k,100k existing volumes)
+bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write docs/performance.md (SCALE=100,10k,100k existing volumes)
 	go test -run NONE -bench 'Decide|Place|Call' -benchmem ./modules/manager/internal/placement ./modules/nvmeof/spdk/lvol
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
+	$(WITH_API_SERVER) \
+	go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
 
 .PHONY: bench-data
-bench-data: ## Measure in the lab I/O, staging and creation beside the same by hand; write docs/performance-data.md (RUN=LVM: some tests)
-	DISTORT_MEASURE=1 go run ./e2e/cmd/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
+bench-data: $(BIN)/lab ## Measure in the lab I/O, staging and creation beside the same by hand; write docs/performance-data.md (RUN=LVM: some tests)
+	DISTORT_MEASURE=1 $(BIN)/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
 
 .PHONY: page-test
-page-test: ## Lay out the trace page of the demo in a headless Chromium (part of make test)
-	go run ./e2e/cmd/lab prepare --only browser
+page-test: $(BIN)/lab ## Lay out the trace page of the demo in a headless Chromium (part of make release-test)
+	$(BIN)/lab prepare --only browser
 	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/measure/otlp
 
 .PHONY: pictures
-pictures: ## Make docs/traces.png of the page that the last make demo left
-	go run ./e2e/cmd/lab prepare --only browser
+pictures: $(BIN)/lab ## Make docs/traces.png of the page that the last make demo left
+	$(BIN)/lab prepare --only browser
 	page=$${DISTORT_LAB_DIR:-$${DISTORT_CACHE:-$$HOME/.cache/distort}/lab}/logs/traces.html; ls "$$page"; \
 	chromium-headless-shell $$([ $$EUID != 0 ] || echo --no-sandbox) --disable-gpu --disable-background-networking --hide-scrollbars \
 	  --window-size=1200,1400 --screenshot=docs/traces.png "file://$$page"
 
 .PHONY: docs-test
-docs-test: ## Check the commands and manifests of docs: names, kinds, rules, and the tutorial beside the demo (part of make test)
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -v -run 'Pages|Exist|Document|Tutorial|Manifests|Link|Reference' \
+docs-test: $(BIN)/lab ## Check the commands and manifests of docs: names, kinds, rules, and the tutorial beside the demo (part of make test)
+	$(WITH_API_SERVER) \
+	$(GO_TEST) -count=1 -v -run 'Pages|Exist|Document|Tutorial|Manifests|Link|Reference' \
 	  ./e2e/docs ./e2e/apiserver ./e2e/internal/repo ./hack/tools/internal/reference ./modules/csi/internal/request
 
 .PHONY: site
-site: ## Make a site of docs, with navigation and search, in dist/site
-	go run ./e2e/cmd/lab prepare --only mkdocs
+site: $(BIN)/lab ## Make a site of docs, with navigation and search, in dist/site
+	$(BIN)/lab prepare --only mkdocs
 	PYTHONDONTWRITEBYTECODE=1 mkdocs build
 
 .PHONY: csi-sanity
-csi-sanity: ## Run csi-sanity against distort-csi (part of make test)
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -v -run TestSanity ./modules/csi/internal/app
+csi-sanity: $(BIN)/lab ## Run csi-sanity against distort-csi (part of make test)
+	$(WITH_API_SERVER) \
+	$(GO_TEST) -count=1 -v -run TestSanity ./modules/csi/internal/app
 
 .PHONY: crash-points
-crash-points: ## Kill agent and manager at every effect of every flow: points, leaks, double uses
-	@assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
+crash-points: $(BIN)/lab ## Kill agent and manager at every effect of every flow: points, leaks, double uses
+	@$(WITH_API_SERVER) \
 	log=$$(mktemp); trap 'rm -f "$$log"' EXIT; failed=0; \
-	KUBEBUILDER_ASSETS=$$assets $(GO_TEST) -count=1 -timeout 30m -v -run '^TestCrashPoints' \
+	$(GO_TEST) -count=1 -timeout 30m -v -run '^TestCrashPoints' \
 	  ./modules/agent/... ./modules/manager/... >"$$log" 2>&1 || failed=1; \
 	[ $$failed = 0 ] || grep -E '^ *(--- FAIL|FAIL|[a-z_]+_test\.go:)|panic' "$$log" || cat "$$log"; \
 	awk -f hack/crash-points.awk "$$log" || failed=1; \
@@ -267,25 +292,26 @@ standalone: ## Build and vet each module with GOWORK=off, as its users will
 	hack/retry go run ./hack/tools/cmd/modules standalone --build-only
 
 .PHONY: standalone-test
-standalone-test: ## As standalone, and run the tests too
-	go run ./e2e/cmd/lab prepare --only sfdisk
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets go run ./hack/tools/cmd/modules standalone
+standalone-test: $(BIN)/lab ## As standalone, and run the tests too
+	$(BIN)/lab prepare --only sfdisk
+	$(WITH_API_SERVER) \
+	go run ./hack/tools/cmd/modules standalone
 
 .PHONY: install-test
-install-test: ## go install every program at HEAD from a bare clone, outside the checkout (part of make test)
+install-test: ## go install every program at HEAD from a bare clone, outside the checkout (part of make release-test)
 	hack/retry go run ./hack/tools/cmd/modules install-test
 
 .PHONY: compat-test
-compat-test: ## Fail when Go API, fields, flags, parameters, metrics, chart values or JSON output of a released commit are gone (part of make test)
+compat-test: ## Fail when Go API, fields, flags, parameters, metrics, chart values or JSON output of a released commit are gone (part of make release-test)
 	hack/retry go run ./hack/tools/cmd/release compat
 
-.PHONY: chart-test
-chart-test: $(BIN)/helm $(BIN)/helm4 $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server with Helm 3 and 4, and fire its alerts
-	assets=$$(go run ./e2e/cmd/lab prepare --only envtest --print); \
-	KUBEBUILDER_ASSETS=$$assets DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool \
-	  $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts; \
-	KUBEBUILDER_ASSETS=$$assets DISTORT_HELM=$(BIN)/helm4 $(GO_TEST) -count=1 -timeout 20m ./e2e/chart
+.PHONY: chart-test chart-test-helm4
+chart-test: $(BIN)/helm $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server, and fire its alerts
+	$(WITH_API_SERVER) \
+	DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
+chart-test-helm4: $(BIN)/helm4 ## The chart's tests with Helm 4 (part of make release-test)
+	$(WITH_API_SERVER) \
+	DISTORT_HELM=$(BIN)/helm4 $(GO_TEST) -count=1 -timeout 20m ./e2e/chart
 
 ##@ Release
 
