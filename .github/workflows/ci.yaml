@@ -17,16 +17,13 @@ jobs:
       options: --privileged # the lab makes bridges and virtual machines
     timeout-minutes: 350
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates gcc git libc6-dev make
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates gcc git libc6-dev make zstd
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           fetch-depth: 0 # versions are compared with the tags
           persist-credentials: false
-      - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
+      - uses: ./.github/actions/set-up
         with:
-          go-version: 1.26.x
-          cache: false
-      # The checkout is another user's than that of the container.
-      - run: git config --global --add safe.directory "$PWD"
+          cache: ci
       - run: make release-apidiff
       - run: .ci/run

@@ -13,6 +13,7 @@ jobs:
     timeout-minutes: 60
     permissions:
       contents: read
+      actions: read # the runs of CI
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -22,6 +23,13 @@ jobs:
         with:
           go-version: 1.26.x
           cache: false
+      - name: CI has passed for this commit
+        run: |
+          commit=$(git rev-parse HEAD)
+          passed=$(gh run list --workflow ci.yaml --commit "$commit" --event push --status success --json databaseId --jq length)
+          [ "$passed" -gt 0 ] || { echo "CI has not passed for $commit: run this workflow again when it has" >&2; exit 1; }
+        env:
+          GH_TOKEN: ${{ github.token }}
       - run: make release-verify TAG="$GITHUB_REF_NAME"
       - run: make standalone
   publish:

@@ -1,0 +1,34 @@
+# All suites of both labs for all backends, and the checks that are too long for every change.
+name: Nightly
+on:
+  schedule: [{cron: "17 2 * * *"}]
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  run:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {cache: lab, make: e2e-fast}
+          - {cache: lab, make: e2e LAB=full}
+          - {cache: lab, make: e2e SUITES=upgrade FROM=0.0.1}
+          - {cache: lab, make: demo}
+          - {cache: checks, make: verify test release-test standalone-test crash-points fence-model}
+    name: make ${{ matrix.make }}
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      options: --privileged # the lab makes bridges and virtual machines
+    timeout-minutes: 350
+    steps:
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates gcc git libc6-dev make zstd
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          fetch-depth: 0 # upgrade builds the released commits
+          persist-credentials: false
+      - uses: ./.github/actions/set-up
+        with:
+          cache: ${{ matrix.cache }}
+      - run: make ${{ matrix.make }}
