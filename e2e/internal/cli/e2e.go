@@ -98,7 +98,12 @@ func (e *e2e) run(flags []string) error {
 	if err := suite.Prepare(e.cmd.Context(), out, pending); err != nil {
 		return err
 	}
-	e.options = suite.Options{Repo: root, Flags: flags, Out: out, Err: e.cmd.ErrOrStderr(), Ended: results.Add}
+	e.options = suite.Options{Repo: root, Flags: flags, Out: out, Err: e.cmd.ErrOrStderr(), Ended: func(test suite.Test, outcome suite.Outcome) error {
+		if e.cmd.Context().Err() != nil {
+			return nil //nolint:nilerr // a test that was interrupted has not failed
+		}
+		return results.Add(test, outcome)
+	}}
 	if err := errors.Join(e.runAll(pending), results.Print(out, tests, e.labOf)); err != nil {
 		return fmt.Errorf("%w\nNext: the same command runs what has not passed. %s=1 keeps the lab of the first failure", err, envKeep)
 	}
