@@ -35,12 +35,13 @@ func TestARebootWithTenantsLabelsAndLateHardware(t *testing.T) {
 		w.Must(w.CreatePod(ctx, v.Pod(v.Name, layout.Consumers()[i%2])))
 	}
 	// Labels as tenants write them, made in files so that the node has never used them. udev
-	// would assemble the array from such a file.
+	// would assemble the array from such a file. dd erases it, since md holds the device for a moment after it has stopped.
 	w.On(storage, fmt.Sprintf(`cd /run; printf 'SKUL\272\276\000\002' | dd of=%s conv=fsync 2>/dev/null
 udevadm control --stop-exec-queue; truncate -s 32M label; loop=$(losetup -f --show label)
-export DM_DISABLE_UDEV=1 MDADM_NO_UDEV=1; vgcreate -q tenant $loop; lvcreate -q -an -Zn -L 8M -n data tenant; dd if=$loop of=%s bs=1M count=2 conv=fsync 2>/dev/null; wipefs -aq $loop
+erase() { dd if=/dev/zero of=$loop bs=1M count=2 conv=fsync 2>/dev/null; }
+export DM_DISABLE_UDEV=1 MDADM_NO_UDEV=1; vgcreate -q tenant $loop; lvcreate -q -an -Zn -L 8M -n data tenant; dd if=$loop of=%s bs=1M count=2 conv=fsync 2>/dev/null; erase
 mdadm --create /dev/md9 -q --run --level=1 --raid-devices=1 --force $loop; mdadm -q --stop /dev/md9
-dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; wipefs -aq $loop; losetup -d $loop; rm label; udevadm control --start-exec-queue`, luks.Device(), lvm.Device(), md.Device()))
+dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; erase; losetup -d $loop; rm label; udevadm control --start-exec-queue`, luks.Device(), lvm.Device(), md.Device()))
 	for i, v := range inUse {
 		w.Must(w.WaitRunning(ctx, v.Name, layout.Consumers()[i%2]))
 		w.KeepWriting(v)

@@ -38,7 +38,7 @@ func (s *stage) disconnect(ctx context.Context, node string) {
 	s.t.Helper()
 	nqn := s.subsystem(node)
 	s.must(s.flow.Eventually(ctx, node+" has no controller of the volume", func(ctx context.Context) (string, error) {
-		if _, err := s.guests[node].Output(ctx, "nvme", "disconnect", "-n", nqn); err != nil {
+		if _, err := s.guests[node].Output(ctx, "sh", "-ec", suite.Disconnect(nqn)); err != nil {
 			return "", err
 		}
 		out, err := s.guests[node].Output(ctx, "sh", "-c", "cat /sys/class/nvme/*/subsysnqn 2>/dev/null || true")

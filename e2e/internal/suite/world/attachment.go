@@ -47,7 +47,7 @@ func (w *World) ConnectAs(node string, v *Volume, portal v1alpha1.Portal, secret
 		nqn, host, identity.HostIDOf(host), portal.Transport, portal.Address, portal.Port, suite.SecretOptions(secrets))
 	_, err := suite.Guest(w.T, w.Lab, node).Pipe(w.T.Context(), strings.NewReader(options), "dd", "of=/dev/nvme-fabrics", "bs=4k", "iflag=fullblock")
 	if err == nil {
-		w.On(node, "nvme disconnect -n "+nqn)
+		w.On(node, suite.Disconnect(nqn))
 	}
 	return err
 }
