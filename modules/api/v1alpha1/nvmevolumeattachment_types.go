@@ -19,6 +19,9 @@ const (
 	// ReasonVolumeMismatch (terminal): the referenced volume is gone or is
 	// another one now.
 	ReasonVolumeMismatch = "VolumeMismatch"
+	// ReasonWriteCacheLost (retryable): the storage node was restarted uncleanly, or lost the drive, and may
+	// have lost writes that the host had not flushed. The host's I/O fails; its next pod gets the volume again.
+	ReasonWriteCacheLost = "WriteCacheLost"
 	// ReasonRevoking (retryable): access is being withdrawn; the message says
 	// which proof is missing.
 	ReasonRevoking = "Revoking"
@@ -112,8 +115,20 @@ type RevocationEvidence struct {
 	Agent string `json:"agent"`
 }
 
-// NVMeVolumeAttachmentStatus is written by distort-agent, but for Filesystem, HostPublicKey and
-// the reason StorageNodeSilent.
+// MaxStageFailure is the longest message of a StageFailure.
+const MaxStageFailure = 512
+
+// StageFailure says that the pods on a node have lost a volume. A new pod gets it again.
+type StageFailure struct {
+	// Message is the cause.
+	// +kubebuilder:validation:MaxLength=512
+	Message string `json:"message"`
+	// Time is when the node noticed it.
+	Time metav1.Time `json:"time"`
+}
+
+// NVMeVolumeAttachmentStatus is written by distort-agent, but for the fields that name another
+// writer and the reason StorageNodeSilent.
 type NVMeVolumeAttachmentStatus struct {
 	// ObservedAttachmentID is the attachment that the conditions speak of.
 	// +optional
@@ -143,6 +158,28 @@ type NVMeVolumeAttachmentStatus struct {
 	// +optional
 	HostPublicKey PublicKey `json:"hostPublicKey,omitempty"`
 
+	// HostCannotAuthenticate withdraws the node's key. distort-csi on the node writes it when the node has
+	// come back with a kernel that cannot authenticate.
+	// +optional
+	HostCannotAuthenticate bool `json:"hostCannotAuthenticate,omitempty"`
+	// Portals are where a volume over NVMe-oF is served now. A node that has lost all paths connects there.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	Portals []Portal `json:"portals,omitempty"`
+	// WriteCache identifies the volatile cache on the storage node that holds the host's writes until they
+	// are flushed. It is absent where every acknowledged write is durable.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	WriteCache string `json:"writeCache,omitempty"`
+	// AcceptedLoss is a writeCache that was lost. distort-csi on the node writes it once it has failed all
+	// I/O that relied on that cache, and is then admitted again.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	AcceptedLoss string `json:"acceptedLoss,omitempty"`
+	// LastStageFailure is written by distort-csi on the node. distort-manager repeats it as an event on the claim.
+	// +optional
+	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`
@@ -183,6 +220,9 @@ type NVMeVolumeAttachment struct {
 
 // HostPublicKey is the node's key that is in force.
 func (a *NVMeVolumeAttachment) HostPublicKey() PublicKey {
+	if a.Status.HostCannotAuthenticate {
+		return ""
+	}
 	return cmp.Or(a.Status.HostPublicKey, a.Spec.HostPublicKey)
 }
 

@@ -167,9 +167,15 @@ spec:
               rule: self == oldSelf
           status:
             description: |-
-              NVMeVolumeAttachmentStatus is written by distort-agent, but for Filesystem, HostPublicKey and
-              the reason StorageNodeSilent.
+              NVMeVolumeAttachmentStatus is written by distort-agent, but for the fields that name another
+              writer and the reason StorageNodeSilent.
             properties:
+              acceptedLoss:
+                description: |-
+                  AcceptedLoss is a writeCache that was lost. distort-csi on the node writes it once it has failed all
+                  I/O that relied on that cache, and is then admitted again.
+                maxLength: 128
+                type: string
               conditions:
                 description: Conditions are AccessReady, Authenticated and Retained.
                 items:
@@ -266,6 +272,11 @@ spec:
                 - type
                 - uuid
                 type: object
+              hostCannotAuthenticate:
+                description: |-
+                  HostCannotAuthenticate withdraws the node's key. distort-csi on the node writes it when the node has
+                  come back with a kernel that cannot authenticate.
+                type: boolean
               hostNQN:
                 description: |-
                   HostNQN is the NQN by which the node connects for this attachment alone
@@ -279,6 +290,22 @@ spec:
                 maxLength: 44
                 pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
+              lastStageFailure:
+                description: LastStageFailure is written by distort-csi on the node.
+                  distort-manager repeats it as an event on the claim.
+                properties:
+                  message:
+                    description: Message is the cause.
+                    maxLength: 512
+                    type: string
+                  time:
+                    description: Time is when the node noticed it.
+                    format: date-time
+                    type: string
+                required:
+                - message
+                - time
+                type: object
               observedAttachmentID:
                 description: ObservedAttachmentID is the attachment that the conditions
                   speak of.
@@ -289,6 +316,39 @@ spec:
                 maxLength: 44
                 pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
+              portals:
+                description: Portals are where a volume over NVMe-oF is served now.
+                  A node that has lost all paths connects there.
+                items:
+                  description: Portal is an address where a target listens.
+                  properties:
+                    address:
+                      description: Address is an IPv4 address or an IPv6 address without
+                        brackets.
+                      maxLength: 45
+                      minLength: 2
+                      type: string
+                    port:
+                      description: Port is the transport service ID, a TCP or RDMA-CM
+                        port.
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    transport:
+                      description: Transport of the listener.
+                      enum:
+                      - rdma
+                      - tcp
+                      type: string
+                  required:
+                  - address
+                  - port
+                  - transport
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
               revocation:
                 description: Revocation is the evidence, written before the finalizer
                   goes.
@@ -330,6 +390,12 @@ spec:
                   the attachment's secrets from their own private key and the other's public one.
                 maxLength: 44
                 pattern: ^[A-Za-z0-9+/]{43}=$
+                type: string
+              writeCache:
+                description: |-
+                  WriteCache identifies the volatile cache on the storage node that holds the host's writes until they
+                  are flushed. It is absent where every acknowledged write is durable.
+                maxLength: 128
                 type: string
             type: object
         required:
