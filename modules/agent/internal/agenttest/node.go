@@ -33,6 +33,8 @@ import (
 // Node is the hardware and the kernel. It outlives the agents on it. It is safe
 // for concurrent use.
 type Node struct {
+	// Caches is nil for drives without a volatile write cache.
+	Caches *Caches
 	Name   string
 	Serial string
 	Kernel *nvmeoftest.Kernel

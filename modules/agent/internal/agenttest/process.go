@@ -89,6 +89,7 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	}
 	p.Exporter = export.NewExporter(p.Client, p.Exports, p.Portals, p.Hardware)
 	p.Exporter.UseKey(n.Key)
+	p.Exporter.UseCaches(n.Caches.open(t))
 	return p
 }
 

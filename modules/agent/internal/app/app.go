@@ -127,7 +127,10 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	if err != nil {
 		return nil, err
 	}
-	check, err := addVolumes(ctx, mgr, o, host, node, tracer, gate, uevents.Poke)
+	exporter := export.NewExporter(mgr.GetClient(), node.Exports, node.Portals, node.Hardware)
+	exporter.UseKey(host.Key)
+	exporter.UseCaches(host.Caches)
+	check, err := addVolumes(ctx, mgr, o, host, node, exporter, tracer, gate, uevents.Poke)
 	if err != nil {
 		return nil, err
 	}
@@ -143,7 +146,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	if err := mgr.AddReadyzCheck("targets", started(gate)); err != nil {
 		return nil, fmt.Errorf("add readiness probe: %w", err)
 	}
-	return mgr, nil
+	return withShutdown(mgr, &shutdown{exporter: exporter, live: mgr.GetAPIReader(), options: o})
 }
 
 // cacheOptions keep other nodes' objects out: an agent's load on the API server
@@ -169,13 +172,11 @@ func cacheOptions(o Options) cache.Options {
 
 // addVolumes adds the controllers that create, export and attach volumes. audited is called when the
 // check of the exports has found other orphans than before.
-func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, node Backends, tracer *telemetry.Tracer, gate *volume.Gate, audited func()) (*export.Check, error) {
+func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, node Backends, exporter *export.Exporter, tracer *telemetry.Tracer, gate *volume.Gate, audited func()) (*export.Check, error) {
 	c := mgr.GetClient()
 	if err := objects.AddIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return nil, err
 	}
-	exporter := export.NewExporter(c, node.Exports, node.Portals, node.Hardware)
-	exporter.UseKey(host.Key)
 	restore := export.NewRestore(exporter, node.Drivers, host.Placeholders)
 	delay := reconcileutil.Jittered(o.CheckInterval)
 	check := export.NewCheck(c, export.NewVerifier(exporter, node.Drivers), delay, audited)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -16,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
+	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
@@ -47,6 +49,8 @@ type Host struct {
 	// Key authenticates hosts, and Keyring takes their keys for TLS.
 	Key     export.NodeKey
 	Keyring nodekey.Keyring
+	// Caches is nil where every write is durable.
+	Caches *writecache.Caches
 	// Placeholders stand in for missing devices.
 	Placeholders export.Placeholders
 	// LVM, SPDK and NFS are nil on a node without them.
@@ -94,6 +98,9 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	} else if host.Key.Key == nil {
 		logger.Info("hosts are not authenticated", "reason", host.Key.Missing)
 	}
+	if host.Caches, err = openCaches(o, run); err != nil {
+		return Host{}, err
+	}
 	host.Keyring = nodekey.KernelKeyring{}
 	host.Placeholders = placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
 	if _, err := exec.LookPath("lvm"); err != nil {
@@ -122,6 +129,15 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		host.NFS = nfs.New(node)
 	}
 	return host, nil
+}
+
+func openCaches(o Options, run command.Runner) (*writecache.Caches, error) {
+	boot, err := os.ReadFile("/proc/sys/kernel/random/boot_id") // the same in every container
+	if err != nil {
+		return nil, err
+	}
+	epoch, err := writecache.OpenEpoch(o.StateDir, strings.TrimSpace(string(boot)))
+	return &writecache.Caches{Host: writecache.Linux{Sys: o.SysfsRoot, Dev: o.DevRoot, Runner: run}, Epoch: epoch, Keep: o.KeepWriteCaches}, err
 }
 
 // loadModules loads the target's modules. One that cannot be loaded is no end: a

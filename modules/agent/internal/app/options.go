@@ -51,6 +51,10 @@ type Options struct {
 	UdevRulesDir string
 	// StateDir holds the node's key; empty: hosts are not authenticated.
 	StateDir string
+	// ShutdownMarker is a file that exists while the node goes down; empty is none.
+	ShutdownMarker string
+	// KeepWriteCaches leaves the write caches of drives and zvols on.
+	KeepWriteCaches bool
 	// TCPPort, RDMAPort and TLSPort are the ports of the targets.
 	TCPPort, RDMAPort, TLSPort int32
 	// DeviceDeny lists drives that are never touched, by serial number or PCI address.
@@ -108,6 +112,8 @@ func Defaults(getenv func(string) string) Options {
 		TCPPort: 4420, RDMAPort: 4421, TLSPort: 4422, ScanInterval: time.Minute, CheckInterval: time.Minute,
 		UdevRulesDir:           getenv("DISTORT_UDEV_RULES_DIR"),
 		StateDir:               getenv("DISTORT_STATE_DIR"),
+		ShutdownMarker:         getenv("DISTORT_SHUTDOWN_MARKER"),
+		KeepWriteCaches:        getenv("DISTORT_KEEP_WRITE_CACHES") == "true",
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
 		SPDK: SPDKOptions{
 			Socket: getenv("DISTORT_SPDK_SOCKET"), Target: getenv("DISTORT_SPDK_TARGET"),
@@ -147,6 +153,8 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.Int32Var(&o.TCPPort, "tcp-port", o.TCPPort, "port of NVMe/TCP targets")
 	flags.Int32Var(&o.RDMAPort, "rdma-port", o.RDMAPort, "port of NVMe/RDMA targets")
 	flags.Int32Var(&o.TLSPort, "tls-port", o.TLSPort, "port of NVMe/TCP targets with TLS")
+	flags.StringVar(&o.ShutdownMarker, "shutdown-marker", o.ShutdownMarker, "file that exists while the node goes down, at which volatile write caches are flushed (DISTORT_SHUTDOWN_MARKER)")
+	flags.BoolVar(&o.KeepWriteCaches, "keep-write-caches", o.KeepWriteCaches, "leave the write caches of drives and zvols on; their pods must then be restarted after a power loss (DISTORT_KEEP_WRITE_CACHES)")
 	flags.StringVar(&o.StateDir, "state-dir", o.StateDir, "folder of the node's key, which must survive a reboot; without it hosts are not authenticated (DISTORT_STATE_DIR)")
 	flags.StringSliceVar(&o.DeviceDeny, "device-deny", o.DeviceDeny, "drive that is never touched, by serial number or PCI address; may be given again")
 	flags.StringSliceVar(&o.BlockDevices, "block-devices", o.BlockDevices, "further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and SATA/SCSI disks; comma-separated or given again")

@@ -13,7 +13,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
+	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
@@ -45,6 +47,8 @@ type Exporter struct {
 	drives   inventory.Drives
 	locks    *lock.Locks
 	key      NodeKey
+	caches   *writecache.Caches
+	lost     chan event.GenericEvent
 
 	// restore is asked before a portal is used; nil asks nobody.
 	restore *Restore
@@ -65,7 +69,10 @@ type ensured struct {
 
 // NewExporter returns an Exporter. The cache has the Indexes.
 func NewExporter(cache client.Reader, backends Backends, portals Portals, drives inventory.Drives) *Exporter {
-	return &Exporter{cache: cache, backends: backends, portals: portals, drives: drives, locks: lock.New("volume"), good: map[types.UID]ensured{}}
+	return &Exporter{
+		cache: cache, backends: backends, portals: portals, drives: drives, locks: lock.New("volume"), good: map[types.UID]ensured{},
+		lost: make(chan event.GenericEvent, restoreConcurrency),
+	}
 }
 
 // Outcome is what Ensure did and what is exported now.
@@ -180,6 +187,7 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 		return Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
 	}
 	v := Volume{UID: v1alpha1.OriginalUID(s), DevicePath: devicePath, Portals: portals, TLS: v1alpha1.SecurityOf(s).TLS}
+	attachments = e.withoutLostWrites(ctx, s, attachments, devicePath)
 	if attachments, v.Keys, err = e.withKeys(ctx, s, attachments); err != nil {
 		return Volume{}, err
 	}

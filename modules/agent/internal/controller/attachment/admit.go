@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry/metrics"
 	"github.com/distort-io/distort/modules/api/tracing"
@@ -27,7 +28,7 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 		return ctrl.Result{}, err
 	}
 	began := time.Now()
-	auth, f := r.grant(ctx, a, p)
+	g, f := r.grant(ctx, a, p)
 	if f != nil && errors.Is(f, errOutdated) {
 		return ctrl.Result{}, nil
 	}
@@ -36,7 +37,7 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 			return ctrl.Result{}, err
 		}
 	}
-	if _, err := r.write(ctx, a, admission(a, p, auth, f)); err != nil {
+	if _, err := r.write(ctx, a, admission(a, p, g, f)); err != nil {
 		return ctrl.Result{}, err
 	}
 	r.trace(ctx, a, began, f)
@@ -49,27 +50,41 @@ func (r *Reconciler) admit(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 // change triggers the next one.
 var errOutdated = errors.New("attachment changed meanwhile")
 
+// terms are those on which a host is admitted.
+type terms struct {
+	auth  export.Authentication
+	cache writecache.Cache
+}
+
 // grant admits the attachment's host, with keys if it is to have them. Without a failure, the target was
 // read back so.
-func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) (export.Authentication, *reconcileutil.Failure) {
+func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) (t terms, _ *reconcileutil.Failure) {
 	if f := refuse(a, p); f != nil {
-		return export.Authentication{}, f
+		if p != nil && export.LostWrites(a, r.Exporter.Cache(ctx, p, "")) {
+			f = cacheLost
+		}
+		return t, f
 	}
 	deciding, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
-	auth, err := r.Exporter.Authentication(deciding, p, a)
-	if err != nil {
-		return auth, fail(v1alpha1.ReasonGrantFailed, reconcileutil.Backoff, err)
+	var err error
+	if t.auth, err = r.Exporter.Authentication(deciding, p, a); err != nil {
+		return t, fail(v1alpha1.ReasonGrantFailed, reconcileutil.Backoff, err)
 	}
-	return auth, r.ensure(ctx, a, p, auth)
-}
-
-// ensure makes the export exact. That also fences a host that is refused now and was admitted before.
-func (r *Reconciler) ensure(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, auth export.Authentication) *reconcileutil.Failure {
 	path, err := r.Drivers.Path(ctx, p)
 	if err != nil {
-		return fail(v1alpha1.ReasonVolumeNotExported, reconcileutil.Poll, err)
+		return t, fail(v1alpha1.ReasonVolumeNotExported, reconcileutil.Poll, err)
 	}
+	t.cache = r.Exporter.Cache(ctx, p, path)
+	return t, r.ensure(ctx, a, p, path, t)
+}
+
+var cacheLost = fail(v1alpha1.ReasonWriteCacheLost, reconcileutil.OnEvent, errors.New(
+	"the storage node was restarted uncleanly or has lost the drive, so writes that were not flushed may be gone; delete the pods that use the volume"))
+
+// ensure makes the export exact. That also fences a host that is refused now and was admitted before.
+func (r *Reconciler) ensure(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, path string, t terms) *reconcileutil.Failure {
+	auth := t.auth
 	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()
 	outcome, err := r.Exporter.Ensure(ctx, p, path)
@@ -82,6 +97,8 @@ func (r *Reconciler) ensure(ctx context.Context, a *v1alpha1.NVMeVolumeAttachmen
 		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.Terminal, err)
 	case err != nil:
 		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.Backoff, err)
+	case export.LostWrites(a, t.cache):
+		return cacheLost
 	case auth.Refused:
 		return fail(v1alpha1.ReasonGrantFailed, reconcileutil.Poll, fmt.Errorf("the host must authenticate: %s", auth.Message))
 	case !slices.Contains(outcome.Hosts, host), outcome.Keys[host].IsZero() != auth.Secrets.IsZero():

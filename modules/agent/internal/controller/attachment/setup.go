@@ -2,6 +2,7 @@ package attachment
 
 import (
 	"context"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
@@ -43,6 +45,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(attachmentChanged())).
 		Watches(&v1alpha1.NVMePartition{}, handler.EnqueueRequestsFromMapFunc(r.ofVolume), builder.WithPredicates(exportChanged())).
 		Watches(&v1alpha1.Volume{}, handler.EnqueueRequestsFromMapFunc(r.ofVolume), builder.WithPredicates(exportChanged())).
+		WatchesRawSource(source.Channel(r.Exporter.Lost(), &handler.EnqueueRequestForObject{})).
 		WithOptions(reconcileutil.Options(admitConcurrency)).
 		Complete(r.only(live))
 }
@@ -62,7 +65,8 @@ func attachmentChanged() predicate.Predicate {
 			before, after := e.ObjectOld.(*v1alpha1.NVMeVolumeAttachment), e.ObjectNew.(*v1alpha1.NVMeVolumeAttachment)
 			return !equality.Semantic.DeepEqual(before.Finalizers, after.Finalizers) ||
 				!equality.Semantic.DeepEqual(before.Status.Filesystem, after.Status.Filesystem) ||
-				before.Status.HostPublicKey != after.Status.HostPublicKey ||
+				before.HostPublicKey() != after.HostPublicKey() ||
+				before.Status.AcceptedLoss != after.Status.AcceptedLoss && after.Status.AcceptedLoss != "" ||
 				calledSilent(after) && !calledSilent(before)
 		}},
 	)
@@ -79,6 +83,7 @@ func exportChanged() predicate.Predicate {
 		before, after := e.ObjectOld.(v1alpha1.Slice), e.ObjectNew.(v1alpha1.Slice)
 		return meta.IsStatusConditionTrue(before.GetConditions(), v1alpha1.ConditionExported) !=
 			meta.IsStatusConditionTrue(after.GetConditions(), v1alpha1.ConditionExported) ||
+			!slices.Equal(before.GetPortals(), after.GetPortals()) ||
 			v1alpha1.Deleting(before) != v1alpha1.Deleting(after)
 	}}
 }

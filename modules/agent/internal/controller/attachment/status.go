@@ -1,6 +1,7 @@
 package attachment
 
 import (
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -17,8 +18,11 @@ func fail(reason string, retry reconcileutil.RetryPolicy, err error) *reconcileu
 	return &reconcileutil.Failure{Reason: reason, Retry: retry, Err: err}
 }
 
-// maxObserved is the API's limit of RevocationEvidence.Observed.
-const maxObserved = 1024
+// The API's limits of RevocationEvidence.Observed and of the portals.
+const (
+	maxObserved = 1024
+	maxPortals  = 64
+)
 
 // answer is what every status begins with. The NQNs go with the first one; see export.HostOf.
 func answer(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) v1alpha1.NVMeVolumeAttachmentStatus {
@@ -37,15 +41,25 @@ func answer(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) v1alpha1.NVMeVol
 
 // admission is the status after admit; nil is success. The volume's format record
 // goes with it, for the node that is about to stage the volume.
-func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, auth export.Authentication, f *reconcileutil.Failure) v1alpha1.NVMeVolumeAttachmentStatus {
+func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, t terms, f *reconcileutil.Failure) v1alpha1.NVMeVolumeAttachmentStatus {
 	st := answer(a, p)
-	setAuthenticated(a, &st, auth, f == nil)
+	setAuthenticated(a, &st, t.auth, f == nil)
 	if f != nil {
 		setReady(a, &st, metav1.ConditionFalse, f.Reason, f.Error())
 		return st
 	}
 	if record := newer(st.Filesystem, p.GetFilesystemStatus()); record != nil {
 		st.Filesystem = record.DeepCopy()
+	}
+	// A cache that has become durable may still have writes from before.
+	if accepted := st.AcceptedLoss == st.WriteCache; t.cache.Volatile || !accepted {
+		st.WriteCache = t.cache.ID
+	} else {
+		st.WriteCache = ""
+	}
+	st.AcceptedLoss = ""
+	if portals := p.GetPortals(); len(a.Spec.ClientAddresses) == 0 {
+		st.Portals = slices.Clone(portals[:min(len(portals), maxPortals)])
 	}
 	setReady(a, &st, metav1.ConditionTrue, v1alpha1.ReasonGranted, "the host was read back from the target's list")
 	return st

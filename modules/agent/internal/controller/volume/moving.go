@@ -42,14 +42,14 @@ func (r *Reconciler) suspend(ctx context.Context, s *scope) (reconcile.Result, e
 	return reconcileutil.Result(f, r.Delay)
 }
 
-// reportNewAddress tells what to do when no address is left that the volume's hosts connected to. Their
-// kernels would retry the old ones for ever.
+// reportNewAddress tells what to do when no address is left that the volume's hosts connected to. Only a
+// volume over NVMe-oF whose class waits for ever follows by itself.
 func (r *Reconciler) reportNewAddress(s *scope) {
 	before := s.volume.GetPortals()
 	if s.exported == nil || len(before) == 0 || slices.ContainsFunc(before, func(p v1alpha1.Portal) bool { return slices.Contains(s.exported.Portals, p) }) {
 		return
 	}
-	remedy := "delete its VolumeAttachments, and then restart the pods that use it"
+	remedy := "if its pods do not go on within a minute, delete its VolumeAttachments, and then restart them"
 	if len(s.exported.Hosts)+len(s.exported.Share.Clients) == 0 {
 		// A move ends the attachments, and leaves the volume unexported until this node can serve it.
 		if movedFrom(s.volume) == "" || meta.IsStatusConditionTrue(s.volume.GetConditions(), v1alpha1.ConditionExported) {

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/durable"
 )
 
 // Each file says why it sorts where it does.
@@ -36,33 +38,8 @@ func install(dir, name string) error {
 	if have, err := os.ReadFile(path); err == nil && bytes.Equal(have, text) {
 		return nil
 	}
-	aside := path + ".new" // udev reads only *.rules
-	err = writeDurably(aside, text)
-	if err == nil {
-		err = os.Rename(aside, path)
-	}
-	if err == nil {
-		err = syncDir(dir)
-	}
-	if err != nil {
+	if err := durable.WriteFile(path, text); err != nil { // udev reads only *.rules
 		return fmt.Errorf("install udev rules: %w", err)
 	}
 	return nil
-}
-
-func writeDurably(path string, text []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC|os.O_SYNC, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(text)
-	return errors.Join(err, f.Close())
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -1,0 +1,176 @@
+package writecache
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/command"
+)
+
+// Linux is the running host.
+type Linux struct {
+	Sys, Dev string
+	Runner   command.Runner
+}
+
+var _ Host = Linux{}
+
+func (l Linux) sysfsOf(device string) (string, error) {
+	var st unix.Stat_t
+	if err := unix.Stat(device, &st); err != nil {
+		return "", &os.PathError{Op: "stat", Path: device, Err: err}
+	}
+	return filepath.Join(l.Sys, "dev", "block", fmt.Sprintf("%d:%d", unix.Major(st.Rdev), unix.Minor(st.Rdev))), nil
+}
+
+func attribute(dir, name string) string {
+	text, _ := os.ReadFile(filepath.Join(dir, name)) // an older kernel lacks some
+	return strings.TrimSpace(string(text))
+}
+
+// Disks implements Host.
+func (l Linux) Disks(device string) ([]Disk, error) {
+	dir, err := l.sysfsOf(device)
+	if err != nil {
+		return nil, err
+	}
+	disks, err := disksBelow(dir)
+	slices.SortFunc(disks, func(a, b Disk) int { return strings.Compare(a.Name, b.Name) })
+	return slices.Compact(disks), err
+}
+
+func disksBelow(link string) (disks []Disk, err error) {
+	dir, err := filepath.EvalSymlinks(link)
+	if err != nil {
+		return nil, err
+	}
+	if attribute(dir, "partition") != "" {
+		dir = filepath.Dir(dir)
+	}
+	below, err := filepath.Glob(filepath.Join(dir, "slaves", "*"))
+	if len(below) == 0 {
+		name := filepath.Base(dir)
+		if strings.HasPrefix(name, "dm-") {
+			return nil, fmt.Errorf("the drive below %s is gone", name)
+		}
+		return []Disk{{Name: name, Sequence: attribute(dir, "diskseq"), Volatile: attribute(dir, "queue/write_cache") != "write through"}}, err
+	}
+	for _, link := range below {
+		more, err := disksBelow(link)
+		if err != nil {
+			return nil, err
+		}
+		disks = append(disks, more...)
+	}
+	return disks, nil
+}
+
+// adminCommand is struct nvme_passthru_cmd of linux/nvme_ioctl.h, for a command without data.
+type adminCommand struct {
+	opcode       uint8
+	_            [39]byte
+	cdw10, cdw11 uint32
+	_            [5]uint32
+	result       uint32
+}
+
+// From the NVMe base specification, and linux/nvme_ioctl.h.
+const (
+	nvmeIoctlAdminCommand = 0xc0484e41
+	setFeatures           = 0x09
+	getFeatures           = 0x0a
+	volatileWriteCache    = 0x06
+)
+
+// DisableCache implements Host for NVMe drives.
+func (l Linux) DisableCache(d Disk) error {
+	if !strings.HasPrefix(d.Name, "nvme") {
+		return errors.New("only the write cache of an NVMe drive can be switched off")
+	}
+	drive, err := os.Open(filepath.Join(l.Dev, d.Name))
+	if err != nil {
+		return err
+	}
+	defer drive.Close()
+	send := func(opcode uint8) (enabled bool, err error) {
+		c := adminCommand{opcode: opcode, cdw10: volatileWriteCache}
+		switch status, _, errno := unix.Syscall(unix.SYS_IOCTL, drive.Fd(), nvmeIoctlAdminCommand, uintptr(unsafe.Pointer(&c))); {
+		case errno != 0:
+			return false, fmt.Errorf("admin command %#x: %w", opcode, errno)
+		case status != 0:
+			return false, fmt.Errorf("admin command %#x: status %#x", opcode, status)
+		}
+		return c.result&1 != 0, nil
+	}
+	if enabled, err := send(getFeatures); err != nil || !enabled {
+		return err
+	}
+	if _, err := send(setFeatures); err != nil {
+		return err
+	}
+	if enabled, err := send(getFeatures); err != nil || enabled {
+		return errors.Join(errors.New("the drive keeps its write cache on"), err)
+	}
+	return drive.Sync()
+}
+
+// zvolName asks a zvol for its dataset, by BLKZNAME of OpenZFS.
+func (l Linux) zvolName(d Disk) (string, error) {
+	const blkZName = 0x8100127d
+	zvol, err := os.Open(filepath.Join(l.Dev, d.Name))
+	if err != nil {
+		return "", err
+	}
+	defer zvol.Close()
+	var name [256]byte
+	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, zvol.Fd(), blkZName, uintptr(unsafe.Pointer(&name))); errno != 0 {
+		return "", fmt.Errorf("read the name of the zvol: %w", errno)
+	}
+	return unix.ByteSliceToString(name[:]), nil
+}
+
+// SyncAlways implements Host.
+func (l Linux) SyncAlways(ctx context.Context, d Disk) error {
+	dataset, err := l.zvolName(d)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	now, err := l.Runner.Run(ctx, command.New("zfs", "get", "-H", "-o", "value", "sync", dataset))
+	if err != nil || strings.TrimSpace(string(now.Stdout)) == "always" {
+		return err
+	}
+	// This waits for a transaction group, which also holds the writes so far.
+	_, err = l.Runner.Run(ctx, command.New("zfs", "set", "sync=always", dataset))
+	return err
+}
+
+// Drain implements Host.
+func (l Linux) Drain(ctx context.Context, device string) error {
+	dir, err := l.sysfsOf(device)
+	if err != nil {
+		return err
+	}
+	err = wait.PollUntilContextCancel(ctx, 100*time.Millisecond, false, func(context.Context) (bool, error) {
+		return strings.Trim(attribute(dir, "inflight"), " 0") == "", nil
+	})
+	if err != nil {
+		return fmt.Errorf("wait for the requests of %s: %w", device, err)
+	}
+	f, err := os.Open(device)
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
+}

@@ -1,0 +1,162 @@
+// Package writecache keeps a storage node from losing acknowledged writes without anybody noticing.
+//
+// A host whose target has restarted reconnects as if nothing had happened, and its next flush succeeds.
+// That is only true if the writes before it have survived. So a device is made to acknowledge only
+// what is durable. Where that is impossible, its cache gets an ID, which changes when the cache may have been lost.
+package writecache
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/singleflight"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Disk is a block device that has no other below it.
+type Disk struct {
+	Name string
+	// Sequence is the kernel's number for this appearance of the disk. It is never reused during a boot.
+	Sequence string
+	// Volatile: the disk says that it has a volatile write cache.
+	Volatile bool
+}
+
+// Host has the effects; Linux is the real one.
+type Host interface {
+	// Disks returns those below a device, or the device's own.
+	Disks(device string) ([]Disk, error)
+	// DisableCache switches a disk's volatile write cache off until its next reset, and reads that back.
+	DisableCache(d Disk) error
+	// SyncAlways has ZFS log every write to a zvol before it acknowledges it.
+	SyncAlways(ctx context.Context, d Disk) error
+	// Drain waits for the requests that a device is working on, and flushes it.
+	Drain(ctx context.Context, device string) error
+}
+
+// Cache is where a volume's writes are between their acknowledgement and the next flush.
+type Cache struct {
+	// ID is <epoch>/<boot ID>/<sequence numbers of the disks>. The last part is empty for a zvol, and while the device is missing.
+	ID string
+	// Volatile is false where every acknowledged write is durable.
+	Volatile bool
+}
+
+// Continues reports whether this cache has, or has written back, all that the one with that ID had.
+func (c Cache) Continues(id string) bool {
+	const epoch, boot, disks = 0, 1, 2
+	now, then := strings.Split(c.ID, "/"), strings.Split(id, "/")
+	if id == "" || c.ID == "" {
+		return true
+	}
+	if len(then) != len(now) || now[epoch] != then[epoch] {
+		return false
+	}
+	return now[boot] != then[boot] || now[disks] == then[disks] || now[disks] == "" || then[disks] == ""
+}
+
+// Caches are those of one node. A nil *Caches has none that is volatile.
+type Caches struct {
+	Host  Host
+	Epoch *Epoch
+	// Keep leaves drives and zvols as they are.
+	Keep bool
+
+	calls singleflight.Group
+	// checked has the last result for each disk.
+	checked sync.Map
+}
+
+type result struct {
+	err  error
+	next time.Time
+}
+
+const (
+	// recheck is how long the result for a drive counts. A reset of its controller switches its cache on again.
+	recheck = time.Minute
+	// forGood is how long that for a zvol counts, whose setting is stored in its pool.
+	forGood = 24 * time.Hour
+	// patience is how long a caller waits for a disk. The call goes on without it.
+	patience = 20 * time.Second
+)
+
+// Prepare makes the volume's writes durable if that can be done, and returns its cache. device is
+// empty while it is missing. Only volumes of the kernel target are known.
+func (c *Caches) Prepare(ctx context.Context, v v1alpha1.Slice, device string) Cache {
+	if c == nil || v.GetTargetBackend() != v1alpha1.BackendKernel {
+		return Cache{}
+	}
+	cache := Cache{ID: c.Epoch.ID + "/" + c.Epoch.Boot + "/", Volatile: true}
+	if device == "" {
+		return cache
+	}
+	disks, err := c.Host.Disks(device)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "the write cache of a volume is not known", "volume", v.GetName())
+		return cache
+	}
+	// A thin pool keeps the places of new blocks in memory for up to a second, and has no setting against that.
+	thin := backend.Of(v).Name == backend.LVMThin
+	_, onPool := v.(*v1alpha1.Volume)
+	cache.Volatile = thin
+	for _, d := range disks {
+		// A zvol gets a new number with each size, and its pool loses nothing while the node runs.
+		if !onPool {
+			cache.ID += d.Sequence + "."
+		}
+		if !thin && !c.durable(ctx, d, onPool) {
+			cache.Volatile = true
+		}
+	}
+	return cache
+}
+
+func (c *Caches) durable(ctx context.Context, d Disk, onPool bool) bool {
+	switch {
+	case !onPool && !d.Volatile:
+		return true
+	case c.Keep:
+		return false
+	case onPool:
+		return c.ensure(ctx, d, forGood, func(ctx context.Context) error { return c.Host.SyncAlways(ctx, d) })
+	}
+	return c.ensure(ctx, d, recheck, func(context.Context) error { return c.Host.DisableCache(d) })
+}
+
+// ensure reports whether a change of a disk has succeeded. It repeats that change when its result is too old.
+func (c *Caches) ensure(ctx context.Context, d Disk, lasts time.Duration, change func(context.Context) error) bool {
+	key := d.Name + "/" + d.Sequence
+	stored, known := c.checked.Load(key)
+	last, _ := stored.(result)
+	if known && time.Now().Before(last.next) {
+		return last.err == nil
+	}
+	done := c.calls.DoChan(key, func() (any, error) {
+		err := change(context.WithoutCancel(ctx))
+		if err != nil {
+			lasts = recheck
+			if !known || last.err == nil {
+				log.FromContext(ctx).Error(fmt.Errorf("%s: %w", d.Name, err), "writes stay volatile, so pods must be restarted after a power loss")
+			}
+		}
+		c.checked.Store(key, result{err, time.Now().Add(lasts)})
+		return nil, err
+	})
+	if known && last.err == nil {
+		return true // a disk that hangs must not hold up the exports
+	}
+	select {
+	case r := <-done:
+		return r.Err == nil
+	case <-ctx.Done():
+	case <-time.After(patience):
+	}
+	return false
+}
