@@ -39,6 +39,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/placement"
 	"github.com/distort-io/distort/modules/manager/internal/restore"
 	"github.com/distort-io/distort/modules/manager/internal/slim"
+	"github.com/distort-io/distort/modules/manager/internal/stagefailure"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
 	"github.com/distort-io/distort/modules/manager/internal/verdict"
 )
@@ -201,6 +202,9 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"verdict": func() error {
 			return (&verdict.Reconciler{Client: mgr.GetClient(), Namespace: o.Namespace, Clock: clock}).SetupWithManager(ctx, mgr)
+		},
+		"stage failures": func() error {
+			return (&stagefailure.Reconciler{Client: mgr.GetClient(), Recorder: recorder}).SetupWithManager(mgr)
 		},
 		"handles": func() error { return (&restore.Handles{Client: mgr.GetClient()}).SetupWithManager(mgr) },
 		"restored attachments": func() error {

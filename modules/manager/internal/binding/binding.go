@@ -47,17 +47,32 @@ func Index(ctx context.Context, cache client.FieldIndexer) error {
 }
 
 // Handles are those of the PersistentVolumes that name the volume's object.
-func Handles(ctx context.Context, cache client.Reader, s v1alpha1.Slice) ([]handle.Handle, error) {
+func Handles(ctx context.Context, cache client.Reader, s v1alpha1.Slice) (all []handle.Handle, err error) {
+	volumes, err := naming(ctx, cache, s)
+	for i := range volumes {
+		h, _ := HandleOf(&volumes[i])
+		all = append(all, h)
+	}
+	return all, err
+}
+
+// Claims are those that are bound to the volume.
+func Claims(ctx context.Context, cache client.Reader, s v1alpha1.Slice) (all []*corev1.ObjectReference, err error) {
+	volumes, err := naming(ctx, cache, s)
+	for i := range volumes {
+		if h, _ := HandleOf(&volumes[i]); h == v1alpha1.HandleOf(s) && volumes[i].Spec.ClaimRef != nil {
+			all = append(all, volumes[i].Spec.ClaimRef.DeepCopy())
+		}
+	}
+	return all, err
+}
+
+func naming(ctx context.Context, cache client.Reader, s v1alpha1.Slice) ([]corev1.PersistentVolume, error) {
 	var list corev1.PersistentVolumeList
 	if err := cache.List(ctx, &list, client.MatchingFields{byName: nameIn(v1alpha1.HandleOf(s))}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list the PersistentVolumes of %s: %w", s.GetName(), err)
 	}
-	var all []handle.Handle
-	for i := range list.Items {
-		h, _ := HandleOf(&list.Items[i])
-		all = append(all, h)
-	}
-	return all, nil
+	return list.Items, nil
 }
 
 // Matches reports whether one of the Handles is the volume's, or may turn out to be.

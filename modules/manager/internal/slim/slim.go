@@ -53,7 +53,7 @@ func isWell(p *v1alpha1.NVMePartition) bool {
 		!slices.ContainsFunc(well, untrue) && !slices.ContainsFunc(p.Status.Conditions, untrue)
 }
 
-// PersistentVolume trims one to its volume handle.
+// PersistentVolume trims one to its volume handle and its claim.
 func PersistentVolume(o any) (any, error) {
 	v, ok := o.(*corev1.PersistentVolume)
 	if !ok {
@@ -62,6 +62,7 @@ func PersistentVolume(o any) (any, error) {
 	kept := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: v.Name, UID: v.UID, ResourceVersion: v.ResourceVersion}}
 	if csi := v.Spec.CSI; csi != nil && csi.Driver == v1alpha1.DriverName {
 		kept.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: csi.Driver, VolumeHandle: csi.VolumeHandle}
+		kept.Spec.ClaimRef = v.Spec.ClaimRef
 	}
 	return kept, nil
 }
