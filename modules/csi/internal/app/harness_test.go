@@ -24,6 +24,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/app"
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper/devmappertest"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
@@ -95,6 +96,8 @@ func newHost(t *testing.T) *host {
 		Filesystems:     filesystem.New(h.filesystems.Options()),
 		Loops:           &looptest.Host{},
 		Crypt:           &lukstest.Host{},
+		Mapper:          &devmappertest.Mapper{},
+		Prepare:         func(context.Context) bool { return false },
 		Keyring:         &nodekey.MemoryKeyring{},
 		CanAuthenticate: func() bool { return true },
 		Records:         staging.New(t.TempDir()),

@@ -2,28 +2,37 @@ package app
 
 import (
 	"context"
+	"fmt"
 	"path/filepath"
 
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/api/nodekey"
-	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/udev"
+	"github.com/distort-io/distort/modules/csi/internal/node/utab"
 )
 
 // Host is the machine that the Node service works on.
 type Host struct {
-	Initiator   node.Initiator
-	Filesystems node.Filesystems
-	Loops       node.Loops
-	Records     node.Records
+	Initiator   stack.Initiator
+	Filesystems stack.Filesystems
+	Loops       stack.Loops
+	Records     stack.Records
 	Crypt       luks.Host
-	Keyring     nodekey.Keyring
+	Mapper      devmapper.Mapper
+	// NetworkMounts is nil without --run-dir.
+	NetworkMounts stack.NetworkMounts
+	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
+	Prepare func(ctx context.Context) (mapper bool)
+	Keyring nodekey.Keyring
 	// CanAuthenticate reports whether the kernel's initiator has DH-HMAC-CHAP.
 	CanAuthenticate func() bool
 	// Commands loads kernel modules.
@@ -34,7 +43,7 @@ type Host struct {
 
 // LinuxHost is this machine.
 func LinuxHost(o Options, log logr.Logger) Host {
-	return Host{
+	host := Host{
 		Initiator: initiator.New(initiator.Options{
 			MaxConnects: o.MaxConnects,
 			Warn:        func(err error) { log.Error(err, "a connection is degraded") },
@@ -44,9 +53,34 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
 		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev"},
 		Keyring:     nodekey.KernelKeyring{},
+		Mapper:      devmapper.Linux{Dev: "/dev"},
+		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, log) },
 
 		CanAuthenticate: initiator.CanAuthenticate,
 		Commands:        command.Exec{},
 		HasModule:       hasModule,
 	}
+	if o.RunDir != "" {
+		host.NetworkMounts = utab.Dir(filepath.Join(o.RunDir, "mount"))
+	}
+	return host
+}
+
+// prepareLinux logs what it cannot do. Volumes work without it, with less protection.
+func prepareLinux(ctx context.Context, o Options, log logr.Logger) (mapper bool) {
+	if o.RunDir != "" {
+		if err := udev.Install(filepath.Join(o.RunDir, "udev", "rules.d")); err != nil {
+			log.Error(err, "this node may activate md or LVM devices that it finds in volumes")
+		}
+	}
+	err := devmapper.Linux{Dev: "/dev"}.Check()
+	for _, module := range devmapper.Modules {
+		if err == nil && !hasModule(ctx, module) {
+			err = fmt.Errorf("the kernel has no module %s", module)
+		}
+	}
+	if err != nil && o.QueueIO {
+		log.Error(err, "volumes are staged without a queue, so their pods must be restarted when the kernel gives a connection up")
+	}
+	return err == nil
 }

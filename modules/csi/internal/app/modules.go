@@ -11,10 +11,11 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
-// fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes.
-var fabricModules = []string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt"}
+// fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes and queues their I/O.
+var fabricModules = append([]string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt"}, devmapper.Modules...)
 
 // moduleTimeout bounds one modprobe, which may wait for hardware.
 const moduleTimeout = 30 * time.Second

@@ -19,14 +19,16 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatrecord"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/request"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // nodeReadTimeout bounds the only read at the start.
 const nodeReadTimeout = time.Minute
 
 // newNodeClient makes the client of the Node service. It has no cache: a node
-// reads its own attachment when it stages one, and its own Node at the start and
+// reads its own attachment when it stages one or its storage is away, and its own Node at the start and
 // at the end.
 func newNodeClient(config *rest.Config) (client.Client, error) {
 	scheme, err := newScheme()
@@ -43,7 +45,8 @@ func newNodeClient(config *rest.Config) (client.Client, error) {
 	return c, nil
 }
 
-func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Host, log logr.Logger) (*node.Server, error) {
+// newNode creates the Node service, and returns its stacks.
+func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Host, log logr.Logger) (*stack.Host, error) {
 	domain, err := networkDomain(ctx, o, c)
 	if err != nil {
 		return nil, err
@@ -52,7 +55,7 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 	if err != nil {
 		return nil, err
 	}
-	keys, public := node.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
+	keys, public := stack.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
 	if host.CanAuthenticate() {
 		if keys.Own, err = nodekey.Open(filepath.Join(o.pluginDir(), "node.key")); err != nil {
 			return nil, err
@@ -66,12 +69,23 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 		announcer.Run(logr.NewContext(ctx, log))
 		return nil
 	})
-	return node.New(node.Options{
-		NodeID: o.NodeID, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup,
-		Initiator: host.Initiator, Filesystems: host.Filesystems, Loops: host.Loops, Records: host.Records, Crypt: host.Crypt, Keys: keys,
-		Recorder: formatrecord.New(o.NodeID, c), Registering: announcer.Announce,
-		Log: log,
+	stacks, err := stack.NewHost(stack.Options{
+		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
+		Records: host.Records, NetworkMounts: host.NetworkMounts, Keys: keys, Queue: host.Prepare(ctx) && o.QueueIO, Log: log,
+		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
+	if err != nil {
+		return nil, err
+	}
+	server, err := node.New(node.Options{
+		Host: stacks, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup, Registering: announcer.Announce,
+	})
+	if err != nil {
+		return nil, err
+	}
+	p.node = server
+	metrics.Paths(server.PathStates)
+	return stacks, nil
 }
 
 // networkDomain fails closed: a node of unknown place would be offered volumes

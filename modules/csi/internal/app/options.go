@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -64,6 +65,8 @@ type Options struct {
 	LoadModules          bool
 	MaxVolumes           int64
 	FSGroup              string
+	RunDir               string
+	QueueIO              bool
 	MaxConnects          int
 	ShutdownMarker       string
 	ShutdownPatience     time.Duration
@@ -93,6 +96,8 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.BoolVar(&o.LoadModules, "load-modules", false, "load the kernel's NVMe-oF initiator with modprobe at the start (modes node and all)")
 	f.Int64Var(&o.MaxVolumes, "max-volumes", defaultMaxVolumes, "how many volumes this node takes; 0 for no limit (modes node and all)")
 	f.StringVar(&o.FSGroup, "fs-group", getenv("FS_GROUP"), "who gives files to a pod's fsGroup: Kubelet, or the driver Always or OnRootMismatch; default $FS_GROUP, else Kubelet (modes node and all)")
+	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/mount and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else neither is written (modes node and all)")
+	f.BoolVar(&o.QueueIO, "queue-io", true, "stage volumes on a device-mapper device that outlives their connection (modes node and all)")
 	f.IntVar(&o.MaxConnects, "max-connects", 8, "how many connections this node makes at a time (modes node and all)")
 	f.StringVar(&o.ShutdownMarker, "shutdown-marker", "/run/nologin", "file that exists while the host goes down; \"none\" for no such file (modes node and all)")
 	f.DurationVar(&o.ShutdownPatience, "shutdown-patience", 3*time.Second, "how long after SIGTERM the shutdown marker may appear (modes node and all)")
@@ -191,7 +196,7 @@ func (o Options) validateNode() []error {
 		errs = append(errs, fmt.Errorf("--shutdown-patience %s: want 0s to %s", o.ShutdownPatience, maxShutdownPatience))
 	}
 	for flag, dir := range map[string]string{
-		"kubelet-dir": o.KubeletDir, "registration-dir": o.RegistrationDir, "shutdown-marker": o.ShutdownMarker,
+		"kubelet-dir": o.KubeletDir, "run-dir": cmp.Or(o.RunDir, "/"), "registration-dir": o.RegistrationDir, "shutdown-marker": o.ShutdownMarker,
 	} {
 		if flag != "kubelet-dir" && dir == none {
 			continue

@@ -10,9 +10,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
-	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // shutdownTimeout bounds what is done at the end, within the 30 s after which
@@ -30,11 +29,8 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	if err != nil {
 		return err
 	}
-	p.node = s
-	metrics.Paths(s.PathStates)
 	p.group.Go(func() error {
-		s.Resume(ctx)
-		s.WatchFenced(ctx, attachment.Reader{Client: c, Namespace: o.Namespace, NodeID: o.NodeID})
+		monitor.Run(ctx, s, log)
 		return nil
 	})
 	p.group.Go(func() error {

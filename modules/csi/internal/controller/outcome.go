@@ -106,7 +106,8 @@ func granted(a *v1alpha1.NVMeVolumeAttachment) (bool, error) {
 	if c.Reason == v1alpha1.ReasonVolumeMismatch {
 		return false, refusef(errFailed, "%s", describe(c))
 	}
-	return c.Status == metav1.ConditionTrue, nil
+	// Only the node can accept a lost cache, which it does when it stages the volume.
+	return c.Status == metav1.ConditionTrue || c.Reason == v1alpha1.ReasonWriteCacheLost, nil
 }
 
 // access says what an attachment waits for.

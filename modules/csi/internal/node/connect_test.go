@@ -13,8 +13,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/api/nodekey"
-	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 )
 
 // fabric is the attachment and its agent.
@@ -25,7 +25,8 @@ type fabric struct {
 	// installed the one that the target has.
 	published, hostKey, installed string
 	// down is what the API server answers.
-	down error
+	down      error
+	preferred bool
 }
 
 func (h *host) newKey() *nodekey.Key {
@@ -36,7 +37,7 @@ func (h *host) newKey() *nodekey.Key {
 
 func authenticating(h *host) *fabric {
 	f := &fabric{host: h, targetKey: h.newKey()}
-	h.keys = node.Keys{Own: h.newKey(), Exchange: f, Keyring: &nodekey.MemoryKeyring{}}
+	h.keys = stack.Keys{Own: h.newKey(), Exchange: f, Keyring: &nodekey.MemoryKeyring{}}
 	f.published, f.hostKey = f.targetKey.Public(), h.keys.Own.Public()
 	f.reconcile()
 	return f
@@ -46,7 +47,11 @@ func (f *fabric) Exchange(_ context.Context, _ formatonce.AttachmentRef, own str
 	if f.down != nil {
 		return "", false, f.down
 	}
-	f.hostKey = own
+	if own == "" && !f.preferred {
+		return "", false, errors.New("it requires authentication")
+	} else if f.hostKey = own; f.installed == "" {
+		return "", false, nil
+	}
 	return f.targetKey.Public(), f.installed == own, nil
 }
 
@@ -128,4 +133,19 @@ func TestANodeWithoutAKeyNeverConnectsWithoutOne(t *testing.T) {
 	f.keys.Own = nil
 	wantCode(t, f.stageWithKeys(), codes.FailedPrecondition)
 	f.wantNothing()
+}
+
+func TestANodeThatCannotAuthenticateAnyMoreGetsAPreferredAttachment(t *testing.T) {
+	f := authenticating(newHost(t))
+	f.keys.Own, f.preferred = nil, true
+	stage := func() error {
+		return f.stage(func(r *csi.NodeStageVolumeRequest) { r.PublishContext["target-public-key"] = f.published })
+	}
+	if wantCode(t, stage(), codes.Unavailable); f.hostKey != "" {
+		t.Fatal("the node has not withdrawn its key")
+	}
+	f.installed = ""
+	f.must(f.kernel.Export(exported(uid)))
+	f.must(stage())
+	f.wantStaged()
 }

@@ -23,10 +23,7 @@ func plainOf(medium string) string { return medium + " decrypted" }
 // useCrypt makes a header show to blkid, and what is behind it read as noise.
 func (h *host) useCrypt() {
 	h.crypt.Fault = h.effect
-	h.crypt.Medium = func(device string) string {
-		nqn, _, _ := h.kernel.Resolve(device)
-		return nqn
-	}
+	h.crypt.Medium = h.mediumOf
 	h.crypt.Written = func(medium string) {
 		h.fs.Change(medium, func(m *filesystemtest.Medium) { m.Type = "crypto_LUKS" })
 		h.fs.Change(plainOf(medium), func(m *filesystemtest.Medium) { m.Data = map[int64]byte{0: 0x5a} })
@@ -200,6 +197,8 @@ func TestTheMappingOfALostDeviceStaysWhileAPodHasIt(t *testing.T) {
 	h.must(h.publishRawEncrypted())
 	dead := h.mapping()
 	h.must(h.kernel.SetPath(nqnOf(uid), portal, ""))
+	h.api.Ended = true
+	h.repair()
 	h.must(h.unstage())
 	if h.mapping() != dead {
 		t.Errorf("the mapping is %+v", h.mapping())
@@ -210,16 +209,13 @@ func TestTheMappingOfALostDeviceStaysWhileAPodHasIt(t *testing.T) {
 
 func TestAPublishForALaterAttachmentUnlocksAgain(t *testing.T) {
 	h := newHost(t)
-	s, stage, publish := h.server(), h.stageRequest(), h.publishRequest()
+	stage, publish := h.stageRequest(), h.publishRequest()
 	encrypted(passphrase)(stage)
-	_, err := s.NodeStageVolume(t.Context(), stage)
+	_, err := h.server().NodeStageVolume(t.Context(), stage)
 	h.must(err)
 	old := h.mapping()
 	publish.PublishContext = with(stage.PublishContext, "attachment-id", "eeeeeeee-0000-4000-8000-00000000000e")
-	if _, err := h.server().NodePublishVolume(t.Context(), publish); err == nil || !strings.Contains(err.Error(), errortext.PassphraseRefused) {
-		t.Errorf("after a restart: %v", err)
-	}
-	_, err = s.NodePublishVolume(t.Context(), publish)
+	_, err = h.server().NodePublishVolume(t.Context(), publish) // without the Secret, and after a restart
 	h.must(err)
 	all, _ := h.crypt.List()
 	if now := all[len(all)-1]; len(all) != 1 || now.Backing == old.Backing || h.fs.Mounts()[0].Number != now.Number {

@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
@@ -51,6 +52,15 @@ func code(err error) codes.Code {
 		return codes.Canceled
 	case is(context.DeadlineExceeded):
 		return codes.DeadlineExceeded
+	case is(stack.ErrNotHere):
+		return codes.NotFound
+	case is(stack.ErrTooLarge):
+		return codes.OutOfRange
+	case is(stack.ErrConflict):
+		return codes.FailedPrecondition
+	case is(filesystem.ErrNotGrown):
+		// With this code alone kubelet starts a pod although its volume was not expanded.
+		return codes.FailedPrecondition
 	case is(initiator.ErrInvalid), is(filesystem.ErrInvalid), is(volumecontext.ErrInvalid):
 		return codes.InvalidArgument
 	case is(filesystem.ErrOccupied):
@@ -64,7 +74,7 @@ func code(err error) codes.Code {
 		return codes.FailedPrecondition
 	case errors.As(err, &missing) && missing.Reason == initiator.OtherIdentity:
 		return codes.FailedPrecondition
-	case is(initiator.ErrNotFound), is(initiator.ErrUnreachable), is(initiator.ErrRefused),
+	case is(stack.ErrAway), is(initiator.ErrNotFound), is(initiator.ErrUnreachable), is(initiator.ErrRefused),
 		is(initiator.ErrBusy), is(initiator.ErrTooSmall), is(formatonce.ErrRecord), is(filesystem.ErrServer):
 		return codes.Unavailable
 	case is(initiator.ErrChanged):

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
-	"google.golang.org/grpc/codes"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -22,14 +22,13 @@ func (s *Server) NodeExpandVolume(ctx context.Context, req *csi.NodeExpandVolume
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	ctx, done, err := s.begin(ctx, r.id)
+	var size int64
+	err = s.change(ctx, r.Volume, func(ctx context.Context, volume *stack.Stack) (err error) {
+		size, err = volume.Expand(ctx, r.path, r.required, r.limit)
+		return err
+	})
 	if err != nil {
-		return nil, toStatus(err)
-	}
-	defer done()
-	size, err := s.expand(ctx, r)
-	if err != nil {
-		return nil, toStatus(err)
+		return nil, err
 	}
 	return &csi.NodeExpandVolumeResponse{CapacityBytes: size}, nil
 }
@@ -52,38 +51,4 @@ func parseExpand(r *csi.NodeExpandVolumeRequest) (expandRequest, error) {
 		return expandRequest{}, invalidf("capacity_range: limit_bytes %d is below required_bytes %d", e.limit, e.required)
 	}
 	return e, nil
-}
-
-func (s *Server) expand(ctx context.Context, r expandRequest) (int64, error) {
-	p, err := s.locate(r.pathRequest)
-	if err != nil {
-		return 0, err
-	}
-	if r.servedAt(p.mount) {
-		return r.required, nil // the server has done it; kubelet may ask all the same
-	}
-	device, err := s.resize(ctx, r.volume, r.required)
-	if err != nil {
-		return 0, err
-	}
-	if err := s.checkShows(r.pathRequest, p, device); err != nil {
-		return 0, err
-	}
-	if r.limit > 0 && device.Size > r.limit {
-		return 0, refusef(codes.OutOfRange, "volume %s has %d bytes, limit_bytes is %d", r.id, device.Size, r.limit)
-	}
-	if p.block {
-		return device.Size, s.refreshLoops(r.volume, device)
-	}
-	m, found, err := s.writable(device)
-	if err != nil {
-		return 0, err
-	}
-	if !found {
-		return 0, refusef(codes.FailedPrecondition, "the filesystem of volume %s is mounted read-only and cannot be expanded: %s", r.id, p.mount)
-	}
-	if _, err := s.filesystems.Grow(ctx, m, device.Size); err != nil {
-		return 0, err
-	}
-	return device.Size, nil
 }

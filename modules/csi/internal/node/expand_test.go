@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -135,12 +136,15 @@ func TestExpandRefusals(t *testing.T) {
 		},
 		"a mount of a device that is gone": {
 			prepare: func(h *host) {
+				h.noQueue = true
+				h.must(errors.Join(h.unpublish(), h.unstage(), inUse(h)))
+				h.fs.Change(nqnOf(uid), func(m *filesystemtest.Medium) { m.Size = oldSize })
 				v := exported(uid)
 				v.Disabled = true
 				h.must(h.kernel.Export(v))
 				h.growTarget()
 			},
-			code: codes.FailedPrecondition, says: []string{"does not have"},
+			code: codes.FailedPrecondition, says: []string{"stale device"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -20,13 +20,13 @@ func parseGroup(text string) (*int, error) {
 // applyGroup runs once for each target. On a volume with many files it takes longer than any
 // call, and may end between two.
 func (s *Server) applyGroup(ctx context.Context, r publishRequest) error {
-	if _, done := s.grouped.Load(r.targetPath); done || r.group == nil || r.readOnly {
+	if _, done := s.grouped.Load(r.target.Path); done || r.group == nil || r.target.ReadOnly || r.stage.Block {
 		return nil
 	}
-	return s.mounting.Join(ctx, groupJob(r.targetPath), func(job context.Context) error {
-		err := s.fsGroup.Apply(job, r.targetPath, *r.group)
+	return s.grouping.Join(ctx, groupJob(r.target.Path), func(job context.Context) error {
+		err := s.fsGroup.Apply(job, r.target.Path, *r.group)
 		if err == nil {
-			s.grouped.Store(r.targetPath, struct{}{})
+			s.grouped.Store(r.target.Path, struct{}{})
 		}
 		return err
 	})
@@ -35,7 +35,7 @@ func (s *Server) applyGroup(ctx context.Context, r publishRequest) error {
 // forgetGroup closes the files that applyGroup has open below a target.
 func (s *Server) forgetGroup(ctx context.Context, target string) error {
 	defer s.grouped.Delete(target)
-	return s.mounting.Stop(ctx, groupJob(target))
+	return s.grouping.Stop(ctx, groupJob(target))
 }
 
 func groupJob(target string) string { return "fsGroup of the files in " + target }

@@ -1,6 +1,7 @@
 package node_test
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"net/netip"
@@ -19,6 +20,9 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node"
+	attachmentapi "github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper/devmappertest"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
@@ -27,7 +31,9 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop/looptest"
+	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks/lukstest"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
@@ -47,12 +53,17 @@ var (
 
 // host is one machine with everything that survives the driver's process.
 type host struct {
-	t        *testing.T
-	kernel   *initiatortest.Kernel
-	fs       *filesystemtest.Host
-	loops    looptest.Host
-	crypt    lukstest.Host
-	keys     node.Keys
+	t      *testing.T
+	kernel *initiatortest.Kernel
+	fs     *filesystemtest.Host
+	loops  looptest.Host
+	crypt  lukstest.Host
+	mapper devmappertest.Mapper
+	// noQueue stages as earlier releases do, and as a kernel without dm-multipath does.
+	noQueue  bool
+	api      api
+	marked   marked
+	keys     stack.Keys
 	recorder *formatoncetest.Recorder
 	records  *records
 	dir      string
@@ -101,17 +112,69 @@ func newHost(t *testing.T) *host {
 		if m, medium, found := h.crypt.Resolve(path); found {
 			return filesystemtest.Device{Medium: plainOf(medium), Number: m.Number, Size: m.Size}, true
 		}
+		if d, found := h.mapper.Resolve(path); found {
+			medium := h.mediumOf(path)
+			return filesystemtest.Device{Medium: medium, Number: d.Number, Size: d.Size}, medium != ""
+		}
 		nqn, number, found := h.kernel.Resolve(path)
 		return filesystemtest.Device{Medium: nqn, Number: number, Size: h.kernel.Size(path)}, found
 	})
 	h.records = &records{Store: staging.New(filepath.Join(h.dir, "staged")), fault: h.effect}
 	h.kernel.Fault, h.fs.Fault, h.loops.Fault, h.recorder.Fault = h.effect, h.effect, h.effect, h.effect
+	h.mapper.Fault = h.effect
+	h.mapper.InUse = func(n blockdev.Number) bool {
+		mappings, _ := h.crypt.List()
+		return slices.ContainsFunc(h.fs.Mounts(), func(m filesystem.Mount) bool { return m.Number == n }) ||
+			slices.ContainsFunc(mappings, func(m luks.Mapping) bool { return m.Backing == n })
+	}
 	h.useCrypt()
 	for _, u := range []string{uid, otherUID} {
 		h.must(h.kernel.Export(exported(u)))
 	}
 	h.must(os.Mkdir(h.staging(), 0o750))
 	return h
+}
+
+// mediumOf names what a namespace holds, or the one below a queue.
+func (h *host) mediumOf(path string) string {
+	if d, found := h.mapper.Resolve(path); found {
+		path = h.kernel.PathOf(d.Backing)
+	}
+	nqn, _, _ := h.kernel.Resolve(path)
+	return nqn
+}
+
+// api is what the control plane says of the attachment, and has been told.
+type api struct {
+	attachmentapi.State
+	err      error
+	accepted string
+	failures []string
+}
+
+func (a *api) Get(context.Context, string, string) (attachmentapi.State, error) {
+	return a.State, a.err
+}
+
+func (a *api) AcceptLoss(_ context.Context, _ formatonce.AttachmentRef, cache string) error {
+	a.accepted, a.LostCache = cache, ""
+	return a.err
+}
+
+func (a *api) ReportFailure(_ context.Context, _ formatonce.AttachmentRef, message string) error {
+	a.failures = append(a.failures, message)
+	return a.err
+}
+
+// marked are the paths that the host knows to need the network.
+type marked struct{ paths []string }
+
+func (m *marked) Set(mounts []filesystem.Mount) error {
+	m.paths = nil
+	for _, mount := range mounts {
+		m.paths = append(m.paths, mount.Path)
+	}
+	return nil
 }
 
 func (h *host) must(err error) {
@@ -123,8 +186,8 @@ func (h *host) must(err error) {
 
 func (h *host) effect(op string) error {
 	// Whether there is time for a rescan depends on the machine's load; it
-	// changes nothing.
-	if strings.HasPrefix(op, "rescan ") {
+	// changes nothing, and neither does a read.
+	if strings.HasPrefix(op, "rescan ") || strings.HasPrefix(op, "read ") {
 		return nil
 	}
 	// Every host has temporary directories of its own; without them, effects have
@@ -166,22 +229,52 @@ func (h *host) initiator() *initiator.Initiator {
 	})
 }
 
-// device is the volume's.
-func (h *host) device() initiator.Device {
+// namespace is the volume's.
+func (h *host) namespace() initiator.Device {
 	h.t.Helper()
 	d, err := h.initiator().Find(h.t.Context(), contextOf(uid).Namespace)
 	h.must(err)
 	return d
 }
 
+var theVolume = stack.Volume{ID: volumeID(uid), UID: uid}
+
+// device is the one that pods use.
+func (h *host) device() initiator.Device {
+	h.t.Helper()
+	s, err := h.stacks().Open(theVolume)
+	h.must(err)
+	st, err := s.Observe()
+	h.must(err)
+	h.must(st.Away)
+	return st.Device
+}
+
+// stacks are those of a new process of the driver on this host.
+func (h *host) stacks() *stack.Host {
+	h.t.Helper()
+	s, err := stack.NewHost(stack.Options{
+		NodeID: nodeID, Initiator: h.initiator(), Mapper: &h.mapper, Crypt: &h.crypt, Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops,
+		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, Keys: h.keys, Queue: !h.noQueue,
+		Patience: time.Minute, Now: func() time.Time { return noon },
+	})
+	h.must(err)
+	return s
+}
+
+// repair is one turn of the monitor, which returns why the stage has failed.
+func (h *host) repair() string {
+	h.t.Helper()
+	failure, err := h.stacks().Repair(h.t.Context(), theVolume)
+	h.must(err)
+	return failure
+}
+
 // server is a new process of the driver on this host.
 func (h *host) server() *node.Server {
 	h.t.Helper()
 	s, err := node.New(node.Options{
-		NodeID: nodeID, Topology: map[string]string{"topology.storage.distort.io/network-domain": "a"}, MaxVolumes: 32, FSGroup: h.fsGroup,
-		Initiator:   h.initiator(),
-		Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops, Crypt: &h.crypt, Keys: h.keys, Records: h.records, Recorder: h.recorder,
-		Timeout: time.Minute, Now: func() time.Time { return noon },
+		Host: h.stacks(), Topology: map[string]string{"topology.storage.distort.io/network-domain": "a"}, MaxVolumes: 32, FSGroup: h.fsGroup, Timeout: time.Hour,
 	})
 	h.must(err)
 	return s
@@ -313,6 +406,9 @@ func (h *host) wantNothing() {
 	}
 	if m, err := h.crypt.List(); len(m) != 0 || err != nil {
 		h.t.Errorf("mappings left: %v, %v", m, err)
+	}
+	if d, err := h.mapper.List(""); len(d) != 0 || err != nil {
+		h.t.Errorf("devices left: %v, %v", d, err)
 	}
 	if _, found, err := h.records.Load(volumeID(uid)); found || err != nil {
 		h.t.Errorf("staging record left: %t, %v", found, err)

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
@@ -61,8 +62,9 @@ func TestVolumeHealth(t *testing.T) {
 		}
 	}
 	for name, test := range map[string]struct {
-		harm func(*host)
-		want []string
+		harm    func(*host)
+		want    []string
+		noQueue bool
 	}{
 		"nothing": {harm: func(*host) {}},
 		"one path down": {
@@ -89,7 +91,17 @@ func TestVolumeHealth(t *testing.T) {
 				change(func(_ *host, v *initiatortest.Volume) { v.Disabled = true })(h)
 				change(func(*host, *initiatortest.Volume) {})(h)
 			},
-			want: []string{"INACCESSIBLE LostDeviceMounted"},
+			want: []string{"INACCESSIBLE LostDeviceMounted"}, noQueue: true,
+		},
+		"another device, which the queue does not have yet": {
+			harm: func(h *host) {
+				change(func(_ *host, v *initiatortest.Volume) { v.Disabled = true })(h)
+				change(func(*host, *initiatortest.Volume) {})(h)
+			},
+			want: []string{"INACCESSIBLE Reconnecting"},
+		},
+		"an error of the target": {
+			harm: func(h *host) { h.must(h.mapper.FailPaths(h.queue().Name, devmapper.Paths)) }, want: []string{"INACCESSIBLE TargetError"},
 		},
 		"read-only after an error": {
 			harm: func(h *host) { h.fs.Remount(h.staging(), "ro") }, want: []string{"DEGRADED ReadOnlyFilesystem"},
@@ -128,6 +140,7 @@ func TestVolumeHealth(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHost(t)
+			h.noQueue = test.noQueue
 			h.must(h.stage(twoPaths(h)))
 			h.must(h.publish())
 			if got := h.health(); got != nil {
@@ -233,6 +246,7 @@ func TestStatsOfRawBlock(t *testing.T) {
 // A pod keeps the device node that it was given, also when the device is gone.
 func TestHealthOfALostRawBlockDevice(t *testing.T) {
 	h := newHost(t)
+	h.noQueue = true
 	h.must(h.stage(func(r *csi.NodeStageVolumeRequest) { r.VolumeCapability = blockCapability() }))
 	h.must(h.publish(func(r *csi.NodePublishVolumeRequest) { r.VolumeCapability = blockCapability() }))
 	// Somebody holds it, so that the next device gets another name.

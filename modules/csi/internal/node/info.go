@@ -13,7 +13,7 @@ func (s *Server) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.Nod
 	if s.registering != nil {
 		s.registering()
 	}
-	r := &csi.NodeGetInfoResponse{NodeId: s.nodeID, MaxVolumesPerNode: s.maxVolumes}
+	r := &csi.NodeGetInfoResponse{NodeId: s.host.NodeID, MaxVolumesPerNode: s.maxVolumes}
 	if len(s.topology) > 0 {
 		r.AccessibleTopology = &csi.Topology{Segments: maps.Clone(s.topology)}
 	}

@@ -14,16 +14,11 @@ import (
 )
 
 // A portal that nobody answered at when the volume was staged is tried again by
-// later calls about the volume, whichever those are.
+// the monitor, and by the calls that set a pod up.
 func TestAPathThatWasDownIsMadeLater(t *testing.T) {
 	for name, call := range map[string]func(*host) error{
-		"publish": func(h *host) error { return h.publish() },
-		"stats": func(h *host) error {
-			_, err := h.server().NodeGetVolumeStats(h.t.Context(), &csi.NodeGetVolumeStatsRequest{VolumeId: volumeID(uid), VolumePath: h.staging()})
-			return err
-		},
-		"health":           func(h *host) error { h.health(); return nil },
-		"a restart":        func(h *host) error { h.server().Resume(h.t.Context()); return nil },
+		"publish":          func(h *host) error { return h.publish() },
+		"the monitor":      func(h *host) error { h.repair(); return nil },
 		"a repeated stage": func(h *host) error { return h.stage(twoPaths(h)) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -77,12 +72,12 @@ func TestAShutdownThatWasCalledOffIsForgotten(t *testing.T) {
 	if diff := cmp.Diff(own, parameters()); diff != "" {
 		t.Fatal(diff)
 	}
-	h.server().FailFast(t.Context())
+	h.stacks().FailFast(t.Context())
 	if diff := cmp.Diff(map[string]string{"ctrl_loss_tmo": "10", "reconnect_delay": "5", "fast_io_fail_tmo": "5", "state": "live"}, parameters()); diff != "" {
 		t.Error(diff)
 	}
 	h.wantStaged()
-	h.server().Resume(t.Context())
+	h.repair()
 	if diff := cmp.Diff(own, parameters()); diff != "" {
 		t.Error(diff)
 	}
@@ -94,7 +89,7 @@ func TestNothingIsConnectedBehindAnUnstage(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage(twoPaths(h)))
 	h.must(h.unstage())
-	h.server().Resume(t.Context())
+	h.repair()
 	h.wantNothing()
 
 	v := exported(uid)
@@ -104,7 +99,7 @@ func TestNothingIsConnectedBehindAnUnstage(t *testing.T) {
 		t.Fatal("staged without admission")
 	}
 	h.must(h.kernel.Export(exported(uid)))
-	h.server().Resume(t.Context())
+	h.repair()
 	if n := h.kernel.Controllers(nqnOf(uid)); n != 0 {
 		t.Errorf("%d controllers", n)
 	}

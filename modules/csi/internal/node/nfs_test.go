@@ -3,16 +3,13 @@ package node_test
 import (
 	"errors"
 	"net/netip"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"golang.org/x/sys/unix"
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
@@ -55,20 +52,6 @@ func TestDatasetIsHealthyUntilItsServerRefuses(t *testing.T) {
 		}
 		h.fs.Fault = func(string) error { return unix.ESTALE }
 	}
-}
-
-func TestDatasetOfADeadServerIsAbandoned(t *testing.T) {
-	h := newHost(t)
-	h.must(h.useDataset("first"))
-	h.fs.Fault = func(op string) error {
-		if strings.HasPrefix(op, "unmount ") {
-			<-t.Context().Done()
-		}
-		return nil
-	}
-	o := h.fs.Options()
-	o.Patience = time.Millisecond
-	h.must(filesystem.New(o).Unmount(t.Context(), h.target()))
 }
 
 func TestImportedDeviceIsNeverFormatted(t *testing.T) {

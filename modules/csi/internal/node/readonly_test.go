@@ -76,10 +76,10 @@ func TestAReaderSeesAnExpansionWithoutNodeExpandVolume(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stageRaw())
 	h.must(h.publishRaw(h.target(), true))
-	server := h.server()
+	stacks := h.stacks()
 	refreshes := func() int {
 		before := h.loops.Refreshes(h.wantLoop(h.target()))
-		_, err := server.NodeGetVolumeStats(t.Context(), &csi.NodeGetVolumeStatsRequest{VolumeId: volumeID(uid), VolumePath: h.target()})
+		_, err := stacks.Repair(t.Context(), theVolume)
 		h.must(err)
 		return h.loops.Refreshes(h.wantLoop(h.target())) - before
 	}

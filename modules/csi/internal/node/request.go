@@ -9,105 +9,106 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
-// volume is what every request names.
-type volume struct {
-	id     string
-	handle handle.Handle
-}
-
-// use is how a volume is to be used, by capability and contexts.
-type use struct {
-	block bool
-	// fsType is empty when the request leaves it open.
-	fsType     filesystem.Type
-	mountFlags []string
+type publishRequest struct {
+	stack.Volume
+	stage  stack.Request
+	target stack.Target
 	// group is the pod's fsGroup, where kubelet leaves that to the driver.
 	group *int
-	// readOnly: no node writes.
-	readOnly bool
-	// singleWriter: one target path at most (SINGLE_NODE_SINGLE_WRITER).
-	singleWriter bool
-	publish      publishcontext.Context
-}
-
-type stageRequest struct {
-	volume
-	use
-	stagingPath string
-	context     volumecontext.Context
-	// passphrases are those of an encrypted volume.
-	passphrases luks.Passphrases
-}
-
-type publishRequest struct {
-	volume
-	use
-	stagingPath, targetPath string
 }
 
 type pathRequest struct {
-	volume
+	stack.Volume
 	path string
 }
 
-func parseStage(r *csi.NodeStageVolumeRequest) (stageRequest, error) {
-	v, err := parseVolume(r.GetVolumeId())
-	if err != nil {
-		return stageRequest{}, err
-	}
-	path, err := parsePath("staging_target_path", r.GetStagingTargetPath())
-	if err != nil {
-		return stageRequest{}, err
-	}
-	u, err := parseUse(r.GetVolumeCapability(), r.GetPublishContext())
-	if err != nil {
-		return stageRequest{}, err
-	}
-	c, err := volumecontext.Decode(r.GetVolumeContext())
-	if err != nil {
-		return stageRequest{}, invalidf("volume_context: %w", err)
-	}
-	return stageRequest{volume: v, use: u, stagingPath: path, context: c}, nil
+// stageFields are those that a stage and a publish have in common.
+type stageFields interface {
+	GetVolumeId() string
+	GetStagingTargetPath() string
+	GetVolumeCapability() *csi.VolumeCapability
+	GetPublishContext() map[string]string
+	GetVolumeContext() map[string]string
+	GetSecrets() map[string]string
 }
 
-func parsePublish(r *csi.NodePublishVolumeRequest) (publishRequest, error) {
-	v, err := parseVolume(r.GetVolumeId())
+// parseStage reads how a volume is to be staged. Most classes name no Secret for a publish, which then needs none.
+func (s *Server) parseStage(req stageFields, needsSecret bool) (v stack.Volume, r stack.Request, err error) {
+	at, err := parsePathRequest(req.GetVolumeId(), "staging_target_path", req.GetStagingTargetPath())
 	if err != nil {
-		return publishRequest{}, err
+		return v, r, err
 	}
-	staging, err := parsePath("staging_target_path", r.GetStagingTargetPath())
-	if err != nil {
-		return publishRequest{}, err
+	if r, err = parseUse(req.GetVolumeCapability(), req.GetPublishContext()); err != nil {
+		return v, r, err
 	}
-	target, err := parsePath("target_path", r.GetTargetPath())
-	if err != nil {
-		return publishRequest{}, err
+	r.StagingPath = at.path
+	if r.Context, err = volumecontext.Decode(req.GetVolumeContext()); err != nil {
+		return v, r, invalidf("volume_context: %w", err)
 	}
-	if target == staging {
-		return publishRequest{}, invalidf("target_path and staging_target_path are both %q", target)
+	if r.Publish.Encrypted {
+		if r.Passphrases, err = luks.ParsePassphrases(req.GetSecrets()); err != nil && needsSecret {
+			return v, r, err
+		}
 	}
-	u, err := parseUse(r.GetVolumeCapability(), r.GetPublishContext())
-	if err != nil {
-		return publishRequest{}, err
-	}
-	u.readOnly = u.readOnly || r.GetReadonly()
-	return publishRequest{volume: v, use: u, stagingPath: staging, targetPath: target}, nil
+	return at.Volume, r, checkContext(s.host.NodeID, at.Volume, r.Publish)
 }
 
-func parseUnstage(r *csi.NodeUnstageVolumeRequest) (pathRequest, error) {
-	return parsePathRequest(r.GetVolumeId(), "staging_target_path", r.GetStagingTargetPath())
+func (s *Server) parsePublish(req *csi.NodePublishVolumeRequest) (r publishRequest, err error) {
+	at, err := parsePathRequest(req.GetVolumeId(), "target_path", req.GetTargetPath())
+	if err != nil {
+		return r, err
+	}
+	if at.path == req.GetStagingTargetPath() {
+		return r, invalidf("target_path and staging_target_path are both %q", at.path)
+	}
+	if r.Volume, r.stage, err = s.parseStage(req, false); err != nil {
+		return r, err
+	}
+	c := req.GetVolumeCapability()
+	r.target = stack.Target{
+		Path: at.path, ReadOnly: r.stage.ReadOnly || req.GetReadonly(),
+		Only: c.GetAccessMode().GetMode() == csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER,
+	}
+	r.group, err = parseGroup(c.GetMount().GetVolumeMountGroup())
+	return r, err
 }
 
-func parseUnpublish(r *csi.NodeUnpublishVolumeRequest) (pathRequest, error) {
-	return parsePathRequest(r.GetVolumeId(), "target_path", r.GetTargetPath())
+// checkContext refuses a publish context that is not of this volume or not for this node.
+// All of it is derived, so a context of another volume cannot pass.
+func checkContext(nodeID string, v stack.Volume, c publishcontext.Context) error {
+	host, subsystem := identity.HostNQN(nodeID), v.NQN()
+	if unique := identity.AttachmentHostNQN(nodeID, c.AttachmentID); c.HostNQN == unique {
+		host = unique
+	}
+	if dedicated := identity.AttachmentNQN(subsystem, host); c.Namespace.NQN == dedicated {
+		subsystem = dedicated
+	}
+	checks := []struct{ what, got, want string }{
+		{"host NQN", c.HostNQN, host},
+		{"subsystem NQN", c.Namespace.NQN, subsystem},
+		{"namespace UUID", c.Namespace.UUID, identity.NamespaceUUID(v.UID)},
+		{"filesystem UUID", c.FilesystemUUID, identity.FilesystemUUID(v.UID)},
+	}
+	if c.IsNFS() {
+		checks = checks[:1]
+	}
+	for _, check := range checks {
+		if check.got != check.want {
+			return refusef(codes.FailedPrecondition, "publish_context: %s is %s, for volume %s on node %s it must be %s",
+				check.what, check.got, v.ID, nodeID, check.want)
+		}
+	}
+	return nil
 }
 
 func parsePathRequest(id, field, path string) (pathRequest, error) {
@@ -116,23 +117,23 @@ func parsePathRequest(id, field, path string) (pathRequest, error) {
 		return pathRequest{}, err
 	}
 	p, err := parsePath(field, path)
-	return pathRequest{volume: v, path: p}, err
+	return pathRequest{Volume: v, path: p}, err
 }
 
 // parseVolume accepts the handles of volumes; their grammar does not allow a
 // path.
-func parseVolume(id string) (volume, error) {
+func parseVolume(id string) (stack.Volume, error) {
 	if id == "" {
-		return volume{}, invalidf("volume_id is missing")
+		return stack.Volume{}, invalidf("volume_id is missing")
 	}
 	h, err := handle.Parse(id)
 	if err != nil {
-		return volume{}, invalidf("volume_id: %w", err)
+		return stack.Volume{}, invalidf("volume_id: %w", err)
 	}
 	if h.Kind != handle.NVMePartition && h.Kind != handle.Volume {
-		return volume{}, invalidf("volume_id %q is the handle of a %s", id, h.Kind)
+		return stack.Volume{}, invalidf("volume_id %q is the handle of a %s", id, h.Kind)
 	}
-	return volume{id: id, handle: h}, nil
+	return stack.Volume{ID: id, UID: h.UID}, nil
 }
 
 // parsePlace reads the volume and the path of a request about a volume that is
@@ -173,37 +174,34 @@ func parsePath(field, path string) (string, error) {
 	return path, nil
 }
 
-func parseUse(c *csi.VolumeCapability, publish map[string]string) (use, error) {
+func parseUse(c *csi.VolumeCapability, publish map[string]string) (stack.Request, error) {
 	access, err := request.ParseCapability(c)
 	if err != nil {
-		return use{}, invalidf("volume_capability: %w", err)
+		return stack.Request{}, invalidf("volume_capability: %w", err)
 	}
-	u := use{
-		block:        access.Type == v1alpha1.AccessBlock,
-		fsType:       filesystem.Type(access.Filesystem),
-		mountFlags:   c.GetMount().GetMountFlags(),
-		readOnly:     access.Mode == v1alpha1.ReadOnlyMany,
-		singleWriter: c.GetAccessMode().GetMode() == csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER,
+	u := stack.Request{
+		Block: access.Type == v1alpha1.AccessBlock, FSType: filesystem.Type(access.Filesystem),
+		MountFlags: c.GetMount().GetMountFlags(), ReadOnly: access.Mode == v1alpha1.ReadOnlyMany,
 	}
-	if u.group, err = parseGroup(c.GetMount().GetVolumeMountGroup()); err != nil {
-		return use{}, err
+	if _, err := parseGroup(c.GetMount().GetVolumeMountGroup()); err != nil {
+		return stack.Request{}, err
 	}
 	if len(publish) == 0 {
-		return use{}, invalidf("publish_context is missing")
+		return stack.Request{}, invalidf("publish_context is missing")
 	}
-	if u.publish, err = publishcontext.Decode(publish); err != nil {
-		return use{}, invalidf("publish_context: %w", err)
+	if u.Publish, err = publishcontext.Decode(publish); err != nil {
+		return stack.Request{}, invalidf("publish_context: %w", err)
 	}
-	if _, err := access.Over(u.publish.IsNFS()); err != nil {
-		return use{}, invalidf("volume_capability: %w", err)
+	if _, err := access.Over(u.Publish.IsNFS()); err != nil {
+		return stack.Request{}, invalidf("volume_capability: %w", err)
 	}
-	u.fsType = cmp.Or(u.fsType, u.publish.Filesystem)
-	if u.publish.IsNFS() {
-		u.fsType = filesystem.NFS
+	u.FSType = cmp.Or(u.FSType, u.Publish.Filesystem)
+	if u.Publish.IsNFS() {
+		u.FSType = filesystem.NFS
 	}
 	// Checked again when the filesystem turns out to be another.
-	if _, err := filesystem.ParseMountOptions(cmp.Or(u.fsType, u.publish.Recorded.Type, filesystem.Ext4), u.mountFlags); err != nil {
-		return use{}, invalidf("mount_flags: %w", err)
+	if _, err := filesystem.ParseMountOptions(cmp.Or(u.FSType, u.Publish.Recorded.Type, filesystem.Ext4), u.MountFlags); err != nil {
+		return stack.Request{}, invalidf("mount_flags: %w", err)
 	}
 	return u, nil
 }

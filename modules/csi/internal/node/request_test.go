@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/testing/protocmp"
 
 	"github.com/distort-io/distort/modules/csi/internal/node"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 )
 
 // Every field of a request has one grammar, and a bad one has no
@@ -139,7 +140,7 @@ func TestNewNeedsItsParts(t *testing.T) {
 	if _, err := node.New(node.Options{}); err == nil {
 		t.Error("made a server without a node ID")
 	}
-	if _, err := node.New(node.Options{NodeID: "n"}); err == nil {
+	if _, err := stack.NewHost(stack.Options{NodeID: "n"}); err == nil {
 		t.Error("made a server without an initiator")
 	}
 }

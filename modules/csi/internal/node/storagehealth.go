@@ -7,13 +7,12 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // PathStates counts this node's connections, of all volumes together.
 func (s *Server) PathStates() (map[metrics.Path]int, error) {
-	paths, err := s.initiator.Paths(identity.IsHostNQN)
+	paths, err := s.host.Paths()
 	if err != nil {
 		return nil, err
 	}
@@ -27,7 +26,7 @@ func (s *Server) PathStates() (map[metrics.Path]int, error) {
 // NodeGetStorageHealth reports what is wrong with this node's connections to
 // storage, of all volumes together.
 func (s *Server) NodeGetStorageHealth(context.Context, *csi.NodeGetStorageHealthRequest) (*csi.NodeGetStorageHealthResponse, error) {
-	paths, err := s.initiator.Paths(identity.IsHostNQN)
+	paths, err := s.host.Paths()
 	if err != nil {
 		return nil, toStatus(err)
 	}

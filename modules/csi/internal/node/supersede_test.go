@@ -53,12 +53,12 @@ func TestAFencedNodeDropsItsOldDiskBeforeItConnectsAgain(t *testing.T) {
 			if first("delete") < 0 || first("delete") > first("connect") {
 				t.Errorf("the old controller was not deleted before the connect: %q", ops)
 			}
-			device, paths, err := h.initiator().Observe(c.Namespace)
+			_, paths, err := h.initiator().Observe(c.Namespace)
 			if err != nil || len(paths) != 1 || paths[0].HostNQN != c.HostNQN {
 				t.Fatalf("paths %+v, %v; want one of host %s", paths, err, c.HostNQN)
 			}
 			for _, m := range h.fs.Mounts() {
-				if m.Number != device.Number {
+				if m.Number != h.device().Number || h.queue().Backing != h.namespace().Number || !strings.Contains(h.queue().Name, c.AttachmentID) {
 					t.Errorf("%s shows the old disk", m)
 				}
 			}

@@ -1,33 +1,101 @@
-// Package attachment tells a node whether one of its NVMeVolumeAttachments has ended.
+// Package attachment reads and writes a node's part of its NVMeVolumeAttachments.
 package attachment
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"net/netip"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
-// Reader implements node.Attachments.
-type Reader struct {
+// State is what the control plane says of an attachment.
+type State struct {
+	// Ended: it is gone or being revoked, so no target admits its host again. The other fields are then zero.
+	Ended bool
+	Ref   formatonce.AttachmentRef
+	// LostCache names the write cache that the storage node has lost, until this node has accepted that.
+	LostCache string
+	// Portals are where the volume is served now. An older agent names none.
+	Portals []initiator.Portal
+}
+
+// Client implements stack.Attachments.
+type Client struct {
 	// Client reads from the API server.
-	Client            client.Reader
+	Client            client.Client
 	Namespace, NodeID string
 }
 
-// Ended implements node.Attachments. An attachment that is being deleted has not ended.
-func (r Reader) Ended(ctx context.Context, volumeUID, attachmentID string) (bool, error) {
-	for _, name := range []string{identity.AttachmentName(volumeUID), identity.SharedAttachmentName(volumeUID, r.NodeID)} {
+// Get implements stack.Attachments. An empty attachmentID stands for any attachment to this node.
+func (c Client) Get(ctx context.Context, volumeUID, attachmentID string) (State, error) {
+	for _, name := range []string{identity.AttachmentName(volumeUID), identity.SharedAttachmentName(volumeUID, c.NodeID)} {
 		var a v1alpha1.NVMeVolumeAttachment
-		switch err := r.Client.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: name}, &a); {
+		switch err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &a); {
 		case client.IgnoreNotFound(err) != nil:
-			return false, fmt.Errorf("read NVMeVolumeAttachment %s: %w", name, err)
-		case err == nil && a.Spec.AttachmentID == attachmentID:
-			return false, nil
+			return State{}, fmt.Errorf("read NVMeVolumeAttachment %s: %w", name, err)
+		case err != nil, v1alpha1.Deleting(&a):
+		case a.Spec.AttachmentID == attachmentID, attachmentID == "" && a.Spec.NodeID == c.NodeID:
+			return stateOf(&a), nil
 		}
 	}
-	return true, nil
+	return State{Ended: true}, nil
+}
+
+func stateOf(a *v1alpha1.NVMeVolumeAttachment) State {
+	s := State{Ref: formatonce.AttachmentRef{Namespace: a.Namespace, Name: a.Name, UID: string(a.UID)}}
+	ready := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady)
+	if ready != nil && ready.Reason == v1alpha1.ReasonWriteCacheLost && a.Status.AcceptedLoss != a.Status.WriteCache {
+		s.LostCache = a.Status.WriteCache
+	}
+	for _, p := range a.Status.Portals[:min(len(a.Status.Portals), publishcontext.MaxPortals)] {
+		if address, err := netip.ParseAddr(p.Address); err == nil {
+			s.Portals = append(s.Portals, initiator.Portal{Transport: initiator.Transport(p.Transport), Address: address, Port: uint16(p.Port)})
+		}
+	}
+	return s
+}
+
+// AcceptLoss implements stack.Attachments.
+func (c Client) AcceptLoss(ctx context.Context, ref formatonce.AttachmentRef, cache string) error {
+	return patchStatus(ctx, c.Client, ref, map[string]any{"acceptedLoss": cache})
+}
+
+// ReportFailure implements stack.Attachments.
+func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, message string) error {
+	runes := []rune(message)
+	failure := v1alpha1.StageFailure{Message: string(runes[:min(len(runes), v1alpha1.MaxStageFailure)]), Time: metav1.Now()}
+	return patchStatus(ctx, c.Client, ref, map[string]any{"lastStageFailure": failure})
+}
+
+// patchStatus sets fields of the status, unless the name belongs to another attachment by now.
+func patchStatus(ctx context.Context, c client.Client, ref formatonce.AttachmentRef, fields map[string]any) error {
+	type operation struct {
+		Op    string `json:"op"`
+		Path  string `json:"path"`
+		Value any    `json:"value"`
+	}
+	operations := []operation{{"test", "/metadata/uid", ref.UID}}
+	for name, value := range fields {
+		operations = append(operations, operation{"add", "/status/" + name, value})
+	}
+	patch, err := json.Marshal(operations)
+	if err == nil {
+		a := &v1alpha1.NVMeVolumeAttachment{ObjectMeta: metav1.ObjectMeta{Namespace: ref.Namespace, Name: ref.Name}}
+		err = c.Status().Patch(ctx, a, client.RawPatch(types.JSONPatchType, patch))
+	}
+	if err != nil {
+		return fmt.Errorf("write the status of NVMeVolumeAttachment %s: %w", ref.Name, err)
+	}
+	return nil
 }

@@ -22,14 +22,14 @@ func TestEnded(t *testing.T) {
 		return &v1alpha1.NVMeVolumeAttachment{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}, Spec: v1alpha1.NVMeVolumeAttachmentSpec{AttachmentID: id}}
 	}
 	api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(named(identity.AttachmentName("v"), "alone"), named(identity.SharedAttachmentName("v", "n"), "shared")).Build()
-	r := attachment.Reader{Client: api, Namespace: "ns", NodeID: "n"}
+	r := attachment.Client{Client: api, Namespace: "ns", NodeID: "n"}
 	for id, want := range map[string]bool{"alone": false, "shared": false, "earlier": true} {
-		if got, err := r.Ended(t.Context(), "v", id); err != nil || got != want {
-			t.Errorf("%s has ended: %t, %v", id, got, err)
+		if got, err := r.Get(t.Context(), "v", id); err != nil || got.Ended != want {
+			t.Errorf("%s has ended: %+v, %v", id, got, err)
 		}
 	}
 	r.Client = fake.NewClientBuilder().WithScheme(runtime.NewScheme()).Build()
-	if got, err := r.Ended(t.Context(), "v", "earlier"); got || err == nil {
-		t.Errorf("without an answer it has ended: %t, %v", got, err)
+	if got, err := r.Get(t.Context(), "v", "earlier"); got.Ended || err == nil {
+		t.Errorf("without an answer it has ended: %+v, %v", got, err)
 	}
 }

@@ -115,6 +115,22 @@ func (g *Group) start(key string, f func() (any, error)) (c *call, started bool)
 	return c, true
 }
 
+// Await waits for the call with this key, if one is running. Its result is for those who made it.
+func (g *Group) Await(ctx context.Context, key string) error {
+	g.mu.Lock()
+	c := g.calls[key]
+	g.mu.Unlock()
+	if c == nil {
+		return nil
+	}
+	select {
+	case <-c.done:
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("%s: still running in the kernel: %w", key, ctx.Err())
+	}
+}
+
 // Running lists the keys of the calls that have not returned and that match.
 func (g *Group) Running(match func(key string) bool) []string {
 	g.mu.Lock()

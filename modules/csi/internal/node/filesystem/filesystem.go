@@ -1,9 +1,6 @@
 package filesystem
 
 import (
-	"cmp"
-	"time"
-
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
 	"github.com/distort-io/distort/modules/csi/internal/node/detach"
 )
@@ -19,24 +16,21 @@ type Options struct {
 	Mounter Mounter
 	// Devices opens block devices; nil means LinuxDevices.
 	Devices Devices
-	// Patience is how long an unmount waits for an NFS server; 0 means 20 s.
-	Patience time.Duration
 }
 
 // Host probes, formats, checks, mounts and grows on one machine. Its methods may be called
 // concurrently; calls that hang in the kernel are abandoned when their context
 // ends, and joined instead of repeated.
 type Host struct {
-	runner   command.Runner
-	mounter  Mounter
-	devices  Devices
-	patience time.Duration
-	calls    detach.Group
+	runner  command.Runner
+	mounter Mounter
+	devices Devices
+	calls   detach.Group
 }
 
 // New returns a host.
 func New(o Options) *Host {
-	h := &Host{runner: o.Runner, mounter: o.Mounter, devices: o.Devices, patience: cmp.Or(o.Patience, defaultPatience)}
+	h := &Host{runner: o.Runner, mounter: o.Mounter, devices: o.Devices}
 	if h.runner == nil {
 		h.runner = command.Exec{}
 	}

@@ -41,7 +41,7 @@ func (h *Host) Grow(ctx context.Context, m Mount, deviceSize int64) (_ int64, er
 			return before, err
 		}
 		if _, err := h.runner.Run(ctx, name, args...); err != nil {
-			return 0, fmt.Errorf("grow %s: %w", m.Source, err)
+			return 0, fmt.Errorf("%w: %s: %w", ErrNotGrown, m.Source, err)
 		}
 		after, err := h.filesystemSize(m)
 		if err == nil && deviceSize-after > unusableTail {

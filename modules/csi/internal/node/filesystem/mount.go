@@ -1,6 +1,7 @@
 package filesystem
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -39,6 +40,14 @@ func (h *Host) mountsAt(resolved string) ([]Mount, error) {
 		return nil, err
 	}
 	return slices.DeleteFunc(all, func(m Mount) bool { return m.Path != resolved }), nil
+}
+
+// Resolved is the path as the mount table shows it.
+func Resolved(path string) string {
+	if resolved, err := resolve(path); err == nil {
+		return resolved
+	}
+	return path
 }
 
 // resolve follows the links of the path's parent, as mountinfo shows real
@@ -206,6 +215,9 @@ func (h *Host) BindDevice(ctx context.Context, device string, is func(blockdev.N
 // Unmount removes every mount at exactly this path. Nothing mounted is success.
 // What the call answers on a dead filesystem (EIO, ESTALE, ENOTCONN) does not
 // matter; what mountinfo shows afterwards does.
+//
+// A mount leaves the table before the kernel has written its data back. So an unmount that
+// still runs is an error, for this call and for the next.
 func (h *Host) Unmount(ctx context.Context, target string) (err error) {
 	ctx, end := step.Begin(ctx, "unmount")
 	defer func() { end(err) }()
@@ -213,21 +225,32 @@ func (h *Host) Unmount(ctx context.Context, target string) (err error) {
 	if err != nil {
 		return err
 	}
+	key := "unmount " + resolved
+	if err := h.calls.Await(ctx, key); err != nil {
+		return err
+	}
+	return h.removeMounts(ctx, resolved, func() error {
+		return h.calls.Do(ctx, key, func() error { return h.mounter.Unmount(resolved) })
+	})
+}
+
+// removeMounts repeats a call that removes one mount.
+func (h *Host) removeMounts(ctx context.Context, resolved string, remove func() error) error {
 	for {
 		before, err := h.mountsAt(resolved)
 		if err != nil || len(before) == 0 {
 			return err
 		}
-		failure := h.unmount(ctx, before[len(before)-1])
+		failure := remove()
+		if failure != nil && ctx.Err() != nil {
+			return failure
+		}
 		after, err := h.mountsAt(resolved)
 		if err != nil {
 			return err
 		}
 		if len(after) >= len(before) {
-			if failure == nil {
-				failure = ErrOccupied
-			}
-			return fmt.Errorf("unmount %s: %w", target, failure)
+			return fmt.Errorf("unmount %s: %w", resolved, cmp.Or(failure, ErrOccupied))
 		}
 	}
 }

@@ -26,6 +26,8 @@ type Mounter interface {
 	// Statfs is stat(2), which a filesystem that the kernel shut down refuses,
 	// and then statfs(2), which it may not.
 	Statfs(path string) (unix.Statfs_t, error)
+	// TryWrite creates a file without a name in dir, and closes it, which removes it.
+	TryWrite(dir string) error
 	// Mountinfo is the text of /proc/self/mountinfo.
 	Mountinfo() (string, error)
 	// ErrorsCount is the text of the attribute errors_count that ext4 has for the
@@ -85,6 +87,15 @@ func (LinuxMounter) Statfs(path string) (unix.Statfs_t, error) {
 		return unix.Statfs_t{}, &os.PathError{Op: "statfs", Path: path, Err: err}
 	}
 	return s, nil
+}
+
+// TryWrite implements Mounter.
+func (LinuxMounter) TryWrite(dir string) error {
+	fd, err := unix.Open(dir, unix.O_TMPFILE|unix.O_WRONLY|unix.O_EXCL|unix.O_NOFOLLOW|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return &os.PathError{Op: "create a file in", Path: dir, Err: err}
+	}
+	return unix.Close(fd)
 }
 
 // Mountinfo implements Mounter.

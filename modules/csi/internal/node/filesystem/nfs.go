@@ -20,8 +20,8 @@ const NFS Type = "nfs4"
 // ErrServer: an NFS server does not answer, or does not export that to this node.
 var ErrServer = errors.New(errortext.NFSServer)
 
-// defaultPatience is how long an unmount waits for an NFS server.
-const defaultPatience = 20 * time.Second
+// abandonPatience is how long Abandon waits for the kernel.
+const abandonPatience = 10 * time.Second
 
 // Export is the directory of a server that is mounted; empty for what is not NFS.
 func (m Mount) Export() string {
@@ -57,24 +57,17 @@ func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target s
 	return h.verify(resolved, same)
 }
 
-// unmount removes one mount. One whose server does not answer is abandoned:
-// unlike a device, it can write nothing behind the back of the server, which fences.
-func (h *Host) unmount(ctx context.Context, m Mount) error {
-	plain := func(ctx context.Context) error {
-		return h.calls.Do(ctx, "unmount "+m.Path, func() error { return h.mounter.Unmount(m.Path) })
-	}
-	if m.Export() == "" {
-		return plain(ctx)
-	}
-	patient, cancel := context.WithTimeout(ctx, h.patience)
-	defer cancel()
-	if err := plain(patient); ctx.Err() != nil || !errors.Is(err, context.DeadlineExceeded) {
+// Abandon detaches the NFS mounts at a path without asking their server. Calls that wait for the server
+// fail, and what was not written yet is lost. The kernel may go on waiting after that, which harms
+// nothing: unlike a device, the mount can write nothing behind the back of the server, which fences.
+func (h *Host) Abandon(ctx context.Context, path string) error {
+	resolved, err := resolve(path)
+	if err != nil {
 		return err
 	}
-	return h.Abandon(ctx, m.Path)
-}
-
-// Abandon detaches an NFS mount without asking its server, and fails the calls that wait for that.
-func (h *Host) Abandon(ctx context.Context, path string) error {
-	return h.calls.Do(ctx, "abandon "+path, func() error { return h.mounter.Abandon(path) })
+	return h.removeMounts(ctx, resolved, func() error {
+		patient, cancel := context.WithTimeout(ctx, abandonPatience)
+		defer cancel()
+		return h.calls.Do(patient, "abandon "+resolved, func() error { return h.mounter.Abandon(resolved) })
+	})
 }

@@ -26,17 +26,26 @@ const (
 func (h *Host) Superblock(ctx context.Context, device string) (_ Content, err error) {
 	ctx, end := step.Begin(ctx, "read the superblock")
 	defer func() { end(err) }()
-	return detach.Join(ctx, &h.calls, "read the superblock of "+device, func() (_ Content, err error) {
+	head, err := h.head(ctx, device)
+	if err != nil {
+		return Content{}, err
+	}
+	return parseSuperblock([alignment]byte(head)), nil
+}
+
+// head reads the first block from the medium.
+func (h *Host) head(ctx context.Context, device string) ([]byte, error) {
+	return detach.Join(ctx, &h.calls, "read the superblock of "+device, func() (_ []byte, err error) {
 		r, err := h.devices.Open(device)
 		if err != nil {
-			return Content{}, err
+			return nil, err
 		}
 		defer func() { err = errors.Join(err, r.Close()) }()
 		head := alignedBuffer(alignment)
 		if n, err := r.ReadAt(head, 0); n < len(head) {
-			return Content{}, fmt.Errorf("read the superblock of %s: %w", device, errors.Join(err, io.ErrUnexpectedEOF))
+			return nil, fmt.Errorf("read the superblock of %s: %w", device, errors.Join(err, io.ErrUnexpectedEOF))
 		}
-		return parseSuperblock([alignment]byte(head)), nil
+		return head, nil
 	})
 }
 

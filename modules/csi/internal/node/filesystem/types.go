@@ -27,7 +27,7 @@ var (
 	ErrDamaged = errors.New("filesystem is damaged")
 	// ErrInUse: somebody has the device, so that it cannot be checked.
 	ErrInUse = errors.New("device is in use")
-	// ErrNotGrown: a filesystem is smaller than its device after it was grown.
+	// ErrNotGrown: a filesystem could not be grown to the size of its device.
 	ErrNotGrown = errors.New("filesystem did not grow")
 )
 

@@ -96,8 +96,8 @@ func (i *Initiator) set(ctx context.Context, c controller, attribute, value stri
 // Maintain brings a connected subsystem closer to its target, without waiting
 // for the network: a portal without a controller gets a connect in the
 // background, unless one is in flight or too many are, and controllers get their
-// parameters. A subsystem without any controller is left alone: what was
-// mounted from it is dead and must be staged again.
+// parameters. A subsystem without any controller is left alone: its device
+// is gone, and a new connection would get another one.
 func (i *Initiator) Maintain(ctx context.Context, t Target) error {
 	if err := t.Validate(); err != nil {
 		return err

@@ -86,6 +86,8 @@ type noKernel struct{}
 func (noKernel) Connect(string) (int, error)         { return 0, errors.New("no kernel") }
 func (noKernel) WriteAttribute(string, string) error { return errors.New("no kernel") }
 func (noKernel) HideAttribute(string) error          { return errors.New("no kernel") }
+func (noKernel) ReadDevice(string, int64) error      { return errors.ErrUnsupported }
+
 func (noKernel) OpenDevice(string) (io.Closer, initiator.Number, error) {
 	return nil, initiator.Number{}, errors.New("no kernel")
 }

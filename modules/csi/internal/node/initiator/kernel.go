@@ -5,11 +5,12 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime"
 	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/detach"
 )
 
 // Kernel is everything that the initiator changes or opens. Any of its calls
@@ -25,6 +26,8 @@ type Kernel interface {
 	HideAttribute(path string) error
 	// OpenDevice opens a block device for reading and tells its number.
 	OpenDevice(path string) (io.Closer, Number, error)
+	// ReadDevice reads one block from the medium of a device with this size in bytes.
+	ReadDevice(path string, size int64) error
 }
 
 // FabricsDevice is where the kernel takes connect options.
@@ -43,7 +46,12 @@ func (LinuxKernel) Connect(options string) (int, error) {
 		return 0, fmt.Errorf("open %s: %w", FabricsDevice, err)
 	}
 	defer unix.Close(fd)
-	if err := writeUninterrupted(fd, options); err != nil {
+	// nvme-rdma waits for its connection interruptibly.
+	err = detach.WithoutSignals(func() error {
+		_, err := unix.Write(fd, []byte(options))
+		return err
+	})
+	if err != nil {
 		return 0, fmt.Errorf("write %s: %w", FabricsDevice, err)
 	}
 	buf := make([]byte, 256)
@@ -52,23 +60,6 @@ func (LinuxKernel) Connect(options string) (int, error) {
 		return 0, fmt.Errorf("read %s: %w", FabricsDevice, err)
 	}
 	return parseInstance(string(buf[:max(n, 0)]))
-}
-
-// writeUninterrupted keeps signals from the thread: nvme-rdma waits for its
-// connection interruptibly and would give up, or start over, when a signal for
-// the process (a child that ended) happens to meet this thread.
-func writeUninterrupted(fd int, text string) error {
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	var all, before unix.Sigset_t
-	for i := range all.Val {
-		all.Val[i] = ^all.Val[i]
-	}
-	if err := unix.PthreadSigmask(unix.SIG_BLOCK, &all, &before); err != nil {
-		return err
-	}
-	_, err := unix.Write(fd, []byte(text))
-	return errors.Join(err, unix.PthreadSigmask(unix.SIG_SETMASK, &before, nil))
 }
 
 // parseInstance reads the kernel's answer, "instance=3,cntlid=1\n".
@@ -107,6 +98,24 @@ func (LinuxKernel) OpenDevice(path string) (io.Closer, Number, error) {
 		return nil, Number{}, errors.Join(fmt.Errorf("%s is not a block device", path), unix.Close(fd))
 	}
 	return fileDescriptor(fd), Number{Major: unix.Major(st.Rdev), Minor: unix.Minor(st.Rdev)}, nil
+}
+
+// ReadDevice implements Kernel. It reads through the page cache, because only such a read ends when the
+// process is killed. It takes the last page, since a filesystem pins the first in the cache.
+func (LinuxKernel) ReadDevice(path string, size int64) error {
+	device, err := os.OpenFile(path, os.O_RDONLY|unix.O_NOFOLLOW, 0)
+	if err != nil {
+		return err
+	}
+	defer device.Close()
+	page := int64(os.Getpagesize())
+	last := (size - 1) / page * page
+	// The cache drops only whole folios, and the largest has 2 MiB.
+	err = errors.Join(unix.Fadvise(int(device.Fd()), 0, 0, unix.FADV_RANDOM), unix.Fadvise(int(device.Fd()), last&^(2<<20-1), 0, unix.FADV_DONTNEED))
+	if err == nil {
+		_, err = device.ReadAt(make([]byte, 1), last)
+	}
+	return err
 }
 
 type fileDescriptor int

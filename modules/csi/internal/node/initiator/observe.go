@@ -1,6 +1,9 @@
 package initiator
 
-import "fmt"
+import (
+	"context"
+	"fmt"
+)
 
 // Path is one connection of a subsystem, as sysfs shows it.
 type Path struct {
@@ -50,4 +53,10 @@ func pathsOf(controllers []controller) []Path {
 		}
 	}
 	return paths
+}
+
+// Probe reads a block, to see that the target serves I/O now. A controller stays live for seconds
+// after its link is lost, and on a standby export for as long as that lasts.
+func (i *Initiator) Probe(ctx context.Context, d Device) error {
+	return i.calls.Do(ctx, fmt.Sprintf("read %s (%s)", d.Path, d.Number), func() error { return i.kernel.ReadDevice(d.Path, d.Size) })
 }

@@ -85,8 +85,16 @@ type Params struct {
 	QueueSize *int `json:"queueSize,omitempty"`
 }
 
+// FailsFast reports whether I/O fails while the kernel still tries to reconnect.
+func (p Params) FailsFast() bool { return p.FastIOFailTimeout != nil && *p.FastIOFailTimeout >= 0 }
+
+// WaitsForever reports whether I/O waits for a lost target without a limit.
+func (p Params) WaitsForever() bool {
+	return !p.FailsFast() && (p.CtrlLossTimeout == nil || *p.CtrlLossTimeout < 0)
+}
+
 // Target is a subsystem, where it listens, and who we are to it. Portals come
-// from the publish context and nowhere else.
+// from the control plane and nowhere else.
 type Target struct {
 	NQN string
 	// HostNQN and HostID are a pair: the kernel refuses either with

@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop/looptest"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 )
 
 const owner = "aaaaaaaa-0000-4000-8000-00000000000a"
@@ -30,7 +30,7 @@ func must(t *testing.T, err error) {
 }
 
 // life is what the fake and the kernel have in common; use runs while the device exists.
-func life(t *testing.T, loops node.Loops, backing blockdev.Number, use func(loop.Device)) {
+func life(t *testing.T, loops stack.Loops, backing blockdev.Number, use func(loop.Device)) {
 	t.Helper()
 	d, err := loops.Attach(owner, backing)
 	must(t, err)

@@ -68,11 +68,14 @@ type Host interface {
 	Format(ctx context.Context, v Volume, p Passphrase, raw bool) error
 	// Open maps all of the device.
 	Open(ctx context.Context, v Volume, p Passphrase) (Mapping, error)
+	// Reopen is Open with the key of another mapping of the volume.
+	Reopen(ctx context.Context, v Volume, like Mapping) (Mapping, error)
 	// ChangePassphrase leaves a header that one of the two opens, wherever it is interrupted.
 	ChangePassphrase(ctx context.Context, v Volume, from, to Passphrase) error
 	// Zeroed is up to which byte of the plain text the volume was zeroed.
 	Zeroed(ctx context.Context, v Volume) (int64, error)
 	// Zero writes zeros with the key of the mapping, also beyond its end, and then records the end.
+	// It skips sectors that were written before.
 	Zero(ctx context.Context, v Volume, m Mapping, from, to int64) error
 	// Resize changes the size of a mapping that may be in use.
 	Resize(ctx context.Context, m Mapping, size int64) error
@@ -140,6 +143,16 @@ func (s *Volumes) Unlock(ctx context.Context, v Volume, p Passphrases) (_ Mappin
 		return r, err
 	})
 	return r.mapping, r.changed, err
+}
+
+// Reopen maps a volume that has no usable mapping, with the key of a mapping over its former device.
+func (s *Volumes) Reopen(ctx context.Context, v Volume, like Mapping) (Mapping, error) {
+	return detach.Join(ctx, &s.calls, v.call("reopen"), func() (Mapping, error) {
+		if err := s.closeUnusable(ctx, v); err != nil {
+			return Mapping{}, err
+		}
+		return s.host.Reopen(ctx, v, like)
+	})
 }
 
 // closeUnusable closes what a killed process has left over the device.

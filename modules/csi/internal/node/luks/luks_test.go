@@ -131,6 +131,7 @@ func TestOnTheRunningHost(t *testing.T) {
 				_, err = device.Write(written)
 				must(t, errors.Join(err, device.Close()))
 			})
+			keepsDataUnderAnOlderHeader(t, host, v, size, written)
 			if stored, err := os.ReadFile(image); err != nil || bytes.Contains(stored, []byte("plain text")) {
 				t.Errorf("the device has plain text: %v", err)
 			}
@@ -151,6 +152,22 @@ func TestOnTheRunningHost(t *testing.T) {
 			}
 		})
 	}
+}
+
+// keepsDataUnderAnOlderHeader gives the header the size that it had before the volume was expanded.
+func keepsDataUnderAnOlderHeader(t *testing.T, host luks.Linux, v luks.Volume, size int64, written []byte) {
+	ctx, s := t.Context(), luks.New(host)
+	v.Size = size
+	m, _, err := s.Unlock(ctx, v, secret(t, second))
+	must(t, err)
+	must(t, host.Zero(ctx, v, m, 2*mib, 2*mib))
+	m, err = s.Fit(ctx, v, m)
+	must(t, err)
+	if got, err := os.ReadFile(m.Path); err != nil || !bytes.Equal(got, written) {
+		t.Errorf("%d of %d bytes are left: %v", len(bytes.TrimRight(got, "\x00")), len(written), err)
+	}
+	_ = exec.Command("udevadm", "settle").Run() // it may have the device open
+	must(t, s.Close(ctx, m))
 }
 
 func loopDevice(t *testing.T, sector string) (v luks.Volume, image string) {

@@ -2,6 +2,7 @@ package luks
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,7 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -85,7 +85,7 @@ func (l Linux) find(want Mapping) (Mapping, error) {
 func (l Linux) Open(ctx context.Context, v Volume, p Passphrase) (Mapping, error) {
 	want := Mapping{Owner: v.Owner, Backing: v.Number}
 	err := withHeader(ctx, v, func(header *os.File, _ int64) error {
-		return derive(ctx, header, []Passphrase{p}, "--header="+command.FilePath(0), "--type=luks2", "--disable-keyring", "--allow-discards", "open", "--", v.Device, want.mapperName())
+		return derive(ctx, header, []Passphrase{p}, openArguments(v, want)...)
 	})
 	if err != nil {
 		return Mapping{}, err
@@ -93,15 +93,49 @@ func (l Linux) Open(ctx context.Context, v Volume, p Passphrase) (Mapping, error
 	return l.find(want)
 }
 
-// load gives a mapping the table of another one, or its own, with this size. verb is dmsetup's.
-func load(ctx context.Context, verb string, into, like Mapping, size int64) error {
-	out, err := run(ctx, nil, nil, "dmsetup", "table", "--showkeys", "--", like.mapperName())
+// Reopen implements Host. cryptsetup checks the key against the header.
+func (l Linux) Reopen(ctx context.Context, v Volume, like Mapping) (Mapping, error) {
+	table, err := tableOf(ctx, like)
 	if err != nil {
+		return Mapping{}, err
+	}
+	key, err := hex.DecodeString(table[4])
+	if err != nil {
+		return Mapping{}, fmt.Errorf("%w: the table of %s has no key", ErrPassphrase, like.mapperName())
+	}
+	want := Mapping{Owner: v.Owner, Backing: v.Number}
+	err = withHeader(ctx, v, func(header *os.File, _ int64) error {
+		_, err := cryptsetup(ctx, header, [][]byte{key}, append([]string{"--volume-key-file=" + command.FilePath(1)}, openArguments(v, want)...)...)
 		return err
+	})
+	if err != nil {
+		return Mapping{}, err
+	}
+	return l.find(want)
+}
+
+func openArguments(v Volume, m Mapping) []string {
+	return []string{"--header=" + command.FilePath(0), "--type=luks2", "--disable-keyring", "--allow-discards", "open", "--", v.Device, m.mapperName()}
+}
+
+// tableOf returns the fields of a mapping's table, with its key.
+func tableOf(ctx context.Context, m Mapping) ([]string, error) {
+	out, err := run(ctx, nil, nil, "dmsetup", "table", "--showkeys", "--", m.mapperName())
+	if err != nil {
+		return nil, err
 	}
 	table := strings.Fields(string(out))
 	if len(table) < 8 || table[0] != "0" || table[2] != "crypt" || strings.Count(strings.TrimSpace(string(out)), "\n") > 0 {
-		return fmt.Errorf("the table of %s is not one line of dm-crypt", like.mapperName())
+		return nil, fmt.Errorf("the table of %s is not one line of dm-crypt", m.mapperName())
+	}
+	return table, nil
+}
+
+// load gives a mapping the table of another one, or its own, with this size. verb is dmsetup's.
+func load(ctx context.Context, verb string, into, like Mapping, size int64) error {
+	table, err := tableOf(ctx, like)
+	if err != nil {
+		return err
 	}
 	table[1] = strconv.FormatInt(size/sectorSize, 10)
 	_, err = run(ctx, nil, [][]byte{[]byte(strings.Join(table, " ") + "\n")}, "dmsetup", verb, "--", into.mapperName(), command.FilePath(1))
@@ -115,44 +149,6 @@ func (Linux) Resize(ctx context.Context, m Mapping, size int64) error {
 	}
 	_, err := run(ctx, nil, nil, "dmsetup", "resume", "--nolockfs", "--", m.mapperName())
 	return err
-}
-
-// Zero implements Host.
-func (l Linux) Zero(ctx context.Context, v Volume, m Mapping, from, to int64) error {
-	scratch := m
-	scratch.Scratch = true
-	if err := load(ctx, "create", scratch, m, to); err != nil {
-		return err
-	}
-	created, err := l.find(scratch)
-	if err == nil {
-		err = zeroRange(ctx, created.Path, from, to)
-	}
-	if err := errors.Join(err, l.Close(context.WithoutCancel(ctx), scratch)); err != nil {
-		return err
-	}
-	return recordZeroed(ctx, nil, v.Device, to)
-}
-
-// zeroChunk is written between two looks at the context, in bytes.
-const zeroChunk = 64 << 20
-
-func zeroRange(ctx context.Context, path string, from, to int64) error {
-	device, err := os.OpenFile(path, os.O_WRONLY|unix.O_NOFOLLOW, 0)
-	if err != nil {
-		return err
-	}
-	defer device.Close()
-	for ; from < to; from += zeroChunk {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		extent := [2]int64{from, min(zeroChunk, to-from)}
-		if _, _, errno := unix.Syscall(unix.SYS_IOCTL, device.Fd(), unix.BLKZEROOUT, uintptr(unsafe.Pointer(&extent))); errno != 0 {
-			return fmt.Errorf("zero %s at byte %d: %w", path, from, errno)
-		}
-	}
-	return device.Sync()
 }
 
 // Close implements Host.

@@ -32,6 +32,9 @@ type Passphrases struct {
 	Previous []Passphrase
 }
 
+// IsZero reports whether there is none.
+func (p Passphrases) IsZero() bool { return p.Current.text == nil }
+
 // currentNames are ours, ceph-csi's and Longhorn's, as plainName spells them.
 var currentNames = []string{"passphrase", "encryptionpassphrase", "cryptokeyvalue"}
 

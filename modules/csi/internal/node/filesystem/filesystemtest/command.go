@@ -43,7 +43,7 @@ func (h *Host) Run(ctx context.Context, name string, args ...string) ([]byte, er
 		}
 		return fmt.Appendf(nil, "DEVNAME=%s\nUUID=%s\nTYPE=%s\nUSAGE=filesystem\n", path, m.UUID, m.Type), nil
 	case name == "e2fsck" || name == "xfs_repair":
-		return h.check(name, path, device, exit)
+		return h.check(name, path, slices.Contains(args, "-p"), device, exit)
 	case name == "resize2fs" || name == "xfs_growfs":
 		return nil, h.grow(name, path, exit)
 	case (name == "mkfs.ext4" || name == "mkfs.xfs") && found:
@@ -124,6 +124,7 @@ func (r *reader) ReadAt(p []byte, off int64) (int, error) {
 	case "":
 	case filesystem.Ext4:
 		put(1080, 0x53, 0xef)
+		put(1082, byte(1+2*min(m.Errors, 1))) // clean, or with errors
 		put(1128, uuid...)
 	case filesystem.XFS:
 		put(0, []byte("XFSB")...)

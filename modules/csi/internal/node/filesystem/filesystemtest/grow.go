@@ -10,16 +10,20 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 )
 
-// check is e2fsck -n and xfs_repair -n.
-func (h *Host) check(name, path string, device Device, exit func(int, string) error) ([]byte, error) {
+// check is e2fsck and xfs_repair -n. With preen it is e2fsck -p.
+func (h *Host) check(name, path string, preen bool, device Device, exit func(int, string) error) ([]byte, error) {
 	if err := h.fault("check " + path); err != nil {
 		return nil, err
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if m := h.medium(device.Medium); m.Damage != "" {
+	m := h.medium(device.Medium)
+	if m.Damage != "" {
 		code := map[string]int{"e2fsck": 4, "xfs_repair": 1}[name]
 		return []byte(m.Damage + "\n"), exit(code, "")
+	}
+	if preen {
+		m.Errors = 0
 	}
 	return nil, nil
 }
@@ -36,6 +40,9 @@ func (h *Host) grow(name, operand string, exit func(int, string) error) error {
 		device, found := h.Resolve(h.mounts[at].Source)
 		if !found || h.mounts[at].FSType != map[string]string{"resize2fs": "ext4", "xfs_growfs": "xfs"}[name] {
 			return exit(1, "Input/output error")
+		}
+		if h.medium(device.Medium).Errors > 0 {
+			return exit(1, "resize2fs: Permission denied to resize filesystem")
 		}
 		h.medium(device.Medium).Size = device.Size
 		return nil
@@ -108,6 +115,23 @@ func (h *Host) Statfs(path string) (unix.Statfs_t, error) {
 	return unix.Statfs_t{
 		Bsize: 4096, Frsize: 4096, Blocks: blocks, Bfree: blocks - blocks/4, Bavail: blocks - blocks/4, Files: 1000, Ffree: 990,
 	}, nil
+}
+
+// Abort makes the filesystem at path refuse writes without a sign, as ext4 does when its journal has failed.
+func (h *Host) Abort(path string) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.mounts[h.at(path)].aborted = true
+}
+
+// TryWrite implements filesystem.Mounter.
+func (h *Host) TryWrite(dir string) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if i := h.at(dir); i >= 0 && h.mounts[i].aborted {
+		return unix.EROFS
+	}
+	return nil
 }
 
 // Remount changes the options of the filesystem that is mounted at path, as

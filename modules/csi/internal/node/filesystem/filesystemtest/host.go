@@ -77,7 +77,8 @@ type Host struct {
 
 type mount struct {
 	filesystem.Mount
-	node blockdev.Number // of a device node that is mounted on a file
+	aborted bool
+	node    blockdev.Number // of a device node that is mounted on a file
 }
 
 var (

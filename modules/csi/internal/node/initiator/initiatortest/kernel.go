@@ -41,7 +41,7 @@ type Volume struct {
 // Kernel implements initiator.Kernel. Its methods may be called concurrently.
 type Kernel struct {
 	// Fault, when set, is asked before ("connect <nqn>", "delete <controller>",
-	// "open <device>", "rescan <controller>", "set <attribute> <controller>") and,
+	// "open <device>", "read <device>", "rescan <controller>", "set <attribute> <controller>") and,
 	// with " done" added, after each effect. An error is the call's answer; before, the effect does not happen.
 	// It is called without locks and may block. Set it before use.
 	Fault func(op string) error
@@ -372,6 +372,31 @@ func (k *Kernel) OpenDevice(path string) (io.Closer, initiator.Number, error) {
 	h.holders++
 	k.mu.Unlock()
 	return &holder{k: k, h: h}, h.number, k.fault(op + " done")
+}
+
+// ReadDevice implements initiator.Kernel.
+func (k *Kernel) ReadDevice(path string, _ int64) error {
+	if err := k.fault("read " + filepath.Base(path)); err != nil {
+		return err
+	}
+	if _, _, found := k.Resolve(path); !found {
+		return unix.ENOENT
+	}
+	return nil
+}
+
+// PathOf is the path of the device with this number, or "".
+func (k *Kernel) PathOf(number initiator.Number) string {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for _, s := range k.subsystems {
+		for _, h := range s.heads {
+			if !h.gone && h.number == number {
+				return filepath.Join(k.Dev(), h.name)
+			}
+		}
+	}
+	return ""
 }
 
 type holder struct {

@@ -157,6 +157,20 @@ func (h *Host) Open(_ context.Context, v luks.Volume, p luks.Passphrase) (m luks
 	return m, err
 }
 
+// Reopen implements luks.Host.
+func (h *Host) Reopen(_ context.Context, v luks.Volume, like luks.Mapping) (m luks.Mapping, err error) {
+	medium := h.medium(v)
+	err = h.around("reopen", func() (err error) {
+		if h.index(like.Path) < 0 {
+			return unix.ENXIO
+		}
+		m, err = h.add(luks.Mapping{Owner: v.Owner, Backing: v.Number, Size: v.Size - luks.HeaderSize})
+		h.media[m.Path] = medium
+		return err
+	})
+	return m, err
+}
+
 // ChangePassphrase implements luks.Host.
 func (h *Host) ChangePassphrase(_ context.Context, v luks.Volume, from, to luks.Passphrase) error {
 	return h.change("change passphrase", v, func(header *Header) error {

@@ -1,0 +1,101 @@
+// Package devmapper manages device-mapper devices that pass I/O on to one other device.
+package devmapper
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+)
+
+// Modules are the kernel modules that the targets need.
+var Modules = []string{"dm-multipath", "dm-round-robin"}
+
+// Target is what a device does with I/O. It is empty for a device without a table.
+type Target string
+
+// The targets.
+const (
+	// Linear passes I/O on, and errors back.
+	Linear Target = "linear"
+	// Multipath has Paths paths to the same device, and uses one at a time. A path fails at an error that another
+	// might not have; errors such as "no space" or a medium error are passed back. Without a path it queues all I/O.
+	// The kernel lets only Multipath or Error replace it.
+	Multipath Target = "multipath"
+	// Error fails all I/O.
+	Error Target = "error"
+)
+
+// Paths is how many the target Multipath has. It forbids the device below to retry, so I/O that is in flight when a
+// link is lost fails a path. On the next path that I/O waits in the device. So the kernel rides out this many
+// outages, less one, before a program has to reinstate the paths.
+const Paths = 8
+
+// Table is one target for the whole device.
+type Table struct {
+	Target Target
+	// Backing is zero for the target Error.
+	Backing blockdev.Number
+	// Size is in bytes.
+	Size int64
+}
+
+// Device is a device of the device mapper.
+type Device struct {
+	// Name is the one that it was created with, and Path its device node.
+	Name, Path string
+	Number     blockdev.Number
+	Table
+	// FailedPaths and Queueing are the state of the target Multipath.
+	FailedPaths int
+	Queueing    bool
+}
+
+// Node is the kernel's name, such as dm-3.
+func (d Device) Node() string { return filepath.Base(d.Path) }
+
+// Mapper has the effects; Linux is the real one.
+type Mapper interface {
+	// List returns the devices whose name has this prefix. It opens none, and does not wait for I/O.
+	List(prefix string) ([]Device, error)
+	// Create creates a device without a table.
+	Create(name string) error
+	// Load replaces the table in one step. It waits for I/O that has reached the backing device.
+	// I/O that is queued goes to the new table.
+	Load(name string, t Table) error
+	// SetQueueing says whether the target Multipath queues I/O while it has no path, or fails it.
+	SetQueueing(name string, on bool) error
+	// Reinstate makes the target Multipath use its failed paths again.
+	Reinstate(d Device) error
+	// Remove removes a device, or has the kernel do so when its last user is gone. No such device is success.
+	Remove(name string) error
+}
+
+const sectorSize = 512
+
+// parameters are the target's part of a table line. The mode bio is the only one that
+// stacks on a namespace with native multipath.
+func (t Table) parameters() string {
+	switch t.Target {
+	case Linear:
+		return t.Backing.String() + " 0"
+	case Multipath:
+		return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", Paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", Paths)
+	}
+	return ""
+}
+
+// parse reads the target's parts of the lines that `dmsetup table` and `dmsetup status` show.
+func (d *Device) parse(table, status string) (err error) {
+	fields := strings.Fields(table)
+	at := slices.IndexFunc(fields, func(f string) bool { return strings.Contains(f, ":") })
+	if at < 0 {
+		return nil
+	}
+	d.Queueing = slices.Contains(fields, "queue_if_no_path")
+	d.FailedPaths = strings.Count(status, " "+fields[at]+" F ")
+	d.Backing, err = blockdev.ParseNumber(fields[at])
+	return err
+}

@@ -1,0 +1,111 @@
+package devmapper_test
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper/devmappertest"
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+)
+
+const (
+	name = "distort-test"
+	size = 2 << 20
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// life is what the fake and the kernel have in common. failPath makes the device's paths fail, and
+// released is called when it has working ones again.
+func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failPath func(devmapper.Device), released func()) {
+	want := func(table devmapper.Table, queueing bool, failedPaths int) devmapper.Device {
+		t.Helper()
+		all, err := m.List(name)
+		if err != nil || len(all) != 1 || all[0].Table != table || all[0].Queueing != queueing || all[0].FailedPaths != failedPaths {
+			t.Fatalf("listed %+v, %v; want %+v, queueing %t, %d failed paths", all, err, table, queueing, failedPaths)
+		}
+		return all[0]
+	}
+	load := func(table devmapper.Table) devmapper.Device {
+		t.Helper()
+		must(t, m.Load(name, table))
+		return want(table, table.Target == devmapper.Multipath, 0)
+	}
+	must(t, m.Create(name))
+	want(devmapper.Table{}, false, 0)
+	if err := m.Create(name); !errors.Is(err, unix.EBUSY) {
+		t.Errorf("created twice: %v", err)
+	}
+	load(devmapper.Table{Target: devmapper.Linear, Backing: first, Size: size / 2})
+	d := load(devmapper.Table{Target: devmapper.Multipath, Backing: first, Size: size})
+	failPath(d)
+	want(d.Table, true, devmapper.Paths)
+	if err := m.Load(name, devmapper.Table{Target: devmapper.Linear, Backing: first, Size: size}); !errors.Is(err, unix.EINVAL) {
+		t.Errorf("a linear table in place of multipath: %v", err)
+	}
+	d = load(devmapper.Table{Target: devmapper.Multipath, Backing: second, Size: size})
+	released()
+	failPath(d)
+	must(t, m.Reinstate(d))
+	released()
+	must(t, m.SetQueueing(name, false))
+	want(d.Table, false, 0)
+	load(devmapper.Table{Target: devmapper.Error, Size: size})
+	must(t, errors.Join(m.Remove(name), m.Remove(name)))
+	if all, err := m.List(name); err != nil || len(all) > 0 {
+		t.Errorf("left are %+v, %v", all, err)
+	}
+}
+
+func TestInMemory(t *testing.T) {
+	m := &devmappertest.Mapper{}
+	life(t, m, blockdev.Number{Major: 7}, blockdev.Number{Major: 7, Minor: 1}, func(devmapper.Device) { must(t, m.FailPaths(name, devmapper.Paths)) }, func() {})
+}
+
+func TestOnTheRunningHost(t *testing.T) {
+	if os.Getenv("DISTORT_TEST_DEVMAPPER") == "" {
+		t.Skip("needs root, dm-multipath and DISTORT_TEST_DEVMAPPER=1; the lab's suite conformance runs this test")
+	}
+	first, firstImage := loopDevice(t)
+	second, secondImage := loopDevice(t)
+	written := make(chan error, 1)
+	life(t, devmapper.Linux{Dev: "/dev"}, first, second, func(d devmapper.Device) {
+		must(t, exec.Command("dmsetup", "message", name, "0", "fail_path", d.Backing.String()).Run())
+		dd := exec.Command("dd", "of="+d.Path, "bs=4096", "conv=sync,fsync", "oflag=direct")
+		dd.Stdin = strings.NewReader("queued")
+		must(t, dd.Start())
+		go func() { written <- dd.Wait() }()
+		must(t, exec.Command("sh", "-c", "until grep -q '[1-9]' /sys/block/"+d.Node()+"/inflight; do :; done").Run())
+	}, func() { must(t, <-written) })
+	for image, want := range map[string]bool{firstImage: false, secondImage: true} {
+		if content, err := os.ReadFile(image); err != nil || bytes.HasPrefix(content, []byte("queued")) != want {
+			t.Errorf("%s has the queued write: %t, %v", image, !want, err)
+		}
+	}
+}
+
+func loopDevice(t *testing.T) (blockdev.Number, string) {
+	image := filepath.Join(t.TempDir(), "image")
+	must(t, os.WriteFile(image, make([]byte, size), 0o600))
+	out, err := exec.Command("losetup", "-f", "--show", "--", image).Output()
+	must(t, err)
+	path := strings.TrimSpace(string(out))
+	t.Cleanup(func() { must(t, exec.Command("losetup", "-d", path).Run()) })
+	number, err := filesystem.LinuxDevices{}.Number(path)
+	must(t, err)
+	return number, image
+}

@@ -1,0 +1,150 @@
+// Package devmappertest has the devices of the device mapper in memory.
+package devmappertest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+)
+
+const (
+	major = 253
+	// firstMinor leaves the lower numbers to the mappings of lukstest.
+	firstMinor = 100
+)
+
+// Mapper stands in for devmapper.Linux. The zero value has no devices.
+type Mapper struct {
+	// Fault, when set, is asked before and, with " done" added, after each effect. An error is the call's answer.
+	Fault func(op string) error
+	// InUse, when set, reports whether a device is open. Its removal is then deferred.
+	InUse func(blockdev.Number) bool
+
+	mu       sync.Mutex
+	devices  []devmapper.Device
+	deferred []blockdev.Number
+}
+
+var _ devmapper.Mapper = (*Mapper)(nil)
+
+// List implements devmapper.Mapper.
+func (m *Mapper) List(prefix string) ([]devmapper.Device, error) {
+	m.finishRemovals()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(m.devices), func(d devmapper.Device) bool { return !strings.HasPrefix(d.Name, prefix) }), nil
+}
+
+func (m *Mapper) finishRemovals() {
+	m.mu.Lock()
+	closed := slices.Clone(m.deferred)
+	m.mu.Unlock()
+	if m.InUse != nil {
+		closed = slices.DeleteFunc(closed, m.InUse)
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.devices = slices.DeleteFunc(m.devices, func(d devmapper.Device) bool { return slices.Contains(closed, d.Number) })
+	m.deferred = slices.DeleteFunc(m.deferred, func(n blockdev.Number) bool { return slices.Contains(closed, n) })
+}
+
+// Resolve finds the device at a path.
+func (m *Mapper) Resolve(path string) (devmapper.Device, bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if i := slices.IndexFunc(m.devices, func(d devmapper.Device) bool { return d.Path == path }); i >= 0 {
+		return m.devices[i], true
+	}
+	return devmapper.Device{}, false
+}
+
+func (m *Mapper) around(op string, effect func() error) error {
+	if m.Fault != nil {
+		if err := m.Fault(op); err != nil {
+			return err
+		}
+	}
+	m.mu.Lock()
+	err := effect()
+	m.mu.Unlock()
+	if err == nil && m.Fault != nil {
+		return m.Fault(op + " done")
+	}
+	return err
+}
+
+func (m *Mapper) index(name string) int {
+	return slices.IndexFunc(m.devices, func(d devmapper.Device) bool { return d.Name == name })
+}
+
+func (m *Mapper) change(op, name string, do func(*devmapper.Device)) error {
+	return m.around(op, func() error {
+		i := m.index(name)
+		if i < 0 {
+			return unix.ENXIO
+		}
+		do(&m.devices[i])
+		return nil
+	})
+}
+
+// Create implements devmapper.Mapper. It takes the lowest free number, as the kernel does.
+func (m *Mapper) Create(name string) error {
+	m.finishRemovals()
+	return m.around("create device", func() error {
+		if m.index(name) >= 0 {
+			return unix.EBUSY
+		}
+		number := blockdev.Number{Major: major, Minor: firstMinor}
+		for slices.ContainsFunc(m.devices, func(d devmapper.Device) bool { return d.Number == number }) {
+			number.Minor++
+		}
+		m.devices = append(m.devices, devmapper.Device{Name: name, Number: number, Path: fmt.Sprint("/dev/dm-", number.Minor)})
+		return nil
+	})
+}
+
+// Load implements devmapper.Mapper.
+func (m *Mapper) Load(name string, t devmapper.Table) error {
+	var refused error
+	err := m.change("load "+string(t.Target), name, func(d *devmapper.Device) {
+		if d.Target == devmapper.Multipath && t.Target == devmapper.Linear {
+			refused = unix.EINVAL
+			return
+		}
+		d.Table, d.FailedPaths, d.Queueing = t, 0, t.Target == devmapper.Multipath
+	})
+	return cmp.Or(err, refused)
+}
+
+// SetQueueing implements devmapper.Mapper.
+func (m *Mapper) SetQueueing(name string, on bool) error {
+	return m.change(fmt.Sprint("queueing ", on), name, func(d *devmapper.Device) { d.Queueing = on })
+}
+
+// Reinstate implements devmapper.Mapper.
+func (m *Mapper) Reinstate(d devmapper.Device) error {
+	return m.change("reinstate", d.Name, func(d *devmapper.Device) { d.FailedPaths = 0 })
+}
+
+// FailPaths is what I/O errors of the backing device do.
+func (m *Mapper) FailPaths(name string, count int) error {
+	return m.change("fail paths", name, func(d *devmapper.Device) { d.FailedPaths = count })
+}
+
+// Remove implements devmapper.Mapper.
+func (m *Mapper) Remove(name string) error {
+	return m.around("remove device", func() error {
+		if i := m.index(name); i >= 0 {
+			m.deferred = append(m.deferred, m.devices[i].Number)
+		}
+		return nil
+	})
+}

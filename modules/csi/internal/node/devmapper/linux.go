@@ -1,0 +1,165 @@
+package devmapper
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/detach"
+)
+
+// Linux is the Mapper of the running kernel. It uses the ioctls of linux/dm-ioctl.h and starts no program.
+type Linux struct{ Dev string }
+
+var _ Mapper = Linux{}
+
+// udevCookie goes with each new table. Its flags keep the host's udev rules from reading the device
+// (DM_UDEV_DISABLE_SUBSYSTEM_RULES_FLAG, _DISK_, _OTHER_ and DM_UDEV_PRIMARY_SOURCE_FLAG of libdevmapper).
+const udevCookie = (0x2 | 0x4 | 0x8 | 0x40) << 16
+
+// Check reports why the device mapper cannot be used.
+func (l Linux) Check() error {
+	_, _, err := l.ioctl(unix.DM_VERSION, "", unix.DmIoctl{}, nil)
+	return err
+}
+
+// ioctl makes one request, and returns the header and the data of the answer.
+func (l Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
+	control, err := os.OpenFile(filepath.Join(l.Dev, "mapper", "control"), os.O_RDWR, 0)
+	if err != nil {
+		return header, nil, err
+	}
+	defer control.Close()
+	copy(header.Name[:len(header.Name)-1], name)
+	header.Version, header.Data_start = [3]uint32{unix.DM_VERSION_MAJOR}, unix.SizeofDmIoctl
+	for size := 4096 + len(data); ; size *= 4 {
+		buffer := make([]byte, size)
+		answer := (*unix.DmIoctl)(unsafe.Pointer(&buffer[0]))
+		*answer = header
+		answer.Data_size = uint32(size)
+		copy(buffer[unix.SizeofDmIoctl:], data)
+		// A signal would end the wait for I/O that comes before a new table.
+		err := detach.WithoutSignals(func() error {
+			if _, _, errno := unix.Syscall(unix.SYS_IOCTL, control.Fd(), command, uintptr(unsafe.Pointer(answer))); errno != 0 {
+				return errno
+			}
+			return nil
+		})
+		if err != nil || answer.Flags&unix.DM_BUFFER_FULL_FLAG == 0 {
+			return *answer, buffer[min(answer.Data_start, answer.Data_size):answer.Data_size], err
+		}
+	}
+}
+
+// List implements Mapper.
+func (l Linux) List(prefix string) ([]Device, error) {
+	_, data, err := l.ioctl(unix.DM_LIST_DEVICES, "", unix.DmIoctl{}, nil)
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENODEV) {
+		return nil, nil // the kernel has no device mapper
+	} else if err != nil {
+		return nil, fmt.Errorf("list the devices of the device mapper: %w", err)
+	}
+	var found []Device
+	// An entry is a struct dm_name_list: the number, the offset of the next entry, and the name.
+	const nextAt, nameAt = 8, 12
+	for more := len(data) > nameAt && binary.NativeEndian.Uint64(data) != 0; more; {
+		if name := unix.ByteSliceToString(data[nameAt:]); strings.HasPrefix(name, prefix) {
+			switch d, err := l.read(name); {
+			case err == nil:
+				found = append(found, d)
+			case !errors.Is(err, unix.ENXIO): // else it was removed meanwhile
+				return nil, fmt.Errorf("read the table of %s: %w", name, err)
+			}
+		}
+		next := binary.NativeEndian.Uint32(data[nextAt:])
+		data, more = data[next:], next != 0
+	}
+	return found, nil
+}
+
+func (l Linux) read(name string) (Device, error) {
+	header, table, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_STATUS_TABLE_FLAG}, nil)
+	number := blockdev.Number{Major: unix.Major(header.Dev), Minor: unix.Minor(header.Dev)}
+	d := Device{Name: name, Number: number, Path: filepath.Join(l.Dev, fmt.Sprint("dm-", number.Minor))}
+	if err != nil || header.Target_count == 0 {
+		return d, err
+	}
+	var spec unix.DmTargetSpec
+	if _, err := binary.Decode(table, binary.NativeEndian, &spec); err != nil {
+		return d, err
+	}
+	d.Target, d.Size = Target(unix.ByteSliceToString(spec.Target_type[:])), int64(spec.Length)*sectorSize
+	_, status, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG}, nil)
+	if err != nil {
+		return d, err
+	}
+	text := func(data []byte) string {
+		return unix.ByteSliceToString(data[min(unix.SizeofDmTargetSpec, len(data)):])
+	}
+	err = d.parse(text(table), text(status))
+	return d, err
+}
+
+// Create implements Mapper.
+func (l Linux) Create(name string) error {
+	if _, _, err := l.ioctl(unix.DM_DEV_CREATE, name, unix.DmIoctl{}, nil); err != nil {
+		return fmt.Errorf("create %s: %w", name, err)
+	}
+	return nil
+}
+
+// Load implements Mapper. A resume with a table loaded suspends, swaps and resumes in one call,
+// so a process that is killed leaves no device suspended.
+func (l Linux) Load(name string, t Table) error {
+	spec := unix.DmTargetSpec{Length: uint64(t.Size / sectorSize)}
+	copy(spec.Target_type[:], t.Target)
+	data, err := binary.Append(nil, binary.NativeEndian, spec)
+	if err == nil {
+		_, _, err = l.ioctl(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: 1}, append(data, t.parameters()...))
+	}
+	if err == nil {
+		_, _, err = l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG, Event_nr: udevCookie}, nil)
+	}
+	if err != nil {
+		return fmt.Errorf("load the table %+v into %s: %w", t, name, err)
+	}
+	return nil
+}
+
+// SetQueueing implements Mapper.
+func (l Linux) SetQueueing(name string, on bool) error {
+	if on {
+		return l.message(name, "queue_if_no_path")
+	}
+	return l.message(name, "fail_if_no_path")
+}
+
+// Reinstate implements Mapper.
+func (l Linux) Reinstate(d Device) error {
+	return l.message(d.Name, "reinstate_path "+d.Backing.String())
+}
+
+func (l Linux) message(name, text string) error {
+	const sector = "\x00\x00\x00\x00\x00\x00\x00\x00" // of the target that gets the message
+	if _, _, err := l.ioctl(unix.DM_TARGET_MSG, name, unix.DmIoctl{}, []byte(sector+text)); err != nil {
+		return fmt.Errorf("send %q to %s: %w", text, name, err)
+	}
+	return nil
+}
+
+// Remove implements Mapper.
+func (l Linux) Remove(name string) error {
+	_, _, err := l.ioctl(unix.DM_DEV_REMOVE, name, unix.DmIoctl{Flags: unix.DM_DEFERRED_REMOVE}, nil)
+	if err != nil && !errors.Is(err, unix.ENXIO) {
+		return fmt.Errorf("remove %s: %w", name, err)
+	}
+	return nil
+}

@@ -1,0 +1,128 @@
+package stack
+
+import (
+	"context"
+	"slices"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+)
+
+// locate returns what of the volume is mounted at a path. That is nothing at the staging path of a raw volume.
+func (s *Stack) locate(path string) (filesystem.Mount, error) {
+	mounts, err := s.Filesystems.MountsAt(path)
+	switch {
+	case err != nil, len(mounts) == 0 && s.block && s.path == path:
+		return filesystem.Mount{}, err
+	case len(mounts) == 0:
+		return filesystem.Mount{}, errorf(ErrNotHere, "volume %s is not at %s", s.ID, path)
+	}
+	m := mounts[len(mounts)-1]
+	if s.block, s.dataset = m.DeviceNode() != "", s.servedAt(m); !s.block {
+		if err := s.checkOwner(path, m); err != nil {
+			return m, errorf(ErrNotHere, "volume %s is not at %s: %v", s.ID, path, err)
+		}
+	}
+	return m, nil
+}
+
+// checkShows refuses a mount of another device than the volume's present one.
+func (s *Stack) checkShows(st *State, m filesystem.Mount) error {
+	if m.Path == "" {
+		return nil
+	}
+	shows, err := s.shows(st, m)
+	if err == nil && !shows {
+		err = errorf(ErrConflict, "%s is mounted from a stale device of volume %s (current device: %s %s): %s", m.Path, s.ID, st.Device.Name, st.Device.Number, m)
+	}
+	return err
+}
+
+// Expand waits until the volume at a path has at least so many bytes, has every layer follow, and returns the
+// size of the uppermost device as it was read back. A limit of 0 is none.
+func (s *Stack) Expand(ctx context.Context, path string, atLeast, limit int64) (int64, error) {
+	m, err := s.locate(path)
+	if err != nil || s.dataset {
+		return atLeast, err
+	}
+	var st *State
+	expand := func(layers []layer) (err error) {
+		for _, l := range layers {
+			if err == nil {
+				err = l.expand(ctx, st, atLeast)
+			}
+		}
+		return err
+	}
+	err = s.withLink(ctx, func() (err error) {
+		if st, err = s.Observe(); err != nil {
+			return err
+		}
+		return expand(s.link())
+	})
+	if upper := s.upper(); err == nil {
+		err = expand(upper[:len(upper)-1])
+	}
+	if err == nil {
+		err = s.checkShows(st, m)
+	}
+	if err != nil {
+		return 0, err
+	}
+	if limit > 0 && st.Device.Size > limit {
+		return 0, errorf(ErrTooLarge, "volume %s has %d bytes, limit_bytes is %d", s.ID, st.Device.Size, limit)
+	}
+	return st.Device.Size, s.top().expand(ctx, st, atLeast)
+}
+
+// Usage reports how full the filesystem at a path is. For a raw volume it has only the total of bytes.
+func (s *Stack) Usage(ctx context.Context, path string) (u filesystem.Usage, block bool, err error) {
+	m, err := s.locate(path)
+	if err != nil {
+		return u, false, err
+	}
+	if !s.block {
+		u, err = s.usage(ctx, m.Path)
+		return u, false, err
+	}
+	st, err := s.Observe()
+	if err != nil {
+		return u, true, err
+	}
+	if st.Away != nil {
+		return u, true, st.Away
+	}
+	u.Bytes.Total = st.Device.Size
+	return u, true, s.checkShows(st, m)
+}
+
+// Health reports what is wrong with the volume. Either path may be empty. It asks only a filesystem that
+// should be well, and cannot hang on a device that is not.
+func (s *Stack) Health(ctx context.Context, stagingPath, targetPath string) ([]Finding, error) {
+	if stagingPath != "" {
+		s.path = stagingPath
+	}
+	var targets []filesystem.Mount
+	var err error
+	if targetPath != "" {
+		if targets, err = s.Filesystems.MountsAt(targetPath); err != nil {
+			return nil, err
+		}
+	}
+	s.dataset = s.dataset || slices.ContainsFunc(targets, s.servedAt)
+	st, err := s.Observe()
+	if err != nil {
+		return nil, err
+	}
+	if !s.found && !st.exists() && len(targets) == 0 {
+		return nil, errorf(ErrNotHere, "volume %s is neither staged nor connected on node %s", s.ID, s.NodeID)
+	}
+	for _, m := range targets {
+		if shows, err := s.shows(st, m); err != nil {
+			return nil, err
+		} else if st.Away == nil && !shows {
+			st.lost(m)
+		}
+	}
+	s.ask(ctx, st, false)
+	return st.Findings, nil
+}

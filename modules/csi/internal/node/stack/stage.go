@@ -1,0 +1,214 @@
+package stack
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
+)
+
+// Stage brings all layers up, after it has removed a stack that has failed or is of an earlier attachment.
+func (s *Stack) Stage(ctx context.Context, r Request) error {
+	again := s.staged()
+	s.begin(r)
+	if _, err := s.clear(ctx); err != nil {
+		return err
+	}
+	if err := s.checkSameUse(ctx); err != nil {
+		return err
+	}
+	err := s.up(ctx)
+	if err == nil && !again && !r.Publish.AttachedAt.IsZero() {
+		metrics.Mounted(time.Since(r.Publish.AttachedAt))
+	}
+	return err
+}
+
+func (s *Stack) staged() bool { return s.record.State == staging.Staged }
+
+func (s *Stack) begin(r Request) {
+	s.request, s.attachment = r, r.Publish.Attachment
+	if !s.found {
+		s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Publish.IsNFS()
+	}
+}
+
+// wanted is the record of the request.
+func (s *Stack) wanted() staging.Record {
+	r, p := s.request, s.request.Publish
+	return staging.Record{
+		VolumeHandle: s.ID, AttachmentID: p.AttachmentID, HostNQN: p.HostNQN, Identity: p.Namespace, StagingPath: r.StagingPath, Block: r.Block,
+		State: staging.Staging, Portals: p.Portals, Params: r.Context.Connection, TargetKey: p.TargetKey, TLS: p.TLS,
+	}
+}
+
+// clear removes a stack that the request cannot build on, and returns what is there then. The new stack
+// gets new devices, so pods that still have the old ones neither hold it up nor write to the volume.
+func (s *Stack) clear(ctx context.Context) (*State, error) {
+	st, err := s.Observe()
+	if err != nil {
+		return nil, err
+	}
+	if s.outdated(st) {
+		err = s.checkRequestIsCurrent(ctx, st)
+	} else if st, err = s.examine(ctx, true); err == nil && st.Failure == "" {
+		return st, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	if st.Failure != "" {
+		s.Log.Info("replacing a stage that has failed; pods that still use it get I/O errors", "volume", s.ID, "reason", st.Failure)
+	}
+	if _, err := s.ownMountsAt(s.path); err != nil {
+		return nil, err
+	}
+	err = s.down(ctx, true, func() error {
+		record := s.wanted()
+		record.Supersedes = true
+		return s.save(record)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.Observe()
+}
+
+// outdated reports whether an earlier attachment has left something here. This node was then fenced
+// without being asked.
+func (s *Stack) outdated(st *State) bool {
+	p := s.request.Publish
+	return s.found && s.record.AttachmentID != p.AttachmentID ||
+		st.queue.Name != "" && !strings.HasPrefix(st.queue.Name, s.queuePrefixOf(p.AttachmentID)) ||
+		slices.ContainsFunc(st.paths, func(path initiator.Path) bool { return path.HostNQN != p.HostNQN && identity.IsHostNQN(path.HostNQN) })
+}
+
+// checkRequestIsCurrent covers the case that it is the request that is out of date, while what is staged is in use.
+func (s *Stack) checkRequestIsCurrent(ctx context.Context, st *State) error {
+	if !st.exists() {
+		return nil
+	}
+	if _, err := s.Recorder.Load(ctx, s.attachment); err != nil {
+		return fmt.Errorf("%w: volume %s is staged for another attachment, and %s/%s with ID %s is not known to be the current one: %w",
+			formatonce.ErrRecord, s.ID, s.attachment.Namespace, s.attachment.Name, s.request.Publish.AttachmentID, err)
+	}
+	return nil
+}
+
+// exists reports whether any layer is there.
+func (st *State) exists() bool { return len(st.paths)+len(st.blocks) > 0 || st.atPath }
+
+// checkSameUse refuses to stage a volume in another way or place while it is in use.
+func (s *Stack) checkSameUse(ctx context.Context) error {
+	if !s.found || s.record.SameStage(s.wanted()) {
+		return nil
+	}
+	if err := s.jobs.Stop(ctx, s.job()); err != nil {
+		return err
+	}
+	st, err := s.Observe()
+	if err != nil {
+		return err
+	}
+	inUse, err := s.users(st, "")
+	if st.atPath {
+		inUse = append(inUse, st.mount)
+	}
+	if old, r := s.record, s.request; len(inUse) > 0 {
+		return errorf(ErrConflict, "volume %s is staged at %s (block %t) for attachment %s and in use by %s; asked for %s (block %t) and attachment %s: unstage it first",
+			s.ID, old.StagingPath, old.Block, old.AttachmentID, inUse[0], r.StagingPath, r.Block, r.Publish.AttachmentID)
+	}
+	return err
+}
+
+// up records the request and brings the layers up.
+func (s *Stack) up(ctx context.Context) error {
+	var st *State
+	err := s.withLink(ctx, func() (err error) {
+		if want := s.wanted(); !s.found || !s.record.SameStage(want) {
+			want.Supersedes = s.unreadable
+			err = s.save(want)
+		} else {
+			// The recorded key may be newer than that of the publish context.
+			s.record.HostNQN, s.record.Portals, s.record.Params = want.HostNQN, want.Portals, want.Params
+		}
+		if err == nil {
+			st, err = s.upLink(ctx)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	// mkfs, a check or the zeroing of an encrypted volume may take longer than any call. The job has
+	// its own copy of the stack, which this call goes on using when its time is over.
+	own := *s
+	err = s.jobs.Join(ctx, s.job(), func(job context.Context) error {
+		err := own.upUpper(job, st)
+		if err != nil && ctx.Err() != nil {
+			own.Log.Error(err, "a stage failed after its call had ended", "volume", own.ID)
+		}
+		return err
+	})
+	if err == nil {
+		s.record.State, s.record.Supersedes = staging.Staged, false
+	}
+	return err
+}
+
+// upLink is called with the lock of the link.
+func (s *Stack) upLink(ctx context.Context) (*State, error) {
+	st, err := s.Observe()
+	for _, l := range s.link() {
+		if err == nil {
+			err = l.up(ctx, st)
+		}
+	}
+	return st, err
+}
+
+func (s *Stack) upUpper(ctx context.Context, st *State) error {
+	up := func() error {
+		for _, l := range s.upper() {
+			if err := l.up(ctx, st); err != nil {
+				return err
+			}
+		}
+		record := s.record
+		record.State, record.Supersedes = staging.Staged, false
+		return s.save(record)
+	}
+	defer s.MarkMounts()
+	if s.dataset {
+		return up()
+	}
+	if err := s.holding(ctx, st.namespace, up); err != nil {
+		return err
+	}
+	return s.release(ctx, true)
+}
+
+// Undo takes back a stage that was refused for good, after which kubelet may forget the volume. It leaves
+// one that had succeeded before or that pods use, and what it cannot undo the record keeps for an unstage.
+func (s *Stack) Undo(ctx context.Context) {
+	st, err := s.Observe()
+	if err == nil {
+		err = s.checkUnused(st)
+	}
+	if err == nil && st.atPath && (s.staged() || !s.servedAt(st.mount) && !st.has(st.mount.Number)) {
+		err = fmt.Errorf("%s was there before", st.mount)
+	}
+	if err == nil {
+		err = s.Unstage(ctx, s.path)
+	}
+	if err != nil {
+		s.Log.Info("left a refused stage as it is", "volume", s.ID, "reason", err.Error())
+	}
+}
