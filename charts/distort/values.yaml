@@ -123,6 +123,9 @@ agent:
   # The node's directory for udev rules. The agent installs one there that keeps the node from
   # activating LVM or md devices inside volumes. Empty installs none, for a read-only /etc.
   udevRulesDir: /etc/udev/rules.d
+  # Leave the volatile write caches of drives and zvols on. That is faster, and their pods must be
+  # restarted after a storage node has lost power.
+  keepWriteCaches: false
   # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
   loadModules: true
   resources:
@@ -232,10 +235,13 @@ csiNode:
   fsGroup: ""
   # A file of the host that exists while it goes down; its folder is mounted
   # read-only. The driver then has connections to lost targets give up within
-  # seconds, so that the node can unmount and go. When empty, only kubelet's
-  # graceful shutdown is noticed.
+  # seconds, so that the node can unmount and go, and the agent flushes volatile write
+  # caches. When empty, only kubelet's graceful shutdown is noticed.
   shutdownMarker: /run/nologin
-  # Load nvme-tcp, nvme-rdma and dm-crypt at start.
+  # The node's /run. The driver marks its mounts as _netdev in mount/utab, and installs a rule in
+  # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Empty does neither.
+  runDir: /run
+  # Load nvme-tcp, nvme-rdma, dm-crypt, dm-multipath and dm-round-robin at start.
   loadModules: true
   resources:
     # What the container requests.

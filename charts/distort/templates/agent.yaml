@@ -95,6 +95,12 @@ spec:
             {{- if $state }}
             - {name: DISTORT_STATE_DIR, value: /host/state}
             {{- end }}
+            {{- with .Values.csiNode.shutdownMarker }}
+            - {name: DISTORT_SHUTDOWN_MARKER, value: /host/shutdown/{{ base . }}}
+            {{- end }}
+            {{- if .Values.agent.keepWriteCaches }}
+            - {name: DISTORT_KEEP_WRITE_CACHES, value: "true"}
+            {{- end }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}
@@ -133,6 +139,9 @@ spec:
             {{- if .Values.agent.udevRulesDir }}
             - {name: udev-rules, mountPath: /host/udev-rules}
             {{- end }}
+            {{- if .Values.csiNode.shutdownMarker }}
+            - {name: shutdown-marker, mountPath: /host/shutdown, readOnly: true}
+            {{- end }}
             {{- if ne .Values.spdk.mode "none" }}
             - {name: spdk, mountPath: {{ include "distort.spdkFolder" . }}}
             {{- end }}
@@ -155,6 +164,9 @@ spec:
         {{- end }}
         {{- with .Values.agent.udevRulesDir }}
         - {name: udev-rules, hostPath: {path: {{ . }}, type: DirectoryOrCreate}}
+        {{- end }}
+        {{- with .Values.csiNode.shutdownMarker }}
+        - {name: shutdown-marker, hostPath: {path: {{ dir . }}, type: Directory}}
         {{- end }}
         {{- if eq .Values.spdk.mode "external" }}
         - {name: spdk, hostPath: {path: {{ include "distort.spdkFolder" . }}, type: DirectoryOrCreate}}

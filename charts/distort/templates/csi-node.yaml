@@ -52,6 +52,9 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             # Not a flag, which an older image would refuse.
             - {name: FS_GROUP, value: {{ .Values.csiNode.fsGroup | default (ternary "Always" "Kubelet" .Values.agent.nfs) }}}
+            {{- if .Values.csiNode.runDir }}
+            - {name: RUN_DIR, value: /host-run}
+            {{- end }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}
@@ -75,6 +78,10 @@ spec:
             {{- with .Values.csiNode.shutdownMarker }}
             - {name: shutdown-marker, mountPath: /host{{ dir . }}, readOnly: true}
             {{- end }}
+            {{- if .Values.csiNode.runDir }}
+            - {name: utab, mountPath: /host-run/mount}
+            - {name: udev-rules, mountPath: /host-run/udev/rules.d}
+            {{- end }}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: kubelet, hostPath: {path: {{ .Values.kubeletDir }}, type: Directory}}
@@ -83,5 +90,9 @@ spec:
         - {name: modules, hostPath: {path: /lib/modules, type: Directory}}
         {{- with .Values.csiNode.shutdownMarker }}
         - {name: shutdown-marker, hostPath: {path: {{ dir . }}, type: Directory}}
+        {{- end }}
+        {{- with .Values.csiNode.runDir }}
+        - {name: utab, hostPath: {path: {{ . }}/mount, type: DirectoryOrCreate}}
+        - {name: udev-rules, hostPath: {path: {{ . }}/udev/rules.d, type: DirectoryOrCreate}}
         {{- end }}
         - {name: tmp, emptyDir: {}}

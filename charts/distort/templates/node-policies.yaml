@@ -54,11 +54,12 @@ is checked too, so that none can be taken over. What must hold besides is in
     "resources" (list "nvmevolumeattachments" "nvmevolumeattachments/status")
     "of" "OBJECT.spec.nodeID"
     "also" (list
-      (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record and its own key")
+      (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record, its own key and what it reports of its stage")
       (dict "expression" "object.?status.?revocation == oldObject.?status.?revocation" "message" "a node does not say that it is fenced: status.revocation is the agent's")
       (dict "expression" "object.?status.?conditions == oldObject.?status.?conditions" "message" "status.conditions are the agent's")
       (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")
       (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")
+      (dict "expression" "object.?status.?writeCache == oldObject.?status.?writeCache && object.?status.?portals == oldObject.?status.?portals" "message" "status.writeCache and status.portals are the agent's")
       (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey && object.?status.?observedHostPublicKey == oldObject.?status.?observedHostPublicKey" "message" "status.targetPublicKey and status.observedHostPublicKey are the agent's")))
   (dict "name" "features" "component" "csi-node" "group" "storage.k8s.io" "version" "v1"
     "resources" (list "csinodes")
