@@ -73,6 +73,10 @@ e2e: preflight $(BIN)/lab ## Run or resume all suites, each in its lab (SUITES=f
 e2e-fast: LAB = fast
 e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no kubelet
 
+.PHONY: soak
+soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, BACKENDS=partition,zvol)
+	DISTORT_SOAK_SEED=$(SEED) DISTORT_SOAK_FAULTS=$(FAULTS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
+
 .PHONY: e2e-upstream
 e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
 	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$${FOCUS:-}" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(FRESH),--fresh)

@@ -163,7 +163,7 @@ func (f *Flow) leftOnConsumers(ctx context.Context) (string, []string, error) {
 		for _, mount := range volumeMounts(mounts) {
 			found = append(found, fmt.Sprintf("%s: mount %s", node.Name, mount))
 		}
-		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys 2>/dev/null | grep -E '^distort-luks-|NVMe.*distort' || true`)
+		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys 2>/dev/null | grep -E '^distort-(luks|queue)-|NVMe.*distort' || true`)
 		if err != nil {
 			return "", nil, err
 		}

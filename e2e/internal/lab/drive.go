@@ -61,7 +61,7 @@ func (l *Lab) insert(owner, serial, into string) error {
 	}
 	defer monitor.close()
 	if err := monitor.run("blockdev-add", map[string]any{
-		"driver": "raw", "node-name": drive.Medium, "cache": map[string]bool{"no-flush": true},
+		"driver": guest.DriveFormat(serial), "node-name": drive.Medium, "cache": map[string]bool{"no-flush": true},
 		"file": map[string]string{"driver": "file", "filename": l.DriveFile(owner, serial)},
 	}); err != nil {
 		return fmt.Errorf("drive %s: %w", serial, err)

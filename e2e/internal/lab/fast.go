@@ -38,7 +38,26 @@ const (
 
 func (l *Lab) images() layers.Store { return layers.Store(filepath.Join(l.dir, "images")) }
 func (l *Lab) hostSocket() string   { return filepath.Join(l.guestDir(hostNode), "exec.sock") }
-func (l *Lab) podLogDir() string    { return filepath.Join(l.LogDir(), "pods") }
+
+// PodOutput is what a pod of the fast lab has printed, also after it was deleted.
+func (l *Lab) PodOutput(namespace, pod string) (string, error) {
+	files, err := filepath.Glob(filepath.Join(l.podLogDir(), namespace+"_"+pod+"_*.log"))
+	var newest []byte
+	var written time.Time
+	for _, file := range files { // an earlier test may have had a pod of this name
+		info, err := os.Stat(file)
+		if err == nil && info.ModTime().After(written) {
+			written = info.ModTime()
+			newest, err = os.ReadFile(file)
+		}
+		if err != nil {
+			return "", err
+		}
+	}
+	return string(newest), err
+}
+
+func (l *Lab) podLogDir() string { return filepath.Join(l.LogDir(), "pods") }
 
 // guestFiles are what the guests of a lab boot from.
 func (l *Lab) guestFiles(state State) guest.Files {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"syscall"
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
@@ -13,15 +14,38 @@ import (
 // PowerOff takes a guest's power away: it has no time to write or say anything.
 // Its disks keep what it had written to them.
 func (l *Lab) PowerOff(ctx context.Context, name string) error {
-	monitor, err := l.monitor(name)
-	if err != nil {
+	if _, err := l.node(name); err != nil {
 		return err
 	}
-	defer monitor.close()
-	if err := monitor.run("quit", nil); err != nil {
+	// An emulator that is asked to quit would write the caches of its drives back.
+	if err := l.signal(name, syscall.SIGKILL); err != nil {
 		return err
 	}
 	return l.waitOff(ctx, name)
+}
+
+// Pause stops a process of the lab, such as the API server, for a time.
+func (l *Lab) Pause(ctx context.Context, name string, d time.Duration) error {
+	if err := l.signal(name, syscall.SIGSTOP); err != nil {
+		return err
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+	return l.signal(name, syscall.SIGCONT)
+}
+
+func (l *Lab) signal(name string, signal syscall.Signal) error {
+	state, err := l.State()
+	if err != nil {
+		return err
+	}
+	id, started := state.Processes[name]
+	if !started || !l.table.Running(id) {
+		return fmt.Errorf("%w: %s does not run", ErrNotUp, name)
+	}
+	return syscall.Kill(id.PID, signal)
 }
 
 // Freeze stops the guest's clock and processors: it answers nothing, and nobody who

@@ -19,7 +19,7 @@ var steps = map[string][]string{
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
-var ofScenarios = []string{"copies", "expansion", "fence", "foreign", "powerloss", "recovery"}
+var ofScenarios = []string{"outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery"}
 
 // Prepare makes what the tests need. It is done before the lab runs, whose guests it would starve.
 func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {

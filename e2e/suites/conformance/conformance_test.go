@@ -77,6 +77,15 @@ func TestLUKS(t *testing.T) {
 	})
 }
 
+// TestDeviceMapper queues a write, and releases it to another device.
+func TestDeviceMapper(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--all", "--", "loop", "dm-multipath", "dm-round-robin")
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "csi", Package: "./internal/node/devmapper", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_DEVMAPPER=1"},
+	})
+}
+
 // TestKeyring adds and removes keys for TLS.
 func TestKeyring(t *testing.T) {
 	const name = "TestKeyringsHoldExactlyWhatIsWanted"

@@ -63,7 +63,7 @@ func read(t *testing.T, w *world) {
 
 // readOnly prints whether the device with this namespace UUID takes no writes.
 const readOnly = `for n in /sys/class/nvme-subsystem/*/nvme*n*; do
-	[ "$(cat $n/uuid)" != "$0" ] || blockdev --getro /dev/$(basename $n)
+	[ "$(cat $n/uuid)" != "$0" ] || blockdev --getro /dev/$(ls $n/holders)
 done`
 
 // Nobody can take over a snapshot that nothing was made of.

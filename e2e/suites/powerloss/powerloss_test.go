@@ -32,9 +32,11 @@ type written struct {
 }
 
 // inUse gives each backend that fits a volume over each of its transports. The pods of RDMA run on rdmaNode.
-func inUse(w *world.World, fits func(suite.Backend) bool, rdmaNode string) (all []written, volumes []*world.Volume) {
+// also is called for each backend.
+func inUse(w *world.World, fits func(suite.Backend) bool, rdmaNode string, also func(suite.Backend)) (all []written, volumes []*world.Volume) {
 	for _, b := range w.Backends(fits) {
 		w.Provide(b)
+		also(b)
 		for transport, node := range map[string]string{"tcp": world.NodeA, "rdma": rdmaNode} {
 			if !b.Block && transport == "rdma" {
 				continue
@@ -49,7 +51,12 @@ func inUse(w *world.World, fits func(suite.Backend) bool, rdmaNode string) (all 
 
 func TestIOResumesWhenTheStorageNodeIsBack(t *testing.T) {
 	w, ctx := world.Open(t, namespace), t.Context()
-	all, volumes := inUse(w, nil, world.NodeB)
+	raw := map[*world.Volume]suite.Backend{}
+	all, volumes := inUse(w, nil, world.NodeB, func(b suite.Backend) {
+		if b.Block {
+			raw[createRaw(w, b)] = b
+		}
+	})
 	var withSnapshots []written
 	var tenant *world.Volume
 	for _, v := range all {
@@ -70,6 +77,12 @@ func TestIOResumesWhenTheStorageNodeIsBack(t *testing.T) {
 	for _, v := range volumes {
 		w.KeepWriting(v)
 	}
+	for v := range raw {
+		w.In(v.Name, unflushed)
+	}
+	for v := range raw {
+		mustWriteMore(w, v)
+	}
 
 	w.Must(w.Lab.PowerOff(ctx, storage))
 	for _, v := range all {
@@ -78,9 +91,23 @@ func TestIOResumesWhenTheStorageNodeIsBack(t *testing.T) {
 		}
 	}
 	w.PowerOn(storage)
+	for v, b := range raw {
+		w.Part("no flush of "+v.Name+" succeeds for writes that are gone", func(w *world.World) {
+			if b.Is(suite.Thin) {
+				mustFailAndRecover(w, v, "/tmp/result")
+			} else {
+				mustHaveAllAfterAFlush(w, v)
+			}
+		})
+		volumes = append(volumes, v)
+	}
 	for _, v := range all {
 		w.Part(v.Name+" loses no write", func(w *world.World) {
-			w.MustWriteOn(v.Volume)
+			if v.backend.Is(suite.Thin) {
+				mustFailAndRecover(w, v.Volume, "/tmp/failed")
+			} else {
+				w.MustWriteOn(v.Volume)
+			}
 			w.MustHave(v.Volume, v.sum)
 			w.MustHaveEveryWrite(v.Volume)
 		})
@@ -88,11 +115,11 @@ func TestIOResumesWhenTheStorageNodeIsBack(t *testing.T) {
 	w.Stop(volumes...)
 	for _, v := range withSnapshots {
 		w.Part("the snapshot of "+v.Name+" is restored", func(w *world.World) {
-			restored := w.Bound(w.Request(flow.Claim{Name: "restored", Size: "64Mi", From: flow.FromSnapshot(v.Name)}, v.backend.Class("tcp", "ext4")))
+			restored := w.Bound(w.Request(flow.Claim{Name: "restored", Size: "64Mi", From: flow.FromSnapshot(v.Claim)}, v.backend.Class("tcp", "ext4")))
 			w.Start(world.NodeB, restored)
 			w.MustHave(restored, v.sum)
 			w.Remove(restored)
-			w.Must(w.DeleteSnapshot(ctx, v.Name))
+			w.Must(w.DeleteSnapshot(ctx, v.Claim))
 		})
 	}
 	if tenant != nil {
@@ -135,7 +162,7 @@ func waitInaccessible(w *world.World, v *world.Volume) {
 // The storage is gone first: a host that waited for it would never go down.
 func TestAHostWithMountedVolumesGoesDownAndComesBack(t *testing.T) {
 	w, ctx := world.Open(t, namespace), t.Context()
-	all, volumes := inUse(w, world.Block, world.NodeA)
+	all, volumes := inUse(w, world.Block, world.NodeA, func(suite.Backend) {})
 	for _, v := range volumes {
 		w.KeepWriting(v)
 	}

@@ -28,6 +28,7 @@ func TestAStorageNodeGetsAnotherAddress(t *testing.T) {
 	s.block(v)
 	_, err := s.WaitEvent(ctx, "NVMePartition", s.Bound(v).Partition.Name, "AddressChanged", "served at 10.77.1.20", "delete its VolumeAttachments")
 	s.Must(err)
+	s.write(v) // the running pod follows
 	s.Must(s.Client().DeleteAllOf(ctx, &storagev1.VolumeAttachment{}))
 	s.restart(v)
 	s.write(v)

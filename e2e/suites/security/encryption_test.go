@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"os"
 	"testing"
 
@@ -20,20 +19,18 @@ import (
 	"github.com/distort-io/distort/modules/api/errortext"
 )
 
-const secretName = "luks"
-
 func TestEncryption(t *testing.T) {
 	w, ctx := watch(t), t.Context()
 	first, second, wrong := rand.Text(), rand.Text(), rand.Text()
 	w.canaries = map[string]string{"the first passphrase": first, "the second passphrase": second, "the wrong passphrase": wrong}
 	w.setSecret(map[string]string{"passphrase": first})
-	thin := w.encrypted(map[string]string{"transport": "rdma", "volume-manager": "lvm-thin"})
+	thin := w.Encrypted(map[string]string{"transport": "rdma", "volume-manager": "lvm-thin"})
 	thinDrive, otherDrive := layout.Drives()[0], layout.Drives()[1]
 	w.Claim(thinDrive)
 	files := w.Bound(w.Request(flow.Claim{Name: "files", Size: "100Mi"}, thin))
 	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "64Mi", Block: true}, map[string]string{"transport": "rdma", "volume-manager": "lvm-thin"}))
 	w.Claim(otherDrive)
-	raw := w.Bound(w.Request(flow.Claim{Name: "raw", Size: "8Mi", Block: true}, w.encrypted(map[string]string{"transport": "tcp"})))
+	raw := w.Bound(w.Request(flow.Claim{Name: "raw", Size: "8Mi", Block: true}, w.Encrypted(map[string]string{"transport": "tcp"})))
 	w.mustNotShow("processes", w.processes(nodeA, func() { w.Start(nodeA, files, raw, plain) }), "cryptsetup")
 
 	t.Log("a new raw volume has the size that was asked for, and reads as zeros")
@@ -103,16 +100,9 @@ func TestEncryption(t *testing.T) {
 	w.end(restored, clone, files, raw, plain)
 }
 
-func (w *watched) encrypted(parameters map[string]string) map[string]string {
-	maps.Copy(parameters, map[string]string{
-		"encrypted": "true", "csi.storage.k8s.io/node-stage-secret-name": secretName, "csi.storage.k8s.io/node-stage-secret-namespace": w.Namespace,
-	})
-	return parameters
-}
-
 func (w *watched) setSecret(fields map[string]string) {
 	w.T.Helper()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: secretName}, StringData: fields}
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: world.PassphraseSecret}, StringData: fields}
 	w.Must(client.IgnoreAlreadyExists(w.Client().Create(w.T.Context(), secret.DeepCopy())))
 	w.Must(w.Client().Update(w.T.Context(), secret))
 }

@@ -47,7 +47,7 @@ func (w *world) record(t *testing.T) {
 		serial := layout.Drives()[k.drive-1]
 		partitioned = append(partitioned, serial)
 		// The copy has a hole wherever the drive has zeros.
-		suite.Must(t, run.Run(ctx, "cp", "--sparse=always", w.lab.DriveFile(storageNode, serial), filepath.Join(scratch, serial)))
+		suite.Must(t, run.Run(ctx, "qemu-img", "convert", "--force-share", "-O", "raw", w.lab.DriveFile(storageNode, serial), filepath.Join(scratch, serial)))
 	}
 	suite.Must(t, run.Run(ctx, "tar", append([]string{"-C", scratch, "--sparse", "-czf", filepath.Join(dir, "drives.tar.gz")}, partitioned...)...))
 }

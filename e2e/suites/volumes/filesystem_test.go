@@ -77,7 +77,7 @@ func stagedAt(t *testing.T, host *guestexec.Client, nqn string) mounted {
 	t.Helper()
 	const script = `for s in /sys/class/nvme-subsystem/*; do
 	[ "$(cat $s/subsysnqn)" = "$0" ] || continue
-	for n in $s/nvme*n*; do findmnt --noheadings --output TARGET,OPTIONS --source /dev/$(basename $n) | grep globalmount | sed "s,^,$(basename $n) ,"; done
+	for n in $s/nvme*n*/holders/*; do findmnt --noheadings --output TARGET,OPTIONS --source /dev/$(basename $n) | grep globalmount | sed "s,^,$(basename $n) ,"; done
 done; true`
 	out, err := host.Output(t.Context(), "sh", "-c", script, nqn)
 	suite.Must(t, err)
@@ -94,7 +94,7 @@ func health(t *testing.T, l *lab.Lab, f *flow.Flow) {
 	const name = "health"
 	node := layout.Consumers()[0]
 	host := suite.Guest(t, l, node)
-	bound := provision(t, f, map[string]string{"transport": "tcp", "csi.storage.k8s.io/fstype": "ext4"},
+	bound := provision(t, f, map[string]string{"transport": "tcp", "csi.storage.k8s.io/fstype": "ext4", "ctrl-loss-tmo": "600"}, // or it would connect again
 		flow.Claim{Name: name, Size: "64Mi"}, "errors=remount-ro")
 	start(t, f, flow.Pod{Name: name, Claim: name, Node: node})
 	nqn := bound.Partition.Status.NQN

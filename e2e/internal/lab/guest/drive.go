@@ -29,6 +29,15 @@ func FindDrive(node layout.Node, serial string) (Drive, error) {
 	return Drive{Driver: "nvme", ID: "drive-" + serial, Medium: serial, Serial: serial, Slot: fmt.Sprintf("slot%d", i)}, nil
 }
 
+// DriveFormat is that of the file behind a drive. qcow2 gives the drive a write cache that is really volatile: the
+// emulator has the places of newly written blocks in its memory until the guest flushes. Tests read SPDK's drive by offset.
+func DriveFormat(serial string) string {
+	if serial == layout.SPDKDrive() {
+		return "raw"
+	}
+	return "qcow2"
+}
+
 // SpareSlot is an empty root port of every guest, for a drive of another.
 const SpareSlot = "spare"
 
@@ -54,7 +63,7 @@ func (d Drive) arguments(number int, file string, spdk bool) []string {
 	}
 	return append([]string{
 		"-device", fmt.Sprintf("pcie-root-port,id=%s,chassis=%d", d.Slot, number+1),
-		"-blockdev", "driver=raw,cache.no-flush=on,node-name=" + medium + ",file.driver=file,file.filename=" + escape(file),
+		"-blockdev", "driver=" + DriveFormat(d.Serial) + ",cache.no-flush=on,node-name=" + medium + ",file.driver=file,file.filename=" + escape(file),
 		"-device", string(device),
 	}, namespace...)
 }

@@ -3,10 +3,14 @@ package guest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/distort-io/distort/e2e/internal/command"
@@ -52,7 +56,11 @@ func Prepare(ctx context.Context, run command.Runner, dir string, node layout.No
 	}
 	for size, serials := range map[int64][]string{layout.DriveBytes: node.Drives, layout.DiskBytes: node.Disks} {
 		for _, serial := range serials {
-			if err := makeDrive(machine.DriveFile(serial), size); err != nil {
+			format := "raw"
+			if slices.Contains(node.Drives, serial) {
+				format = DriveFormat(serial)
+			}
+			if err := makeDrive(ctx, run, machine.DriveFile(serial), format, size); err != nil {
 				return Machine{}, fmt.Errorf("prepare guest %s: drive %s: %w", node.Name, serial, err)
 			}
 		}
@@ -64,13 +72,11 @@ func Prepare(ctx context.Context, run command.Runner, dir string, node layout.No
 }
 
 // makeDrive makes an empty sparse file, unless there is one.
-func makeDrive(path string, size int64) error {
-	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
-	if err != nil {
+func makeDrive(ctx context.Context, run command.Runner, path, format string, size int64) error {
+	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	defer file.Close()
-	return file.Truncate(size)
+	return run.Run(ctx, "qemu-img", "create", "-q", "-f", format, path, strconv.FormatInt(size, 10))
 }
 
 // writeInitrd appends an archive with the spec to the one of all guests.

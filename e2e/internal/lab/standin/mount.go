@@ -78,7 +78,7 @@ func (m *mount) setUp(boot, ctx context.Context) error {
 	}
 	m.calls.Lock()
 	defer m.calls.Unlock()
-	if _, err := n.Guest.Output(boot, "mkdir", "-p", "--", m.stagingPath(), path.Dir(m.target())); err != nil {
+	if _, err := n.Guest.Output(boot, "mkdir", "-p", "--", path.Dir(m.target())); err != nil {
 		return err
 	}
 	if err := m.stage(boot, p, publishContext, group); err != nil {

@@ -145,6 +145,9 @@ func (v *volume) stage(boot context.Context, p *plugin, publishContext map[strin
 	if err != nil {
 		return err
 	}
+	if _, err := v.node.Guest.Output(boot, "mkdir", "-p", "--", v.stagingPath()); err != nil {
+		return err
+	}
 	_, err = p.NodeStageVolume(boot, &csi.NodeStageVolumeRequest{
 		VolumeId: v.handle(), StagingTargetPath: v.stagingPath(), VolumeCapability: v.capability(p, group),
 		PublishContext: publishContext, VolumeContext: v.pv.Spec.CSI.VolumeAttributes, Secrets: secrets,

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -98,31 +99,44 @@ func (w *World) Provide(b suite.Backend) {
 	case !b.OnPool:
 		w.Claim(layout.Drives()[len(w.drives)])
 	case !w.hasPool:
-		w.hasPool = true
+		w.hasPool, w.zfs = true, suite.Prepared(w.T, prepare.StepZFS)
 		w.Configure("agent.nfs=true")
-		w.Must(w.DeclarePools(w.T.Context(), Storage, v1alpha1.DefaultNetworkDomain, w.importPool()))
-		_, err := w.WaitStorageNode(w.T.Context(), Storage, v1alpha1.ReasonObservationSucceeded)
+		guid, err := w.importPool(w.T.Context())
+		w.Must(err)
+		w.Must(w.DeclarePools(w.T.Context(), Storage, v1alpha1.DefaultNetworkDomain, guid))
+		_, err = w.WaitStorageNode(w.T.Context(), Storage, v1alpha1.ReasonObservationSucceeded)
 		w.Must(err)
 	}
 }
 
 // importPool does what a storage node does at boot, and creates the pool the first time.
-func (w *World) importPool() (guid string) {
-	w.T.Helper()
-	ctx, guest := w.T.Context(), suite.Guest(w.T, w.Lab, Storage)
-	w.Must(zpool.Load(ctx, guest, suite.Prepared(w.T, prepare.StepZFS)))
-	guid, err := zpool.Ensure(ctx, guest, pool, "3G")
-	w.Must(err)
-	w.Must(zpool.ServeNFS(ctx, guest))
-	return guid
+func (w *World) importPool(ctx context.Context) (guid string, err error) {
+	guest, err := w.Lab.Guest(Storage)
+	if err == nil {
+		err = zpool.Load(ctx, guest, w.zfs)
+	}
+	if err == nil {
+		guid, err = zpool.Ensure(ctx, guest, pool, "3G")
+	}
+	if err != nil {
+		return "", err
+	}
+	return guid, zpool.ServeNFS(ctx, guest)
 }
 
 // PowerOn boots a guest, with its pool.
 func (w *World) PowerOn(node string) {
 	w.T.Helper()
-	if w.Must(w.Lab.PowerOn(w.T.Context(), node)); node == Storage && w.hasPool {
-		w.importPool()
+	w.Must(w.Boot(w.T.Context(), node))
+}
+
+// Boot is PowerOn for a goroutine that is not the test's.
+func (w *World) Boot(ctx context.Context, node string) error {
+	err := w.Lab.PowerOn(ctx, node)
+	if err == nil && node == Storage && w.hasPool {
+		_, err = w.importPool(ctx)
 	}
+	return err
 }
 
 // releaseStorage gives drives and pool back, and proves that nothing is left.
@@ -159,11 +173,17 @@ func (w *World) resetChart() {
 	}
 }
 
-// Snapshot takes a VolumeSnapshot of a volume.
-func (w *World) Snapshot(name string, v *Volume) {
+// EnableSnapshots lets the cluster take VolumeSnapshots of the class "distort", until the test ends.
+func (w *World) EnableSnapshots() {
 	w.T.Helper()
 	w.Must(w.Lab.ServeSnapshots(w.T.Context()))
 	w.Configure("snapshots.enabled=true")
+}
+
+// Snapshot takes a VolumeSnapshot of a volume.
+func (w *World) Snapshot(name string, v *Volume) {
+	w.T.Helper()
+	w.EnableSnapshots()
 	_, err := w.TakeSnapshot(w.T.Context(), name, "distort", v.Claim)
 	w.Must(err)
 }

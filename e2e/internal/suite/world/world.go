@@ -31,6 +31,8 @@ type World struct {
 type provided struct {
 	drives  []string
 	hasPool bool
+	// zfs is where its modules and programs are.
+	zfs string
 	// values are those of the chart.
 	values []string
 }

@@ -1,0 +1,33 @@
+package ledger_test
+
+import (
+	"testing"
+
+	"github.com/distort-io/distort/e2e/internal/suite/ledger"
+)
+
+func TestCheck(t *testing.T) {
+	before, err := ledger.Parse(2, "has 0 1 64\nhas 5 1 5\nbegun\nwrote 0\nflushed 0\nwrote 1\nwrote 2")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		found      string
+		orderly    bool
+		violations int
+	}{
+		"all is there":                       {"has 0 2 0\nhas 1 2 1\nhas 2 2 2\nhas 5 1 5\n", true, 0},
+		"a crash loses what was not flushed": {"has 0 2 0\nhas 5 1 5\n", false, 0},
+		"an orderly end loses a write":       {"has 0 2 0\nhas 5 1 5\n", true, 1},
+		"a flushed write is lost":            {"has 0 1 64\nhas 5 1 5\n", false, 1},
+		"an old write has landed":            {"has 0 2 0\nhas 5 1 69\nhas 6 1 70\n", false, 2},
+	} {
+		now, err := ledger.Parse(3, c.found+"begun\n")
+		if got := ledger.Check(before, now, c.orderly); err != nil || len(got) != c.violations {
+			t.Errorf("%s: %q, %v; want %d violations", name, got, err, c.violations)
+		}
+	}
+	if _, err := ledger.Parse(3, "has 1 2 2\n"); err == nil {
+		t.Error("a write in the wrong slot passes")
+	}
+}

@@ -1,0 +1,41 @@
+package world
+
+import (
+	"maps"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
+)
+
+// VolumeFailed is the reason of the event on a claim whose pods have lost their volume.
+const VolumeFailed = "VolumeFailedOnNode"
+
+// CutStorage drops all packets between a node and the storage node, until heal is called.
+func (w *World) CutStorage(node string) (heal func()) {
+	w.T.Helper()
+	drop := func(at, from string) func() {
+		sender, err := layout.Find(from)
+		w.Must(err)
+		return suite.Drop(w.T, suite.Guest(w.T, w.Lab, at), "-s", sender.Address())
+	}
+	atStorage, atNode := drop(Storage, node), drop(node, Storage)
+	return func() { atStorage(); atNode() }
+}
+
+// Encrypted adds LUKS to the parameters of a class.
+func (w *World) Encrypted(parameters map[string]string) map[string]string {
+	w.T.Helper()
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: PassphraseSecret}, StringData: map[string]string{"passphrase": "lab"}}
+	w.Must(client.IgnoreAlreadyExists(w.Client().Create(w.T.Context(), secret)))
+	maps.Copy(parameters, map[string]string{
+		"encrypted": "true", "csi.storage.k8s.io/node-stage-secret-name": PassphraseSecret, "csi.storage.k8s.io/node-stage-secret-namespace": w.Namespace,
+	})
+	return parameters
+}
+
+// PassphraseSecret is the Secret that Encrypted names, and creates unless it is there.
+const PassphraseSecret = "luks"

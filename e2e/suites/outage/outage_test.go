@@ -1,0 +1,173 @@
+// Package outage takes the network or a connection away from volumes in use, and ends pods and nodes meanwhile.
+package outage
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+const namespace = "e2e-outage"
+
+var nodeA, nodeB = world.NodeA, world.NodeB
+
+// The volumes of all backends share one outage, which the kernel has not noticed yet when their pods end.
+func TestAPodThatEndsDuringAnOutageKeepsWhatItWrote(t *testing.T) {
+	w, ctx := world.Open(t, namespace), t.Context()
+	var volumes []*world.Volume
+	for _, b := range w.Backends(nil) {
+		w.Provide(b)
+		volumes = append(volumes, w.Create(b, b.Name, "tcp", "ext4", "64Mi"))
+	}
+	w.Start(nodeA, volumes...)
+	for _, v := range volumes {
+		w.In(v.Name, "echo begun | dd of="+world.File+" conv=fsync 2>/dev/null")
+		// NFS writes a file back when it is closed, so the file is opened before the outage and stays open.
+		w.In(v.Name, "(exec 3>>"+world.File+"; touch /tmp/open; until [ -e /tmp/go ]; do sleep 1; done; echo finished >&3; touch /tmp/done; exec sleep 86400) >/dev/null 2>&1 & "+
+			"until [ -e /tmp/open ]; do sleep 1; done")
+	}
+	heal := w.CutStorage(nodeA)
+	for _, v := range volumes {
+		w.In(v.Name, "touch /tmp/go; until [ -e /tmp/done ]; do sleep 1; done")
+		w.Must(w.Client().Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v.Name}}))
+	}
+	w.Must(w.Eventually(ctx, "the node says why it does not unstage", func(ctx context.Context) (string, error) {
+		log, err := w.Lab.PodLogs(ctx, v1alpha1.DefaultNamespace)
+		for _, v := range volumes {
+			// kubelet itself waits for an NFS server.
+			if v.Claim != suite.Dataset.Name && !strings.Contains(log, "volume "+v.Handle+" stays staged until its storage is back") {
+				return "nothing about " + v.Claim, err
+			}
+		}
+		return "", err
+	}))
+	replacePlugin(w, nodeA)
+	heal()
+
+	w.Stop(volumes...)
+	w.Start(nodeB, volumes...)
+	for _, v := range volumes {
+		if got := w.In(v.Name, `tr -d '\000' <`+world.File+" | xargs"); got != "begun finished" {
+			t.Errorf("%s has %q", v.Claim, got)
+		}
+	}
+	w.Finish(volumes...)
+}
+
+// replacePlugin deletes the pod of a node's plugin, and waits until its successor is ready.
+func replacePlugin(w *world.World, node string) {
+	w.T.Helper()
+	var old *corev1.Pod
+	w.Must(w.Eventually(w.T.Context(), "the plugin of "+node+" is replaced", func(ctx context.Context) (string, error) {
+		var pods corev1.PodList
+		err := w.Client().List(ctx, &pods, client.InNamespace(v1alpha1.DefaultNamespace),
+			client.MatchingFields{"spec.nodeName": node}, client.MatchingLabels{"app.kubernetes.io/component": "csi-node"})
+		switch {
+		case err != nil || len(pods.Items) != 1:
+			return fmt.Sprintf("%d pods", len(pods.Items)), err
+		case old == nil:
+			old = &pods.Items[0]
+			return "it is being deleted", w.Client().Delete(ctx, old)
+		case pods.Items[0].UID == old.UID || !flow.PodReady(&pods.Items[0]):
+			return pods.Items[0].Name + " is not a ready successor", nil
+		}
+		return "", nil
+	}))
+}
+
+// secondLoss loses the link again in the middle of a reconnect: the first message of the I/O queue's
+// connection passes, and its Connect is held back until the target has given the controller up.
+const secondLoss = `cut='OUTPUT -p tcp --dport 4420 -j DROP'
+tag='POSTROUTING -p tcp --dport 4420 --syn -m statistic --mode nth --every 1000 --packet 1 -j MASQUERADE --to-ports 61999'
+queue='OUTPUT -p tcp --dport 4420 --tcp-flags PSH PSH -m conntrack --ctrepldstport 61999 -j flap'
+iptables -w -I $cut; iptables -w -t nat -I $tag; iptables -w -N flap; iptables -w -A $queue
+iptables -w -A flap -m statistic --mode nth --every 1000 --packet 0 -j ACCEPT; iptables -w -A flap -j DROP
+until grep -q connecting /sys/class/nvme/*/state; do sleep 1; done
+iptables -w -D $cut
+until iptables -w -nvxL flap | grep -qE '^ *[1-9][0-9]* +[0-9]+ +DROP'; do sleep 0.5; done
+iptables -w -I $cut; iptables -w -F flap; sleep 14; iptables -w -D $cut
+iptables -w -D $queue; iptables -w -X flap; iptables -w -t nat -D $tag`
+
+func TestAPodGoesOnWhenTheKernelGivesItsConnectionUp(t *testing.T) {
+	w := world.Open(t, namespace)
+	w.Provide(suite.Partition)
+	plain := w.Create(suite.Partition, "plain", "tcp", "ext4", "64Mi")
+	w.Start(nodeA, plain)
+	w.KeepWriting(plain)
+	w.Part("after two short losses of the link", func(w *world.World) {
+		w.On(nodeA, secondLoss)
+		w.MustWriteOn(plain)
+	})
+	encrypted := w.Bound(w.Request(flow.Claim{Name: "encrypted", Size: "64Mi"}, w.Encrypted(suite.Partition.Class("rdma", "ext4"))))
+	w.Start(nodeA, encrypted)
+	w.KeepWriting(encrypted)
+	w.Part("after its controller was removed", func(w *world.World) {
+		for _, v := range []*world.Volume{plain, encrypted} {
+			w.On(nodeA, suite.Disconnect(v.Partition.Status.NQN))
+			w.MustWriteOn(v)
+			w.MustHaveEveryWrite(v)
+		}
+	})
+	w.Finish(plain, encrypted)
+}
+
+// The next pod starts while the old one is still there, as that of a Deployment does.
+func TestTheNextPodGetsAWorkingVolumeAfterIOHasFailed(t *testing.T) {
+	w, ctx := world.Open(t, namespace), t.Context()
+	w.Provide(suite.Partition)
+	create := func(claim flow.Claim, class map[string]string, timeout string) *world.Volume {
+		class["reconnect-delay"], class[timeout] = "5", "10"
+		return w.Bound(w.Request(claim, class))
+	}
+	volumes := []*world.Volume{
+		create(flow.Claim{Name: "given-up", Size: "64Mi"}, w.Encrypted(suite.Partition.Class("tcp", "ext4")), "ctrl-loss-tmo"),
+		create(flow.Claim{Name: "failed-ext4", Size: "64Mi"}, suite.Partition.Class("tcp", "ext4"), "fast-io-fail-tmo"),
+		create(flow.Claim{Name: "failed-xfs", Size: "320Mi"}, suite.Partition.Class("tcp", "xfs"), "fast-io-fail-tmo"),
+		create(flow.Claim{Name: "raw", Size: "8Mi", Block: true}, suite.Partition.Class("tcp", ""), "ctrl-loss-tmo"),
+	}
+	file := func(v *world.Volume) string {
+		if v.Block {
+			return flow.DevicePath
+		}
+		return world.File
+	}
+	write := func(v *world.Volume, block int) string {
+		return fmt.Sprintf("echo kept | dd of=%s bs=4096 seek=%d conv=sync,notrunc,fsync 2>/dev/null", file(v), block)
+	}
+	w.Start(nodeA, volumes...)
+	for _, v := range volumes {
+		w.In(v.Name, write(v, 0))
+	}
+	heal := w.CutStorage(nodeA)
+	for _, v := range volumes {
+		// A filesystem fails for good when its journal cannot be written.
+		w.In(v.Name, "! "+write(v, 1)+"; touch "+file(v)+" || true; sync; ! "+write(v, 2))
+	}
+	w.Until("the kernel has given two connections up", nodeA, "cat /sys/class/nvme/*/state | xargs", "connecting connecting")
+	heal()
+	replacePlugin(w, nodeA) // which has never seen the passphrase
+
+	for _, v := range volumes {
+		_, err := w.WaitEvent(ctx, "PersistentVolumeClaim", v.Claim, world.VolumeFailed, nodeA, "Delete the pods")
+		w.Must(err)
+		old := v.Name
+		v.Name += "-next"
+		w.Start(nodeA, v)
+		if got := w.In(v.Name, write(v, 1)+"; head -n 1 "+file(v)); got != "kept" {
+			t.Errorf("%s begins with %q", v.Claim, got)
+		}
+		w.Must(w.DeletePod(ctx, old))
+		w.In(v.Name, write(v, 2))
+	}
+	w.Finish(volumes...)
+}

@@ -1,0 +1,155 @@
+package soak
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+)
+
+type soak struct {
+	*world.World
+	writers []*writer
+	// targets has a mutex for each guest, and for whatever else takes one fault at a time.
+	targets   sync.Map
+	snapshots atomic.Int64
+
+	mu   sync.Mutex
+	lost crashes
+}
+
+// crashes counts, for each node, the times that it has lost or regained its power. An odd number is a node that is off.
+type crashes map[string]int
+
+// since reports whether a node was off at any time from then on.
+func (c crashes) since(then crashes, node string) bool {
+	return c[node] != then[node] || c[node]%2 == 1
+}
+
+func (s *soak) crashes() crashes {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.lost)
+}
+
+func (s *soak) count(node string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lost == nil {
+		s.lost = crashes{}
+	}
+	s.lost[node]++
+}
+
+func (*soak) consumers() [2]string { return layout.Consumers() }
+
+func (s *soak) otherNode(node string) string {
+	if node == world.NodeA {
+		return world.NodeB
+	}
+	return world.NodeA
+}
+
+// fault heals by itself.
+type fault struct {
+	name string
+	run  func(context.Context) error
+}
+
+// draw takes all that is random about a fault from the seed.
+func (s *soak) draw(random *rand.Rand) fault {
+	consumer, w := s.consumers()[random.IntN(2)], s.writers[random.IntN(len(s.writers))]
+	node := []string{world.Storage, consumer}[random.IntN(2)]
+	long, short := between(random, 5*time.Second, 60*time.Second), between(random, 3*time.Second, 20*time.Second)
+	on := func(target, name string, run func(context.Context) error) fault {
+		return fault{name, func(ctx context.Context) error {
+			lock, _ := s.targets.LoadOrStore(target, &sync.Mutex{})
+			lock.(*sync.Mutex).Lock()
+			defer lock.(*sync.Mutex).Unlock()
+			if err := run(ctx); err != nil {
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			return nil
+		}}
+	}
+	switch kind := random.IntN(16); {
+	case kind < 3:
+		return on(consumer, fmt.Sprintf("cut %s off its storage for %s", consumer, long), func(ctx context.Context) error { return s.cut(ctx, consumer, long) })
+	case kind < 5:
+		return on(consumer, fmt.Sprintf("flap the link of %s three times, for %s", consumer, short), func(ctx context.Context) (err error) {
+			for range 3 {
+				err = errors.Join(err, s.cut(ctx, consumer, short))
+				wait(ctx, long/6)
+			}
+			return err
+		})
+	case kind < 7:
+		return on(node, fmt.Sprintf("cut the power of %s for %s", node, short), func(ctx context.Context) error { return s.cutPower(ctx, node, short) })
+	case kind < 8:
+		return on(consumer, "remove the controllers of "+consumer, func(ctx context.Context) error {
+			return s.shell(ctx, consumer, "for c in /sys/class/nvme/*/delete_controller; do echo 1 >$c; done; true")
+		})
+	case kind < 10:
+		return on(node, "kill our programs on "+node, func(ctx context.Context) error {
+			return s.shell(ctx, node, "pkill -9 -x 'distort-(agent|csi)'; true")
+		})
+	case kind < 11:
+		return on("api", fmt.Sprintf("stop the API server for %s", short), func(ctx context.Context) error { return s.Lab.Pause(ctx, controlplane.APIServer, short) })
+	case kind < 12 && !w.backend.Is(suite.Partition): // which has its neighbour in the way
+		return on(w.Claim, "expand "+w.Claim, func(ctx context.Context) error {
+			return s.GrowClaim(ctx, w.Claim, fmt.Sprintf("%dMi", 64+w.sizeMiB.Add(8)))
+		})
+	case kind < 13 && w.backend.Snapshots:
+		return on(w.Claim, "snapshot "+w.Claim, func(ctx context.Context) error {
+			name := fmt.Sprint("snapshot-", s.snapshots.Add(1))
+			if _, err := s.TakeSnapshot(ctx, name, "distort", w.Claim); err != nil {
+				return err
+			}
+			return s.DeleteSnapshot(ctx, name)
+		})
+	}
+	return on(w.Claim, "move the pod of "+w.Claim, func(ctx context.Context) error { return w.order(ctx, move) })
+}
+
+func (s *soak) shell(ctx context.Context, node, script string) error {
+	guest, err := s.Lab.Guest(node)
+	if err == nil {
+		_, err = guest.Output(ctx, "sh", "-c", script)
+	}
+	return err
+}
+
+// cut drops the packets from and to the storage node on a consumer, since the storage node may be off meanwhile.
+func (s *soak) cut(ctx context.Context, node string, d time.Duration) error {
+	storage, err := layout.Find(world.Storage)
+	if err != nil {
+		return err
+	}
+	rules := func(action string) string {
+		return fmt.Sprintf("iptables -w %[1]s INPUT -s %[2]s -j DROP && iptables -w %[1]s OUTPUT -d %[2]s -j DROP", action, storage.Address())
+	}
+	if err := s.shell(ctx, node, rules("-I")); err != nil {
+		return err
+	}
+	wait(ctx, d)
+	return s.shell(context.WithoutCancel(ctx), node, rules("-D"))
+}
+
+func (s *soak) cutPower(ctx context.Context, node string, d time.Duration) error {
+	s.count(node)
+	defer s.count(node)
+	if err := s.Lab.PowerOff(ctx, node); err != nil {
+		return err
+	}
+	wait(ctx, d)
+	return s.Boot(context.WithoutCancel(ctx), node)
+}

@@ -1,0 +1,112 @@
+// Package soak keeps a writer on a filesystem and on a raw volume of each backend, while a seeded
+// schedule of overlapping faults runs.
+package soak
+
+import (
+	"cmp"
+	"context"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+)
+
+const (
+	envSeed, envFaults = "DISTORT_SOAK_SEED", "DISTORT_SOAK_FAULTS"
+	// overlap is how many faults last at the same time.
+	overlap = 3
+)
+
+func number(t *testing.T, name, fallback string) uint64 {
+	text := cmp.Or(os.Getenv(name), fallback)
+	n, err := strconv.ParseUint(text, 10, 63)
+	if err != nil {
+		t.Fatalf("%s=%q: must be a whole number from 0", name, text)
+	}
+	return n
+}
+
+func TestSoak(t *testing.T) {
+	seed, count := number(t, envSeed, "1"), number(t, envFaults, "8")
+	s := &soak{World: world.Open(t, "e2e-soak")}
+	var volumes []*world.Volume
+	for i, b := range s.Backends(nil) {
+		s.Provide(b)
+		transports := []string{"tcp", "rdma"}
+		s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.Create(b, b.Name+"-files", transports[i%2], "ext4", "64Mi")})
+		if b.Block {
+			s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.Create(b, b.Name+"-raw", transports[1-i%2], "", "16Mi")})
+		}
+		if b.Snapshots {
+			s.EnableSnapshots()
+		}
+	}
+	supervisors, ctx := errgroup.WithContext(t.Context())
+	for i, w := range s.writers {
+		w.Node, w.orders, volumes = s.consumers()[i/2%2], make(chan order), append(volumes, w.Volume)
+		supervisors.Go(func() error { return w.supervise(ctx) })
+	}
+	supervisors.Go(func() error { return s.run(ctx, seed, count) })
+	if err := supervisors.Wait(); err != nil {
+		t.Fatalf("with SEED=%d FAULTS=%d: %v", seed, count, err)
+	}
+	for _, w := range s.writers {
+		t.Logf("%s: %d pods, %d writes checked, %d pods with a permitted error", w.Claim, w.pod, w.checked, w.failures)
+	}
+	t.Logf("seed %d: %d faults without a violation", seed, count)
+	s.Finish(volumes...)
+}
+
+// run lets the faults happen, and then has one more pod read each volume.
+func (s *soak) run(ctx context.Context, seed, count uint64) error {
+	if err := s.orderAll(ctx, write); err != nil {
+		return err
+	}
+	random, began := rand.New(rand.NewPCG(seed, 0)), time.Now()
+	faults, during := errgroup.WithContext(ctx)
+	faults.SetLimit(overlap)
+	for i := range count {
+		f := s.draw(random)
+		faults.Go(func() error {
+			if during.Err() != nil {
+				return nil //nolint:nilerr // the fault that has failed says why
+			}
+			s.T.Logf("%4.0fs fault %d: %s", time.Since(began).Seconds(), i+1, f.name)
+			return f.run(during)
+		})
+		wait(during, between(random, 2*time.Second, 20*time.Second))
+	}
+	if err := faults.Wait(); err != nil {
+		return err
+	}
+	for _, o := range []order{write, move, write, end} {
+		if err := s.orderAll(ctx, o); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *soak) orderAll(ctx context.Context, o order) error {
+	all, ctx := errgroup.WithContext(ctx)
+	for _, w := range s.writers {
+		all.Go(func() error { return w.order(ctx, o) })
+	}
+	return all.Wait()
+}
+
+func between(random *rand.Rand, least, most time.Duration) time.Duration {
+	return (least + time.Duration(random.Int64N(int64(most-least)))).Round(time.Second)
+}
+
+func wait(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
