@@ -50,7 +50,7 @@ func (q queue) observe(st *State) error {
 	}
 	st.queue, st.blocks = d, append(st.blocks, initiator.Block{Name: d.Node(), Number: d.Number})
 	switch {
-	case st.Away != nil:
+	case st.namespace.Name == "": // the layer below has said why
 	case !st.namespace.Is(d.Backing):
 		st.away("Reconnecting", errorf(ErrAway, "%s has lost its namespace, and does not have the new one yet", d.Node()))
 	case d.FailedPaths == devmapper.Paths:
