@@ -92,6 +92,11 @@ func TestIOResumesWhenTheStorageNodeIsBack(t *testing.T) {
 	}
 	w.PowerOn(storage)
 	for v, b := range raw {
+		if b.OnPool { // as if udev had missed it during the import
+			w.On(storage, "udevadm settle; rm -f "+v.Device())
+		}
+	}
+	for v, b := range raw {
 		w.Part("no flush of "+v.Name+" succeeds for writes that are gone", func(w *world.World) {
 			if b.Is(suite.Thin) {
 				mustFailAndRecover(w, v, "/tmp/result")

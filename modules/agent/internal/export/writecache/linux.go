@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 )
 
 // Linux is the running host.
@@ -124,24 +125,9 @@ func (l Linux) DisableCache(d Disk) error {
 	return drive.Sync()
 }
 
-// zvolName asks a zvol for its dataset, by BLKZNAME of OpenZFS.
-func (l Linux) zvolName(d Disk) (string, error) {
-	const blkZName = 0x8100127d
-	zvol, err := os.Open(filepath.Join(l.Dev, d.Name))
-	if err != nil {
-		return "", err
-	}
-	defer zvol.Close()
-	var name [256]byte
-	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, zvol.Fd(), blkZName, uintptr(unsafe.Pointer(&name))); errno != 0 {
-		return "", fmt.Errorf("read the name of the zvol: %w", errno)
-	}
-	return unix.ByteSliceToString(name[:]), nil
-}
-
 // SyncAlways implements Host.
 func (l Linux) SyncAlways(ctx context.Context, d Disk) error {
-	dataset, err := l.zvolName(d)
+	dataset, _, err := zfs.Describe(filepath.Join(l.Dev, d.Name))
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -37,13 +38,16 @@ func (h HostDevices) Lookup(_ context.Context, dataset string) (Device, error) {
 	path, err := filepath.EvalSymlinks(link)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
+		if d, found := h.withoutLink(dataset, filepath.Dir(link)); found {
+			return d, nil
+		}
 		return Device{}, fmt.Errorf("%w: there is no %s", ErrNoDevice, link)
 	case err != nil:
 		return Device{}, fmt.Errorf("find the device of %s: %w", dataset, err)
 	case !node.MatchString(filepath.Base(path)):
 		return Device{}, fmt.Errorf("%s is %s, which is not a zvol", link, path)
 	}
-	f, err := os.OpenFile(path, unix.O_RDONLY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0) // never O_CREAT
+	f, err := open(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENXIO):
 		return Device{}, fmt.Errorf("%w: %w", ErrNoDevice, err)
@@ -59,6 +63,48 @@ func (h HostDevices) Lookup(_ context.Context, dataset string) (Device, error) {
 		return Device{}, fmt.Errorf("%w: %s leads to %s, which is %s", ErrNoDevice, link, path, name)
 	}
 	return Device{Path: path, SizeBytes: size}, nil
+}
+
+func open(path string) (*os.File, error) {
+	return os.OpenFile(path, unix.O_RDONLY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0) // never O_CREAT
+}
+
+// udevPatience is how long a zvol may be without its link before udev counts as having missed it.
+const udevPatience = 30 * time.Second
+
+// withoutLink finds a zvol that udev has missed, as it can during the import of a pool. It asks the
+// devices that no link in this folder leads to.
+func (h HostDevices) withoutLink(dataset, links string) (Device, bool) {
+	linked := map[string]bool{}
+	entries, _ := os.ReadDir(links)
+	for _, e := range entries {
+		if target, err := os.Readlink(filepath.Join(links, e.Name())); err == nil {
+			linked[filepath.Base(target)] = true
+		}
+	}
+	paths, _ := filepath.Glob(filepath.Join(h.Dev, "zd*"))
+	for _, path := range paths {
+		if !node.MatchString(filepath.Base(path)) || linked[filepath.Base(path)] {
+			continue
+		}
+		if info, err := os.Stat(path); err != nil || time.Since(info.ModTime()) < udevPatience {
+			continue
+		}
+		if name, size, err := Describe(path); err == nil && name == dataset {
+			return Device{Path: path, SizeBytes: size}, true
+		}
+	}
+	return Device{}, false
+}
+
+// Describe returns the dataset and the size in bytes of the zvol with this device node.
+func Describe(path string) (dataset string, size int64, err error) {
+	f, err := open(path)
+	if err != nil {
+		return "", 0, err
+	}
+	defer f.Close()
+	return describe(f)
 }
 
 // describe asks the device for its zvol's name and its size.
