@@ -1,7 +1,6 @@
 package app
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -196,9 +195,9 @@ func (o Options) validateNode() []error {
 		errs = append(errs, fmt.Errorf("--shutdown-patience %s: want 0s to %s", o.ShutdownPatience, maxShutdownPatience))
 	}
 	for flag, dir := range map[string]string{
-		"kubelet-dir": o.KubeletDir, "run-dir": cmp.Or(o.RunDir, "/"), "registration-dir": o.RegistrationDir, "shutdown-marker": o.ShutdownMarker,
+		"kubelet-dir": o.KubeletDir, "run-dir": o.RunDir, "registration-dir": o.RegistrationDir, "shutdown-marker": o.ShutdownMarker,
 	} {
-		if flag != "kubelet-dir" && dir == none {
+		if off, may := map[string]string{"run-dir": "", "registration-dir": none, "shutdown-marker": none}[flag]; may && dir == off {
 			continue
 		}
 		if !filepath.IsAbs(dir) || filepath.Clean(dir) != dir || dir == "/" {
