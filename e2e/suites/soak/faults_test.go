@@ -128,14 +128,15 @@ func (s *soak) shell(ctx context.Context, node, script string) error {
 	return err
 }
 
-// cut drops the packets from and to the storage node on a consumer, since the storage node may be off meanwhile.
+// cut drops the packets of the storage node on a consumer, since the storage node may be off meanwhile. Like
+// suite.Drop it leaves alone what is sent: soft-RoCE takes a refused packet for an error of its own.
 func (s *soak) cut(ctx context.Context, node string, d time.Duration) error {
 	storage, err := layout.Find(world.Storage)
 	if err != nil {
 		return err
 	}
 	rules := func(action string) string {
-		return fmt.Sprintf("iptables -w %[1]s INPUT -s %[2]s -j DROP && iptables -w %[1]s OUTPUT -d %[2]s -j DROP", action, storage.Address())
+		return fmt.Sprintf("iptables -w %s INPUT -s %s -j DROP", action, storage.Address())
 	}
 	if err := s.shell(ctx, node, rules("-I")); err != nil {
 		return err
