@@ -52,7 +52,7 @@ func TestAnEventSaysWhatToDoAboutANewAddress(t *testing.T) {
 	}{
 		{func() {}, []string{"10.0.0.2"}, ""},
 		{func() { w.AttachUniquely(p, "a"); a.MustSettle() }, []string{"10.0.0.2", "10.0.0.3"}, ""},
-		{func() {}, []string{"10.0.0.4"}, "served at 10.0.0.4 and no longer at 10.0.0.2; delete its VolumeAttachments"},
+		{func() {}, []string{"10.0.0.4"}, "served at 10.0.0.4 and no longer at 10.0.0.2; if its pods do not go on within a minute, delete its VolumeAttachments"},
 		{func() {}, []string{"10.0.0.4"}, ""},
 	} {
 		step.before()
