@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -78,7 +79,7 @@ func TestNodeWritesItsFormatRecord(t *testing.T) {
 }
 
 // TestNodeCannotSayThatItIsFenced: a node writes no field of the status but its
-// format record and its key. Evidence of a fence that the agent did not make would let the next
+// format record, its key and its reports. Evidence of a fence that the agent did not make would let the next
 // host in beside this one.
 func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	installed(t)
@@ -92,13 +93,15 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		"targetPublicKey":       publicKey,
 		"observedHostPublicKey": publicKey,
 		"subsystemNQN":          "nqn.2026-02.io.distort:volume-other",
+		"writeCache":            "epoch/boot/1.",
+		"portals":               []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
 	}
 	mine := attached(t, "node-c")
 	c := on(t, "csi-node", "node-c")
 	status := reflect.TypeFor[v1alpha1.NVMeVolumeAttachmentStatus]()
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
-		if name == "filesystem" || name == "hostPublicKey" {
+		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure"}, name) {
 			continue
 		}
 		value, known := values[name]

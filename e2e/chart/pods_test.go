@@ -25,12 +25,12 @@ const restricted = "none: no capabilities, no escalation, seccomp RuntimeDefault
 // allowed are all containers of the chart. Whoever adds one, or gives one more,
 // says so here and in the README.
 var allowed = []privileges{
-	{"distort-agent: agent", "root", "all: privileged", "network", "/dev, /sys, /lib/modules (read-only), /proc/1/mountinfo (read-only), /proc/swaps (read-only), /proc/sys/kernel/osrelease (read-only), /var/lib/distort/state, /etc/udev/rules.d"},
+	{"distort-agent: agent", "root", "all: privileged", "network", "/dev, /sys, /lib/modules (read-only), /proc/1/mountinfo (read-only), /proc/swaps (read-only), /proc/sys/kernel/osrelease (read-only), /var/lib/distort/state, /etc/udev/rules.d, /run (read-only)"},
 	{"distort-csi-controller: distort-csi", "65532", restricted, "none", "none"},
 	{"distort-csi-controller: csi-provisioner", "65532", restricted, "none", "none"},
 	{"distort-csi-controller: csi-attacher", "65532", restricted, "none", "none"},
 	{"distort-csi-controller: csi-resizer", "65532", restricted, "none", "none"},
-	{"distort-csi-node: distort-csi", "root", "all: privileged", "network", "/var/lib/kubelet (Bidirectional), /dev, /sys, /lib/modules (read-only), /run (read-only)"},
+	{"distort-csi-node: distort-csi", "root", "all: privileged", "network", "/var/lib/kubelet (Bidirectional), /dev, /sys, /lib/modules (read-only), /run (read-only), /run/mount, /run/udev/rules.d"},
 	{"distort-manager: manager", "65532", restricted, "none", "none"},
 }
 
