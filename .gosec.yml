@@ -23,8 +23,9 @@ linters:
       # The names of a kernel option and of an error, and the word that replaces a secret.
       - {text: G101, path: '(initiator/secrets|errortext/errortext|redact/redact)\.go'}
       - {text: G104, source: '\.Close\(\)'}
-      # udev's rules are for everybody to read.
-      - {text: G302, path: host/udev/}
+      # udev's rules are for everybody to read, and the epoch is no secret.
+      - {text: G302, path: host/durable/}
+      - {text: G306, path: node/udev/}
       # The jitter of a poll.
       - {text: G404, path: initiator/poll\.go}
 issues:
