@@ -3,7 +3,6 @@
 package mainflow
 
 import (
-	"sync"
 	"testing"
 	"time"
 
@@ -19,8 +18,8 @@ const (
 	fileMiB   = 4
 )
 
-// TestVolumes takes four volumes through their lives at once. Drives are claimed for
-// all of them and released at the end, when every trace must be gone.
+// TestVolumes runs its parts in order: drives are claimed for all of them and
+// released at the end, when every trace must be gone.
 func TestVolumes(t *testing.T) {
 	f := suite.Flow(t, suite.Open(t), namespace)
 	ctx := t.Context()
@@ -28,18 +27,16 @@ func TestVolumes(t *testing.T) {
 	if err := f.ClaimDrives(ctx, drives); err != nil {
 		t.Fatal(err)
 	}
-	t.Run("data is there on another node", func(t *testing.T) {
-		var volumes sync.WaitGroup // t.Parallel would run only as many as the machine has cores
-		for _, v := range []volume{
-			{transport: "tcp", filesystem: "ext4", grow: true},
-			{transport: "tcp", filesystem: "xfs"},
-			{transport: "rdma", filesystem: "ext4"},
-			{transport: "rdma", filesystem: "xfs", grow: true},
-		} {
-			volumes.Go(func() { t.Run(v.name(), func(t *testing.T) { keepsData(t, f, v) }) })
-		}
-		volumes.Wait()
-	})
+	for _, v := range []volume{
+		{transport: "tcp", filesystem: "ext4", grow: true},
+		{transport: "tcp", filesystem: "xfs"},
+		{transport: "rdma", filesystem: "ext4"},
+		{transport: "rdma", filesystem: "xfs", grow: true},
+	} {
+		t.Run("data written over "+v.name()+" is there on another node", func(t *testing.T) {
+			keepsData(t, f, v)
+		})
+	}
 	t.Run("drives are released and nothing is left", func(t *testing.T) {
 		if err := f.ReleaseDrives(ctx, drives); err != nil {
 			t.Fatal(err)
