@@ -33,7 +33,7 @@ func (h *Host) Errors(m Mount) (int64, error) {
 	return count, nil
 }
 
-// Failed reports whether an error says that a filesystem will not work again before it is mounted anew.
+// Failed reports whether an error says that a filesystem will not work again until it is remounted.
 func Failed(err error) bool {
 	return errors.Is(err, unix.EIO) || errors.Is(err, unix.EROFS) || errors.Is(err, unix.ESTALE)
 }

@@ -86,7 +86,7 @@ func (s *Stack) Unpublish(ctx context.Context, path string) error {
 		return err
 	}
 	unmount := s.Filesystems.Unmount
-	// Once the staging path is abandoned, or mounted anew, this may be the last mount of the old session.
+	// Once the staging path is abandoned, or remounted, this may be the last mount of the old session.
 	if slices.ContainsFunc(mounts, s.servedAt) && s.silent(ctx, path) {
 		if a, _ := s.askAttachment(ctx); a.Ended {
 			unmount = s.Filesystems.Abandon

@@ -79,7 +79,7 @@ func (q queue) up(ctx context.Context, st *State) (err error) {
 	return q.follow(ctx, st)
 }
 
-// wanted is false where the namespace itself is in use. It stays so until the volume is staged anew.
+// wanted is false where the namespace itself is in use. It stays so until the volume is unstaged.
 func (q queue) wanted() (bool, error) {
 	if !q.Queue {
 		return false, nil
@@ -123,9 +123,12 @@ func (q queue) follow(ctx context.Context, st *State) error {
 		return err
 	}
 	all, err := q.Mapper.List(d.Name)
+	if err != nil {
+		return err
+	}
 	i := slices.IndexFunc(all, func(now devmapper.Device) bool { return now.Name == d.Name && now.Table == want })
 	if i < 0 {
-		return fmt.Errorf("%w: %s does not have the table %+v: %+v, %w", initiator.ErrChanged, d.Name, want, all, err)
+		return fmt.Errorf("%w: %s does not have the table %+v: %+v", initiator.ErrChanged, d.Name, want, all)
 	}
 	st.queue, st.Device = all[i], st.over(all[i])
 	return nil
