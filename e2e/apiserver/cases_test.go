@@ -23,6 +23,8 @@ type refusal struct {
 	update func(client.Object)
 	// status is true when the update is one of the status.
 	status bool
+	// thenSpec: only the first status is written as one.
+	thenSpec bool
 }
 
 // acceptance is an object, or a change of one, that the API server must take.
@@ -122,7 +124,9 @@ func (r refusal) run(t *testing.T) {
 				t.Fatalf("first status refused: %v", err)
 			}
 		}
-		r.update(object)
+		if r.update(object); r.thenSpec {
+			write = func(o client.Object) error { return server.client.Update(t.Context(), o) }
+		}
 		err = write(object)
 	}
 	var answer apierrors.APIStatus
@@ -156,4 +160,11 @@ func TestAccepted(t *testing.T) {
 	for _, a := range acceptances() {
 		t.Run(a.name, a.run)
 	}
+}
+
+// keepWithStatus is keep for an object that has got its status before the update.
+func keepWithStatus[T client.Object](field, message string, base func() T, change func(T)) refusal {
+	r := keepStatus(field, message, base, change)
+	r.thenSpec = true
+	return r
 }

@@ -18,8 +18,16 @@ type (
 const (
 	typeRule   = "type filesystem needs transport nfs, and type block needs nvme-tcp or nvme-rdma"
 	exportRule = "nfsExport must be set for type filesystem and absent for block"
+	inUseRule  = "a pool that holds volumes (status.pools[].inUse) must stay declared"
 	cidrRule   = "must be an IPv4 or IPv6 network such as 10.0.0.0/24"
 )
+
+// usedStorageNode has volumes on its first pool.
+func usedStorageNode() *aStorageNode {
+	n := storageNode()
+	n.Status.Pools = []v1alpha1.PoolStatus{{GUID: n.Spec.AuthoritativePoolGUIDs[0], InUse: true}}
+	return n
+}
 
 func storageNodeRefusals() []refusal {
 	guids := func(n int) []v1alpha1.PoolGUID {
@@ -31,8 +39,9 @@ func storageNodeRefusals() []refusal {
 	}
 	return []refusal{
 		keep("spec", "networkDomain is immutable", storageNode, func(n *aStorageNode) { n.Spec.NetworkDomain = "rack-2" }),
-		keep("spec", "authoritativePoolGUIDs is immutable", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = []v1alpha1.PoolGUID{"1"} }),
-		keep("spec", "authoritativePoolGUIDs is immutable", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = nil }),
+		refuse("a cordon of another pool", "spec", "every GUID of cordonedPoolGUIDs must be in authoritativePoolGUIDs", storageNode, func(n *aStorageNode) { n.Spec.CordonedPoolGUIDs = []v1alpha1.PoolGUID{"7"} }),
+		keepWithStatus("spec.authoritativePoolGUIDs", inUseRule, usedStorageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = []v1alpha1.PoolGUID{"7"} }),
+		keepWithStatus("spec.authoritativePoolGUIDs", inUseRule, usedStorageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = nil }),
 		refuse("GUID 0", "spec.authoritativePoolGUIDs[0]", "should match", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs[0] = "0" }),
 		refuse("GUID with a leading zero", "spec.authoritativePoolGUIDs[0]", "should match", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs[0] = "01" }),
 		refuse("the same GUID twice", "spec.authoritativePoolGUIDs[1]", "Duplicate value", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = []v1alpha1.PoolGUID{"1", "1"} }),
@@ -153,6 +162,8 @@ func importRefusals() []refusal {
 
 func poolAcceptances() []acceptance {
 	return []acceptance{
+		allow("another pool", usedStorageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = append(n.Spec.AuthoritativePoolGUIDs, "7") }),
+		allow("the removal of unused pools", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = nil }),
 		accept("one pool", storageNode),
 		accept("drives alone", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = nil }),
 		allow("disabled", storageNode, func(n *aStorageNode) { n.Spec.Enabled = ptr.To(false) }),

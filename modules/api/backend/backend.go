@@ -41,6 +41,8 @@ type Backend struct {
 	Target v1alpha1.TargetBackend
 	// VolumeManager is spec.volumeManager of its NVMePartitions.
 	VolumeManager v1alpha1.VolumeManager
+	// Layout is that of the drives that hold its volumes; empty for pools.
+	Layout v1alpha1.DriveLayout
 
 	// Snapshots is true if its volumes can be snapshotted, restored and cloned.
 	Snapshots bool
@@ -64,22 +66,22 @@ type Backend struct {
 // table lists the default backend of each kind and class first.
 var table = []Backend{
 	{
-		Name: GPT, Noun: "partition", Class: "kernel",
+		Name: GPT, Noun: "partition", Class: "kernel", Layout: v1alpha1.LayoutPartition,
 		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerPartition,
 		PartitionTable: true,
 	},
 	{
-		Name: LVM, Noun: "linear logical volume", Class: "kernel",
+		Name: LVM, Noun: "linear logical volume", Class: "kernel", Layout: v1alpha1.LayoutLVM,
 		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerLVM,
 		VolumeGroup: true,
 	},
 	{
-		Name: LVMThin, Noun: "thin logical volume", Class: "kernel",
+		Name: LVMThin, Noun: "thin logical volume", Class: "kernel", Layout: v1alpha1.LayoutLVMThin,
 		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendKernel, VolumeManager: v1alpha1.VolumeManagerLVMThin,
 		VolumeGroup: true, Thin: true, Snapshots: true, SnapshotsHoldVolume: true, SnapshotsOutliveDevice: true,
 	},
 	{
-		Name: Lvol, Noun: "logical volume", Class: "spdk",
+		Name: Lvol, Noun: "logical volume", Class: "spdk", Layout: v1alpha1.LayoutLvol,
 		Kind: v1alpha1.KindNVMePartition, Target: v1alpha1.BackendSPDK, VolumeManager: v1alpha1.VolumeManagerPartition,
 		Snapshots: true, SnapshotsHoldVolume: true, NeedsPCIe: true,
 	},

@@ -1,6 +1,8 @@
 package eligibility
 
 import (
+	"slices"
+
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -22,6 +24,22 @@ func PoolNode(node *v1alpha1.RDMAStorageNode, owner *v1alpha1.StorageNode) Reaso
 		return NodeCordoned
 	case ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != owner.Generation:
 		return NodeNotReady
+	}
+	return ""
+}
+
+// Pool is why nothing can be placed on a pool of the node, whatever is asked. duplicate means that
+// another StorageNode declares it too.
+func Pool(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus, duplicate bool) Reason {
+	switch {
+	case duplicate:
+		return DuplicatePool
+	case !pool.Ready || !slices.Contains(owner.Spec.AuthoritativePoolGUIDs, pool.GUID):
+		return PoolNotReady
+	case slices.Contains(owner.Spec.CordonedPoolGUIDs, pool.GUID):
+		return PoolCordoned
+	case pool.Thin != nil && pool.Thin.NearlyFull:
+		return ThinPoolFull
 	}
 	return ""
 }

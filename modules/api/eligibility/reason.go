@@ -23,6 +23,7 @@ const (
 const (
 	DuplicatePool Reason = "pool declared by several storage nodes"
 	PoolNotReady  Reason = "pool not ready"
+	PoolCordoned  Reason = "pool cordoned"
 )
 
 // Reasons that concern every drive, or every pool, of a node.
@@ -53,6 +54,14 @@ const (
 	Fragmented Reason = "free space fragmented"
 	// TooManyVolumes: they wait for a sample of the pools that contains them.
 	TooManyVolumes Reason = "too many new volumes"
+)
+
+// Reasons that follow from a Selection.
+const (
+	NodeNotSelected  Reason = "not matching node-selector"
+	DriveNotSelected Reason = "not matching drive-selector"
+	NoFailureDomain  Reason = "on a node without the failure-domain label"
+	OtherLayout      Reason = "claimed for another layout"
 )
 
 func noPortal(transport v1alpha1.Transport) Reason {

@@ -48,6 +48,10 @@ type NVMeDeviceClaimSpec struct {
 	// +kubebuilder:validation:Maximum=1000
 	// +optional
 	OvercommitRatio float64 `json:"overcommitRatio,omitempty"`
+	// Layout keeps the drive for volumes of one layout. Without it the drive takes the layout
+	// of its first volume. It may change at any time, and existing volumes stay.
+	// +optional
+	Layout DriveLayout `json:"layout,omitempty"`
 }
 
 // NVMeDeviceClaimStatus is written by distort-manager.
@@ -80,6 +84,7 @@ type NVMeDeviceClaimStatus struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Bound")].reason`
 // +kubebuilder:printcolumn:name="Node",type=string,JSONPath=`.status.nodeName`
 // +kubebuilder:printcolumn:name="Device",type=string,JSONPath=`.status.matchedDevice`
+// +kubebuilder:printcolumn:name="Layout",type=string,JSONPath=`.spec.layout`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type NVMeDeviceClaim struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -251,6 +251,9 @@ type NVMePartitionSpec struct {
 	// Topology says from where the volume must be reachable.
 	// +optional
 	Topology *TopologyRequirement `json:"topology,omitempty"`
+	// Placement has the rules of the volume's class for where it goes.
+	// +optional
+	Placement PlacementRules `json:"placement,omitempty,omitzero"`
 	// Source is what the volume is a copy of.
 	// +optional
 	Source *VolumeSource `json:"source,omitempty"`
@@ -317,7 +320,8 @@ type NVMePartitionStatus struct {
 	LogicalBlockSize int64 `json:"logicalBlockSize,omitempty"`
 
 	// SnapshotCapacity is what the Snapshots of a logical volume take of the drive besides,
-	// in bytes: each the size that the volume had, since all of it may be overwritten.
+	// in bytes. With lvm-thin that is the blocks that they hold, each counted once. With SPDK
+	// each counts with the size that the volume had.
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	SnapshotCapacity int64 `json:"snapshotCapacity,omitempty"`

@@ -131,6 +131,13 @@ type RDMAStorageNodeSpec struct {
 	// +listType=set
 	// +optional
 	VolumeManagers []VolumeManager `json:"volumeManagers,omitempty"`
+	// NodeLabels are the labels of the Kubernetes node, for selectors and failure domains.
+	// +optional
+	NodeLabels map[string]string `json:"nodeLabels,omitempty"`
+	// Unschedulable is true while the Kubernetes node is cordoned. It then gets only the volumes
+	// that no other node can hold.
+	// +optional
+	Unschedulable bool `json:"unschedulable,omitempty"`
 }
 
 // RDMAStorageNodeStatus is written by distort-agent, but for FreeCapacity and

@@ -280,6 +280,14 @@ func NewSlice(kind VolumeKind) Slice {
 	return nil
 }
 
+// PlacementOf returns the placement rules of a volume of either kind.
+func PlacementOf(s Slice) PlacementRules {
+	if v, ok := s.(*Volume); ok {
+		return v.Spec.Placement
+	}
+	return s.(*NVMePartition).Spec.Placement
+}
+
 // AttachesSideBySide reports whether every node has an attachment of its own from the
 // start. Readers of a filesystem on a block device have not: the first one replays the
 // journal alone.

@@ -7,7 +7,7 @@ import (
 
 // Reasons of condition Ready of a StorageNode. Written by distort-agent.
 const (
-	// ReasonObservationSucceeded: the pools are exactly the declared ones.
+	// ReasonObservationSucceeded: the node can serve, and at least one of its declared pools.
 	ReasonObservationSucceeded = "ObservationSucceeded"
 	// ReasonNodeNotFound: no Kubernetes node has this name.
 	ReasonNodeNotFound = "NodeNotFound"
@@ -25,10 +25,15 @@ const (
 	ReasonCapacityAccountingFailed = "CapacityAccountingFailed"
 	// ReasonDiscoveryFailed: the pools could not be listed.
 	ReasonDiscoveryFailed = "DiscoveryFailed"
-	// ReasonPoolIdentityMismatch: the pools that are online are not the declared
-	// ones; nothing is created, exported or destroyed.
+	// ReasonPoolIdentityMismatch: no pool with a declared GUID is online. The message names
+	// the pools that are imported instead.
 	ReasonPoolIdentityMismatch = "PoolIdentityMismatch"
 )
+
+// ConditionPoolsAvailable of a StorageNode is false while a declared pool is missing or cannot be
+// read, and absent otherwise. The node's other pools work on. Its reason is PoolIdentityMismatch
+// or CapacityAccountingFailed. Written by distort-agent.
+const ConditionPoolsAvailable = "PoolsAvailable"
 
 // Condition ZFSCompatible of a StorageNode: the agent's ZFS programs suit the node's kernel
 // module. Only a node where they may not has it; its pools are used all the same. Written by
@@ -58,14 +63,20 @@ type PoolGUID string
 
 // StorageNodeSpec is written by an administrator.
 // +kubebuilder:validation:XValidation:rule="self.networkDomain == oldSelf.networkDomain",message="networkDomain is immutable"
-// +kubebuilder:validation:XValidation:rule="has(self.authoritativePoolGUIDs) == has(oldSelf.authoritativePoolGUIDs) && (!has(self.authoritativePoolGUIDs) || self.authoritativePoolGUIDs == oldSelf.authoritativePoolGUIDs)",message="authoritativePoolGUIDs is immutable"
+// +kubebuilder:validation:XValidation:rule="!has(self.cordonedPoolGUIDs) || self.cordonedPoolGUIDs.all(g, has(self.authoritativePoolGUIDs) && g in self.authoritativePoolGUIDs)",message="every GUID of cordonedPoolGUIDs must be in authoritativePoolGUIDs"
 type StorageNodeSpec struct {
 	// AuthoritativePoolGUIDs are the only pools that this node owns. A node that
-	// serves drives alone has none.
+	// serves drives alone has none. A GUID may be added at any time, and removed once its
+	// pool holds no volume.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=set
 	// +optional
 	AuthoritativePoolGUIDs []PoolGUID `json:"authoritativePoolGUIDs,omitempty"`
+	// CordonedPoolGUIDs are those of the pools that take no new volumes.
+	// +kubebuilder:validation:MaxItems=32
+	// +listType=set
+	// +optional
+	CordonedPoolGUIDs []PoolGUID `json:"cordonedPoolGUIDs,omitempty"`
 	// Enabled lets new volumes be placed here.
 	// +kubebuilder:default=true
 	// +optional
@@ -114,6 +125,9 @@ type PoolStatus struct {
 	// Ready is true when volumes can be placed on the pool.
 	// +optional
 	Ready bool `json:"ready,omitempty"`
+	// InUse is true while the pool holds a Volume.
+	// +optional
+	InUse bool `json:"inUse,omitempty"`
 	// Thin is absent for a pool without thin volumes and overcommit.
 	// +optional
 	Thin *PoolThinStatus `json:"thin,omitempty"`
@@ -172,6 +186,7 @@ type StorageNodeStatus struct {
 	// +optional
 	Endpoints []Endpoint `json:"endpoints,omitempty"`
 	// Pools are the observed pools.
+	// +kubebuilder:validation:MaxItems=32
 	// +listType=map
 	// +listMapKey=guid
 	// +optional
@@ -196,7 +211,7 @@ type StorageNodeStatus struct {
 	// +listType=set
 	// +optional
 	MissingPools []PoolGUID `json:"missingPools,omitempty"`
-	// Conditions are Ready, Audited, ZFSCompatible and ThinPoolHealthy.
+	// Conditions are Ready, PoolsAvailable, Audited, ZFSCompatible and ThinPoolHealthy.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -205,6 +220,7 @@ type StorageNodeStatus struct {
 
 // StorageNode is a logical owner of storage. Its name is the node's.
 //
+// +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.pools) || !has(oldSelf.spec.authoritativePoolGUIDs) || oldSelf.status.pools.all(p, !has(p.inUse) || !p.inUse || !(p.guid in oldSelf.spec.authoritativePoolGUIDs) || has(self.spec.authoritativePoolGUIDs) && p.guid in self.spec.authoritativePoolGUIDs)",message="a pool that holds volumes (status.pools[].inUse) must stay declared",fieldPath=".spec.authoritativePoolGUIDs"
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Cluster,categories=distort

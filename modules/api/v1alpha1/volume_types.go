@@ -64,9 +64,8 @@ const (
 // Reasons of condition Provisioned of a Volume, besides those of an NVMePartition.
 // Written by distort-agent.
 const (
-	// ReasonPoolNotOwned (retryable): the pool is not one that this node declares, or
-	// the pools that are imported are not the declared ones. Nothing is created,
-	// exported or destroyed.
+	// ReasonPoolNotOwned (retryable): the pool is not one that this node declares. Nothing
+	// on it is created, exported or destroyed.
 	ReasonPoolNotOwned = "PoolNotOwned"
 	// ReasonPoolUnavailable (retryable): the pool is not imported, is suspended or
 	// does not answer.
@@ -260,6 +259,9 @@ type VolumeSpec struct {
 	// Topology says from where the volume must be reachable.
 	// +optional
 	Topology *TopologyRequirement `json:"topology,omitempty"`
+	// Placement has the rules of the volume's class for where it goes.
+	// +optional
+	Placement PlacementRules `json:"placement,omitempty,omitzero"`
 	// RequestFingerprint distinguishes a retry of the request from another one.
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{64}$`
 	// +kubebuilder:validation:MaxLength=64

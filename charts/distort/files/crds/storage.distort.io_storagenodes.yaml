@@ -60,7 +60,21 @@ spec:
               authoritativePoolGUIDs:
                 description: |-
                   AuthoritativePoolGUIDs are the only pools that this node owns. A node that
-                  serves drives alone has none.
+                  serves drives alone has none. A GUID may be added at any time, and removed once its
+                  pool holds no volume.
+                items:
+                  description: PoolGUID is a ZFS pool's GUID as a canonical decimal
+                    number, not zero.
+                  maxLength: 20
+                  minLength: 1
+                  pattern: ^[1-9][0-9]{0,19}$
+                  type: string
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: set
+              cordonedPoolGUIDs:
+                description: CordonedPoolGUIDs are those of the pools that take no
+                  new volumes.
                 items:
                   description: PoolGUID is a ZFS pool's GUID as a canonical decimal
                     number, not zero.
@@ -95,15 +109,15 @@ spec:
             x-kubernetes-validations:
             - message: networkDomain is immutable
               rule: self.networkDomain == oldSelf.networkDomain
-            - message: authoritativePoolGUIDs is immutable
-              rule: has(self.authoritativePoolGUIDs) == has(oldSelf.authoritativePoolGUIDs)
-                && (!has(self.authoritativePoolGUIDs) || self.authoritativePoolGUIDs
-                == oldSelf.authoritativePoolGUIDs)
+            - message: every GUID of cordonedPoolGUIDs must be in authoritativePoolGUIDs
+              rule: '!has(self.cordonedPoolGUIDs) || self.cordonedPoolGUIDs.all(g,
+                has(self.authoritativePoolGUIDs) && g in self.authoritativePoolGUIDs)'
           status:
             description: StorageNodeStatus is written by distort-agent, but for Reservations.
             properties:
               conditions:
-                description: Conditions are Ready, Audited, ZFSCompatible and ThinPoolHealthy.
+                description: Conditions are Ready, PoolsAvailable, Audited, ZFSCompatible
+                  and ThinPoolHealthy.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -320,6 +334,9 @@ spec:
                       minLength: 1
                       pattern: ^[1-9][0-9]{0,19}$
                       type: string
+                    inUse:
+                      description: InUse is true while the pool holds a Volume.
+                      type: boolean
                     name:
                       description: Name is the pool's name now.
                       maxLength: 255
@@ -365,6 +382,7 @@ spec:
                   - name
                   - sampleGeneration
                   type: object
+                maxItems: 32
                 type: array
                 x-kubernetes-list-map-keys:
                 - guid
@@ -432,6 +450,13 @@ spec:
         required:
         - spec
         type: object
+        x-kubernetes-validations:
+        - fieldPath: .spec.authoritativePoolGUIDs
+          message: a pool that holds volumes (status.pools[].inUse) must stay declared
+          rule: '!has(oldSelf.status) || !has(oldSelf.status.pools) || !has(oldSelf.spec.authoritativePoolGUIDs)
+            || oldSelf.status.pools.all(p, !has(p.inUse) || !p.inUse || !(p.guid in
+            oldSelf.spec.authoritativePoolGUIDs) || has(self.spec.authoritativePoolGUIDs)
+            && p.guid in self.spec.authoritativePoolGUIDs)'
     selectableFields:
     - jsonPath: .spec.networkDomain
     served: true

@@ -191,6 +191,53 @@ spec:
                 maxLength: 253
                 minLength: 1
                 type: string
+              placement:
+                description: Placement has the rules of the volume's class for where
+                  it goes.
+                properties:
+                  driveSelector:
+                    description: |-
+                      DriveSelector is the same for drives. A drive has the labels of its NVMeDevice and of its
+                      NVMeDeviceClaim.
+                    maxLength: 4096
+                    type: string
+                  failureDomain:
+                    description: |-
+                      FailureDomain is the node label whose values are the failure domains; absent means that
+                      each node is one.
+                    maxLength: 317
+                    type: string
+                  nodeSelector:
+                    description: |-
+                      NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
+                      store the volume.
+                    maxLength: 4096
+                    type: string
+                  preferredNode:
+                    description: PreferredNode is the node of the claim's first pod,
+                      if the volume should be stored there.
+                    maxLength: 253
+                    type: string
+                  spread:
+                    description: Spread is how the volume is kept apart from its siblings;
+                      absent means preferred.
+                    enum:
+                    - preferred
+                    - required
+                    - "off"
+                    type: string
+                  spreadGroup:
+                    description: |-
+                      SpreadGroup is the same for all siblings. Without it, the siblings are the volumes whose
+                      claims are named as those of one StatefulSet template.
+                    maxLength: 4096
+                    type: string
+                  togetherGroup:
+                    description: TogetherGroup is the same for all volumes that must
+                      be on one drive or pool.
+                    maxLength: 4096
+                    type: string
+                type: object
               pool:
                 description: |-
                   Pool is the name that the pool must have on which the volume is placed; absent

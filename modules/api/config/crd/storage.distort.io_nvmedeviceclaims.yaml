@@ -32,6 +32,10 @@ spec:
     - jsonPath: .status.matchedDevice
       name: Device
       type: string
+    - jsonPath: .spec.layout
+      name: Layout
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -62,6 +66,16 @@ spec:
           spec:
             description: NVMeDeviceClaimSpec says which drive DISTORT may use.
             properties:
+              layout:
+                description: |-
+                  Layout keeps the drive for volumes of one layout. Without it the drive takes the layout
+                  of its first volume. It may change at any time, and existing volumes stay.
+                enum:
+                - partition
+                - lvm
+                - lvm-thin
+                - lvol
+                type: string
               overcommitRatio:
                 description: |-
                   OvercommitRatio is how many times its size the drive's thin pool may promise to

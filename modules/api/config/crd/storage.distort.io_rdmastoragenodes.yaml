@@ -65,6 +65,12 @@ spec:
           spec:
             description: RDMAStorageNodeSpec is what distort-agent found.
             properties:
+              nodeLabels:
+                additionalProperties:
+                  type: string
+                description: NodeLabels are the labels of the Kubernetes node, for
+                  selectors and failure domains.
+                type: object
               nodeName:
                 description: NodeName is the Kubernetes node.
                 maxLength: 253
@@ -140,6 +146,11 @@ spec:
                 maxItems: 8
                 type: array
                 x-kubernetes-list-type: set
+              unschedulable:
+                description: |-
+                  Unschedulable is true while the Kubernetes node is cordoned. It then gets only the volumes
+                  that no other node can hold.
+                type: boolean
               volumeManagers:
                 description: VolumeManagers are those that the node has beside partition,
                   which every node has.
