@@ -8,6 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof"
 	"github.com/distort-io/distort/modules/nvmeof/internal/realspdk"
 	"github.com/distort-io/distort/modules/nvmeof/spdk"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/drives"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/internal/wire"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
@@ -81,6 +82,17 @@ func TestRealDriveIsIdentified(t *testing.T) {
 	must(t, err)
 	if len(namespace) != 4096 || binary.LittleEndian.Uint64(namespace) != b.NumBlocks {
 		t.Fatalf("want NSZE %d at the start of %x", b.NumBlocks, namespace)
+	}
+	cacheOn := func() bool {
+		answer, err := wire.Send(t.Context(), client, "drive", wire.Command{Opcode: 0x0a, CDW10: 0x06})
+		if must(t, err); answer.Status != 0 {
+			t.Fatalf("Get Features: status %#x", answer.Status)
+		}
+		return answer.Result&1 != 0
+	}
+	before := cacheOn()
+	if must(t, drives.New(client).DisableWriteCache(t.Context(), "drive")); !before || cacheOn() {
+		t.Errorf("the write cache was on: %t, and is on: %t", before, cacheOn())
 	}
 	// SPDK's own namespaces promise nothing.
 	if zeroes, err := wire.UnmapZeroes(t.Context(), client, b.Name); zeroes || err != nil {

@@ -29,8 +29,10 @@ type pcie struct {
 
 // controller is a drive that is attached.
 type controller struct {
-	name  string
-	drive *pcie
+	// cacheOff is true once its write cache was switched off.
+	cacheOff bool
+	name     string
+	drive    *pcie
 }
 
 // AddDrive puts a drive into the machine.
@@ -119,7 +121,7 @@ func attachController(x *call) {
 		x.refuse(errNoDev)
 		return
 	}
-	c := &controller{in.Name, s.drives[i]}
+	c := &controller{name: in.Name, drive: s.drives[i]}
 	p.controllers = append(p.controllers, c)
 	var names []string
 	for _, nsid := range c.drive.Namespaces {
@@ -188,7 +190,7 @@ func sendCommand(x *call) {
 		Type      string `json:"cmd_type"`
 		Direction string `json:"data_direction"`
 		Command   string `json:"cmdbuf"`
-		Length    uint64 `json:"data_len"`
+		Length    uint64 `json:"data_len,omitempty"`
 	}
 	if !x.decode(&in) {
 		return
@@ -196,6 +198,22 @@ func sendCommand(x *call) {
 	b := x.server.process.bdev(in.Name + "n1")
 	if b == nil {
 		x.refuse(rpcError{codeParams, errInval.Message})
+		return
+	}
+	const opcodeIdentify, opcodeSetFeatures, opcodeGetFeatures = 0x06, 0x09, 0x0a
+	command, err := base64.URLEncoding.DecodeString(in.Command)
+	if err != nil || len(command) != 64 {
+		x.refuse(rpcError{codeParams, errInval.Message})
+		return
+	}
+	// The only feature is the write cache, and the only I/O command a flush.
+	if c, completion := b.controller, make([]byte, 16); command[0] != opcodeIdentify {
+		if command[0] == opcodeSetFeatures {
+			c.cacheOff = command[44]&1 == 0
+		} else if command[0] == opcodeGetFeatures && !c.cacheOff {
+			completion[0] = 1
+		}
+		x.ok(map[string]string{"cpl": base64.URLEncoding.EncodeToString(completion)})
 		return
 	}
 	data := make([]byte, 4096)
@@ -213,4 +231,16 @@ func (b *bdev) showNVMe() []any {
 		"ctrlr_data": map[string]any{"cntlid": 0, "vendor_id": "0x1b36", "model_number": d.Model, "serial_number": d.Serial, "firmware_revision": "1.0"},
 		"vs":         map[string]any{"nvme_version": "1.4"}, "ns_data": map[string]any{"id": b.nsid, "can_share": false},
 	}}
+}
+
+// WriteCachesOn lists the attached drives whose volatile write cache is on, by PCI address.
+func (s *Server) WriteCachesOn() (addresses []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, b := range s.process.bdevs {
+		if c := b.controller; c != nil && b.nsid == 1 && !c.cacheOff {
+			addresses = append(addresses, c.drive.Address)
+		}
+	}
+	return addresses
 }

@@ -2,8 +2,6 @@ package wire
 
 import (
 	"context"
-	"encoding/base64"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
@@ -32,27 +30,11 @@ func UnmapZeroes(ctx context.Context, client *rpc.Client, name string) (bool, er
 // IdentifyNamespace returns the data structure of that name of an NVMe bdev; nothing if the drive
 // answers with an error.
 func IdentifyNamespace(ctx context.Context, client *rpc.Client, b Bdev) ([]byte, error) {
-	const identify, commandBytes, dataBytes, statusAt = 0x06, 64, 4096, 14
-	nsid, command := b.Driver.NVMe[0].Namespace.ID, make([]byte, commandBytes)
-	command[0] = identify
-	binary.LittleEndian.PutUint32(command[4:], nsid)
-	var answer struct {
-		Completion string `json:"cpl"`
-		Data       string `json:"data"`
-	}
-	err := client.Call(ctx, "bdev_nvme_send_cmd", struct {
-		Controller string `json:"name"`
-		Type       string `json:"cmd_type"`
-		Direction  string `json:"data_direction"`
-		Command    string `json:"cmdbuf"`
-		Length     int    `json:"data_len"`
-	}{strings.TrimSuffix(b.Name, fmt.Sprint("n", nsid)), "admin", "c2h", base64.URLEncoding.EncodeToString(command), dataBytes}, &answer)
-	if err != nil {
+	const identify, dataBytes = 0x06, 4096
+	nsid := b.Driver.NVMe[0].Namespace.ID
+	answer, err := Send(ctx, client, strings.TrimSuffix(b.Name, fmt.Sprint("n", nsid)), Command{Opcode: identify, NSID: nsid, DataBytes: dataBytes})
+	if err != nil || answer.Status != 0 {
 		return nil, err
 	}
-	completion, err := base64.URLEncoding.DecodeString(answer.Completion)
-	if err != nil || len(completion) < statusAt+2 || binary.LittleEndian.Uint16(completion[statusAt:])>>1 != 0 {
-		return nil, err
-	}
-	return base64.URLEncoding.DecodeString(answer.Data)
+	return answer.Data, nil
 }
