@@ -46,6 +46,14 @@ linters:
             - {pkg: github.com/distort-io/distort/modules/csi, desc: "programs meet in the API only"}
             - {pkg: github.com/distort-io/distort/modules/nvmeof, desc: "only the agent runs targets"}
             - {pkg: github.com/distort-io/distort/e2e, desc: "published modules import no tests"}
+        plugin:
+          files: ["**/modules/manager/internal/plugin/**/*.go", "**/modules/manager/internal/diagnose/**/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/distort-io/distort/modules/manager/internal/controller, desc: "the kubectl plugin runs no controllers"}
+        controllers:
+          files: ["**/modules/manager/internal/controller/**/*.go", "**/modules/manager/internal/scheduler/**/*.go", "**/modules/manager/internal/diagnose/**/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/distort-io/distort/modules/manager/internal/plugin, desc: "what both programs need is in diagnose or kube"}
         agent:
           files: ["**/modules/agent/**/*.go"]
           deny:

@@ -245,7 +245,7 @@ jaeger-test: $(BIN)/lab $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' 
 
 .PHONY: bench
 bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write docs/performance.md (SCALE=100,10k,100k existing volumes)
-	go test -run NONE -bench 'Decide|Place|Call' -benchmem ./modules/manager/internal/placement ./modules/nvmeof/spdk/lvol
+	go test -run NONE -bench 'Decide|Place|Call' -benchmem ./modules/manager/internal/scheduler/... ./modules/nvmeof/spdk/lvol
 	$(WITH_API_SERVER) \
 	go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
 

@@ -16,7 +16,8 @@ import (
 // printers are the packages that print JSON, each with its program and the function that
 // it passes the value to.
 var printers = []struct{ dir, program, function string }{
-	{"modules/manager/internal/kubectl", "kubectl-distort", "json"},
+	// The pattern also finds the package in releases that had it in another folder.
+	{"modules/manager/internal/...kubectl", "kubectl-distort", "json"},
 	{"modules/nvmeof/internal/ctl", "nvmeofctl", "Encode"},
 }
 

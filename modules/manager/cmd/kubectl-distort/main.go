@@ -8,7 +8,7 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/distort-io/distort/modules/manager/internal/kubectl"
+	"github.com/distort-io/distort/modules/manager/internal/plugin/kubectl"
 )
 
 func main() {

@@ -15,9 +15,9 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/admin"
-	"github.com/distort-io/distort/modules/manager/internal/admin/recovery"
-	"github.com/distort-io/distort/modules/manager/internal/admin/storagenode"
+	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
+	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/recovery"
+	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/storagenode"
 )
 
 var errInterrupted = errors.New("interrupted")

@@ -29,19 +29,20 @@ import (
 
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/binding"
-	"github.com/distort-io/distort/modules/manager/internal/capacity"
-	"github.com/distort-io/distort/modules/manager/internal/claim"
-	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
-	"github.com/distort-io/distort/modules/manager/internal/imports"
-	"github.com/distort-io/distort/modules/manager/internal/metrics"
-	"github.com/distort-io/distort/modules/manager/internal/nodehealth"
-	"github.com/distort-io/distort/modules/manager/internal/placement"
-	"github.com/distort-io/distort/modules/manager/internal/restore"
-	"github.com/distort-io/distort/modules/manager/internal/slim"
-	"github.com/distort-io/distort/modules/manager/internal/stagefailure"
+	"github.com/distort-io/distort/modules/manager/internal/controller/capacity"
+	"github.com/distort-io/distort/modules/manager/internal/controller/claim"
+	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
+	"github.com/distort-io/distort/modules/manager/internal/controller/nodehealth"
+	"github.com/distort-io/distort/modules/manager/internal/controller/placement"
+	"github.com/distort-io/distort/modules/manager/internal/controller/restore"
+	"github.com/distort-io/distort/modules/manager/internal/controller/stagefailure"
+	"github.com/distort-io/distort/modules/manager/internal/controller/verdict"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
+	"github.com/distort-io/distort/modules/manager/internal/kube/slim"
+	"github.com/distort-io/distort/modules/manager/internal/scheduler/ledger"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
-	"github.com/distort-io/distort/modules/manager/internal/verdict"
+	"github.com/distort-io/distort/modules/manager/internal/telemetry/metrics"
 )
 
 // leaderElectionID is the name of the Lease that the working replica holds.
@@ -123,7 +124,7 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 			ByObject: map[client.Object]cache.ByObject{
 				&coordinationv1.Lease{}:          {Namespaces: map[string]cache.Config{o.Namespace: {}}},
 				&v1alpha1.NVMeVolumeAttachment{}: {Namespaces: map[string]cache.Config{o.Namespace: {}}},
-				&corev1.PersistentVolume{}:       {Transform: slim.PersistentVolume},
+				&corev1.PersistentVolume{}:       {Transform: binding.Transform},
 				&v1alpha1.NVMePartition{}:        {Transform: slim.Partition},
 			},
 		},
@@ -154,28 +155,29 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock func() time.Time, tracer *telemetry.Tracer) error {
 	heartbeats := heartbeat.NewTracker(clock)
 	recorder := tracing.Events(mgr.GetEventRecorder(leaderElectionID))
-	ledger := placement.NewLedger(placement.LedgerOptions{
+	books := ledger.New(ledger.Options{
 		Clock: clock, Heartbeats: heartbeats, DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain),
 	})
-	if err := ledger.Watch(ctx, mgr.GetCache()); err != nil {
+	if err := books.Watch(ctx, mgr.GetCache()); err != nil {
 		return fmt.Errorf("watch the inventory: %w", err)
 	}
-	if err := binding.Index(ctx, mgr.GetFieldIndexer()); err != nil {
-		return fmt.Errorf("watch PersistentVolumes: %w", err)
+	bindings, err := binding.NewCache(ctx, mgr.GetCache())
+	if err != nil {
+		return err
 	}
-	metrics.Inventory(mgr.GetClient())
+	metrics.Inventory(mgr.GetClient(), bindings)
 	for name, setup := range map[string]func() error{
 		"claim": func() error {
 			r := &claim.Reconciler{
-				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Ledger: ledger, Clock: clock, Recorder: recorder,
-				Released: placement.Source(ledger, releasedDrives, 0),
+				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Ledger: books, Clock: clock, Recorder: recorder,
+				Released: ledger.Source(books, releasedDrives, 0),
 			}
 			return r.SetupWithManager(ctx, mgr)
 		},
 		"placement": func() error {
 			for _, kind := range []v1alpha1.VolumeKind{v1alpha1.KindNVMePartition, v1alpha1.KindVolume} {
 				r := &placement.Reconciler{
-					Kind: kind, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Ledger: ledger, Recorder: recorder, Tracer: tracer,
+					Kind: kind, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Ledger: books, Recorder: recorder, Tracer: tracer,
 				}
 				if err := r.SetupWithManager(mgr); err != nil {
 					return err
@@ -184,12 +186,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 			return nil
 		},
 		"capacity": func() error {
-			r := &capacity.Reconciler{
-				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Ledger: ledger,
-				Changes: placement.Source(ledger, changedSpace, capacity.Coalesce),
-				Decided: placement.Source(ledger, decidedDrives, 0),
-			}
-			return r.SetupWithManager(mgr)
+			return (&capacity.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Ledger: books}).SetupWithManager(mgr)
 		},
 		"nodehealth": func() error {
 			r := &nodehealth.Reconciler{
@@ -201,12 +198,14 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 			return (&imports.Reconciler{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
 		},
 		"verdict": func() error {
-			return (&verdict.Reconciler{Client: mgr.GetClient(), Namespace: o.Namespace, Clock: clock}).SetupWithManager(ctx, mgr)
+			return (&verdict.Reconciler{Client: mgr.GetClient(), Bindings: bindings, Namespace: o.Namespace, Clock: clock}).SetupWithManager(ctx, mgr)
 		},
 		"stage failures": func() error {
-			return (&stagefailure.Reconciler{Client: mgr.GetClient(), Recorder: recorder}).SetupWithManager(mgr)
+			return (&stagefailure.Reconciler{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(mgr)
 		},
-		"handles": func() error { return (&restore.Handles{Client: mgr.GetClient()}).SetupWithManager(mgr) },
+		"handles": func() error {
+			return (&restore.Handles{Client: mgr.GetClient(), Bindings: bindings}).SetupWithManager(mgr)
+		},
 		"restored attachments": func() error {
 			return (&restore.Attachments{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
 		},
@@ -222,37 +221,10 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 }
 
 // releasedDrives enqueues the claims of drives that lost a partition.
-func releasedDrives(change placement.Change) []claim.Request {
+func releasedDrives(change ledger.Change) []claim.Request {
 	var requests []claim.Request
 	for _, serial := range change.Released {
 		requests = append(requests, claim.Request{Serial: serial})
-	}
-	return requests
-}
-
-// decidedDrives asks for the reservation of what was decided.
-func decidedDrives(change placement.Change) []capacity.Request {
-	var requests []capacity.Request
-	for _, device := range change.Reserve {
-		requests = append(requests, capacity.Request{Device: device})
-	}
-	for _, owner := range change.ReserveOwners {
-		requests = append(requests, capacity.Request{Owner: owner})
-	}
-	return requests
-}
-
-// changedSpace enqueues an update of the free capacity of devices and nodes.
-func changedSpace(change placement.Change) []capacity.Request {
-	var requests []capacity.Request
-	for _, device := range change.Devices {
-		requests = append(requests, capacity.Request{Device: device})
-	}
-	for _, node := range change.Nodes {
-		requests = append(requests, capacity.Request{Node: node})
-	}
-	for _, owner := range change.Owners {
-		requests = append(requests, capacity.Request{Owner: owner})
 	}
 	return requests
 }

@@ -20,14 +20,14 @@ const root = ".."
 // who calls them.
 var writers = []string{"Create", "Patch", "Status", "Delete", "patch", "patchStatus"}
 
-// effectsInCode searches the code for writes: "claim/release.go:44". It fails the
+// effectsInCode searches the code for writes: "controller/claim/release.go:44". It fails the
 // test when one does not go through package write.
 func effectsInCode(t *testing.T) []string {
 	t.Helper()
 	var effects []string
 	err := filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() && entry.Name() == "admin" {
-			return filepath.SkipDir // of the plugin, which is no part of the manager
+		if err == nil && entry.IsDir() && entry.Name() == "plugin" {
+			return filepath.SkipDir // it is no part of the manager
 		}
 		if err != nil || entry.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
 			return err

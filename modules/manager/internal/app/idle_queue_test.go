@@ -13,8 +13,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/capacity"
-	claims "github.com/distort-io/distort/modules/manager/internal/claim"
+	"github.com/distort-io/distort/modules/manager/internal/controller/capacity"
+	claims "github.com/distort-io/distort/modules/manager/internal/controller/claim"
 )
 
 // maxRetryDelay separates the two kinds of delayed request. Up to it they are work that

@@ -14,7 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/app"
-	"github.com/distort-io/distort/modules/manager/internal/heartbeat"
+	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
 )
 
 // burst makes partitions of 1 to 4 units at once.

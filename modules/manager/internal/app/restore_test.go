@@ -15,7 +15,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/app"
-	"github.com/distort-io/distort/modules/manager/internal/binding"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
 
 const (

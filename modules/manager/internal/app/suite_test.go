@@ -24,8 +24,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/apitest"
 	"github.com/distort-io/distort/modules/manager/internal/app"
+	"github.com/distort-io/distort/modules/manager/internal/kube/apitest"
 )
 
 const namespace = v1alpha1.DefaultNamespace

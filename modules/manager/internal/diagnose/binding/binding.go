@@ -1,0 +1,88 @@
+// Package binding says which volumes have a PersistentVolume.
+package binding
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+)
+
+// Grace is how long a volume may be without a PersistentVolume: external-provisioner creates one as
+// soon as CreateVolume answers, and asks again while that fails.
+const Grace = 15 * time.Minute
+
+func nameIn(h handle.Handle) string {
+	h.UID = ""
+	return h.String()
+}
+
+// HandleOf is the handle of a PersistentVolume; false for one of another driver.
+func HandleOf(pv *corev1.PersistentVolume) (handle.Handle, bool) {
+	if csi := pv.Spec.CSI; csi != nil && csi.Driver == v1alpha1.DriverName {
+		h, err := handle.Parse(csi.VolumeHandle)
+		return h, err == nil
+	}
+	return handle.Handle{}, false
+}
+
+// Matches reports whether one of the Handles is the volume's, or may turn out to be.
+func Matches(handles []handle.Handle, s v1alpha1.Slice) bool {
+	return slices.Contains(handles, v1alpha1.HandleOf(s)) || len(handles) > 0 && v1alpha1.AwaitsHandle(s)
+}
+
+// Expected reports whether the volume should have a PersistentVolume by now.
+func Expected(s v1alpha1.Slice, now time.Time) bool {
+	return !s.IsImported() && !v1alpha1.Deleting(s) && now.Sub(s.GetCreationTimestamp().Time) >= Grace
+}
+
+// Finder returns the handles of the PersistentVolumes that name a volume's object. Cache.Handles is one.
+type Finder func(context.Context, v1alpha1.Slice) ([]handle.Handle, error)
+
+// ListOnce returns a Finder that lists all PersistentVolumes at its first call. It is not safe for concurrent use.
+func ListOnce(reader client.Reader) Finder {
+	var named map[string][]handle.Handle
+	return func(ctx context.Context, s v1alpha1.Slice) ([]handle.Handle, error) {
+		if named == nil {
+			var all corev1.PersistentVolumeList
+			if err := reader.List(ctx, &all); err != nil {
+				return nil, fmt.Errorf("list PersistentVolumes: %w", err)
+			}
+			named = map[string][]handle.Handle{}
+			for i := range all.Items {
+				if h, ours := HandleOf(&all.Items[i]); ours {
+					named[nameIn(h)] = append(named[nameIn(h)], h)
+				}
+			}
+		}
+		return named[nameIn(v1alpha1.HandleOf(s))], nil
+	}
+}
+
+// Missing lists the volumes that should have a PersistentVolume and have none. Callers must not modify them.
+func Missing(ctx context.Context, reader client.Reader, find Finder, now time.Time) (missing []v1alpha1.Slice, err error) {
+	var partitions v1alpha1.NVMePartitionList
+	var pooled v1alpha1.VolumeList
+	for _, list := range []client.ObjectList{&partitions, &pooled} {
+		if err := reader.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, fmt.Errorf("list volumes: %w", err)
+		}
+	}
+	for _, s := range (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
+		handles, err := find(ctx, s)
+		if err != nil {
+			return nil, err
+		}
+		if Expected(s, now) && !Matches(handles, s) {
+			missing = append(missing, s)
+		}
+	}
+	return missing, nil
+}

@@ -1,0 +1,105 @@
+package binding
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	toolscache "k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Record is what the manager's cache keeps in the place of a PersistentVolume. It has a type of its own,
+// so that reading a PersistentVolume from that cache fails instead of returning blank fields.
+type Record struct {
+	// PartialObjectMetadata has only what an informer needs: name, UID and resourceVersion.
+	metav1.PartialObjectMetadata
+	// Handle is zero for a volume of another driver.
+	Handle handle.Handle
+	Claim  *corev1.ObjectReference
+}
+
+// DeepCopyObject implements runtime.Object.
+func (r *Record) DeepCopyObject() runtime.Object {
+	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy()}
+}
+
+// Transform is the cache's transform for PersistentVolumes.
+func Transform(o any) (any, error) {
+	pv, ok := o.(*corev1.PersistentVolume)
+	if !ok {
+		return o, nil
+	}
+	r := &Record{}
+	r.Name, r.UID, r.ResourceVersion = pv.Name, pv.UID, pv.ResourceVersion
+	if h, ours := HandleOf(pv); ours {
+		r.Handle, r.Claim = h, pv.Spec.ClaimRef
+	}
+	return r, nil
+}
+
+// byName indexes Records by the object that their handle names, whatever its UID.
+const byName = "spec.csi.volumeHandle.name"
+
+// Cache finds the PersistentVolumes of volumes.
+type Cache struct {
+	informers cache.Informers
+}
+
+// NewCache reads from informers that apply Transform to PersistentVolumes.
+func NewCache(ctx context.Context, informers cache.Informers) (*Cache, error) {
+	informer, err := informers.GetInformer(ctx, &corev1.PersistentVolume{})
+	if err == nil {
+		err = informer.AddIndexers(toolscache.Indexers{byName: func(o any) ([]string, error) {
+			if h := o.(*Record).Handle; h != (handle.Handle{}) {
+				return []string{nameIn(h)}, nil
+			}
+			return nil, nil
+		}})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("watch PersistentVolumes: %w", err)
+	}
+	return &Cache{informers}, nil
+}
+
+// naming returns the records that name the volume's object. It waits until the cache is filled.
+func (c *Cache) naming(ctx context.Context, s v1alpha1.Slice) (records []*Record, err error) {
+	informer, err := c.informers.GetInformer(ctx, &corev1.PersistentVolume{})
+	if err == nil && !informer.HasSynced() {
+		err = &cache.ErrCacheNotStarted{}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("find the PersistentVolumes of %s: %w", s.GetName(), err)
+	}
+	found, err := informer.(toolscache.SharedIndexInformer).GetIndexer().ByIndex(byName, nameIn(v1alpha1.HandleOf(s)))
+	for _, o := range found {
+		records = append(records, o.(*Record))
+	}
+	return records, err
+}
+
+// Handles are those of the PersistentVolumes that name the volume's object.
+func (c *Cache) Handles(ctx context.Context, s v1alpha1.Slice) (all []handle.Handle, err error) {
+	records, err := c.naming(ctx, s)
+	for _, r := range records {
+		all = append(all, r.Handle)
+	}
+	return all, err
+}
+
+// Claims are those that are bound to the volume.
+func (c *Cache) Claims(ctx context.Context, s v1alpha1.Slice) (all []*corev1.ObjectReference, err error) {
+	records, err := c.naming(ctx, s)
+	for _, r := range records {
+		if r.Handle == v1alpha1.HandleOf(s) && r.Claim != nil {
+			all = append(all, r.Claim.DeepCopy())
+		}
+	}
+	return all, err
+}

@@ -1,0 +1,173 @@
+package ledger
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/scheduler"
+)
+
+// Placement is where a volume goes.
+type Placement struct {
+	scheduler.Location
+	// Claim is set for a drive, and Domain for a pool.
+	Claim  v1alpha1.ObjectReference
+	Domain v1alpha1.DomainName
+}
+
+// Apply writes the placement into the volume's spec.
+func (p *Placement) Apply(s v1alpha1.Slice) {
+	switch s := s.(type) {
+	case *v1alpha1.NVMePartition:
+		s.Spec.NodeName, s.Spec.ParentDeviceSerialNumber, s.Spec.ClaimRef = p.Node, p.Serial, p.Claim.DeepCopy()
+	case *v1alpha1.Volume:
+		s.Spec.OwnerNode, s.Spec.PoolGUID, s.Spec.NetworkDomain = p.Node, p.Pool, p.Domain
+	}
+}
+
+// Attempt is what to do with an unplaced volume. It is empty if the caller has to wait for a Change.
+type Attempt struct {
+	// Placement is reserved, and is to be written.
+	Placement *Placement
+	// Refusal says why nothing can hold the volume.
+	Refusal string
+}
+
+// Place advances an unplaced volume by one step. The first call makes a decision, which counts in this
+// process at once and appears in Change.Reserve. When its reservation is written the volume appears in
+// Change.Decide, and the next call returns the placement. The snapshot is the volume's source, or nil.
+func (l *Ledger) Place(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (attempt Attempt) {
+	l.apply(func() {
+		v, want := l.watch(s), holdOf(s)
+		switch {
+		case v.placed != nil, v.decided != nil, v.sent != "" && v.sent == s.GetResourceVersion():
+		case len(v.reserved) > 0:
+			attempt = carryOut(v.reserved[0], want)
+		default:
+			want.volume = v
+			if attempt.Refusal = l.decide(s, snapshot, want); attempt.Refusal == "" {
+				delete(l.waiting, v.ref.UID)
+			} else {
+				l.waiting[v.ref.UID] = v
+			}
+		}
+	})
+	return attempt
+}
+
+// carryOut turns a reservation into a placement. The reservation of a volume that exists is never undone,
+// because the manager that wrote it may be about to place the volume.
+func carryOut(reservation, want *hold) (attempt Attempt) {
+	want.at = reservation.at
+	if size := reservation.account.charge(want); size > reservation.Size {
+		return Attempt{Refusal: fmt.Sprintf("%s is reserved for it with %d bytes, and it asks for %d now", want.at.Medium(), reservation.Size, size)}
+	}
+	attempt.Placement, attempt.Refusal = reservation.account.placement(reservation)
+	return attempt
+}
+
+// decide asks the scheduler, and records its decision or returns why there is none.
+func (l *Ledger) decide(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot, h *hold) (refusal string) {
+	r, err := l.request(s, h)
+	if err == nil {
+		r.Source, err = l.source(s, snapshot)
+	}
+	if err != nil {
+		return err.Error()
+	}
+	l.addGroups(r, h.volume)
+	chosen := scheduler.Decide(r, l.snapshot)
+	if chosen == nil {
+		return scheduler.Message(r, scheduler.Explain(r, l.snapshot))
+	}
+	accounts := l.medium(chosen.Location).accounts
+	a := accounts[slices.IndexFunc(accounts, func(a *account) bool { return slices.Contains(a.candidates, chosen) })]
+	if d, ok := chosen.Store.(*scheduler.Drive); ok {
+		h.claim = d.Claim.UID
+	}
+	if a.decided == nil {
+		a.decided = map[types.UID]*hold{}
+	}
+	h.at, h.account = chosen.Location, a
+	h.decided, a.decided[h.ref.UID] = h, h
+	l.refresh(a)
+	return ""
+}
+
+func (l *Ledger) request(s v1alpha1.Slice, h *hold) (*scheduler.Request, error) {
+	rules := v1alpha1.PlacementOf(s)
+	spec := scheduler.ClassSpec{
+		Kind: h.ref.Kind, Target: h.Backend, VolumeManager: h.VolumeManager, Transport: s.GetTransport(), Thin: h.thin,
+		NodeSelector: rules.NodeSelector, DriveSelector: rules.DriveSelector, FailureDomain: rules.FailureDomain, Spread: rules.Spread,
+	}
+	var topology *v1alpha1.TopologyRequirement
+	switch s := s.(type) {
+	case *v1alpha1.NVMePartition:
+		topology = s.Spec.Topology
+	case *v1alpha1.Volume:
+		if topology, spec.Pool = s.Spec.Topology, s.Spec.Pool; s.Spec.Provenance != v1alpha1.ProvenanceDynamic {
+			return nil, fmt.Errorf("a volume of provenance %s is not placed: it names its pool", s.Spec.Provenance)
+		}
+	}
+	class, err := scheduler.NewClass(spec)
+	if err != nil {
+		return nil, fmt.Errorf("spec.placement: %w", err)
+	}
+	return &scheduler.Request{
+		Class: class, Now: l.options.Clock(), Size: h.Size, Topology: ptr.Deref(topology, v1alpha1.TopologyRequirement{}), PreferredNode: rules.PreferredNode,
+	}, nil
+}
+
+// source is where the original of a copy is; nil for a volume that begins empty.
+func (l *Ledger) source(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (*scheduler.Location, error) {
+	kind, from := s.GetReference().Kind, s.GetSource()
+	switch of := from.Snapshot; {
+	case of == nil:
+	case snapshot == nil || v1alpha1.OriginalUID(snapshot) != of.UID:
+		return nil, fmt.Errorf("there is no Snapshot %s with UID %s", of.Name, of.UID)
+	case kind == v1alpha1.KindNVMePartition:
+		from.Volume = &snapshot.Spec.Source // which stays as long as its snapshots
+	case snapshot.Status.PoolGUID == "":
+		return nil, fmt.Errorf("the Snapshot %s is not taken yet", of.Name)
+	default:
+		return &scheduler.Location{Node: snapshot.Spec.NodeName, Pool: snapshot.Status.PoolGUID}, nil
+	}
+	if from.Volume == nil {
+		return nil, nil
+	}
+	if from.Volume.Kind != kind {
+		return nil, fmt.Errorf("the source is %s %s, and its copy must be of the same kind", from.Volume.Kind, from.Volume.Name)
+	}
+	if at := l.locate(from.Volume.UID); at != nil {
+		return at, nil
+	}
+	return nil, fmt.Errorf("source %s %s with UID %s is not placed", kind, from.Volume.Name, from.Volume.UID)
+}
+
+// Sent records that the API server took the placement of a volume that had this resourceVersion. There is
+// nothing to do for it until the watch shows that.
+func (l *Ledger) Sent(uid types.UID, version string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if v := l.volumes[uid]; v != nil && v.placed == nil {
+		v.sent = version
+	}
+}
+
+// Waiting lists the volumes that were refused, in the order of their names.
+func (l *Ledger) Waiting() (refs []v1alpha1.VolumeReference) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, v := range l.waiting {
+		refs = append(refs, v.ref)
+	}
+	slices.SortFunc(refs, func(a, b v1alpha1.VolumeReference) int {
+		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
+	})
+	return refs
+}
