@@ -54,6 +54,9 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1al
 	if err := s.resolveSource(ctx, f, &want); err != nil {
 		return nil, err
 	}
+	if err := s.resolvePlacement(ctx, &want); err != nil {
+		return nil, err
+	}
 	wanted, err := want.Object()
 	if err != nil {
 		return nil, err

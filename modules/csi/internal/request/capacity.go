@@ -6,6 +6,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -24,6 +25,8 @@ type Capacity struct {
 	Overhead int64
 	// Pool is the name of the pools that count; empty means any.
 	Pool string
+	// Selection is the nodes and drives that count.
+	Selection eligibility.Selection
 	// Domain from which the volumes must be reachable; empty means any.
 	Domain v1alpha1.DomainName
 }
@@ -50,6 +53,9 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 	}
 	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name, Thin: p.thin}
 	c.Overhead = p.security.Overhead()
+	if c.Selection, err = eligibility.Select(p.placement.Rules); err != nil {
+		return Capacity{}, fmt.Errorf("%w: %w", ErrBadClass, invalidf("%w", err))
+	}
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
 		domains, err := parseDomains("accessible", []*csi.Topology{t}, d.TopologyKey)
 		if err != nil {

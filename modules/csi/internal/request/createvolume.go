@@ -64,6 +64,9 @@ type CreateVolume struct {
 	Source *Source
 	// Topology is nil when any domain will do.
 	Topology *v1alpha1.TopologyRequirement
+	// Placement is that of the class, and Rules is what follows from it for the claim.
+	Placement Placement
+	Rules     v1alpha1.PlacementRules
 	// Context is what the nodes are told.
 	Context volumecontext.Context
 
@@ -136,7 +139,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: whole, Padding: whole - size, Security: p.security,
 		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
-		Access: access, Topology: topology, Context: p.context, filesystemOpen: open, mountFlags: flags,
+		Access: access, Topology: topology, Placement: p.placement, Rules: p.placement.Rules, Context: p.context, filesystemOpen: open, mountFlags: flags,
 	}, nil
 }
 
@@ -263,11 +266,12 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		Source        string                  `json:"source,omitempty"`
 		Context       map[string]string       `json:"context,omitempty"`
 		Security      v1alpha1.Security       `json:"security,omitzero"`
+		Placement     Placement               `json:"placement,omitzero"`
 	}{
 		Size: c.Size - c.Padding, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
 		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
-		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(), Security: c.Security,
+		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(), Security: c.Security, Placement: c.Placement,
 	})
 }
 

@@ -34,6 +34,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 			Provenance:         v1alpha1.ProvenanceDynamic,
 			DeletionPolicy:     v1alpha1.DeletionDelete,
 			Topology:           c.Topology,
+			Placement:          c.Rules,
 			RequestFingerprint: fingerprint,
 		}}
 		if v.Spec.NFSExport != nil {
@@ -62,6 +63,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		Filesystem:         filesystem,
 		RequestFingerprint: fingerprint,
 		Topology:           c.Topology,
+		Placement:          c.Rules,
 	}}, nil
 }
 

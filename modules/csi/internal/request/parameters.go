@@ -61,6 +61,7 @@ type parameters struct {
 	filesystem       string
 	allowMultiWriter bool
 	security         v1alpha1.Security
+	placement        Placement
 	context          volumecontext.Context
 }
 
@@ -95,6 +96,9 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 		return parameters{}, err
 	}
 	if err := setAttributes(&p.attributes, "parameter", values); err != nil {
+		return parameters{}, err
+	}
+	if p.placement, err = parsePlacement(values); err != nil {
 		return parameters{}, err
 	}
 	maps.DeleteFunc(values, func(key, _ string) bool { return !slices.Contains(volumecontext.Keys(), key) })

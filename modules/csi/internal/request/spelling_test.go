@@ -101,6 +101,10 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 			"target-backend": "spdk", "volume-manager": "lvol", "spdk-core-mask": "0x1", "thin-provision": "true",
 			"rw-ios-per-sec": "2000", "rw-mbytes-per-sec": "10", "r-mbytes-per-sec": "5", "w-mbytes-per-sec": "6",
 		},
+		{
+			"node-selector": "Zone in (A)", "drive-selector": "tier=fast", "spread": "required", "spread-by-label": "App", "failure-domain": "Rack",
+			"keep-together-by-label": "a,b", "prefer-pod-node": "true",
+		},
 		{"pool": "Tank", "type": "block", "transport": "rdma", "blocksize": "8192", "compression": "off", "encryption-secret": "key"},
 		{"type": "filesystem", "transport": "nfs", "nfs-export-cidrs": "fd00::/64", "recordsize": "16384", "nfs-access-mode": "ro", "nfs-root-squash": "false"},
 	} {

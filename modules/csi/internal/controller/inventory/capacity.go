@@ -44,7 +44,8 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 		if owner != nil {
 			domain = owner.Spec.NetworkDomain
 		}
-		if want.Domain != "" && domain != want.Domain || eligibility.Transport(eligibility.Transports(node, owner), want.Transport) != "" {
+		if want.Domain != "" && domain != want.Domain || eligibility.Transport(eligibility.Transports(node, owner), want.Transport) != "" ||
+			want.Selection.Node(node.Spec.NodeLabels) != "" {
 			continue
 		}
 		if want.Kind == v1alpha1.KindVolume {
@@ -57,7 +58,7 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 			eligibility.VolumeManager(node.Spec.VolumeManagers, want.VolumeManager) != "" {
 			continue
 		}
-		if err := i.count(ctx, node.Name, backend.For(want.Kind, want.Backend, want.VolumeManager), &sum); err != nil {
+		if err := i.count(ctx, node.Name, want, &sum); err != nil {
 			return Capacity{}, err
 		}
 	}
@@ -81,7 +82,8 @@ func (i *Inventory) declared(ctx context.Context) (map[v1alpha1.PoolGUID]int, er
 }
 
 // count adds the drives of a node.
-func (i *Inventory) count(ctx context.Context, node string, b backend.Backend, sum *Capacity) error {
+func (i *Inventory) count(ctx context.Context, node string, want request.Capacity, sum *Capacity) error {
+	b := backend.For(want.Kind, want.Backend, want.VolumeManager)
 	var drives v1alpha1.NVMeDeviceList
 	if err := i.cached.List(ctx, &drives, client.MatchingFields{indexNode: node}, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list NVMeDevices of node %s: %w", node, err)
@@ -91,7 +93,7 @@ func (i *Inventory) count(ctx context.Context, node string, b backend.Backend, s
 		if drive.Status.ClaimRef == nil || drive.Status.FreeCapacity == nil {
 			continue
 		}
-		refusal, err := i.refusal(ctx, drive)
+		refusal, err := i.refusal(ctx, drive, want.Selection, &b)
 		if err != nil {
 			return err
 		}
@@ -114,8 +116,8 @@ func (i *Inventory) count(ctx context.Context, node string, b backend.Backend, s
 	return nil
 }
 
-// refusal is why nothing is placed on a drive that has a claim.
-func (i *Inventory) refusal(ctx context.Context, drive *v1alpha1.NVMeDevice) (eligibility.Reason, error) {
+// refusal is why no volume of the selection and backend is placed on a drive that has a claim.
+func (i *Inventory) refusal(ctx context.Context, drive *v1alpha1.NVMeDevice, selection eligibility.Selection, b *backend.Backend) (eligibility.Reason, error) {
 	ref := drive.Status.ClaimRef
 	claim := &v1alpha1.NVMeDeviceClaim{}
 	found, err := i.get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, claim)
@@ -126,7 +128,10 @@ func (i *Inventory) refusal(ctx context.Context, drive *v1alpha1.NVMeDevice) (el
 		claim = nil
 	}
 	unique, err := i.unique(ctx, drive.Spec.SerialNumber)
-	return eligibility.Drive(drive, claim, !unique), err
+	if reason := eligibility.Drive(drive, claim, !unique); reason != "" || err != nil {
+		return reason, err
+	}
+	return selection.Drive(drive, claim, b), nil
 }
 
 // load sums up the partitions that are placed on a drive and those that it is

@@ -46,7 +46,7 @@ func countPools(owner *v1alpha1.StorageNode, want request.Capacity, declared map
 	}
 	for n := range owner.Status.Pools {
 		pool := &owner.Status.Pools[n]
-		if !pool.Ready || declared[pool.GUID] != 1 || !slices.Contains(owner.Spec.AuthoritativePoolGUIDs, pool.GUID) {
+		if eligibility.Pool(owner, pool, declared[pool.GUID] > 1) != "" {
 			continue
 		}
 		if want.Pool != "" && pool.Name != want.Pool {

@@ -53,6 +53,37 @@
     Encrypts a block volume with LUKS2 on the node that uses it, with the passphrase in the class's node-stage Secret; see
     [encryption](../operations/encrypt.md).
 
+- name: node-selector
+  aliases: [storage-node-selector]
+  type: text
+  text: A label selector, such as `zone in (a,b)`, for the Kubernetes nodes that may store the volume; see [placement](../operations/placement.md).
+- name: drive-selector
+  aliases: [disk-selector, device-selector]
+  type: text
+  backends: [kernel, spdk]
+  text: A label selector, such as `tier=fast`, for the drives. A drive has the labels of its NVMeDeviceClaim and its NVMeDevice.
+- name: spread
+  type: enum
+  values: [[preferred, prefer, soft, best-effort, "true", "on", "yes"], [required, require, hard, strict], ["off", "false", "no", none, disabled]]
+  text: Whether the volumes of one application's replicas go to different failure domains; default `preferred`.
+- name: spread-by-label
+  aliases: [spread-by-labels, spread-by, spread-label]
+  type: text
+  text: >-
+    Keys of labels, separated by commas. Claims of a namespace with the same values are one application's replicas. The
+    default is the claims of one StatefulSet template.
+- name: failure-domain
+  aliases: [failure-domain-label, failure-domain-key, topology-key]
+  type: text
+  text: The key of a node label, such as `topology.kubernetes.io/zone`, whose values are the failure domains; by default each node is one.
+- name: keep-together-by-label
+  aliases: [keep-together-by-labels, keep-together-by]
+  type: text
+  text: Keys of labels, separated by commas. Claims of a namespace with the same values get one pool or drive, as a group snapshot needs.
+- name: prefer-pod-node
+  type: boolean
+  text: "Prefers the node of the claim's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
+
 - name: ctrl-loss-tmo
   type: seconds
   text: How long the kernel tries to reconnect, -1 to 86400; -1, the default, is for ever.
