@@ -13,6 +13,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
@@ -38,9 +40,9 @@ func TestSoak(t *testing.T) {
 	for i, b := range s.Backends(nil) {
 		s.Provide(b)
 		transports := []string{"tcp", "rdma"}
-		s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.Create(b, b.Name+"-files", transports[i%2], "ext4", "64Mi")})
+		s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.create(b, b.Name+"-files", transports[i%2], "ext4", "64Mi")})
 		if b.Block {
-			s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.Create(b, b.Name+"-raw", transports[1-i%2], "", "16Mi")})
+			s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.create(b, b.Name+"-raw", transports[1-i%2], "", "16Mi")})
 		}
 		if b.Snapshots {
 			s.EnableSnapshots()
@@ -60,6 +62,16 @@ func TestSoak(t *testing.T) {
 	}
 	t.Logf("seed %d: %d faults without a violation", seed, count)
 	s.Finish(volumes...)
+}
+
+// create creates a volume whose keep-alive is three times the kernel's. That is also the time that the target allows
+// for each step of an authentication, which an emulated guest with several connects at once exceeds.
+func (s *soak) create(b suite.Backend, name, transport, filesystem, size string) *world.Volume {
+	class := b.Class(transport, filesystem)
+	if b.Block {
+		class["keep-alive-tmo"] = "15"
+	}
+	return s.Bound(s.Request(flow.Claim{Name: name, Size: size, Block: filesystem == ""}, class))
 }
 
 // run lets the faults happen, and then has one more pod read each volume.
