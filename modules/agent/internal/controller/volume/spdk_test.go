@@ -40,6 +40,13 @@ func TestSPDKVolumeLives(t *testing.T) {
 	if driver := w.Node.Sysfs.Driver(slot); driver != pci.VFIO {
 		t.Errorf("the drive has driver %q", driver)
 	}
+	for _, when := range []string{"the creation", "a restart of SPDK"} {
+		if on := w.Node.SPDK.WriteCachesOn(); len(on) > 0 || len(w.Node.SPDKVolumes()) != 1 {
+			t.Errorf("after %s the write cache of %v is on, and SPDK has %+v", when, on, w.Node.SPDKVolumes())
+		}
+		w.Node.SPDK.Restart()
+		w.Boot().MustSettle()
+	}
 	d := w.Node.Device()
 	if w.Reload(d); d.Status.ActiveBackend != v1alpha1.ActiveBackendSPDK {
 		t.Errorf("activeBackend %q", d.Status.ActiveBackend)

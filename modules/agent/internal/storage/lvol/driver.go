@@ -76,6 +76,9 @@ func deviceOf(v v1alpha1.Slice, store lvol.Store, found lvol.Volume) storage.Dev
 func (l *Driver) change(ctx context.Context, v v1alpha1.Slice, do func(context.Context, spdkdrive.Store) (lvol.Volume, error)) (storage.Device, error) {
 	var out storage.Device
 	err := l.host.Change(ctx, drive.Serial(v), func(ctx context.Context, store spdkdrive.Store) error {
+		if err := l.host.MakeDurable(ctx, drive.Serial(v)); err != nil {
+			return err
+		}
 		changed, err := do(ctx, store)
 		out = deviceOf(v, store.Store, changed)
 		return classify(err)

@@ -25,6 +25,9 @@ type located struct {
 // Find implements storage.Driver.
 func (l *Driver) Find(ctx context.Context, v v1alpha1.Slice) (storage.Device, error) {
 	found, err := l.locate(ctx, drive.Partition(v))
+	if err == nil {
+		err = l.host.MakeDurable(ctx, drive.Serial(v))
+	}
 	switch {
 	case err != nil:
 	case found.Thin && !found.Claimed:

@@ -10,11 +10,13 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/nvmeof"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/drives"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
@@ -35,6 +37,17 @@ func (h *Host) Read(ctx context.Context, serial string, read func(context.Contex
 		}
 		return h.still(ctx, serial)
 	})
+}
+
+// MakeDurable has an attached drive acknowledge only what is durable. The volumes of a drive that refuses
+// are served all the same.
+func (h *Host) MakeDurable(ctx context.Context, serial string) error {
+	err := h.spdk.DisableWriteCache(ctx, controller(serial))
+	if errors.Is(err, drives.ErrWriteCacheOn) {
+		log.FromContext(ctx).Error(err, "a power loss can take acknowledged writes of this drive's volumes", "serial", serial)
+		return nil
+	}
+	return err
 }
 
 // still fails if SPDK does not have the drive any more.
