@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -24,16 +25,18 @@ func (r *Reporter) reportNode(ctx, scanCtx context.Context, scan inventory.Scan,
 		c := r.SPDK(scanCtx)
 		spdk = &c
 	}
-	have := &v1alpha1.RDMAStorageNode{}
+	have, node := &v1alpha1.RDMAStorageNode{}, &corev1.Node{}
+	if err := r.Client.Get(ctx, types.NamespacedName{Name: r.NodeName}, node); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read node %s: %w", r.NodeName, err)
+	}
 	err := r.Client.Get(ctx, types.NamespacedName{Name: r.NodeName}, have)
+	spec := v1alpha1.RDMAStorageNodeSpec{
+		NodeName: r.NodeName, Portals: r.portals(portals, have.Spec.Portals), TargetBackends: served(spdk), VolumeManagers: r.VolumeManagers(),
+		NodeLabels: node.Labels, Unschedulable: node.Spec.Unschedulable,
+	}
 	switch {
 	case apierrors.IsNotFound(err):
-		have = &v1alpha1.RDMAStorageNode{
-			ObjectMeta: metav1.ObjectMeta{Name: r.NodeName},
-			Spec: v1alpha1.RDMAStorageNodeSpec{
-				NodeName: r.NodeName, Portals: r.portals(portals, nil), TargetBackends: served(spdk), VolumeManagers: r.VolumeManagers(),
-			},
-		}
+		have = &v1alpha1.RDMAStorageNode{ObjectMeta: metav1.ObjectMeta{Name: r.NodeName}, Spec: spec}
 		if err := r.Client.Create(ctx, have); err != nil {
 			return fmt.Errorf("create RDMAStorageNode %s: %w", r.NodeName, err)
 		}
@@ -41,10 +44,10 @@ func (r *Reporter) reportNode(ctx, scanCtx context.Context, scan inventory.Scan,
 		return fmt.Errorf("read RDMAStorageNode %s: %w", r.NodeName, err)
 	default:
 		want := have.DeepCopy()
-		want.Spec.Portals, want.Spec.TargetBackends, want.Spec.VolumeManagers = r.portals(portals, have.Spec.Portals), served(spdk), r.VolumeManagers()
+		want.Spec = spec
 		if !equality.Semantic.DeepEqual(have.Spec, want.Spec) {
 			if err := r.Client.Patch(ctx, want, client.MergeFrom(have)); err != nil {
-				return fmt.Errorf("update portals of RDMAStorageNode %s: %w", r.NodeName, err)
+				return fmt.Errorf("update RDMAStorageNode %s: %w", r.NodeName, err)
 			}
 			have = want
 		}

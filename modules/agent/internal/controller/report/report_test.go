@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -91,7 +92,7 @@ func (w *world) counted(what string, o client.Object, write func() error) error 
 func newWorld(t *testing.T, objects ...client.Object) *world {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1alpha1.AddToScheme(scheme), coordinationv1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(v1alpha1.AddToScheme(scheme), coordinationv1.AddToScheme(scheme), corev1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
 	w := &world{
@@ -414,6 +415,26 @@ func TestAClaimDoesNotProlongAVerdictFromBeforeIt(t *testing.T) {
 	w.clock = w.clock.Add(mediaPause)
 	w.report(t)
 	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionMediaUsable, metav1.ConditionFalse, v1alpha1.ReasonForeignSignature, "ext4")
+}
+
+func TestLabelsAndCordonOfTheNodeAreCopied(t *testing.T) {
+	w := newWorld(t)
+	n := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node, Labels: map[string]string{"zone": "a", "old": ""}}, Spec: corev1.NodeSpec{Unschedulable: true}}
+	for _, write := range []func() error{
+		func() error { return w.Client.Create(t.Context(), n) },
+		func() error {
+			n.Labels, n.Spec.Unschedulable = map[string]string{"zone": "b"}, false
+			return w.Client.Update(t.Context(), n)
+		},
+	} {
+		if err := write(); err != nil {
+			t.Fatal(err)
+		}
+		w.report(t)
+		if got := w.node(t).Spec; !cmp.Equal(got.NodeLabels, n.Labels) || got.Unschedulable != n.Spec.Unschedulable {
+			t.Errorf("spec %+v for node %+v", got, n)
+		}
+	}
 }
 
 func TestNodePortals(t *testing.T) {

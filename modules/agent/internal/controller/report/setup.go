@@ -3,6 +3,7 @@ package report
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,6 +35,7 @@ func (r *Reporter) SetupWithManager(mgr ctrl.Manager, changed <-chan struct{}) e
 		Named("report").
 		// The manager's Ready=False of an agent that came back has to go.
 		Watches(&v1alpha1.RDMAStorageNode{}, toNode, builder.WithPredicates(nodeChanged())).
+		Watches(&corev1.Node{}, toNode, builder.WithPredicates(predicate.Or(predicate.LabelChangedPredicate{}, cordonChanged()))).
 		Watches(&v1alpha1.NVMeDevice{}, toNode, builder.WithPredicates(deviceChanged())).
 		Watches(&v1alpha1.NVMePartition{}, handler.Funcs{DeleteFunc: r.partitionDeleted}).
 		WatchesRawSource(source.Channel(wake, toNode)).
@@ -46,6 +48,12 @@ func (r *Reporter) partitionDeleted(_ context.Context, e event.DeleteEvent, queu
 	if !backend.Of(e.Object.(*v1alpha1.NVMePartition)).VolumeGroup {
 		queue.AddAfter(r.request(), deletionPause)
 	}
+}
+
+func cordonChanged() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return e.ObjectOld.(*corev1.Node).Spec.Unschedulable != e.ObjectNew.(*corev1.Node).Spec.Unschedulable
+	}}
 }
 
 // nodeChanged leaves out the capacity, which changes with every placement.
