@@ -22,7 +22,7 @@ import (
 var toolRuns = map[string][]string{
 	"agent": {
 		"sfdisk /disk", "sfdisk --json /disk", "partx --show /disk", "blkid -p /disk", "wipefs -J /disk",
-		"modprobe --version", "nsenter --version", "lvm version", "dmsetup help", "thin_check -V", "zfs --help", "zpool --help",
+		"modprobe --version", "nsenter --version", "lvm version", "dmsetup help", "thin_check -V", "thin_delta -V", "zfs --help", "zpool --help",
 	},
 	"csi": {
 		"mkfs.ext4 /disk 16M", "e2fsck -n -f /disk", "resize2fs /disk 32M", "blkid -p /disk",

@@ -68,6 +68,12 @@ type Snapshotter interface {
 	DeleteSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) error
 }
 
+// SnapshotCounter is the part of a Driver whose snapshots take less than their sizes together.
+type SnapshotCounter interface {
+	// SnapshotBytes is the capacity that the snapshots of source take, also after source was deleted.
+	SnapshotBytes(ctx context.Context, source v1alpha1.Slice) (int64, error)
+}
+
 // GroupSnapshotter is the part of a Driver whose backend has GroupSnapshots.
 type GroupSnapshotter interface {
 	// CreateSnapshotGroup takes the snapshot of each source at one instant, or returns those that

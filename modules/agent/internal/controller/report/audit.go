@@ -114,7 +114,7 @@ func (r *Reporter) compareDrive(ctx context.Context, s *observation) (driveAudit
 		found.orphans = reconcileutil.FirstOrphans(described)
 	}
 	if table.Group != nil {
-		found.group = auditGroup(table, found.orphanedBytes)
+		found.group = &groupAudit{Group: *table.Group, orphaned: found.orphanedBytes}
 	}
 	if table.Entries > 0 {
 		found.partitionLimit = new(int32(table.Entries - len(orphans)))

@@ -8,22 +8,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
-	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// groupAudit is a volume group with the sizes of what it holds, in bytes.
+// groupAudit is a volume group with the size in bytes of its orphans.
 type groupAudit struct {
 	drive.Group
-	promised, orphaned int64
-}
-
-func auditGroup(c drive.Contents, orphaned int64) *groupAudit {
-	g := &groupAudit{Group: *c.Group, orphaned: orphaned}
-	for _, v := range c.Volumes {
-		g.promised = capacity.Sum(g.promised, v.SizeBytes)
-	}
-	return g
+	orphaned int64
 }
 
 // setVolumeGroup writes the group and the condition of its pool into the status, and reports
@@ -49,7 +40,7 @@ func (r *Reporter) setVolumeGroup(d *v1alpha1.NVMeDevice, g *groupAudit) bool {
 // data space.
 func (g *groupAudit) health(ratio float64) metav1.Condition {
 	const wayOut = "; delete snapshots or volumes on the drive, or run fstrim in them"
-	p, overcommitted := g.Pool, ratio > 1 || g.promised > g.CapacityBytes
+	p, overcommitted := g.Pool, ratio > 1 || g.PromisedBytes > g.CapacityBytes
 	c := metav1.Condition{Type: v1alpha1.ConditionThinPoolHealthy, Status: metav1.ConditionFalse}
 	switch {
 	case p.Fault != "":

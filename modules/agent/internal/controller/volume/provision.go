@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
@@ -100,6 +102,15 @@ func (r *Reconciler) countSnapshots(ctx context.Context, s *scope) *reconcileuti
 	s.snapshotBytes = new(int64)
 	for i := range s.snapshots {
 		*s.snapshotBytes += s.snapshots[i].Status.Size
+	}
+	if counter, shares := s.driver.(storage.SnapshotCounter); shares && len(s.snapshots) > 0 {
+		ctx, cancel := context.WithTimeout(ctx, driverTimeout)
+		defer cancel()
+		if bytes, err := counter.SnapshotBytes(ctx, s.volume); err != nil {
+			log.FromContext(ctx).Error(err, "the snapshots count with their whole size")
+		} else {
+			s.snapshotBytes = &bytes
+		}
 	}
 	return nil
 }

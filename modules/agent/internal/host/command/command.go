@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 )
 
@@ -16,6 +17,8 @@ type Cmd struct {
 	Name  string
 	Args  []string
 	Stdin string
+	// Read, if set, gets the standard output in the place of Result.Stdout, however long that is.
+	Read func(io.Reader) error
 }
 
 // New returns the command name with args and an empty standard input.

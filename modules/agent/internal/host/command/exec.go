@@ -2,9 +2,11 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/exec"
 	"strings"
 	"syscall"
@@ -67,7 +69,12 @@ func (e *Exec) run(ctx context.Context, c Cmd) (Result, error) {
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = pipeGrace
 
+	finish := func() error { return nil }
+	if c.Read != nil {
+		cmd.Stdout, finish = stream(c.Read)
+	}
 	err := cmd.Run()
+	err = cmp.Or(err, finish())
 	res := Result{Stdout: stdout.buf.Bytes(), Stderr: stderr.buf.Bytes()}
 	if ctx.Err() != nil && err != nil {
 		return res, fmt.Errorf("run %s: %w", c, context.Cause(ctx))
@@ -84,6 +91,18 @@ func (e *Exec) run(ctx context.Context, c Cmd) (Result, error) {
 	default:
 		return res, fmt.Errorf("run %s: %w", c, err)
 	}
+}
+
+// stream returns a writer whose bytes go to read. finish ends them, and returns the error of read.
+func stream(read func(io.Reader) error) (out io.Writer, finish func() error) {
+	r, w := io.Pipe()
+	done := make(chan error, 1)
+	go func() {
+		err := read(r)
+		_, rest := io.Copy(io.Discard, r)
+		done <- cmp.Or(err, rest)
+	}()
+	return w, func() error { return errors.Join(w.Close(), <-done) }
 }
 
 func brief(b []byte) string {

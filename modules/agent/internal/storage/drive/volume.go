@@ -62,6 +62,8 @@ type Group struct {
 	Manager v1alpha1.VolumeManager
 	// CapacityBytes is the size of the group, or of its thin pool.
 	CapacityBytes int64
+	// PromisedBytes is the size of its volumes, and what their snapshots hold.
+	PromisedBytes int64
 	// Pool is nil without an active thin pool.
 	Pool *ThinPool
 }

@@ -33,9 +33,21 @@ func (l *Driver) checkCapacity(ctx context.Context, m *metadata, v v1alpha1.Slic
 		}
 		limit = capacity.Overcommitted(limit, status.OvercommitRatio)
 	}
-	if free := max(0, limit-m.promised()); more > free-reserved {
+	if free := limit - m.promised(); more > free-reserved {
 		return fmt.Errorf("%w %q: %d bytes are needed, %d are free, and %d are kept for volumes that were placed on the drive",
-			storage.ErrNoSpace, drive.Serial(v), more, free, reserved)
+			storage.ErrNoSpace, drive.Serial(v), more, max(0, free), reserved)
+	}
+	return nil
+}
+
+// checkHealth refuses a thin pool that takes nothing new.
+func (l *Driver) checkHealth(ctx context.Context, v v1alpha1.Slice) error {
+	status, err := l.deviceStatus(ctx, v)
+	if err != nil {
+		return err
+	}
+	if c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionThinPoolHealthy); l.thin && c != nil && c.Status == metav1.ConditionFalse {
+		return fmt.Errorf("%w %q: %s", storage.ErrNoSpace, drive.Serial(v), c.Message)
 	}
 	return nil
 }
@@ -43,12 +55,8 @@ func (l *Driver) checkCapacity(ctx context.Context, m *metadata, v v1alpha1.Slic
 // checkGrowth is checkCapacity for what placement does not see: expansions and snapshots. They
 // leave space for the volumes that are placed, and need a healthy pool.
 func (l *Driver) checkGrowth(ctx context.Context, m *metadata, v v1alpha1.Slice, more int64) error {
-	status, err := l.deviceStatus(ctx, v)
-	if err != nil {
+	if err := l.checkHealth(ctx, v); err != nil {
 		return err
-	}
-	if c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionThinPoolHealthy); l.thin && c != nil && c.Status == metav1.ConditionFalse {
-		return fmt.Errorf("%w %q: %s", storage.ErrNoSpace, drive.Serial(v), c.Message)
 	}
 	pending, err := drive.PendingBeside(l.cache, drive.Partition(v))(ctx)
 	if err != nil {

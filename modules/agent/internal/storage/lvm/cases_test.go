@@ -33,6 +33,8 @@ var cases = []struct {
 	{"a foreign physical volume is left alone", foreignDrive},
 	{"a snapshot outlives its source and a reboot", snapshotOutlives},
 	{"a pool promises what its ratio allows", overcommit},
+	{"shared blocks count once, and the pool holds every volume overwritten whole", sharedBlocks},
+	{"a snapshot that outgrows the pool while it is taken is removed", outgrown},
 	{"volumes and snapshots say whose they are", labels},
 	{"the metadata is read again only after a change by somebody else", cachedMetadata},
 }
@@ -259,7 +261,7 @@ func snapshotOutlives(e *env) {
 func overcommit(e *env) {
 	all := capacity.LVM(capacity.Allocatable(driveSize))
 	p := e.volume(thin, "a", all)
-	e.create(p, nil)
+	e.write(e.create(p, nil))
 	_, err := e.snapshot("s1", p)
 	e.want(err, storage.ErrNoSpace)
 
@@ -268,6 +270,7 @@ func overcommit(e *env) {
 	e.must(err)
 	placed := e.volume(thin, "placed", all)
 	e.must(e.api.Create(e.Context(), placed))
+	e.must(e.api.Create(e.Context(), e.volume(thin, "placed-too", all)))
 	_, err = e.snapshot("s2", p)
 	e.want(err, storage.ErrNoSpace)
 

@@ -29,7 +29,7 @@ func (s *session) contents(ctx context.Context) (drive.Contents, error) {
 	if err != nil || m.manager == "" {
 		return drive.Contents{}, err
 	}
-	c := drive.Contents{Group: &drive.Group{Manager: m.manager, CapacityBytes: m.size}}
+	c := drive.Contents{Group: &drive.Group{Manager: m.manager, CapacityBytes: m.size, PromisedBytes: m.promised()}}
 	for _, v := range m.volumes {
 		c.Volumes = append(c.Volumes, drive.Volume{UUID: v.uuid, Name: v.name, SizeBytes: v.size, StoreUUID: m.uuid})
 	}

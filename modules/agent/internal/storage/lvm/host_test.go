@@ -134,7 +134,10 @@ func realMachine(h shell, reader *inventory.Reader, d inventory.Drive) *machine 
 	return &machine{
 		drive: d, tables: tables,
 		config: lvm.Config{Runner: run, Mapper: mapper, Prober: prober, Tables: tables, Blocks: blockdev.Host{}, LockDir: h.TempDir()},
-		write:  func(v storage.Device) { h.scribble(v.Path, 0, v.SizeBytes, mib) },
+		write: func(v storage.Device) {
+			run.note(recording{Event: "write", Volume: v.Name})
+			h.scribble(v.Path, 0, v.SizeBytes, mib)
+		},
 		dirty: func(v storage.Device) (dirty int64) {
 			for at := int64(0); at < v.SizeBytes; at += mib {
 				zero, err := blockdev.Host{}.IsZero(h.Context(), v.Path, at, mib)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/distort-io/distort/modules/agent/internal/storage"
@@ -56,6 +57,10 @@ type volume struct {
 	created int64
 	// extents are where a linear volume is on the drive.
 	extents extent.Set
+	// thinID is its number in the thin pool; 0 for a linear volume, and for one that this process has just created.
+	thinID int
+	// source is the UID of the volume that it is a snapshot of, and holds the value of its holdsTag.
+	source, holds string
 }
 
 // find returns the volume with the UUID, or with the name if no UUID was recorded.
@@ -65,14 +70,6 @@ func (m *metadata) find(uuid, name string) (volume, bool) {
 		return volume{}, false
 	}
 	return m.volumes[i], true
-}
-
-// promised is the size in bytes of all volumes and snapshots.
-func (m *metadata) promised() (bytes int64) {
-	for _, v := range m.volumes {
-		bytes = capacity.Sum(bytes, v.size)
-	}
-	return bytes
 }
 
 // readChecked is read for a change. While no volume is active, others may have used the drive.
@@ -103,9 +100,9 @@ func (s *session) read(ctx context.Context) (*metadata, error) {
 	out, err := s.lvm(ctx, "fullreport", "--reportformat", "json", "--units", "b", "--nosuffix",
 		"--configreport", "vg", "--options", "vg_name,vg_uuid,vg_tags,vg_size,vg_extent_size,pv_count",
 		"--configreport", "pv", "--options", "pe_start,pv_in_use", "--binary",
-		"--configreport", "lv", "--options", "lv_name,lv_uuid,lv_size,lv_time",
+		"--configreport", "lv", "--options", "lv_name,lv_uuid,lv_size,lv_time,lv_tags",
 		"--configreport", "pvseg", "--options", "pvseg_start,pvseg_size,lv_uuid",
-		"--configreport", "seg", "--options", "lv_uuid")
+		"--configreport", "seg", "--options", "lv_uuid,thin_id")
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +136,12 @@ type report struct {
 		UUID    string `json:"lv_uuid"`
 		Size    int64  `json:"lv_size,string"`
 		Created int64  `json:"lv_time,string"`
+		Tags    string `json:"lv_tags"`
 	} `json:"lv"`
+	Thin []struct {
+		Volume string `json:"lv_uuid"`
+		ID     string `json:"thin_id"`
+	} `json:"seg"`
 	Segments []struct {
 		Start  int64  `json:"pvseg_start,string"`
 		Size   int64  `json:"pvseg_size,string"`
@@ -182,12 +184,20 @@ func parseReport(text []byte, name string) (*metadata, error) {
 		extents[s.Volume] = append(extents[s.Volume], extent.Of(start, start+s.Size*capacity.Unit))
 	}
 	m.free = m.free.Plus(extents[""]...)
+	thinIDs := map[string]int{}
+	for _, s := range r.Thin {
+		if id, err := strconv.Atoi(s.ID); err == nil {
+			thinIDs[s.Volume] = id
+		}
+	}
 	for _, v := range r.Volumes {
 		if v.Name == poolName {
 			m.size = v.Size
 			continue
 		}
-		m.volumes = append(m.volumes, volume{v.Name, withoutDashes(v.UUID), v.Size, v.Created, extent.Set{}.Plus(extents[v.UUID]...)})
+		found := volume{name: v.Name, uuid: withoutDashes(v.UUID), size: v.Size, created: v.Created, extents: extent.Set{}.Plus(extents[v.UUID]...), thinID: thinIDs[v.UUID]}
+		found.setTags(v.Tags)
+		m.volumes = append(m.volumes, found)
 	}
 	return m, nil
 }

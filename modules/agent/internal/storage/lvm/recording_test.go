@@ -1,10 +1,13 @@
 package lvm_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,7 +41,15 @@ type recorder struct {
 }
 
 func (r recorder) Run(ctx context.Context, c command.Cmd) (command.Result, error) {
+	read := c.Read
+	c.Read = nil
 	res, err := command.NewExec().Run(ctx, c)
+	if code, _ := command.ExitCode(err); c.Name == "thin_delta" || c.Name == "dmsetup" && c.Args[0] == "message" {
+		r.note(recording{Event: c.Name, Args: c.Args, Code: code, Stdout: strings.Join(strings.Fields(string(res.Stdout)), " ")})
+	}
+	if read != nil && err == nil {
+		err = read(bytes.NewReader(res.Stdout))
+	}
 	if c.Name == "lvm" {
 		at := slices.Index(c.Args, "--config")
 		code, _ := command.ExitCode(err)
@@ -119,6 +130,14 @@ func TestTheFakeAnswersAsLVMDid(t *testing.T) {
 			if err := fake.Deactivate(t.Context(), identity.VolumeGroup(serial), r.Volume); (err != nil) != (r.Code != 0) {
 				t.Fatalf("%s: deactivate %s: %v, recorded is code %d", r.Case, r.Volume, err, r.Code)
 			}
+		case "write":
+			fake.Write(r.Volume, "data")
+		case "thin_delta", "dmsetup":
+			commands[r.Event] = true
+			res, err := drive.Runner().Run(t.Context(), command.New(r.Event, r.Args...))
+			if code, _ := command.ExitCode(err); code != r.Code || !maps.Equal(ranges(t, r.Stdout), ranges(t, string(res.Stdout))) {
+				t.Fatalf("%s: %s %q: %s, %v; recorded is %s with exit code %d", r.Case, r.Event, r.Args, res.Stdout, err, r.Stdout, r.Code)
+			}
 		case "open", "close":
 			open := map[string]bool{}
 			for _, v := range fake.Volumes() {
@@ -138,9 +157,22 @@ func TestTheFakeAnswersAsLVMDid(t *testing.T) {
 			}
 		}
 	}
-	if len(commands) != 10 {
-		t.Errorf("the recordings have %v, want the fake's ten commands", commands)
+	if len(commands) != 12 {
+		t.Errorf("the recordings have %v, want the fake's twelve commands", commands)
 	}
+}
+
+// ranges has the block size in the output of thin_delta, and the number of blocks of each kind.
+func ranges(t *testing.T, text string) map[string]int {
+	sums := map[string]int{}
+	for _, match := range regexp.MustCompile(`<(\w+) [^>]*(?:length|data_block_size)="(\d+)"`).FindAllStringSubmatch(text, -1) {
+		n, err := strconv.Atoi(match[2])
+		if err != nil {
+			t.Fatal(err)
+		}
+		sums[match[1]] += n
+	}
+	return sums
 }
 
 // essence is a report without what differs from run to run: its rows, and the owner of each extent.
@@ -156,6 +188,11 @@ func essence(t *testing.T, text string) (out []lvmtest.Row) {
 	for _, row := range r["lv"] {
 		if uuid, ok := row["lv_uuid"]; ok {
 			names[uuid] = row["lv_name"]
+		}
+	}
+	for _, row := range r["seg"] {
+		if id := row["thin_id"]; id != "" {
+			owners["thin "+id] = names[row["lv_uuid"]]
 		}
 	}
 	for _, row := range r["pvseg"] {

@@ -2,6 +2,7 @@ package lvm
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -25,8 +26,9 @@ type Thin struct {
 }
 
 var (
-	_ drive.Driver        = (*Thin)(nil)
-	_ storage.Snapshotter = (*Thin)(nil)
+	_ drive.Driver            = (*Thin)(nil)
+	_ storage.Snapshotter     = (*Thin)(nil)
+	_ storage.SnapshotCounter = (*Thin)(nil)
 )
 
 // NewThin returns the driver of thin volumes. The cache has objects.Indexes.
@@ -82,24 +84,80 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 		case listed:
 			// LVM lists a snapshot before the pool has it. After a kill in between, it would get the
 			// data of whenever LVM next changes the pool. Nobody was told of it, so it is taken again.
-			err = s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name)
-		default:
-			if err = t.checkGrowth(ctx, m, source, of.size); err != nil {
-				err = fmt.Errorf("reserve capacity for what may be overwritten: %w", err)
+			if err := s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name); err != nil {
+				return volume{}, err
 			}
+			m = m.removed(taken)
 		}
+		fitsWhole, err := t.admitSnapshot(ctx, s, m, source, of)
 		if err != nil {
-			return volume{}, err
+			return volume{}, fmt.Errorf("reserve capacity for what may be overwritten: %w", err)
 		}
 		args := append(identify(name, medium.SnapshotLabelOf(o, source)), "--type", "thin", "--yes", "--permission", "r", "--setactivationskip", "y", "--", s.group+"/"+of.name)
 		if err := s.change(ctx, "lvcreate", args...); err != nil {
 			return volume{}, err
+		}
+		if !fitsWhole {
+			if err := t.confirmSnapshot(context.WithoutCancel(ctx), s, source, name); err != nil {
+				return volume{}, err
+			}
 		}
 		t.taken.Store(name, true)
 		_, taken, err = s.existing(ctx, "", name, storage.ErrDamaged)
 		return taken, err
 	})
 	return s.snapshotOf(taken), err
+}
+
+// admitSnapshot refuses a snapshot of the volume whose blocks the pool cannot keep. It counts them only if
+// the volume's whole size does not fit.
+func (t *Thin) admitSnapshot(ctx context.Context, s *session, m *metadata, source v1alpha1.Slice, of volume) (fitsWhole bool, err error) {
+	if err = t.checkGrowth(ctx, m, source, of.size); !errors.Is(err, storage.ErrNoSpace) {
+		return true, err
+	}
+	if err := t.checkHealth(ctx, source); err != nil {
+		return false, err
+	}
+	uid := string(v1alpha1.OriginalUID(source))
+	// The cached metadata lacks the ID of a new volume.
+	if m, of, err = s.reread(ctx, of); err == nil {
+		m, err = s.measure(ctx, m, uid)
+	}
+	if err != nil {
+		return false, err
+	}
+	var latest volume
+	if snapshots := m.snapshotsOf(uid); len(snapshots) > 0 {
+		latest = snapshots[len(snapshots)-1]
+	}
+	bytes, err := s.added(ctx, latest, of)
+	if err != nil {
+		return false, err
+	}
+	return false, t.checkGrowth(ctx, m, source, bytes)
+}
+
+func (s *session) reread(ctx context.Context, v volume) (*metadata, volume, error) {
+	m, err := s.read(ctx)
+	if err == nil {
+		v, _ = m.find(v.uuid, v.name)
+	}
+	return m, v, err
+}
+
+// confirmSnapshot measures a new snapshot, and removes it if writes since admitSnapshot have made it too large.
+func (t *Thin) confirmSnapshot(ctx context.Context, s *session, source v1alpha1.Slice, name string) error {
+	m, err := s.read(ctx)
+	if err == nil {
+		m, err = s.measure(ctx, m, string(v1alpha1.OriginalUID(source)))
+	}
+	if err == nil {
+		err = t.checkGrowth(ctx, m, source, 0)
+	}
+	if err != nil {
+		return errors.Join(err, s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name))
+	}
+	return nil
 }
 
 // FindSnapshot implements storage.Snapshotter.

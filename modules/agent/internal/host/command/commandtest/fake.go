@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
@@ -159,6 +160,9 @@ func (r *Runner) Run(ctx context.Context, c command.Cmd) (command.Result, error)
 	res := command.Result{Stdout: []byte(out), Stderr: []byte(errOut)}
 	if code != 0 {
 		return res, &command.ExitError{Cmd: c.String(), Code: code, Stderr: errOut}
+	}
+	if c.Read != nil {
+		return command.Result{Stderr: res.Stderr}, c.Read(strings.NewReader(out))
 	}
 	return res, nil
 }

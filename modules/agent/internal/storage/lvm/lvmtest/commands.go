@@ -82,7 +82,7 @@ func (h *Host) lvm(_ context.Context, args []string, _ string) (stdout, stderr s
 
 // commit changes the header of the metadata area as LVM does, for each command but an activation.
 func (h *Host) commit(command string, c call) {
-	if _, activation := c.options["activate"]; activation || command == "lvchange" {
+	if _, activation := c.options["activate"]; activation || command == "lvchange" && c.options["addtag"] == "" {
 		return
 	}
 	h.commits++
@@ -186,11 +186,16 @@ func (h *Host) lvcreate(c call) (err error) {
 	case v.SizeBytes == 0:
 		var of *Volume
 		if of, err = h.named(c); err == nil {
-			v.SizeBytes, v.Writes, v.origin = of.SizeBytes, of.Writes, of.Name
+			v.SizeBytes, v.Writes, v.mapped, v.origin = of.SizeBytes, of.Writes, of.mapped, of.Name
 		}
 	}
 	if err != nil {
 		return err
+	}
+	if c.options["type"] == "thin" {
+		for _, other := range h.volumes {
+			v.thinID = max(v.thinID, other.thinID+1)
+		}
 	}
 	v.UUID, h.volumes[v.Name] = h.newUUID(), v
 	if !v.skip {
@@ -223,6 +228,11 @@ func (h *Host) lvchange(c call) error {
 	v, err := h.named(c)
 	if err != nil {
 		return err
+	}
+	if tag := c.options["addtag"]; tag != "" {
+		v.tags = append(slices.DeleteFunc(v.tags, func(old string) bool { return old == c.options["deltag"] }), tag)
+		slices.Sort(v.tags)
+		return nil
 	}
 	v.suspended, h.poolSuspended = false, h.poolSuspended && v.Name != poolName
 	return nil

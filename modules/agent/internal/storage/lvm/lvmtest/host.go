@@ -32,6 +32,9 @@ type Volume struct {
 	origin string
 	// unsent is true if the pool lacks the volume.
 	unsent bool
+	// thinID is 0 for a linear volume. mapped is how many bytes of a thin one were written.
+	thinID int
+	mapped int64
 }
 
 // Host is the fake. It is safe for concurrent use.
@@ -40,16 +43,17 @@ type Host struct {
 
 	mu sync.Mutex
 	// extents of the physical volume; empty without one.
-	extents        extent.Range
-	group, groupID string
-	tags           []string
-	volumes        map[string]*Volume
-	hidden         extent.Set // the pool's parts
-	poolSuspended  bool
-	dataPercent    int
-	outOfData      bool
-	open           map[string]bool
-	uuids, commits int
+	extents          extent.Range
+	group, groupID   string
+	tags             []string
+	volumes          map[string]*Volume
+	hidden           extent.Set // the pool's parts
+	poolSuspended    bool
+	dataPercent      int
+	outOfData        bool
+	metadataSnapshot bool
+	open             map[string]bool
+	uuids, commits   int
 }
 
 // NewHost adds the program lvm to those of the drive.
@@ -57,6 +61,7 @@ func NewHost(drive *gpttest.Drive) *Host {
 	h := &Host{drive: drive, volumes: map[string]*Volume{}, open: map[string]bool{}}
 	drive.Runner().Add("lvm", h.lvm)
 	drive.Runner().Add("dmsetup", h.dmsetup)
+	drive.Runner().Add("thin_delta", h.thinDelta)
 	return h
 }
 
@@ -169,7 +174,7 @@ func (h *Host) with(name string, change func(*Volume)) {
 // Write fills a volume, as a host does.
 func (h *Host) Write(name, data string) {
 	h.with(name, func(v *Volume) {
-		v.Writes = append(slices.Clone(v.Writes), data)
+		v.Writes, v.mapped = append(slices.Clone(v.Writes), data), v.SizeBytes
 		for _, r := range v.extents {
 			h.drive.Write(r.Start, r.Size())
 		}
@@ -218,17 +223,6 @@ func (h *Host) Fill(percent int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.dataPercent, h.outOfData = percent, h.outOfData || percent == 100
-}
-
-// dmsetup has only the status of the pool, for the commit that it causes. It prints nothing.
-func (h *Host) dmsetup(_ context.Context, args []string, _ string) (stdout, stderr string, code int) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if !slices.Equal(args, []string{"status", "--", h.mappingName(poolName) + "-tpool"}) {
-		return "", fmt.Sprintf("the fake has no dmsetup %q", args), 1
-	}
-	h.outOfData = h.dataPercent == 100
-	return "", "", 0
 }
 
 // Reboot deactivates everything.

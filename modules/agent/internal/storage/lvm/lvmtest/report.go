@@ -52,7 +52,10 @@ func (h *Host) fullreport() (string, error) {
 	segments(h.hidden, partsUUID)
 	segments(h.free(), "")
 	for _, v := range h.sorted() {
-		r["lv"] = append(r["lv"], Row{"lv_name": v.Name, "lv_uuid": dashed(v.UUID), "lv_size": number(v.SizeBytes), "lv_time": "1772366400"})
+		r["lv"] = append(r["lv"], Row{"lv_name": v.Name, "lv_uuid": dashed(v.UUID), "lv_size": number(v.SizeBytes), "lv_time": "1772366400", "lv_tags": strings.Join(v.tags, ",")})
+		if v.thinID > 0 {
+			r["seg"] = append(r["seg"], Row{"lv_uuid": dashed(v.UUID), "thin_id": strconv.Itoa(v.thinID)})
+		}
 		segments(v.extents, dashed(v.UUID))
 	}
 	return printed(r)
