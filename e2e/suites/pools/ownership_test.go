@@ -9,7 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// unowned makes the imported pools others than the declared ones. While they are, a
+// unowned gives the pool a GUID that is not declared. While it has that, a
 // deletion waits, and a pod goes on with its zvol. Change returns a GUID that is not
 // declared.
 func unowned(idle string, change func(*testing.T, *world) (guid string), undo func(*testing.T, *world)) func(*testing.T, *world) {
@@ -36,18 +36,6 @@ func unowned(idle string, change func(*testing.T, *world) (guid string), undo fu
 		suite.Must(t, err)
 		suite.Must(t, gone(ctx))
 	}
-}
-
-const strange = "stranger"
-
-func importForeign(t *testing.T, w *world) string {
-	guid, err := zpool.Create(t.Context(), w.storage, strange, "256M")
-	suite.Must(t, err)
-	return guid
-}
-
-func removeForeign(t *testing.T, w *world) {
-	suite.Must(t, zpool.Destroy(t.Context(), w.storage, strange))
 }
 
 func becomeAnother(t *testing.T, w *world) string {

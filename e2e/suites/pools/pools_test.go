@@ -53,7 +53,7 @@ func TestPools(t *testing.T) {
 	onAPool(t, []part{
 		{"pods on two nodes read one copy, and none writes", read},
 		{"a zvol is given another compression under its pod", recompressed},
-		{"a pool that nobody declared stops every change and no I/O", unowned("beside", importForeign, removeForeign)},
+		{"a second pool comes and goes, and interrupts no volume", secondPool},
 		{"a pool that becomes another one stops every change and no I/O", unowned("below", becomeAnother, becomeItself)},
 		{"a volume waits for its only snapshot", snapshotKeeps},
 		{"an agent that is killed at every change of the pool loses and leaves nothing", killed},

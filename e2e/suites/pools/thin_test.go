@@ -1,12 +1,14 @@
 package pools
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -27,6 +29,7 @@ const (
 func TestThinVolumesAndGroups(t *testing.T) {
 	onAPool(t, []part{
 		{"a group snapshot keeps the order of writes to its volumes", grouped},
+		{"without overcommit, every volume can be overwritten whole", overwritten},
 		{"an overcommitted pool runs full, and a discard frees it", filled},
 		{"nothing is left", func(t *testing.T, w *world) {
 			w.mustHold(t, pool+"/distort/fs")
@@ -89,6 +92,61 @@ func grouped(t *testing.T, w *world) {
 	for _, c := range claims {
 		suite.Must(t, w.DeleteClaim(ctx, c.Name))
 	}
+}
+
+// overwritten promises a pool to its last bytes, to volumes and to snapshots that share their blocks.
+func overwritten(t *testing.T, w *world) {
+	ctx := t.Context()
+	w.sh(t, w.node, `zfs create -o refreservation=$(($(zfs get -Hp -o value available "$1") - (128 << 20))) "$1/other"`, pool)
+	claim := func(name string, mib int) flow.Claim {
+		return flow.Claim{Name: name, Class: thinClass, Size: fmt.Sprint(mib, "Mi"), Block: true}
+	}
+	overwrite := func(v *v1alpha1.Volume) {
+		w.sh(t, w.node, `dd if=/dev/zero of="$1" bs=1M count=$2 oflag=direct conv=fsync status=none`, zvolDevice(v), strconv.FormatInt(v.Status.ActualCapacity>>20, 10))
+	}
+	volumes, days := []*v1alpha1.Volume{w.provision(t, claim("kept", 32))}, []string{"monday", "tuesday", "wednesday", "thursday"}
+	overwrite(volumes[0])
+	for _, day := range days { // together they are larger than the pool
+		_, err := w.TakeSnapshot(ctx, day, snapshotClass, "kept")
+		suite.Must(t, err)
+	}
+	// The agent may refuse what an older sample has let through, so the last claim ends either way.
+	claims := []string{"kept"}
+	for refused := false; !refused; {
+		c := claim(fmt.Sprint("more-", len(claims)), 16)
+		claims = append(claims, c.Name)
+		suite.Must(t, w.CreateClaim(ctx, c))
+		suite.Must(t, w.Eventually(ctx, c.Name+" is created or refused", func(ctx context.Context) (string, error) {
+			events := &corev1.EventList{}
+			err := w.Client().List(ctx, events, client.InNamespace(namespace), client.MatchingFields{"involvedObject.name": c.Name})
+			for _, e := range events.Items {
+				if refused = strings.Contains(e.Message, "ResourceExhausted"); refused || e.Reason == "ProvisioningSucceeded" {
+					return "", nil
+				}
+			}
+			return "neither", err
+		}))
+		if !refused {
+			v, err := w.WaitPoolBound(ctx, c.Name)
+			suite.Must(t, err)
+			volumes = append(volumes, v)
+		}
+	}
+	if len(volumes) < 3 {
+		t.Errorf("only %d volumes fit beside the snapshots", len(volumes))
+	}
+	for _, v := range volumes {
+		overwrite(v)
+	}
+	t.Logf("%d volumes were overwritten, and %s bytes are left", len(volumes), w.sh(t, w.node, `zpool sync "$1"; zfs get -Hp -o value available "$1"`, pool))
+	suite.Must(t, w.DeleteClaim(ctx, claims[len(claims)-1]))
+	for _, day := range days {
+		suite.Must(t, w.DeleteSnapshot(ctx, day))
+	}
+	for _, name := range claims[:len(claims)-1] {
+		suite.Must(t, w.DeleteClaim(ctx, name))
+	}
+	w.sh(t, w.node, `zfs destroy "$1/other" && zpool sync "$1"`, pool)
 }
 
 func filled(t *testing.T, w *world) {

@@ -169,7 +169,7 @@ func TestTheLifeOfAnSPDKVolume(t *testing.T) {
 	w.publish("The life of a volume: spdk" + tables)
 }
 
-// lifeInAPool is measureLife in one pool for both: the agent refuses to work beside a pool that is not declared.
+// lifeInAPool is measureLife in one pool for both.
 func (w *world) lifeInAPool(transport string, tools tools, protocol protocol) string {
 	removePool := w.declarePool()
 	c := w.newCaller(&v1alpha1.VolumeList{}, map[string]string{"target-backend": "zfs", "transport": transport})

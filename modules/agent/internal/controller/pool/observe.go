@@ -1,6 +1,7 @@
 package pool
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,6 +23,11 @@ type observation struct {
 	endpoints       []v1alpha1.Endpoint
 	// pools are those that are imported; nil when they were not read.
 	pools map[v1alpha1.PoolGUID]poolObservation
+	// faults say which declared pools cannot be used, and faultReason is that of the first.
+	faults      []string
+	faultReason string
+	// inUse are the pools that hold volumes.
+	inUse map[v1alpha1.PoolGUID]bool
 	// orphans are datasets that no object asks for, missing are volumes that are
 	// not there; audited reports whether all pools were compared.
 	orphans, missing []string
@@ -48,7 +54,12 @@ func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode, audit b
 	if err != nil {
 		return nil, err
 	}
-	s := &observation{reason: v1alpha1.ReasonObservationSucceeded}
+	s := &observation{reason: v1alpha1.ReasonObservationSucceeded, inUse: map[v1alpha1.PoolGUID]bool{}}
+	for i := range volumes {
+		if v := &volumes[i]; v1alpha1.MayHoldData(v) {
+			s.inUse[v.Spec.PoolGUID] = true
+		}
+	}
 	no := func(reason, format string, args ...any) {
 		if s.reason == v1alpha1.ReasonObservationSucceeded {
 			s.reason, s.message = reason, fmt.Sprintf(format, args...)
@@ -64,7 +75,7 @@ func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode, audit b
 		no(v1alpha1.ReasonEndpointInvalid, "%v", err)
 	}
 	if len(n.Spec.AuthoritativePoolGUIDs) == 0 {
-		s.message = orElse(s.message, "no pools are declared")
+		s.message = cmp.Or(s.message, "no pools are declared")
 		return s, nil
 	}
 	pools, err := r.ZFS.Pools(ctx)
@@ -77,30 +88,27 @@ func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode, audit b
 	} else if !v.Match() {
 		s.skew = fmt.Sprintf("the agent's zfs and zpool are %s and the node's module is %s; use an agent image of the module's release series", v.Programs, v.Module)
 	}
-	if err := zfs.Authorize(zfs.Declared(n), slices.DeleteFunc(slices.Clone(pools), func(p zfs.Pool) bool { return !p.Online() })); err != nil {
-		no(v1alpha1.ReasonPoolIdentityMismatch, "%s", described(err, pools))
-	}
 	s.pools, s.audited = map[v1alpha1.PoolGUID]poolObservation{}, audit
-	for _, p := range pools {
-		if guid := v1alpha1.PoolGUID(p.GUID); slices.Contains(n.Spec.AuthoritativePoolGUIDs, guid) {
-			if err := r.observePool(ctx, n, s, p, volumes, audit); err != nil {
-				s.audited = false
-				no(v1alpha1.ReasonCapacityAccountingFailed, "%v", err)
+	for _, guid := range zfs.Declared(n) {
+		reason := v1alpha1.ReasonPoolIdentityMismatch
+		p, err := zfs.Select(guid, zfs.Declared(n), pools)
+		if err == nil {
+			if p.Online() {
+				reason = v1alpha1.ReasonCapacityAccountingFailed
 			}
+			if err = r.observePool(ctx, n, s, p, volumes, audit); err != nil && !p.Online() {
+				err = fmt.Errorf("pool %s is %s", p, p.Health)
+			}
+			s.audited = s.audited && err == nil
 		}
+		if err != nil {
+			s.faultReason, s.faults = cmp.Or(s.faultReason, reason), append(s.faults, err.Error())
+		}
+	}
+	if len(s.faults) == len(n.Spec.AuthoritativePoolGUIDs) {
+		no(s.faultReason, "%s", strings.Join(s.faults, "; "))
 	}
 	return s, nil
-}
-
-// described adds the health of the pools that ZFS does not call usable.
-func described(err error, pools []zfs.Pool) string {
-	out := []string{err.Error()}
-	for _, p := range pools {
-		if !p.Online() {
-			out = append(out, fmt.Sprintf("pool %s is %s", p, p.Health))
-		}
-	}
-	return strings.Join(out, "; ")
 }
 
 // observeNode finds out whether the Kubernetes node can serve volumes.
@@ -200,11 +208,4 @@ func (r *Reporter) volumes(ctx context.Context) ([]v1alpha1.Volume, error) {
 		return nil, fmt.Errorf("list volumes of this node: %w", err)
 	}
 	return slices.DeleteFunc(all.Items, func(v v1alpha1.Volume) bool { return v.Spec.OwnerNode != r.NodeName }), nil
-}
-
-func orElse(s, other string) string {
-	if s == "" {
-		return other
-	}
-	return s
 }

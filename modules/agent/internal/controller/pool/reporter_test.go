@@ -70,7 +70,7 @@ func TestStorageNodeSaysWhyItIsNotReady(t *testing.T) {
 	}
 }
 
-// redeclare replaces the StorageNode, whose identity never changes.
+// redeclare replaces the StorageNode.
 func redeclare(w *scenario.World, change func(*v1alpha1.StorageNode)) {
 	w.T.Helper()
 	w.Delete(w.Node.StorageNode())

@@ -2,6 +2,7 @@ package pool
 
 import (
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,8 +15,7 @@ import (
 // maxMessage bounds what programs say.
 const maxMessage = 2048
 
-// status is the status after a scan. The node fails closed: unless every check
-// has passed, no pool is ready.
+// status is the status after a scan. A pool is ready if its own checks and those of the node have passed.
 func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.StorageNodeStatus {
 	st := *have.Status.DeepCopy()
 	st.ObservedGeneration = have.Generation
@@ -31,6 +31,15 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 		c.Message = c.Message[:maxMessage]
 	}
 	meta.SetStatusCondition(&st.Conditions, c)
+	if len(s.faults) == 0 {
+		meta.RemoveStatusCondition(&st.Conditions, v1alpha1.ConditionPoolsAvailable)
+	} else {
+		message := strings.Join(s.faults, "; ")
+		meta.SetStatusCondition(&st.Conditions, metav1.Condition{
+			Type: v1alpha1.ConditionPoolsAvailable, Status: metav1.ConditionFalse, Reason: s.faultReason,
+			Message: message[:min(len(message), maxMessage)], ObservedGeneration: have.Generation,
+		})
+	}
 	if s.skew == "" {
 		meta.RemoveStatusCondition(&st.Conditions, v1alpha1.ConditionZFSCompatible)
 	} else {
@@ -66,7 +75,7 @@ func (r *Reporter) pools(have *v1alpha1.StorageNode, s *observation, ready bool)
 		if at >= 0 {
 			p = have.Status.Pools[at]
 		}
-		p.Ready = false
+		p.Ready, p.InUse = false, s.inUse[guid]
 		if seen, there := s.pools[guid]; there {
 			p.Name = seen.name
 			if seen.space != nil {

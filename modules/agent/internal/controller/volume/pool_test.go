@@ -130,10 +130,9 @@ func TestOnlyTheOwnerTouchesAPool(t *testing.T) {
 			w.Node.Pools.Take("tank")
 			w.Node.Pools.Import("tank", string(elsewhere), scenario.DriveSize)
 		}, "False/PoolUnavailable", "False/PoolIdentityMismatch"},
-		"a pool that nobody declared": {func(w *scenario.World) { w.Node.Pools.Import("found", string(elsewhere), scenario.DriveSize) }, "False/PoolNotOwned", "False/PoolIdentityMismatch"},
-		"the pool is suspended":       {func(w *scenario.World) { w.Node.Pools.SetHealth("tank", "SUSPENDED") }, "False/PoolUnavailable", "False/PoolIdentityMismatch"},
-		"the disk was pulled out":     {func(w *scenario.World) { w.Node.Pools.Pull("tank", true) }, "False/PoolUnavailable", "False/CapacityAccountingFailed"},
-		"read-only":                   {func(w *scenario.World) { w.Node.Pools.SetReadOnly("tank", true) }, "False/PoolUnavailable", "False/CapacityAccountingFailed"},
+		"the pool is suspended":   {func(w *scenario.World) { w.Node.Pools.SetHealth("tank", "SUSPENDED") }, "False/PoolUnavailable", "False/PoolIdentityMismatch"},
+		"the disk was pulled out": {func(w *scenario.World) { w.Node.Pools.Pull("tank", true) }, "False/PoolUnavailable", "False/CapacityAccountingFailed"},
+		"read-only":               {func(w *scenario.World) { w.Node.Pools.SetReadOnly("tank", true) }, "False/PoolUnavailable", "False/CapacityAccountingFailed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, a, old := scenario.ZvolExported(t)

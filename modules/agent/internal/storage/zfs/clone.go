@@ -38,6 +38,11 @@ func (m *Manager) clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (V
 			return Volume{}, err
 		}
 		v, err = m.find(ctx, p, s)
+	} else if err == nil && !v.Thin && (v.Sparse || v.SizeBytes < s.SizeBytes) {
+		// An earlier call ended before the clone had its reservation.
+		err = m.admitNew(ctx, p, s)
+	} else if err == nil && v.SizeBytes < s.SizeBytes {
+		err = m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)-v.promised(v.SizeBytes)), true)
 	}
 	if err != nil {
 		return Volume{}, err

@@ -63,6 +63,24 @@ func (d *Driver) locate(ctx context.Context, volume v1alpha1.Slice, forChange bo
 	return target{v, p, d.specOf(v)}, nil
 }
 
+// locateForGrowth is locate for what placement does not see: snapshots and expansions.
+func (d *Driver) locateForGrowth(ctx context.Context, volume v1alpha1.Slice) (target, error) {
+	t, err := d.locate(ctx, volume, true)
+	if err != nil {
+		return target{}, err
+	}
+	var all v1alpha1.VolumeList
+	if err := d.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return target{}, fmt.Errorf("list the volumes of pool %s: %w", t.pool, err)
+	}
+	for i := range all.Items {
+		if v := &all.Items[i]; v.Spec.PoolGUID == t.Spec.PoolGUID && !v1alpha1.MayHoldData(v) && !v1alpha1.Deleting(v) && !v.IsImported() {
+			t.pool.Placed = append(t.pool.Placed, d.specOf(v))
+		}
+	}
+	return t, nil
+}
+
 // specOf is the dataset that the volume asks for.
 func (d *Driver) specOf(v *v1alpha1.Volume) Spec {
 	uid := string(v1alpha1.OriginalUID(v))
@@ -171,7 +189,7 @@ func (d *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Sou
 func (d *Driver) Expand(ctx context.Context, v v1alpha1.Slice) (int64, error) {
 	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
-	t, err := d.locate(ctx, v, true)
+	t, err := d.locateForGrowth(ctx, v)
 	if err != nil {
 		return 0, err
 	}

@@ -36,7 +36,7 @@ func (s Snapshot) on(pool v1alpha1.PoolGUID) storage.Snapshot {
 
 // CreateSnapshot implements storage.Snapshotter.
 func (d *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v1alpha1.Snapshot) (storage.Snapshot, error) {
-	t, err := d.locate(ctx, source, true)
+	t, err := d.locateForGrowth(ctx, source)
 	if err != nil {
 		return storage.Snapshot{}, err
 	}
@@ -47,35 +47,39 @@ func (d *Driver) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, s *v
 	return got.on(t.Spec.PoolGUID), err
 }
 
-// FindSnapshot implements storage.Snapshotter. It searches all pools of the node, because a
+// FindSnapshot implements storage.Snapshotter. It searches all declared pools of the node, because a
 // snapshot in a pool can outlive the object of its source.
 func (d *Driver) FindSnapshot(ctx context.Context, _ v1alpha1.Slice, s *v1alpha1.Snapshot) (storage.Snapshot, error) {
-	pools, err := d.ZFS.Pools(ctx)
-	if err == nil && len(pools) == 0 {
-		err = ErrNoPool
-	}
+	n, err := d.storageNode(ctx)
 	if err != nil {
 		return storage.Snapshot{}, storage.Mark(storage.ErrUnavailable, err)
 	}
+	var unread error
+	if len(n.Spec.AuthoritativePoolGUIDs) == 0 {
+		unread = ErrNoPool
+	}
 	spec := snapshotSpecOf(s)
-	for _, imported := range pools {
-		guid := v1alpha1.PoolGUID(imported.GUID)
+	for _, guid := range n.Spec.AuthoritativePoolGUIDs {
 		p, err := d.Pool(ctx, guid)
 		if err != nil {
-			return storage.Snapshot{}, storage.Mark(storage.ErrUnavailable, err)
+			unread = err
+			continue
 		}
-		got, err := onPool(ctx, d.ZFS, p, func(ctx context.Context) (Snapshot, error) { return d.ZFS.findSnapshot(ctx, p, spec) })
+		got, err := d.ZFS.FindSnapshot(ctx, p, spec)
 		// A deferred one was deleted, and only its clones keep it.
 		if !errors.Is(err, ErrNotFound) && !got.Deferred {
 			return got.on(guid), err
 		}
+	}
+	if unread != nil {
+		return storage.Snapshot{}, storage.Mark(storage.ErrUnavailable, unread)
 	}
 	return storage.Snapshot{}, fmt.Errorf("%w: no pool of this node has snapshot %s", storage.ErrLost, spec.ID)
 }
 
 // CreateSnapshotGroup implements storage.GroupSnapshotter.
 func (d *Driver) CreateSnapshotGroup(ctx context.Context, sources []v1alpha1.Slice, snapshots []*v1alpha1.Snapshot) ([]storage.Snapshot, error) {
-	t, err := d.locate(ctx, sources[0], true)
+	t, err := d.locateForGrowth(ctx, sources[0])
 	if err != nil {
 		return nil, err
 	}

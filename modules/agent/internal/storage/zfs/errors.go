@@ -46,8 +46,6 @@ var (
 	ErrForeign = storage.Mark(storage.ErrForeign, errors.New("dataset is not this volume's"))
 	// ErrNoDevice: the kernel does not show the zvol as a device.
 	ErrNoDevice = errors.New("zvol has no device")
-	// ErrMismatch: the pools that are imported are not the declared ones.
-	ErrMismatch = storage.Mark(storage.ErrNotOwned, errors.New("imported pools are not the declared ones"))
 )
 
 // otherGUID is an ErrForeign: what has the name is not what was recorded.

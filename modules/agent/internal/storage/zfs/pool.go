@@ -22,6 +22,9 @@ type Pool struct {
 	ReadOnly bool
 	// OvercommitRatio is that of its StorageNode; Pools leaves it 0, which means 1.
 	OvercommitRatio float64
+	// Placed are the volumes that were placed on it and may not exist yet. Snapshots and expansions leave
+	// space for them.
+	Placed []Spec
 }
 
 // Online reports whether ZFS calls the pool usable.
@@ -86,26 +89,20 @@ func (m *Manager) present(ctx context.Context, p Pool) error {
 	return nil
 }
 
-// Authorize compares the imported pools with those that this node declares, by
-// GUID: ErrMismatch names what is missing and what nobody declared. A node whose
-// pools are not exactly its own changes none of them.
-func Authorize(declared []string, imported []Pool) error {
-	var wrong []string
-	for _, guid := range declared {
-		if !slices.ContainsFunc(imported, func(p Pool) bool { return p.GUID == guid }) {
-			wrong = append(wrong, "pool "+guid+" is declared and not imported")
-		}
-	}
+// Select returns the imported pool with this GUID. Its ErrNoPool names the imported pools that are not
+// declared, because one of them may be the pool that was meant.
+func Select(guid string, declared []string, imported []Pool) (Pool, error) {
+	var others []string
 	for _, p := range imported {
+		if p.GUID == guid {
+			return p, nil
+		}
 		if !slices.Contains(declared, p.GUID) {
-			wrong = append(wrong, "pool "+p.String()+" is imported and not declared")
+			others = append(others, ", pool "+p.String()+" is imported and not declared")
 		}
 	}
-	if len(wrong) == 0 {
-		return nil
-	}
-	slices.Sort(wrong)
-	return fmt.Errorf("%w: %s", ErrMismatch, strings.Join(wrong, ", "))
+	slices.Sort(others)
+	return Pool{}, fmt.Errorf("%w: pool %s is declared and not imported%s", ErrNoPool, guid, strings.Join(others, ""))
 }
 
 // labelBytes is how much Check reads: the first block of a vdev's label.

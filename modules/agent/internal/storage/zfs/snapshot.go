@@ -94,14 +94,14 @@ func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s 
 		if err != nil {
 			return Snapshot{}, err
 		}
-		args := []string{"snapshot", "-o", UIDProperty + "=" + s.UID}
+		args := []string{"-o", UIDProperty + "=" + s.UID}
 		if s.Label != "" {
 			args = append(args, "-o", labelProperty+"="+s.Label)
 		}
 		if v.Filesystem {
 			args = append(args, "-o", sizeProperty+"="+strconv.FormatInt(v.SizeBytes, 10))
 		}
-		if _, err := m.run(ctx, "zfs", append(args, "--", v.Dataset+"@"+s.ID)...); err != nil {
+		if err := m.takeSnapshots(ctx, p, args, []string{v.Dataset + "@" + s.ID}); err != nil {
 			return Snapshot{}, err
 		}
 		return m.findSnapshot(ctx, p, s)

@@ -71,20 +71,19 @@ func (m *Manager) findGroup(ctx context.Context, p Pool, members []Member) ([]Sn
 }
 
 func (m *Manager) takeGroup(ctx context.Context, p Pool, group string, members []Member) error {
-	args := []string{"snapshot", "-o", UIDProperty + "=" + group, "--"}
+	var names []string
 	var needed int64
 	for _, member := range members {
 		v, err := m.findRecorded(ctx, p, member.Of, member.GUID)
 		if err != nil {
 			return err
 		}
-		args, needed = append(args, v.Dataset+"@"+member.Snapshot.ID), capacity.Sum(needed, v.share(p, v.WrittenBytes))
+		names, needed = append(names, v.Dataset+"@"+member.Snapshot.ID), capacity.Sum(needed, v.share(p, v.WrittenBytes))
 	}
 	if err := m.admit(ctx, p, needed, false); err != nil {
 		return err
 	}
-	_, err := m.run(ctx, "zfs", args...)
-	return err
+	return m.takeSnapshots(ctx, p, []string{"-o", UIDProperty + "=" + group}, names)
 }
 
 // recordSize sets the sizeProperty of a filesystem's snapshot. If the filesystem was expanded

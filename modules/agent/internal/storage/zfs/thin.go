@@ -3,6 +3,7 @@ package zfs
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -21,6 +22,8 @@ type Space struct {
 	Thin *v1alpha1.PoolThinStatus
 	// Full is true if thin volumes can write nothing new.
 	Full bool
+	// Overdrawn is true if thin volumes count for more than they can reach.
+	Overdrawn bool
 }
 
 // Space accounts for the sample's thin volumes. Each is promised what it uses, with its snapshots,
@@ -40,10 +43,11 @@ func (s Sample) Space(ratio float64) Space {
 	thin := &v1alpha1.PoolThinStatus{OvercommitRatio: max(1, ratio), DataPercent: int32(100 * float64(used) / float64(max(1, reachable)))}
 	overcommitted := promised > 0 && (ratio > 1 || promised > reachable)
 	full := overcommitted && s.FreeBytes < capacity.Unit
+	left := reachable - capacity.ThinShare(promised, ratio)
 	if thin.NearlyFull = full || overcommitted && thin.DataPercent >= v1alpha1.ThinPoolThresholdPercent; thin.NearlyFull {
-		return Space{Thin: thin, Full: full}
+		return Space{Thin: thin, Full: full, Overdrawn: left < 0}
 	}
-	return Space{FreeBytes: min(s.FreeBytes, max(0, reachable-capacity.ThinShare(promised, ratio))), Thin: thin}
+	return Space{FreeBytes: min(s.FreeBytes, max(0, left)), Thin: thin, Overdrawn: left < 0}
 }
 
 // promised is what the volume needs to hold this size, with the metadata of a zvol.
@@ -71,24 +75,57 @@ func (m *Manager) admitNew(ctx context.Context, p Pool, s Spec) error {
 	if s.Thin {
 		defer m.reservedOnly.Delete(p.GUID)
 	}
-	v := Volume{Filesystem: s.Filesystem, BlockSize: int64(s.BlockSize), Thin: s.Thin}
-	return m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)), s.Thin)
+	return m.admit(ctx, p, s.share(p), s.Thin)
 }
 
-// admit refuses what would take the space that thin volumes count for. On a pool without any, ZFS
-// does that itself, unless the bytes are for the first thin volume.
+// share is what the volume will take of Space.FreeBytes.
+func (s Spec) share(p Pool) int64 {
+	v := Volume{Filesystem: s.Filesystem, BlockSize: int64(s.BlockSize), Thin: s.Thin}
+	return v.share(p, v.promised(s.SizeBytes))
+}
+
+// admit refuses what would take the space that thin volumes or placed volumes count for. On a pool
+// without any, ZFS does that itself, unless the bytes are for the first thin volume.
 func (m *Manager) admit(ctx context.Context, p Pool, bytes int64, thin bool) error {
 	sample, err := m.sample(ctx, p)
 	if err != nil {
 		return err
 	}
+	var placed int64
+	for _, s := range p.Placed {
+		if !slices.ContainsFunc(sample.Volumes, func(v Volume) bool { return v.UID == s.UID }) {
+			placed = capacity.Sum(placed, s.share(p))
+		}
+	}
 	switch space := sample.Space(p.OvercommitRatio); {
-	case space.Thin == nil && !thin:
+	case space.Thin == nil && !thin && placed == 0:
 	case space.Thin != nil && space.Thin.NearlyFull:
 		return fmt.Errorf("%w: thin volumes use %d%% of their space, and the pool takes nothing new from %d%% on",
 			ErrNoSpace, space.Thin.DataPercent, v1alpha1.ThinPoolThresholdPercent)
-	case bytes > space.FreeBytes:
-		return fmt.Errorf("%w: %d bytes are needed, and %d are not promised to thin volumes", ErrNoSpace, bytes, space.FreeBytes)
+	case bytes > space.FreeBytes-placed, space.Overdrawn:
+		return fmt.Errorf("%w: %d bytes are needed, %d are not promised to thin volumes, and %d are kept for volumes that were placed on the pool",
+			ErrNoSpace, bytes, space.FreeBytes, placed)
 	}
 	return nil
+}
+
+// takeSnapshots runs zfs snapshot with these options and names, after admit has passed. ZFS counts a write only
+// when it commits it, which a snapshot forces. So the snapshots may keep more than was admitted, and are then destroyed.
+func (m *Manager) takeSnapshots(ctx context.Context, p Pool, options, names []string) error {
+	if _, err := m.run(ctx, "zfs", slices.Concat([]string{"snapshot"}, options, []string{"--"}, names)...); err != nil {
+		return err
+	}
+	if _, reservedOnly := m.reservedOnly.Load(p.GUID); reservedOnly {
+		return nil
+	}
+	sample, err := m.sample(ctx, p)
+	if err != nil || !sample.Space(p.OvercommitRatio).Overdrawn {
+		return err
+	}
+	for _, name := range names {
+		if _, err := m.run(ctx, "zfs", "destroy", "--", name); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("%w: the latest writes would take what is promised to thin volumes", ErrNoSpace)
 }

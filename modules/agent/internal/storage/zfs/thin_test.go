@@ -32,9 +32,9 @@ func TestSpaceCountsThinVolumesByPromiseAndByUse(t *testing.T) {
 		"overcommitted":          {100, thin(160, 0, 0), 4, zfs.Space{FreeBytes: 60 * g, Thin: status(4, 0, false)}},
 		"use exceeds its share":  {21, thin(160, 79, 79), 4, zfs.Space{FreeBytes: 21 * g, Thin: status(4, 79, false)}},
 		"at the threshold":       {20, thin(160, 80, 80), 4, zfs.Space{Thin: status(4, 80, true)}},
-		"the ratio was lowered":  {90, thin(160, 10, 10), 1, zfs.Space{Thin: status(1, 10, false)}},
-		"and then it filled":     {10, thin(160, 90, 90), 1, zfs.Space{Thin: status(1, 90, true)}},
-		"others took everything": {0, thin(40, 0, 0), 1, zfs.Space{Thin: status(1, 0, true), Full: true}},
+		"the ratio was lowered":  {90, thin(160, 10, 10), 1, zfs.Space{Thin: status(1, 10, false), Overdrawn: true}},
+		"and then it filled":     {10, thin(160, 90, 90), 1, zfs.Space{Thin: status(1, 90, true), Overdrawn: true}},
+		"others took everything": {0, thin(40, 0, 0), 1, zfs.Space{Thin: status(1, 0, true), Full: true, Overdrawn: true}},
 	} {
 		got := zfs.Sample{FreeBytes: c.available * g, Volumes: c.volumes}.Space(c.ratio)
 		if diff := cmp.Diff(c.want, got); diff != "" {

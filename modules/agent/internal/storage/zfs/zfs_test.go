@@ -66,27 +66,25 @@ func TestPoolsAreKnownByTheirGUID(t *testing.T) {
 	}
 }
 
-func TestAuthorize(t *testing.T) {
+func TestSelect(t *testing.T) {
 	pool := func(guid string) zfs.Pool { return zfs.Pool{GUID: guid, Name: "p" + guid} }
 	for name, c := range map[string]struct {
 		declared []string
 		imported []zfs.Pool
 		says     string
 	}{
-		"exactly":           {[]string{"1", "2"}, []zfs.Pool{pool("2"), pool("1")}, ""},
-		"none and none":     {nil, nil, ""},
-		"one is missing":    {[]string{"1", "2"}, []zfs.Pool{pool("1")}, "pool 2 is declared and not imported"},
-		"one more":          {[]string{"1"}, []zfs.Pool{pool("1"), pool("2")}, "pool 2 (p2) is imported and not declared"},
-		"replaced":          {[]string{"1"}, []zfs.Pool{pool("2")}, "pool 1 is declared and not imported, pool 2 (p2) is imported and not declared"},
-		"nobody's pool":     {nil, []zfs.Pool{pool("1")}, "pool 1 (p1) is imported and not declared"},
-		"nothing is there":  {[]string{"1"}, nil, "pool 1 is declared and not imported"},
-		"a name is no GUID": {[]string{"p1"}, []zfs.Pool{pool("1")}, "pool p1 is declared and not imported"},
+		"exactly":            {[]string{"1", "2"}, []zfs.Pool{pool("2"), pool("1")}, ""},
+		"another is missing": {[]string{"1", "2"}, []zfs.Pool{pool("1")}, ""},
+		"one more":           {[]string{"1"}, []zfs.Pool{pool("2"), pool("1")}, ""},
+		"replaced":           {[]string{"1", "3"}, []zfs.Pool{pool("3"), pool("2")}, "pool 1 is declared and not imported, pool 2 (p2) is imported and not declared"},
+		"nothing is there":   {[]string{"1"}, nil, "pool 1 is declared and not imported"},
+		"a name is no GUID":  {[]string{"p1"}, []zfs.Pool{pool("1")}, "pool p1 is declared and not imported, pool 1 (p1) is imported and not declared"},
 	} {
-		err := zfs.Authorize(c.declared, c.imported)
+		p, err := zfs.Select(c.declared[0], c.declared, c.imported)
 		switch {
-		case c.says == "" && err != nil:
-			t.Errorf("%s: %v", name, err)
-		case c.says != "" && (!errors.Is(err, zfs.ErrMismatch) || !strings.Contains(err.Error(), c.says)):
+		case c.says == "" && (err != nil || p.GUID != c.declared[0]):
+			t.Errorf("%s: %v, %v", name, p, err)
+		case c.says != "" && (!errors.Is(err, zfs.ErrNoPool) || !strings.HasSuffix(err.Error(), c.says)):
 			t.Errorf("%s: %v, want %q", name, err, c.says)
 		}
 	}
