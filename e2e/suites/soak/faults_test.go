@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -83,11 +85,13 @@ func (s *soak) draw(random *rand.Rand) fault {
 	}
 	switch kind := random.IntN(16); {
 	case kind < 3:
-		return on(consumer, fmt.Sprintf("cut %s off its storage for %s", consumer, long), func(ctx context.Context) error { return s.cut(ctx, consumer, long) })
+		return on(consumer, fmt.Sprintf("cut %s off its storage for %s", consumer, long), func(ctx context.Context) error {
+			return s.cut(ctx, consumer, func() { wait(ctx, long) })
+		})
 	case kind < 5:
 		return on(consumer, fmt.Sprintf("flap the link of %s three times, for %s", consumer, short), func(ctx context.Context) (err error) {
 			for range 3 {
-				err = errors.Join(err, s.cut(ctx, consumer, short))
+				err = errors.Join(err, s.cut(ctx, consumer, func() { wait(ctx, short) }))
 				wait(ctx, long/6)
 			}
 			return err
@@ -116,6 +120,16 @@ func (s *soak) draw(random *rand.Rand) fault {
 			}
 			return s.DeleteSnapshot(ctx, name)
 		})
+	case kind == 13:
+		// A pod can end during an outage only until it flushes, so two separate faults would rarely meet in time.
+		return on(consumer, fmt.Sprintf("cut %s off its storage for %s, and move the pod of %s at once", consumer, long, w.Claim), func(ctx context.Context) error {
+			var moves errgroup.Group
+			err := s.cut(ctx, consumer, func() {
+				moves.Go(func() error { return w.order(ctx, move) })
+				wait(ctx, long)
+			})
+			return errors.Join(err, moves.Wait())
+		})
 	}
 	return on(w.Claim, "move the pod of "+w.Claim, func(ctx context.Context) error { return w.order(ctx, move) })
 }
@@ -130,7 +144,7 @@ func (s *soak) shell(ctx context.Context, node, script string) error {
 
 // cut drops the packets of the storage node on a consumer, since the storage node may be off meanwhile. Like
 // suite.Drop it leaves alone what is sent: soft-RoCE takes a refused packet for an error of its own.
-func (s *soak) cut(ctx context.Context, node string, d time.Duration) error {
+func (s *soak) cut(ctx context.Context, node string, meanwhile func()) error {
 	storage, err := layout.Find(world.Storage)
 	if err != nil {
 		return err
@@ -141,7 +155,7 @@ func (s *soak) cut(ctx context.Context, node string, d time.Duration) error {
 	if err := s.shell(ctx, node, rules("-I")); err != nil {
 		return err
 	}
-	wait(ctx, d)
+	meanwhile()
 	return s.shell(context.WithoutCancel(ctx), node, rules("-D"))
 }
 
