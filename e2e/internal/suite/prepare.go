@@ -12,6 +12,7 @@ import (
 
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
+	"outage":  {prepare.StepSystemd},
 	"pools":   {prepare.StepZFS},
 	"restore": {prepare.StepZFS},
 	"speed":   {prepare.StepZFS, prepare.StepFio},

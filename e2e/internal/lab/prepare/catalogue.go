@@ -30,6 +30,7 @@ const (
 	StepZFS            = "zfs"
 	StepUpstreamSuite  = "upstream-suite"
 	StepUpstreamImages = "upstream-images"
+	StepSystemd        = "systemd"
 	StepFio            = "fio"
 )
 
@@ -54,7 +55,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
-		onDemand(kindRootStep()), onDemand(kindNodeStep()),
+		onDemand(systemdStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }
 

@@ -21,21 +21,9 @@ func unpackedStep(name, debianPackage string, programs ...string) Step {
 			return cache.NewKey("unpacked 1").String("release", release).String("package", debianPackage).Strings("programs", programs).Sum()
 		},
 		Build: func(ctx context.Context, w *Workshop, dir string) error {
-			sources, err := releaseSources()
-			if err != nil {
-				return err
-			}
 			work := filepath.Join(dir, "work")
 			defer os.RemoveAll(work)
-			apt, err := debian.NewApt(ctx, w.Run, work, sources)
-			if err != nil {
-				return err
-			}
-			file, err := apt.Download(ctx, debianPackage, release)
-			if err != nil {
-				return err
-			}
-			if err := debian.Unpack(ctx, w.Run, file, work); err != nil {
+			if err := unpack(ctx, w, work, work, debianPackage); err != nil {
 				return err
 			}
 			for _, program := range programs {
@@ -46,4 +34,42 @@ func unpackedStep(name, debianPackage string, programs ...string) Step {
 			return nil
 		},
 	}
+}
+
+// systemdStep has the files of systemd and of the libraries that a guest lacks for it.
+func systemdStep() Step {
+	packages := []string{"systemd", "libsystemd-shared", "libapparmor1"}
+	return Step{
+		Name: StepSystemd, Summary: "Debian's systemd", Lane: LaneDebian,
+		Key: func(context.Context, *Workshop) (string, error) {
+			return cache.NewKey("systemd 1").String("release", release).Strings("packages", packages).Sum()
+		},
+		Build: func(ctx context.Context, w *Workshop, dir string) error {
+			work := filepath.Join(dir, "work")
+			defer os.RemoveAll(work)
+			return unpack(ctx, w, work, dir, packages...)
+		},
+	}
+}
+
+// unpack downloads packages of the release in the folder work, and unpacks them into dir.
+func unpack(ctx context.Context, w *Workshop, work, dir string, packages ...string) error {
+	sources, err := releaseSources()
+	if err != nil {
+		return err
+	}
+	apt, err := debian.NewApt(ctx, w.Run, work, sources)
+	if err != nil {
+		return err
+	}
+	for _, name := range packages {
+		file, err := apt.Download(ctx, name, release)
+		if err != nil {
+			return err
+		}
+		if err := debian.Unpack(ctx, w.Run, file, dir); err != nil {
+			return err
+		}
+	}
+	return nil
 }
