@@ -161,6 +161,7 @@ func completeObjects() []client.Object {
 		VolumeGroup: &v1alpha1.VolumeGroupStatus{VolumeManager: v1alpha1.VolumeManagerLVMThin, ThinPool: &v1alpha1.ThinPoolUsage{DataPercent: 12}},
 	}
 	c := claim()
+	c.Spec.Layout = v1alpha1.LayoutLVM
 	c.Status = v1alpha1.NVMeDeviceClaimStatus{Active: true, MatchedDevice: "storage-a-1", NodeName: "storage-a", Conditions: condition(v1alpha1.ConditionBound)}
 	p := placedPartition()
 	p.Status = v1alpha1.NVMePartitionStatus{State: v1alpha1.PartitionExported, NQN: "nqn.2026-02.io.distort:volume-vol-1"}

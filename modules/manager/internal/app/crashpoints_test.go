@@ -245,7 +245,7 @@ func flows() []flow {
 		},
 		{
 			// The others have more to do, and may be dead before they get here.
-			name: "letGo",
+			name: "unplaced",
 			found: func(t *testing.T) {
 				deleted, deletedVolume := partition("deleted", 1), volume("deleted", 1)
 				create(t, deleted, deletedVolume)
