@@ -88,7 +88,8 @@ func run(t *testing.T, kind v1alpha1.VolumeKind, cases map[string]testCase) {
 			}
 			c.change(s)
 			for _, nodes := range [][]*Node{{s.a, s.b}, {s.b, s.a}} {
-				got, want := "", c.want
+				var got string
+				want := c.want
 				if chosen := Decide(s.Request, nodes); chosen != nil {
 					got = chosen.Name
 				} else {
