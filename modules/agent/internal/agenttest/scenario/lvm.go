@@ -21,16 +21,20 @@ func NewLVMWorld(t *testing.T, manager v1alpha1.VolumeManager) *World {
 	return w
 }
 
-// ThinOverwritten is a formatted thin volume that has changed since its snapshot.
-func ThinOverwritten(w *World) {
+// ThinWritten makes a formatted thin volume with the write "before".
+func ThinWritten(w *World) {
 	CreateVolume(w)
 	w.Boot().MustSettle()
 	SetStatus(w, VolumeOf(w), func(p *v1alpha1.NVMePartition) { p.Status.Filesystem = agenttest.Formatted(p) })
-	name := identity.ExternalID(string(VolumeOf(w).UID))
-	w.Node.LVM.Write(name, "before")
+	w.Node.LVM.Write(identity.ExternalID(string(VolumeOf(w).UID)), "before")
+}
+
+// ThinOverwritten is a formatted thin volume that has changed since its snapshot.
+func ThinOverwritten(w *World) {
+	ThinWritten(w)
 	w.Create(LvolSnapshot(w))
 	w.Boot().MustSettle()
-	w.Node.LVM.Write(name, "after")
+	w.Node.LVM.Write(identity.ExternalID(string(VolumeOf(w).UID)), "after")
 }
 
 // ThinHolds checks that a thin volume has these writes and the first volume's format record.

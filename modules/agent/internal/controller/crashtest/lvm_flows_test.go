@@ -68,7 +68,8 @@ func thinFlows() []flow {
 	deleteSource := func(w *scenario.World) { w.Delete(scenario.VolumeOf(w)) }
 	orphaned := func(w *scenario.World) { scenario.ThinOverwritten(w); deleteSource(w) }
 	return []flow{
-		{name: "snapshot", arrange: scenario.CreateVolume, action: take, check: scenario.SnapshotsTake(scenario.VolumeSize)},
+		{name: "snapshot", arrange: scenario.ThinWritten, action: take, check: scenario.SnapshotsTake(scenario.VolumeSize)},
+		{name: "snapshot-unwritten", arrange: scenario.CreateVolume, action: take, check: scenario.SnapshotsTake(0)},
 		{name: "snapshot-object-restored", arrange: scenario.ThinOverwritten, action: scenario.RestoreObjects, check: scenario.SnapshotsTake(scenario.VolumeSize)},
 		{name: "provision-cut-short", arrange: scenario.Nothing, action: cutShort, check: fine},
 		{name: "snapshot-deleted", arrange: scenario.CreateVolume, action: take, meanwhile: drop, check: scenario.SnapshotsTake(0)},
