@@ -1,6 +1,7 @@
 // Package ledger checks what a series of pods finds on one volume against what they were told about their writes.
 //
-// Each pod runs Script. It prints the slots that it finds, and then overwrites them in turn.
+// Each pod runs Script. It prints the slots that it finds, and then overwrites them in turn. It reads back what each
+// flush has covered, because a lost write would otherwise be overwritten before the next pod looks.
 package ledger
 
 import (
@@ -10,20 +11,25 @@ import (
 	"strings"
 )
 
-const slots = 64
+const slots, perFlush = 60, 12
 
 // Script takes the file or device, the number of the pod, and a flag of dd for its writes. A slot has 64 KiB, which is
 // a block of a thin pool. It ends at its first error.
 const Script = `f=$1; fail() { echo error; exit 1; }
-[ -e $f ] || dd if=/dev/null of=$f bs=64k seek=64 conv=fsync 2>/dev/null || fail
+[ -e $f ] || dd if=/dev/null of=$f bs=64k seek=60 conv=fsync 2>/dev/null || fail
 command exec 3<>$f || fail
-dd if=$f of=/tmp/slots bs=64k count=64 iflag=direct 2>/dev/null || fail
+dd if=$f of=/tmp/slots bs=64k count=60 iflag=direct 2>/dev/null || fail
 tr -d '\000' </tmp/slots | sed 's/^/has /'; echo begun
 i=0
 while :; do
-  echo $((i % 64)) $2 $i | dd of=$f bs=4k seek=$((i % 64 * 16)) conv=sync,notrunc $3 2>/dev/null || fail
+  echo $((i % 60)) $2 $i | dd of=$f bs=4k seek=$((i % 60 * 16)) conv=sync,notrunc $3 2>/dev/null || fail
   echo wrote $i
-  if [ $((i % 12)) = 11 ]; then dd if=/dev/null conv=fsync >&3 2>/dev/null || fail; echo flushed $i; fi
+  if [ $((i % 12)) = 11 ]; then
+    dd if=/dev/null conv=fsync >&3 2>/dev/null || fail
+    echo flushed $i
+    dd if=$f of=/tmp/slots bs=64k skip=$((i % 60 - 11)) count=12 iflag=direct 2>/dev/null || fail
+    echo reads $(tr -d '\000' </tmp/slots)
+  fi
   i=$((i + 1)); sleep 1
 done`
 
@@ -62,11 +68,24 @@ func Parse(pod int, text string) (Log, error) {
 			l.Wrote = n + 1
 		case word == "flushed":
 			l.Flushed = n + 1
+		case word == "reads":
+			if want := l.lastFlushed(); rest != want {
+				return l, fmt.Errorf("pod %d has flushed the writes %q (slot, pod, number), and reads back %q", pod, want, rest)
+			}
 		case word == "error":
 			l.Failed = true
 		}
 	}
 	return l, nil
+}
+
+// lastFlushed is the content of the slots that the latest flush has covered.
+func (l Log) lastFlushed() string {
+	var writes []string
+	for n := l.Flushed - perFlush; n < l.Flushed; n++ {
+		writes = append(writes, fmt.Sprint(n%slots, l.Pod, n))
+	}
+	return strings.Join(writes, " ")
 }
 
 // Check compares what a pod has found with the log of the last pod before it that began. With orderly, that
