@@ -54,7 +54,7 @@ func TestWhatRidingOutOutagesCosts(t *testing.T) {
 	}
 	pair(map[string]string{"transport": "tcp"}, func(v flow.Bound, queue, disk, other string) {
 		measure("the queue", queue, disk, reads, writes)
-		w.sh(w.storage, `nvme set-feature /dev/$(lsblk -dno NAME,SERIAL | sed -n "s/ *$1 *$//p") -f 6 -v 0`, v.Partition.Spec.ParentDeviceSerialNumber)
+		w.sh(w.storage, `nvme set-feature /dev/$(grep -lw "$1" /sys/class/nvme/*/serial | cut -d / -f 5) -f 6 -v 0`, v.Partition.Spec.ParentDeviceSerialNumber)
 		measure("a drive without its write cache", queue, other, writes)
 	})
 	pair(map[string]string{"transport": "tcp", "target-backend": "zfs"}, func(v flow.Bound, queue, _, other string) {
