@@ -84,7 +84,7 @@ func (t *Thin) CreateSnapshot(ctx context.Context, source v1alpha1.Slice, o *v1a
 		case listed:
 			// LVM lists a snapshot before the pool has it. After a kill in between, it would get the
 			// data of whenever LVM next changes the pool. Nobody was told of it, so it is taken again.
-			if err := s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name); err != nil {
+			if err := s.discardSnapshot(ctx, name); err != nil {
 				return volume{}, err
 			}
 			m = m.removed(taken)
@@ -155,9 +155,14 @@ func (t *Thin) confirmSnapshot(ctx context.Context, s *session, source v1alpha1.
 		err = t.checkGrowth(ctx, m, source, 0)
 	}
 	if err != nil {
-		return errors.Join(err, s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name))
+		return errors.Join(err, s.discardSnapshot(ctx, name))
 	}
 	return nil
+}
+
+// discardSnapshot removes a snapshot that has not been reported to anybody.
+func (s *session) discardSnapshot(ctx context.Context, name string) error {
+	return s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+name)
 }
 
 // FindSnapshot implements storage.Snapshotter.
