@@ -61,6 +61,27 @@ func cutShort(w *scenario.World) {
 	w.Create(p)
 }
 
+// snapshotTooLarge is a snapshot that fits when it is admitted, and no longer after the writes that it then gets.
+func snapshotTooLarge() flow {
+	volume := func(w *scenario.World) *v1alpha1.NVMePartition { return w.Node.Partition("large", 640*scenario.MiB) }
+	return flow{
+		name: "snapshot-too-large", arrange: func(w *scenario.World) { w.Create(volume(w)) },
+		action: func(w *scenario.World) {
+			w.Node.LVM.WriteAtSnapshot(w.Node.LVM.Volumes()[0].Name, "late")
+			w.Create(w.Node.Snapshot("too-large", volume(w)))
+		},
+		// The next agent keeps refusing the snapshot, until its object is deleted.
+		meanwhile: func(w *scenario.World) {
+			w.Boot().MustSettle()
+			if all := w.Node.LVM.Volumes(); len(all) != 1 || len(all[0].Writes) == 0 {
+				w.T.Errorf("the drive has %+v, want only the volume with its writes", all)
+			}
+			w.Delete(w.Node.Snapshot("too-large", volume(w)))
+		},
+		check: fine,
+	}
+}
+
 // thinFlows are snapshots and copies, and their deletion in any order.
 func thinFlows() []flow {
 	take, drop := func(w *scenario.World) { w.Create(scenario.LvolSnapshot(w)) }, func(w *scenario.World) { w.Delete(scenario.LvolSnapshot(w)) }
@@ -69,6 +90,7 @@ func thinFlows() []flow {
 	orphaned := func(w *scenario.World) { scenario.ThinOverwritten(w); deleteSource(w) }
 	return []flow{
 		{name: "snapshot", arrange: scenario.ThinWritten, action: take, check: scenario.SnapshotsTake(scenario.VolumeSize)},
+		snapshotTooLarge(),
 		{name: "snapshot-unwritten", arrange: scenario.CreateVolume, action: take, check: scenario.SnapshotsTake(0)},
 		{name: "snapshot-object-restored", arrange: scenario.ThinOverwritten, action: scenario.RestoreObjects, check: scenario.SnapshotsTake(scenario.VolumeSize)},
 		{name: "provision-cut-short", arrange: scenario.Nothing, action: cutShort, check: fine},

@@ -217,6 +217,16 @@ func (h *Host) SetOpen(paths map[string]bool) {
 	h.open = paths
 }
 
+// WriteAtSnapshot fills a volume just before each snapshot is created, as a host can.
+func (h *Host) WriteAtSnapshot(name, data string) {
+	h.drive.Runner().Add("lvm", func(ctx context.Context, args []string, stdin string) (string, string, int) {
+		if args[0] == "lvcreate" && slices.Contains(args, "--setactivationskip") {
+			h.Write(name, data)
+		}
+		return h.lvm(ctx, args, stdin)
+	})
+}
+
 // Fill sets how much of the thin pool's data space is in use. A pool that has run full stays out of
 // data space until its next commit.
 func (h *Host) Fill(percent int) {
