@@ -97,8 +97,11 @@ func All() []Backend { return slices.Clone(table) }
 
 // Of returns the backend of a volume.
 func Of(v v1alpha1.Slice) Backend {
-	if p, ok := v.(*v1alpha1.NVMePartition); ok {
-		return For(v1alpha1.KindNVMePartition, p.Spec.TargetBackend, p.Spec.VolumeManager)
+	switch v := v.(type) {
+	case *v1alpha1.NVMePartition:
+		return For(v1alpha1.KindNVMePartition, v.Spec.TargetBackend, v.Spec.VolumeManager)
+	case *v1alpha1.VolumeMirror:
+		return Of(v.Template())
 	}
 	return For(v.GetReference().Kind, "", "")
 }

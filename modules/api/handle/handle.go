@@ -23,12 +23,18 @@ const (
 	Snapshot      Kind = "Snapshot"
 	// SnapshotGroup has no object of its own: its name and UID are in spec.group of its Snapshots.
 	SnapshotGroup Kind = "SnapshotGroup"
+	VolumeMirror  Kind = "VolumeMirror"
+	// MirrorSnapshot is a snapshot of a VolumeMirror, whose UID it has. It has no object of its own: each of its
+	// copies is a Snapshot with this handle in an annotation.
+	MirrorSnapshot Kind = "MirrorSnapshot"
 )
 
 // ErrMalformed: the text is not a handle.
 var ErrMalformed = errors.New("malformed handle")
 
-var tokens = map[Kind]string{NVMePartition: "partition", Volume: "volume", Snapshot: "snapshot", SnapshotGroup: "group"}
+var tokens = map[Kind]string{
+	NVMePartition: "partition", Volume: "volume", Snapshot: "snapshot", SnapshotGroup: "group", VolumeMirror: "mirror", MirrorSnapshot: "mirror-snapshot",
+}
 
 var (
 	namePattern = regexp.MustCompile(`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`)

@@ -26,6 +26,7 @@ const (
 	purposeAttachment purpose = "attachment-name"
 	purposeSnapshot   purpose = "snapshot-id"
 	purposeGroupName  purpose = "snapshot-group-name"
+	purposeReplica    purpose = "replica-name"
 	purposeImport     purpose = "import-name"
 	purposeRecovered  purpose = "recovered-uid"
 	purposeLongID     purpose = "long-id-serial"

@@ -44,6 +44,13 @@ func SnapshotGroupName(requestName string) string {
 	return "group-" + hex32(purposeGroupName, requestName)
 }
 
+// ReplicaName is the name of one replica of a volume, or of one copy of its snapshot. It begins like the
+// parent's name, and differs for each seed.
+func ReplicaName(parent, seed string) string {
+	const prefix = len("snapshot-01234567")
+	return readable(parent, prefix) + "-r" + hex32(purposeReplica, parent, seed)[:16]
+}
+
 // ImportedVolumeName is the name of the Volume that stands for a dataset of a pool.
 // Because it depends on these alone, the API server itself refuses a second one.
 func ImportedVolumeName(poolGUID, dataset string) string {

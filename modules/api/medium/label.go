@@ -38,12 +38,15 @@ type Label struct {
 	NFSExport *v1alpha1.NFSExport
 	// Security is written as its authentication, "tls" and "luks", as far as they are set, joined by dots.
 	Security v1alpha1.Security
+	// ParentUID and ParentName are those in the handle of the replicated volume or snapshot that it belongs to.
+	ParentUID  types.UID
+	ParentName string
 }
 
 const (
 	version   = "1"
 	separator = "_"
-	fields    = 14
+	fields    = 16
 	// exportField is the only one that is no word.
 	exportField = 12
 	tls, luks   = "tls", "luks"
@@ -63,6 +66,9 @@ func LabelOf(v v1alpha1.Slice) Label {
 		Transport: v.GetTransport(), AccessMode: v.GetAccessMode(), Filesystem: v.GetFilesystem(), RequestedBy: requester(v.GetAnnotations()),
 		Security: v1alpha1.SecurityOf(v),
 	}
+	if parent, ok := v1alpha1.ReplicaOf(v); ok {
+		l.ParentUID, l.ParentName = types.UID(parent.UID), parent.Name
+	}
 	if v, ok := v.(*v1alpha1.Volume); ok {
 		if l.NFSExport = v.Spec.NFSExport; v.Spec.Encryption != nil {
 			l.EncryptionSecret = v.Spec.Encryption.SecretName
@@ -73,11 +79,12 @@ func LabelOf(v v1alpha1.Slice) Label {
 
 // SnapshotLabelOf returns the label of a snapshot.
 func SnapshotLabelOf(s *v1alpha1.Snapshot, source v1alpha1.Slice) Label {
+	parent, _ := v1alpha1.ReplicaOf(s)
 	return Label{
 		UID: v1alpha1.OriginalUID(s), Name: s.Name, Created: max(0, s.CreationTimestamp.Unix()),
 		Transport: source.GetTransport(), AccessMode: source.GetAccessMode(), Filesystem: source.GetFilesystem(),
 		RequestedBy: requester(s.Annotations), SourceUID: v1alpha1.OriginalUID(source), SourceName: source.GetName(),
-		Security: v1alpha1.SecurityOf(source),
+		Security: v1alpha1.SecurityOf(source), ParentUID: types.UID(parent.UID), ParentName: parent.Name,
 	}
 }
 
@@ -97,7 +104,7 @@ func (l Label) String() string {
 	return strings.TrimRight(strings.Join([]string{
 		version, string(l.UID), l.Name, strconv.FormatInt(l.Created, 10), string(l.Transport), string(l.AccessMode), string(l.Filesystem),
 		l.RequestedBy.Namespace, l.RequestedBy.Name, string(l.SourceUID), l.SourceName, l.EncryptionSecret, strings.Join(export, ","),
-		securityText(l.Security),
+		securityText(l.Security), string(l.ParentUID), l.ParentName,
 	}, separator), separator)
 }
 
@@ -109,14 +116,15 @@ func ParseLabel(text, name string) (Label, bool) {
 	export := f[exportField]
 	switch {
 	case f[0] != version, err != nil, name != identity.ExternalID(f[1]) && name != identity.SnapshotID(f[1]),
-		slices.ContainsFunc(f[:exportField], func(s string) bool { return !word.MatchString(s) }), export != "" && !nfsExport.MatchString(export):
+		slices.ContainsFunc(slices.Concat(f[:exportField], f[14:]), func(s string) bool { return !word.MatchString(s) }),
+		export != "" && !nfsExport.MatchString(export):
 		return Label{}, false
 	}
 	l := Label{
 		UID: types.UID(f[1]), Name: f[2], Created: created,
 		Transport: v1alpha1.Transport(f[4]), AccessMode: v1alpha1.AccessMode(f[5]), Filesystem: v1alpha1.FilesystemType(f[6]),
 		RequestedBy: types.NamespacedName{Namespace: f[7], Name: f[8]}, SourceUID: types.UID(f[9]), SourceName: f[10], EncryptionSecret: f[11],
-		Security: parseSecurity(f[13]),
+		Security: parseSecurity(f[13]), ParentUID: types.UID(f[14]), ParentName: f[15],
 	}
 	if export != "" {
 		e := strings.Split(export, ",")

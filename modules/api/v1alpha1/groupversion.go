@@ -21,6 +21,7 @@ func AddToScheme(s *runtime.Scheme) error {
 		&StorageNode{}, &StorageNodeList{},
 		&Volume{}, &VolumeList{},
 		&VolumeImport{}, &VolumeImportList{},
+		&VolumeMirror{}, &VolumeMirrorList{},
 	)
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil

@@ -51,7 +51,7 @@ func OriginalUID(o metav1.Object) types.UID {
 // for, and is never created or formatted.
 func Restored(o metav1.Object) bool { return OriginalUID(o) != o.GetUID() }
 
-// HandleOf is the CSI handle of an NVMePartition, Volume or Snapshot.
+// HandleOf is the CSI handle of an NVMePartition, Volume, VolumeMirror or Snapshot.
 func HandleOf(o metav1.Object) handle.Handle { return handleWith(o, string(OriginalUID(o))) }
 
 func handleWith(o metav1.Object, uid string) handle.Handle {
@@ -61,6 +61,8 @@ func handleWith(o metav1.Object, uid string) handle.Handle {
 		h.Kind = handle.NVMePartition
 	case *Volume:
 		h.Kind = handle.Volume
+	case *VolumeMirror:
+		h.Kind = handle.VolumeMirror
 	case *Snapshot:
 		h.Kind = handle.Snapshot
 	}

@@ -48,13 +48,15 @@ func (s Security) Overhead() int64 {
 	return 0
 }
 
-// SecurityOf returns that of a volume of either kind.
+// SecurityOf returns that of a volume of any kind.
 func SecurityOf(s Slice) Security {
 	switch v := s.(type) {
 	case *NVMePartition:
 		return v.Spec.Security
 	case *Volume:
 		return v.Spec.Security
+	case *VolumeMirror:
+		return SecurityOf(v.Template())
 	}
 	return Security{}
 }

@@ -7,8 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 )
 
-// Slice is an object that holds the data of a volume: an NVMePartition or a Volume. It
-// is what placement, exports, attachments and callers need to know of either.
+// Slice is an object that holds the data of a volume: an NVMePartition, a Volume, or a
+// VolumeMirror over several of those. It is what placement, exports, attachments and callers need to know.
 //
 // +kubebuilder:object:generate=false
 type Slice interface {
@@ -276,14 +276,19 @@ func NewSlice(kind VolumeKind) Slice {
 		return &NVMePartition{}
 	case KindVolume:
 		return &Volume{}
+	case KindVolumeMirror:
+		return &VolumeMirror{}
 	}
 	return nil
 }
 
-// PlacementOf returns the placement rules of a volume of either kind.
+// PlacementOf returns the placement rules of a volume of any kind.
 func PlacementOf(s Slice) PlacementRules {
-	if v, ok := s.(*Volume); ok {
+	switch v := s.(type) {
+	case *Volume:
 		return v.Spec.Placement
+	case *VolumeMirror:
+		return PlacementOf(v.Template())
 	}
 	return s.(*NVMePartition).Spec.Placement
 }

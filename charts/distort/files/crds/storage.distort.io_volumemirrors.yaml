@@ -1,0 +1,1268 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  annotations:
+    controller-gen.kubebuilder.io/version: v0.23.0
+  name: volumemirrors.storage.distort.io
+spec:
+  group: storage.distort.io
+  names:
+    categories:
+    - distort
+    kind: VolumeMirror
+    listKind: VolumeMirrorList
+    plural: volumemirrors
+    singular: volumemirror
+  scope: Cluster
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .metadata.annotations.storage\.distort\.io/requested-by
+      name: Claim
+      type: string
+    - jsonPath: .status.current
+      name: Current
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Replicated")].reason
+      name: State
+      type: string
+    - jsonPath: .status.rebuild
+      name: Rebuild
+      type: string
+    - jsonPath: .status.holder.nodeID
+      name: Holder
+      type: string
+    - jsonPath: .metadata.creationTimestamp
+      name: Age
+      type: date
+    - jsonPath: .status.conditions[?(@.type=="Replicated")].message
+      name: Message
+      priority: 1
+      type: string
+    name: v1alpha1
+    schema:
+      openAPIV3Schema:
+        description: |-
+          VolumeMirror is a replicated volume. Its replicas are ordinary volumes, over which the pod's node
+          mirrors in its kernel.
+        properties:
+          apiVersion:
+            description: |-
+              APIVersion defines the versioned schema of this representation of an object.
+              Servers should convert recognized schemas to the latest internal value, and
+              may reject unrecognized values.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#resources
+            type: string
+          kind:
+            description: |-
+              Kind is a string value representing the REST resource this object represents.
+              Servers may infer this from the endpoint the client submits requests to.
+              Cannot be updated.
+              In CamelCase.
+              More info: https://git.k8s.io/community/contributors/devel/sig-architecture/api-conventions.md#types-kinds
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: VolumeMirrorSpec is written by distort-csi, but for verify.
+            properties:
+              authentication:
+                description: Authentication is that of a node which rebuilds the volume
+                  while no pod uses it, if the replicas name none.
+                enum:
+                - required
+                - preferred
+                - "off"
+                type: string
+              minCurrentReplicas:
+                default: 1
+                description: MinCurrentReplicas is how many must have a write before
+                  it is acknowledged.
+                format: int32
+                minimum: 1
+                type: integer
+              partition:
+                description: Partition is the spec of each replica on a drive. Only
+                  the first replica gets its source.
+                properties:
+                  accessMode:
+                    description: AccessMode is who may use the volume at once.
+                    enum:
+                    - ReadWriteOnce
+                    - ReadWriteOncePod
+                    - ReadOnlyMany
+                    - ReadWriteMany
+                    type: string
+                  accessType:
+                    description: AccessType is how a pod sees the volume.
+                    enum:
+                    - mount
+                    - block
+                    type: string
+                  claimRef:
+                    description: ClaimRef is the claim by which the drive may be used.
+                    properties:
+                      name:
+                        description: Name is the object's name.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      namespace:
+                        description: Namespace is the object's namespace.
+                        maxLength: 63
+                        minLength: 1
+                        type: string
+                      uid:
+                        description: |-
+                          UID is the object's identity: a recreated object of the same name is
+                          another one.
+                        maxLength: 36
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    - namespace
+                    - uid
+                    type: object
+                  filesystem:
+                    description: Filesystem is made once, for accessType mount.
+                    enum:
+                    - ext4
+                    - xfs
+                    type: string
+                  movedFrom:
+                    description: |-
+                      MovedFrom is the former nodeName, which changes only together with this field. Written by
+                      `kubectl distort move`.
+                    maxLength: 253
+                    type: string
+                  nodeName:
+                    description: |-
+                      NodeName is the storage node. Set once by distort-manager, together with
+                      ParentDeviceSerialNumber and ClaimRef.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  parentDeviceSerialNumber:
+                    description: ParentDeviceSerialNumber is the drive.
+                    maxLength: 20
+                    minLength: 1
+                    type: string
+                  placement:
+                    description: Placement has the rules of the volume's class for
+                      where it goes.
+                    properties:
+                      driveSelector:
+                        description: |-
+                          DriveSelector is the same for drives. A drive has the labels of its NVMeDevice and of its
+                          NVMeDeviceClaim.
+                        maxLength: 4096
+                        type: string
+                      failureDomain:
+                        description: |-
+                          FailureDomain is the node label whose values are the failure domains; absent means that
+                          each node is one.
+                        maxLength: 317
+                        type: string
+                      nodeSelector:
+                        description: |-
+                          NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
+                          store the volume.
+                        maxLength: 4096
+                        type: string
+                      preferredNode:
+                        description: PreferredNode is the node of the claim's first
+                          pod, if the volume should be stored there.
+                        maxLength: 253
+                        type: string
+                      spread:
+                        description: Spread is how the volume is kept apart from its
+                          siblings; absent means preferred.
+                        enum:
+                        - preferred
+                        - required
+                        - "off"
+                        type: string
+                      spreadGroup:
+                        description: |-
+                          SpreadGroup is the same for all siblings. Without it, the siblings are the volumes whose
+                          claims are named as those of one StatefulSet template.
+                        maxLength: 4096
+                        type: string
+                      togetherGroup:
+                        description: TogetherGroup is the same for all volumes that
+                          must be on one drive or pool.
+                        maxLength: 4096
+                        type: string
+                    type: object
+                  rateLimits:
+                    description: RateLimits of a logical volume. They may change while
+                      it is in use.
+                    properties:
+                      readMiBps:
+                        description: ReadMiBps are MiB read in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        type: integer
+                      readWriteIOPS:
+                        description: ReadWriteIOPS are reads and writes in a second,
+                          a multiple of 1000.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        multipleOf: 1000
+                        type: integer
+                      readWriteMiBps:
+                        description: ReadWriteMiBps are MiB read and written in a
+                          second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        type: integer
+                      writeMiBps:
+                        description: WriteMiBps are MiB written in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        type: integer
+                    type: object
+                  requestFingerprint:
+                    description: |-
+                      RequestFingerprint distinguishes a retry of the request from another one
+                      (handle.Fingerprint).
+                    maxLength: 64
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                  security:
+                    description: Security is how the volume is protected on the fabric
+                      and at rest.
+                    properties:
+                      authentication:
+                        description: Authentication of its attachments; absent means
+                          the driver's default at the time of each.
+                        enum:
+                        - required
+                        - preferred
+                        - "off"
+                        type: string
+                      encrypted:
+                        description: |-
+                          Encrypted has the node that uses the volume encrypt it with LUKS2. The sizes in the object then include
+                          16 MiB for the header.
+                        type: boolean
+                      tls:
+                        description: TLS encrypts its connections over TCP.
+                        type: boolean
+                    type: object
+                    x-kubernetes-validations:
+                    - message: tls needs authentication required
+                      rule: '!has(self.tls) || !self.tls || (has(self.authentication)
+                        && self.authentication == ''required'')'
+                  size:
+                    description: |-
+                      Size in bytes, a multiple of 4 MiB. It may grow; a growth that was not
+                      possible is withdrawn by setting it back, at most to
+                      status.allocatedCapacity.
+                    format: int64
+                    minimum: 4194304
+                    multipleOf: 4194304
+                    type: integer
+                  source:
+                    description: Source is what the volume is a copy of.
+                    properties:
+                      snapshot:
+                        description: Snapshot to restore.
+                        properties:
+                          name:
+                            description: Name is the Snapshot's name.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          uid:
+                            description: UID is the Snapshot's identity.
+                            maxLength: 36
+                            minLength: 1
+                            type: string
+                        required:
+                        - name
+                        - uid
+                        type: object
+                      volume:
+                        description: Volume to clone.
+                        properties:
+                          kind:
+                            description: Kind is the kind of the object.
+                            enum:
+                            - NVMePartition
+                            - Volume
+                            type: string
+                          name:
+                            description: Name is the object's name.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                          namespace:
+                            description: Namespace is the object's namespace; a Volume
+                              has none.
+                            maxLength: 63
+                            minLength: 1
+                            type: string
+                          uid:
+                            description: UID is the object's identity.
+                            maxLength: 36
+                            minLength: 1
+                            type: string
+                        required:
+                        - kind
+                        - name
+                        - uid
+                        type: object
+                        x-kubernetes-validations:
+                        - message: namespace must be set for an NVMePartition and
+                            absent for a Volume, which has cluster scope
+                          rule: (self.kind == 'NVMePartition') == has(self.__namespace__)
+                    type: object
+                    x-kubernetes-validations:
+                    - message: exactly one of snapshot and volume must be set
+                      rule: has(self.snapshot) != has(self.volume)
+                  targetBackend:
+                    description: TargetBackend exports the partition.
+                    enum:
+                    - kernel
+                    - spdk
+                    type: string
+                  targetOptions:
+                    description: TargetOptions are options of the backend.
+                    properties:
+                      spdkCoreMask:
+                        description: SPDKCoreMask is the core mask that SPDK's reactors
+                          run on, such as 0x3.
+                        pattern: ^0x[0-9a-fA-F]{1,32}$
+                        type: string
+                      thin:
+                        description: |-
+                          Thin has a logical volume take its clusters when they are first written. It counts
+                          with its whole size all the same.
+                        type: boolean
+                    type: object
+                  topology:
+                    description: Topology says from where the volume must be reachable.
+                    properties:
+                      preferred:
+                        description: Preferred ranks domains inside Requisite, best
+                          first.
+                        items:
+                          description: DomainName is the value of a network domain,
+                            in the grammar of label values.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      requisite:
+                        description: |-
+                          Requisite are the domains of which one must reach the volume; empty means
+                          any.
+                        items:
+                          description: DomainName is the value of a network domain,
+                            in the grammar of label values.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                  transport:
+                    description: Transport of the export.
+                    enum:
+                    - rdma
+                    - tcp
+                    type: string
+                  volumeManager:
+                    default: partition
+                    description: VolumeManager creates the backing volume.
+                    enum:
+                    - partition
+                    - lvm
+                    - lvm-thin
+                    type: string
+                required:
+                - accessMode
+                - accessType
+                - requestFingerprint
+                - size
+                - targetBackend
+                - transport
+                type: object
+                x-kubernetes-validations:
+                - message: targetBackend is immutable
+                  rule: self.targetBackend == oldSelf.targetBackend
+                - message: volumeManager is immutable
+                  rule: self.volumeManager == oldSelf.volumeManager
+                - message: transport is immutable
+                  rule: self.transport == oldSelf.transport
+                - message: targetOptions is immutable
+                  rule: has(self.targetOptions) == has(oldSelf.targetOptions) && (!has(self.targetOptions)
+                    || self.targetOptions == oldSelf.targetOptions)
+                - message: accessMode is immutable
+                  rule: self.accessMode == oldSelf.accessMode
+                - message: accessType is immutable
+                  rule: self.accessType == oldSelf.accessType
+                - message: filesystem is immutable
+                  rule: has(self.filesystem) == has(oldSelf.filesystem) && (!has(self.filesystem)
+                    || self.filesystem == oldSelf.filesystem)
+                - message: requestFingerprint is immutable
+                  rule: self.requestFingerprint == oldSelf.requestFingerprint
+                - message: topology is immutable
+                  rule: has(self.topology) == has(oldSelf.topology) && (!has(self.topology)
+                    || self.topology == oldSelf.topology)
+                - message: source is immutable
+                  rule: has(self.source) == has(oldSelf.source) && (!has(self.source)
+                    || self.source == oldSelf.source)
+                - message: nodeName, parentDeviceSerialNumber and claimRef are set
+                    together
+                  rule: has(self.nodeName) == has(self.parentDeviceSerialNumber) &&
+                    has(self.nodeName) == has(self.claimRef)
+                - message: nodeName, parentDeviceSerialNumber and claimRef are immutable
+                    once set
+                  rule: '!has(oldSelf.nodeName) || (has(self.nodeName) && (self.nodeName
+                    == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom ==
+                    oldSelf.nodeName) && self.parentDeviceSerialNumber == oldSelf.parentDeviceSerialNumber
+                    && self.claimRef == oldSelf.claimRef)'
+                - message: filesystem must be set for accessType mount and absent
+                    for block
+                  rule: (self.accessType == 'mount') == has(self.filesystem)
+                - message: 'accessMode ReadWriteMany needs accessType block: a filesystem
+                    has one writer'
+                  rule: self.accessMode != 'ReadWriteMany' || self.accessType == 'block'
+                - message: targetOptions.spdkCoreMask needs targetBackend spdk
+                  rule: '!has(self.targetOptions) || !has(self.targetOptions.spdkCoreMask)
+                    || self.targetBackend == ''spdk'''
+                - message: targetOptions.thin needs targetBackend spdk
+                  rule: '!has(self.targetOptions) || !has(self.targetOptions.thin)
+                    || self.targetBackend == ''spdk'''
+                - message: rateLimits needs targetBackend spdk
+                  rule: '!has(self.rateLimits) || self.targetBackend == ''spdk'''
+                - message: volumeManager lvm and lvm-thin need targetBackend kernel
+                  rule: self.volumeManager == 'partition' || self.targetBackend ==
+                    'kernel'
+                - message: security is immutable
+                  rule: has(self.security) == has(oldSelf.security) && (!has(self.security)
+                    || self.security == oldSelf.security)
+                - message: security.tls needs transport tcp and targetBackend kernel
+                  rule: '!has(self.security) || !has(self.security.tls) || !self.security.tls
+                    || (self.transport == ''tcp'' && self.targetBackend == ''kernel'')'
+              replaceAfterSeconds:
+                default: 600
+                description: ReplaceAfterSeconds is how long a replica may be away
+                  before another one takes its place.
+                format: int32
+                minimum: 1
+                type: integer
+              replicas:
+                description: Replicas is how many the volume should have.
+                format: int32
+                maximum: 3
+                minimum: 2
+                type: integer
+              verify:
+                description: Verify asks for a comparison of the current replicas,
+                  once for each new value. Written by `kubectl distort verify`.
+                maxLength: 64
+                type: string
+              volume:
+                description: Volume is the same for replicas on pools.
+                properties:
+                  accessMode:
+                    description: AccessMode is who may use the volume at once; absent
+                      means ReadWriteOnce.
+                    enum:
+                    - ReadWriteOnce
+                    - ReadWriteOncePod
+                    - ReadOnlyMany
+                    - ReadWriteMany
+                    type: string
+                  adopts:
+                    description: Adopts is what an imported volume stands for.
+                    properties:
+                      dataset:
+                        description: Dataset is the one that was there.
+                        maxLength: 200
+                        pattern: ^[A-Za-z0-9][A-Za-z0-9_.:-]*(/[A-Za-z0-9][A-Za-z0-9_.:-]*)*$
+                        type: string
+                      importName:
+                        description: ImportName is the VolumeImport that asks for
+                          it.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - dataset
+                    - importName
+                    type: object
+                  capacity:
+                    description: |-
+                      Capacity in bytes, a multiple of 4 MiB; 0 for an imported volume, which stays as
+                      large as it is. It may grow; a growth that was not possible is withdrawn by setting
+                      it back, at most to status.actualCapacity.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  compression:
+                    description: |-
+                      Compression is the ZFS property of that name; absent leaves it to the pool. It may
+                      change, and then holds for what is written from then on.
+                    maxLength: 16
+                    pattern: ^(on|off|lz4|lzjb|zle|gzip(-[1-9])?|zstd(-([1-9]|1[0-9]))?|zstd-fast(-([1-9]|10|20|30|40|50|60|70|80|90|100|500|1000))?)$
+                    type: string
+                  deletionPolicy:
+                    description: DeletionPolicy reports what becomes of the data.
+                    enum:
+                    - Delete
+                    - Retain
+                    type: string
+                  encryption:
+                    description: Encryption names the key of a volume that ZFS encrypts.
+                    properties:
+                      secretName:
+                        description: |-
+                          SecretName names a Secret in the driver's namespace whose field "key" has the 32
+                          bytes of the key. distort-agent reads it when ZFS needs it.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    type: object
+                  fsType:
+                    description: FSType is the filesystem on a block volume; absent
+                      for a raw one.
+                    enum:
+                    - ext4
+                    - xfs
+                    type: string
+                  movedFrom:
+                    description: |-
+                      MovedFrom is the former ownerNode, which changes only together with this field. Written by
+                      `kubectl distort move`.
+                    maxLength: 253
+                    type: string
+                  networkDomain:
+                    description: NetworkDomain is the owner's network domain.
+                    maxLength: 63
+                    minLength: 1
+                    pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                    type: string
+                  nfsExport:
+                    description: NFSExport says who may mount a volume of type filesystem.
+                    properties:
+                      accessMode:
+                        default: rw
+                        description: AccessMode of the export.
+                        enum:
+                        - ro
+                        - rw
+                        type: string
+                      cidrs:
+                        description: |-
+                          CIDRs are the networks from which nodes may mount. The dataset is exported to the
+                          addresses that its attached nodes have in them, and to no others.
+                        items:
+                          maxLength: 49
+                          type: string
+                          x-kubernetes-validations:
+                          - message: must be an IPv4 or IPv6 network such as 10.0.0.0/24
+                            rule: isCIDR(self)
+                        maxItems: 64
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                      rootSquash:
+                        default: true
+                        description: RootSquash maps a client's root to nobody.
+                        type: boolean
+                    required:
+                    - cidrs
+                    type: object
+                  ownerNode:
+                    description: |-
+                      OwnerNode is the StorageNode. Set once by placement, together with PoolGUID
+                      and NetworkDomain.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  placement:
+                    description: Placement has the rules of the volume's class for
+                      where it goes.
+                    properties:
+                      driveSelector:
+                        description: |-
+                          DriveSelector is the same for drives. A drive has the labels of its NVMeDevice and of its
+                          NVMeDeviceClaim.
+                        maxLength: 4096
+                        type: string
+                      failureDomain:
+                        description: |-
+                          FailureDomain is the node label whose values are the failure domains; absent means that
+                          each node is one.
+                        maxLength: 317
+                        type: string
+                      nodeSelector:
+                        description: |-
+                          NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
+                          store the volume.
+                        maxLength: 4096
+                        type: string
+                      preferredNode:
+                        description: PreferredNode is the node of the claim's first
+                          pod, if the volume should be stored there.
+                        maxLength: 253
+                        type: string
+                      spread:
+                        description: Spread is how the volume is kept apart from its
+                          siblings; absent means preferred.
+                        enum:
+                        - preferred
+                        - required
+                        - "off"
+                        type: string
+                      spreadGroup:
+                        description: |-
+                          SpreadGroup is the same for all siblings. Without it, the siblings are the volumes whose
+                          claims are named as those of one StatefulSet template.
+                        maxLength: 4096
+                        type: string
+                      togetherGroup:
+                        description: TogetherGroup is the same for all volumes that
+                          must be on one drive or pool.
+                        maxLength: 4096
+                        type: string
+                    type: object
+                  pool:
+                    description: |-
+                      Pool is the name that the pool must have on which the volume is placed; absent
+                      means any.
+                    maxLength: 128
+                    pattern: ^[A-Za-z][A-Za-z0-9_.:-]*$
+                    type: string
+                  poolGUID:
+                    description: PoolGUID is the pool.
+                    maxLength: 20
+                    minLength: 1
+                    pattern: ^[1-9][0-9]{0,19}$
+                    type: string
+                  provenance:
+                    description: Provenance reports how the volume came to be known.
+                    enum:
+                    - Dynamic
+                    - Imported
+                    type: string
+                  recordSize:
+                    description: |-
+                      RecordSize of the dataset in bytes, a power of two from 512 to 16 MiB; absent leaves
+                      it to the pool.
+                    enum:
+                    - 512
+                    - 1024
+                    - 2048
+                    - 4096
+                    - 8192
+                    - 16384
+                    - 32768
+                    - 65536
+                    - 131072
+                    - 262144
+                    - 524288
+                    - 1048576
+                    - 2097152
+                    - 4194304
+                    - 8388608
+                    - 16777216
+                    format: int32
+                    type: integer
+                  requestFingerprint:
+                    description: RequestFingerprint distinguishes a retry of the request
+                      from another one.
+                    maxLength: 64
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                  security:
+                    description: Security is how the volume is protected on the fabric
+                      and at rest.
+                    properties:
+                      authentication:
+                        description: Authentication of its attachments; absent means
+                          the driver's default at the time of each.
+                        enum:
+                        - required
+                        - preferred
+                        - "off"
+                        type: string
+                      encrypted:
+                        description: |-
+                          Encrypted has the node that uses the volume encrypt it with LUKS2. The sizes in the object then include
+                          16 MiB for the header.
+                        type: boolean
+                      tls:
+                        description: TLS encrypts its connections over TCP.
+                        type: boolean
+                    type: object
+                    x-kubernetes-validations:
+                    - message: tls needs authentication required
+                      rule: '!has(self.tls) || !self.tls || (has(self.authentication)
+                        && self.authentication == ''required'')'
+                  sourceSnapshot:
+                    description: SourceSnapshot is what the volume is restored from.
+                    properties:
+                      name:
+                        description: Name is the Snapshot's name.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      uid:
+                        description: UID is the Snapshot's identity.
+                        maxLength: 36
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    - uid
+                    type: object
+                  sourceVolume:
+                    description: SourceVolume is what the volume is cloned from.
+                    properties:
+                      kind:
+                        description: Kind is the kind of the object.
+                        enum:
+                        - NVMePartition
+                        - Volume
+                        type: string
+                      name:
+                        description: Name is the object's name.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                      namespace:
+                        description: Namespace is the object's namespace; a Volume
+                          has none.
+                        maxLength: 63
+                        minLength: 1
+                        type: string
+                      uid:
+                        description: UID is the object's identity.
+                        maxLength: 36
+                        minLength: 1
+                        type: string
+                    required:
+                    - kind
+                    - name
+                    - uid
+                    type: object
+                    x-kubernetes-validations:
+                    - message: namespace must be set for an NVMePartition and absent
+                        for a Volume, which has cluster scope
+                      rule: (self.kind == 'NVMePartition') == has(self.__namespace__)
+                  thin:
+                    description: |-
+                      Thin volumes reserve no space in ZFS. They count against their pool by the
+                      overcommitRatio of its StorageNode.
+                    type: boolean
+                  topology:
+                    description: Topology says from where the volume must be reachable.
+                    properties:
+                      preferred:
+                        description: Preferred ranks domains inside Requisite, best
+                          first.
+                        items:
+                          description: DomainName is the value of a network domain,
+                            in the grammar of label values.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      requisite:
+                        description: |-
+                          Requisite are the domains of which one must reach the volume; empty means
+                          any.
+                        items:
+                          description: DomainName is the value of a network domain,
+                            in the grammar of label values.
+                          maxLength: 63
+                          minLength: 1
+                          pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                          type: string
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
+                  transport:
+                    description: Transport of the export.
+                    enum:
+                    - nfs
+                    - nvme-tcp
+                    - nvme-rdma
+                    type: string
+                  type:
+                    description: Type of the volume.
+                    enum:
+                    - block
+                    - filesystem
+                    type: string
+                  volBlockSize:
+                    description: VolBlockSize of the zvol in bytes, a power of two
+                      from 512 to 128 KiB.
+                    enum:
+                    - 512
+                    - 1024
+                    - 2048
+                    - 4096
+                    - 8192
+                    - 16384
+                    - 32768
+                    - 65536
+                    - 131072
+                    format: int32
+                    type: integer
+                required:
+                - capacity
+                - deletionPolicy
+                - provenance
+                - transport
+                - type
+                type: object
+                x-kubernetes-validations:
+                - message: type is immutable
+                  rule: self.type == oldSelf.type
+                - message: transport is immutable
+                  rule: self.transport == oldSelf.transport
+                - message: fsType is immutable
+                  rule: has(self.fsType) == has(oldSelf.fsType) && (!has(self.fsType)
+                    || self.fsType == oldSelf.fsType)
+                - message: volBlockSize is immutable
+                  rule: has(self.volBlockSize) == has(oldSelf.volBlockSize) && (!has(self.volBlockSize)
+                    || self.volBlockSize == oldSelf.volBlockSize)
+                - message: recordSize is immutable
+                  rule: has(self.recordSize) == has(oldSelf.recordSize) && (!has(self.recordSize)
+                    || self.recordSize == oldSelf.recordSize)
+                - message: recordSize needs type filesystem
+                  rule: self.type == 'filesystem' || !has(self.recordSize)
+                - message: thin is immutable
+                  rule: (has(self.thin) && self.thin) == (has(oldSelf.thin) && oldSelf.thin)
+                - message: provenance is immutable
+                  rule: self.provenance == oldSelf.provenance
+                - message: sourceSnapshot is immutable
+                  rule: has(self.sourceSnapshot) == has(oldSelf.sourceSnapshot) &&
+                    (!has(self.sourceSnapshot) || self.sourceSnapshot == oldSelf.sourceSnapshot)
+                - message: sourceVolume is immutable
+                  rule: has(self.sourceVolume) == has(oldSelf.sourceVolume) && (!has(self.sourceVolume)
+                    || self.sourceVolume == oldSelf.sourceVolume)
+                - message: topology is immutable
+                  rule: has(self.topology) == has(oldSelf.topology) && (!has(self.topology)
+                    || self.topology == oldSelf.topology)
+                - message: requestFingerprint is immutable
+                  rule: has(self.requestFingerprint) == has(oldSelf.requestFingerprint)
+                    && (!has(self.requestFingerprint) || self.requestFingerprint ==
+                    oldSelf.requestFingerprint)
+                - message: ownerNode, poolGUID and networkDomain are set together
+                  rule: has(self.ownerNode) == has(self.poolGUID) && has(self.ownerNode)
+                    == has(self.networkDomain)
+                - message: ownerNode, poolGUID and networkDomain are immutable once
+                    set
+                  rule: '!has(oldSelf.ownerNode) || (has(self.ownerNode) && (self.ownerNode
+                    == oldSelf.ownerNode || has(self.movedFrom) && self.movedFrom
+                    == oldSelf.ownerNode) && self.poolGUID == oldSelf.poolGUID &&
+                    self.networkDomain == oldSelf.networkDomain)'
+                - message: type filesystem needs transport nfs, and type block needs
+                    nvme-tcp or nvme-rdma
+                  rule: (self.type == 'filesystem') == (self.transport == 'nfs')
+                - message: nfsExport must be set for type filesystem and absent for
+                    block
+                  rule: (self.type == 'filesystem') == has(self.nfsExport)
+                - message: fsType and volBlockSize need type block
+                  rule: self.type == 'block' || (!has(self.fsType) && !has(self.volBlockSize))
+                - message: accessMode is immutable
+                  rule: has(self.accessMode) == has(oldSelf.accessMode) && (!has(self.accessMode)
+                    || self.accessMode == oldSelf.accessMode)
+                - message: 'accessMode ReadWriteMany of a block volume needs no fsType:
+                    a filesystem on a block device has one writer'
+                  rule: '!has(self.accessMode) || self.accessMode != ''ReadWriteMany''
+                    || self.type == ''filesystem'' || !has(self.fsType)'
+                - message: at most one of sourceSnapshot and sourceVolume may be set
+                  rule: '!has(self.sourceSnapshot) || !has(self.sourceVolume)'
+                - message: requestFingerprint must be set for provenance Dynamic and
+                    absent for Imported
+                  rule: (self.provenance == 'Dynamic') == has(self.requestFingerprint)
+                - message: pool is immutable
+                  rule: has(self.pool) == has(oldSelf.pool) && (!has(self.pool) ||
+                    self.pool == oldSelf.pool)
+                - message: encryption is immutable
+                  rule: has(self.encryption) == has(oldSelf.encryption) && (!has(self.encryption)
+                    || self.encryption == oldSelf.encryption)
+                - message: adopts is immutable
+                  rule: has(self.adopts) == has(oldSelf.adopts) && (!has(self.adopts)
+                    || self.adopts == oldSelf.adopts)
+                - message: provenance Imported needs adopts and capacity 0, and Dynamic
+                    neither
+                  rule: (self.provenance == 'Imported') == has(self.adopts) && has(self.adopts)
+                    == (self.capacity == 0)
+                - message: security is immutable
+                  rule: has(self.security) == has(oldSelf.security) && (!has(self.security)
+                    || self.security == oldSelf.security)
+                - message: security needs type block
+                  rule: '!has(self.security) || self.type == ''block'''
+                - message: security.tls needs transport nvme-tcp
+                  rule: '!has(self.security) || !has(self.security.tls) || !self.security.tls
+                    || self.transport == ''nvme-tcp'''
+            required:
+            - replicas
+            type: object
+            x-kubernetes-validations:
+            - message: exactly one of partition and volume must be set
+              rule: has(self.partition) != has(self.volume)
+            - message: the kind of the replicas is immutable
+              rule: has(self.partition) == has(oldSelf.partition)
+            - message: replicas and minCurrentReplicas are immutable
+              rule: self.replicas == oldSelf.replicas && self.minCurrentReplicas ==
+                oldSelf.minCurrentReplicas
+            - message: minCurrentReplicas must not be above replicas
+              rule: self.minCurrentReplicas <= self.replicas
+          status:
+            description: |-
+              VolumeMirrorStatus is written by distort-manager, distort-csi and the holder, each under the resourceVersion
+              that it has decided with. That orders the loss of a replica against a change of the holder.
+            properties:
+              compression:
+                description: Compression is what was last read back from the replicas.
+                type: string
+              conditions:
+                description: |-
+                  Conditions are Replicated; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
+                  they sum up those of the replicas and their attachments.
+                items:
+                  description: Condition contains details for one aspect of the current
+                    state of this API Resource.
+                  properties:
+                    lastTransitionTime:
+                      description: |-
+                        lastTransitionTime is the last time the condition transitioned from one status to another.
+                        This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                      format: date-time
+                      type: string
+                    message:
+                      description: |-
+                        message is a human readable message indicating details about the transition.
+                        This may be an empty string.
+                      maxLength: 32768
+                      type: string
+                    observedGeneration:
+                      description: |-
+                        observedGeneration represents the .metadata.generation that the condition was set based upon.
+                        For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                        with respect to the current state of the instance.
+                      format: int64
+                      minimum: 0
+                      type: integer
+                    reason:
+                      description: |-
+                        reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                        Producers of specific condition types may define expected values and meanings for this field,
+                        and whether the values are considered a guaranteed API.
+                        The value should be a CamelCase string.
+                        This field may not be empty.
+                      maxLength: 1024
+                      minLength: 1
+                      pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                      type: string
+                    status:
+                      description: status of the condition, one of True, False, Unknown.
+                      enum:
+                      - "True"
+                      - "False"
+                      - Unknown
+                      type: string
+                    type:
+                      description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                      maxLength: 316
+                      pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - message
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
+              current:
+                description: Current is how many replicas are current, of how many,
+                  such as "2/3".
+                type: string
+              filesystem:
+                description: Filesystem is the format record. distort-manager copies
+                  it to the replicas, for their snapshots.
+                properties:
+                  formatStartedAt:
+                    description: FormatStartedAt is when mkfs was about to run.
+                    format: date-time
+                    type: string
+                  formattedAt:
+                    description: FormattedAt is when the filesystem was read back
+                      after mkfs.
+                    format: date-time
+                    type: string
+                  recoveredAt:
+                    description: |-
+                      RecoveredAt is when the first node that reads a ReadOnlyMany volume had
+                      replayed its journal, after which no node writes to it. Other volumes have
+                      none.
+                    format: date-time
+                    type: string
+                  type:
+                    description: Type of the filesystem.
+                    enum:
+                    - ext4
+                    - xfs
+                    type: string
+                  uuid:
+                    description: UUID that the filesystem is made with, identity.FilesystemUUID.
+                    maxLength: 36
+                    type: string
+                required:
+                - type
+                - uuid
+                type: object
+              holder:
+                description: Holder is absent while no node has the volume.
+                properties:
+                  authentication:
+                    description: Authentication is that of its attachments.
+                    enum:
+                    - required
+                    - preferred
+                    - "off"
+                    type: string
+                  hostPublicKey:
+                    description: HostPublicKey is what the node had published when
+                      it became the holder.
+                    maxLength: 44
+                    pattern: ^[A-Za-z0-9+/]{43}=$
+                    type: string
+                  id:
+                    description: ID is different each time that a node becomes the
+                      holder.
+                    maxLength: 36
+                    minLength: 1
+                    type: string
+                  nodeID:
+                    description: NodeID is its CSI node ID.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  published:
+                    description: |-
+                      Published is true if the node has the volume for its pods. Otherwise it only rebuilds or verifies
+                      replicas, and yields to a pod at once.
+                    type: boolean
+                  releasing:
+                    description: Releasing is true while the node is being fenced.
+                      It can record nothing any more.
+                    type: boolean
+                required:
+                - id
+                - nodeID
+                type: object
+              lastStageFailure:
+                description: LastStageFailure is written by the holder. distort-manager
+                  repeats it as an event on the claim.
+                properties:
+                  message:
+                    description: Message is the cause.
+                    maxLength: 512
+                    type: string
+                  time:
+                    description: Time is when the node noticed it.
+                    format: date-time
+                    type: string
+                required:
+                - message
+                - time
+                type: object
+              networkDomain:
+                description: NetworkDomain is that of all replicas.
+                maxLength: 63
+                minLength: 1
+                pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                type: string
+              open:
+                description: |-
+                  Open is true from before a holder's first write until it has stopped in order. While it is true,
+                  current replicas may differ in writes that were not acknowledged.
+                type: boolean
+              rateLimits:
+                description: RateLimits are what was last read back from the replicas.
+                properties:
+                  readMiBps:
+                    description: ReadMiBps are MiB read in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                  readWriteIOPS:
+                    description: ReadWriteIOPS are reads and writes in a second, a
+                      multiple of 1000.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    multipleOf: 1000
+                    type: integer
+                  readWriteMiBps:
+                    description: ReadWriteMiBps are MiB read and written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                  writeMiBps:
+                    description: WriteMiBps are MiB written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 0
+                    type: integer
+                type: object
+              rebuild:
+                description: Rebuild is the progress of a rebuild, such as "40%".
+                type: string
+              replicas:
+                description: Replicas are the volume's, with those that replace others.
+                items:
+                  description: Replica is one NVMePartition or Volume of a replicated
+                    volume.
+                  properties:
+                    attachmentID:
+                      description: |-
+                        AttachmentID is that of the holder's attachment. A replica that becomes stale gets a new one, so that no
+                        write from before can land after its rebuild.
+                      maxLength: 36
+                      type: string
+                    awaySince:
+                      description: AwaySince is when it became unavailable, or when
+                        the first of its failed rebuilds ended.
+                      format: date-time
+                      type: string
+                    failedRebuilds:
+                      description: FailedRebuilds counts those since it was last current.
+                      format: int32
+                      minimum: 0
+                      type: integer
+                    granted:
+                      description: Granted is true once the target has admitted that
+                        attachment.
+                      type: boolean
+                    message:
+                      description: Message says why it became stale, or why its last
+                        rebuild failed.
+                      maxLength: 512
+                      type: string
+                    name:
+                      description: Name is that of its object.
+                      maxLength: 253
+                      type: string
+                    node:
+                      description: Node is its storage node.
+                      maxLength: 253
+                      type: string
+                    progress:
+                      description: Progress of its rebuild, in percent.
+                      format: int32
+                      maximum: 100
+                      minimum: 0
+                      type: integer
+                    replaces:
+                      description: Replaces names the replica that is removed when
+                        this one is current.
+                      maxLength: 253
+                      type: string
+                    since:
+                      description: Since is when it got that state.
+                      format: date-time
+                      type: string
+                    state:
+                      description: State says whether it has the volume's data.
+                      enum:
+                      - Current
+                      - Stale
+                      - Syncing
+                      - Removing
+                      type: string
+                    uid:
+                      description: UID is the one in its handle. It is absent until
+                        the object exists.
+                      maxLength: 36
+                      type: string
+                  required:
+                  - name
+                  - since
+                  - state
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
+              size:
+                description: Size in bytes, which every current replica has. It is
+                  absent until all first replicas exist.
+                format: int64
+                type: integer
+              verification:
+                description: Verification is the last one.
+                properties:
+                  differentBytes:
+                    description: DifferentBytes is the size of the blocks in which
+                      they differ.
+                    format: int64
+                    type: integer
+                  error:
+                    description: Error says why the comparison was not completed.
+                    maxLength: 512
+                    type: string
+                  replicas:
+                    description: Replicas are those that were compared.
+                    items:
+                      maxLength: 253
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  request:
+                    description: Request is the spec.verify that it answers.
+                    maxLength: 64
+                    type: string
+                  time:
+                    description: Time is when it ended.
+                    format: date-time
+                    type: string
+                required:
+                - request
+                - time
+                type: object
+            type: object
+        required:
+        - spec
+        type: object
+    selectableFields:
+    - jsonPath: .status.holder.nodeID
+    served: true
+    storage: true
+    subresources:
+      status: {}

@@ -1,0 +1,269 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// KindVolumeMirror is the kind of a replicated volume. No VolumeReference in an object has it.
+const KindVolumeMirror VolumeKind = "VolumeMirror"
+
+// What replication adds to other objects.
+const (
+	// ReplicaOfAnnotation on an NVMePartition, Volume or NVMeVolumeAttachment is the handle of the replicated
+	// volume that it belongs to. On a Snapshot it is the handle of the snapshot that it is one copy of.
+	ReplicaOfAnnotation = "storage.distort.io/replica-of"
+	// ReplacesAnnotation on a replica names the one whose place it takes. The two may share a failure domain.
+	// Written by distort-manager.
+	ReplacesAnnotation = "storage.distort.io/replaces"
+	// FeatureMirror: the node's plugin and kernel can use replicated volumes.
+	FeatureMirror = "mirror"
+)
+
+// Condition Replicated of a VolumeMirror: it has as many current and available replicas as it should.
+// Written by distort-manager.
+const (
+	ConditionReplicated = "Replicated"
+	// ReasonReplicated: it has them.
+	ReasonReplicated = "Replicated"
+	// ReasonDegraded (retryable): a replica is missing, unavailable or stale; the message says which, and why.
+	ReasonDegraded = "Degraded"
+	// ReasonRebuilding (retryable): a replica is being brought up to date.
+	ReasonRebuilding = "Rebuilding"
+	// ReasonTooFewReplicas (retryable): fewer replicas are current than spec.minCurrentReplicas, so writes wait.
+	ReasonTooFewReplicas = "TooFewReplicas"
+	// ReasonNoCurrentReplica (terminal): no replica is known to have all writes, because the last current one was
+	// lost or the objects were restored. `kubectl distort use-replica` chooses one.
+	ReasonNoCurrentReplica = "NoCurrentReplica"
+)
+
+// VolumeMirrorSpec is written by distort-csi, but for verify.
+// +kubebuilder:validation:XValidation:rule="has(self.partition) != has(self.volume)",message="exactly one of partition and volume must be set"
+// +kubebuilder:validation:XValidation:rule="has(self.partition) == has(oldSelf.partition)",message="the kind of the replicas is immutable"
+// +kubebuilder:validation:XValidation:rule="self.replicas == oldSelf.replicas && self.minCurrentReplicas == oldSelf.minCurrentReplicas",message="replicas and minCurrentReplicas are immutable"
+// +kubebuilder:validation:XValidation:rule="self.minCurrentReplicas <= self.replicas",message="minCurrentReplicas must not be above replicas"
+type VolumeMirrorSpec struct {
+	// Replicas is how many the volume should have.
+	// +kubebuilder:validation:Minimum=2
+	// +kubebuilder:validation:Maximum=3
+	Replicas int32 `json:"replicas"`
+	// MinCurrentReplicas is how many must have a write before it is acknowledged.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:default=1
+	// +optional
+	MinCurrentReplicas int32 `json:"minCurrentReplicas,omitempty"`
+	// ReplaceAfterSeconds is how long a replica may be away before another one takes its place.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:default=600
+	// +optional
+	ReplaceAfterSeconds int32 `json:"replaceAfterSeconds,omitempty"`
+	// Authentication is that of a node which rebuilds the volume while no pod uses it, if the replicas name none.
+	// +optional
+	Authentication Authentication `json:"authentication,omitempty"`
+	// Partition is the spec of each replica on a drive. Only the first replica gets its source.
+	// +optional
+	Partition *NVMePartitionSpec `json:"partition,omitempty"`
+	// Volume is the same for replicas on pools.
+	// +optional
+	Volume *VolumeSpec `json:"volume,omitempty"`
+	// Verify asks for a comparison of the current replicas, once for each new value. Written by `kubectl distort verify`.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Verify string `json:"verify,omitempty"`
+}
+
+// ReplicaState says whether a replica has the volume's data.
+// +kubebuilder:validation:Enum=Current;Stale;Syncing;Removing
+type ReplicaState string
+
+// Replica states.
+const (
+	// ReplicaCurrent has every write that was acknowledged. Only such replicas are read.
+	ReplicaCurrent ReplicaState = "Current"
+	// ReplicaStale may lack writes.
+	ReplicaStale ReplicaState = "Stale"
+	// ReplicaSyncing is stale, and the holder brings it up to date.
+	ReplicaSyncing ReplicaState = "Syncing"
+	// ReplicaRemoving is being deleted.
+	ReplicaRemoving ReplicaState = "Removing"
+)
+
+// MaxReplicaMessage is the longest message of a Replica.
+const MaxReplicaMessage = 512
+
+// Replica is one NVMePartition or Volume of a replicated volume.
+type Replica struct {
+	// Name is that of its object.
+	// +kubebuilder:validation:MaxLength=253
+	Name string `json:"name"`
+	// UID is the one in its handle. It is absent until the object exists.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=36
+	// +optional
+	UID types.UID `json:"uid,omitempty"`
+	// Node is its storage node.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Node string `json:"node,omitempty"`
+	// State says whether it has the volume's data.
+	State ReplicaState `json:"state"`
+	// Since is when it got that state.
+	Since metav1.Time `json:"since"`
+	// Message says why it became stale, or why its last rebuild failed.
+	// +kubebuilder:validation:MaxLength=512
+	// +optional
+	Message string `json:"message,omitempty"`
+	// AttachmentID is that of the holder's attachment. A replica that becomes stale gets a new one, so that no
+	// write from before can land after its rebuild.
+	// +kubebuilder:validation:MaxLength=36
+	// +optional
+	AttachmentID string `json:"attachmentID,omitempty"`
+	// Granted is true once the target has admitted that attachment.
+	// +optional
+	Granted bool `json:"granted,omitempty"`
+	// Progress of its rebuild, in percent.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=100
+	// +optional
+	Progress int32 `json:"progress,omitempty"`
+	// FailedRebuilds counts those since it was last current.
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	FailedRebuilds int32 `json:"failedRebuilds,omitempty"`
+	// AwaySince is when it became unavailable, or when the first of its failed rebuilds ended.
+	// +optional
+	AwaySince *metav1.Time `json:"awaySince,omitempty"`
+	// Replaces names the replica that is removed when this one is current.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	Replaces string `json:"replaces,omitempty"`
+}
+
+// MirrorHolder is the one node that may use the replicas.
+type MirrorHolder struct {
+	// NodeID is its CSI node ID.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	NodeID string `json:"nodeID"`
+	// ID is different each time that a node becomes the holder.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=36
+	ID string `json:"id"`
+	// Published is true if the node has the volume for its pods. Otherwise it only rebuilds or verifies
+	// replicas, and yields to a pod at once.
+	// +optional
+	Published bool `json:"published,omitempty"`
+	// Releasing is true while the node is being fenced. It can record nothing any more.
+	// +optional
+	Releasing bool `json:"releasing,omitempty"`
+	// Authentication is that of its attachments.
+	// +optional
+	Authentication Authentication `json:"authentication,omitempty"`
+	// HostPublicKey is what the node had published when it became the holder.
+	// +optional
+	HostPublicKey PublicKey `json:"hostPublicKey,omitempty"`
+}
+
+// Verification is the result of a comparison.
+type Verification struct {
+	// Request is the spec.verify that it answers.
+	// +kubebuilder:validation:MaxLength=64
+	Request string `json:"request"`
+	// Time is when it ended.
+	Time metav1.Time `json:"time"`
+	// Replicas are those that were compared.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MaxLength=253
+	// +optional
+	Replicas []string `json:"replicas,omitempty"`
+	// DifferentBytes is the size of the blocks in which they differ.
+	// +optional
+	DifferentBytes int64 `json:"differentBytes,omitempty"`
+	// Error says why the comparison was not completed.
+	// +kubebuilder:validation:MaxLength=512
+	// +optional
+	Error string `json:"error,omitempty"`
+}
+
+// VolumeMirrorStatus is written by distort-manager, distort-csi and the holder, each under the resourceVersion
+// that it has decided with. That orders the loss of a replica against a change of the holder.
+type VolumeMirrorStatus struct {
+	// Size in bytes, which every current replica has. It is absent until all first replicas exist.
+	// +optional
+	Size int64 `json:"size,omitempty"`
+	// NetworkDomain is that of all replicas.
+	// +optional
+	NetworkDomain DomainName `json:"networkDomain,omitempty"`
+	// Holder is absent while no node has the volume.
+	// +optional
+	Holder *MirrorHolder `json:"holder,omitempty"`
+	// Open is true from before a holder's first write until it has stopped in order. While it is true,
+	// current replicas may differ in writes that were not acknowledged.
+	// +optional
+	Open bool `json:"open,omitempty"`
+	// Replicas are the volume's, with those that replace others.
+	// +listType=map
+	// +listMapKey=name
+	// +kubebuilder:validation:MaxItems=16
+	// +optional
+	Replicas []Replica `json:"replicas,omitempty"`
+	// Current is how many replicas are current, of how many, such as "2/3".
+	// +optional
+	Current string `json:"current,omitempty"`
+	// Rebuild is the progress of a rebuild, such as "40%".
+	// +optional
+	Rebuild string `json:"rebuild,omitempty"`
+	// Compression is what was last read back from the replicas.
+	// +optional
+	Compression string `json:"compression,omitempty"`
+	// RateLimits are what was last read back from the replicas.
+	// +optional
+	RateLimits RateLimits `json:"rateLimits,omitempty,omitzero"`
+	// Filesystem is the format record. distort-manager copies it to the replicas, for their snapshots.
+	// +optional
+	Filesystem *FilesystemStatus `json:"filesystem,omitempty"`
+	// Verification is the last one.
+	// +optional
+	Verification *Verification `json:"verification,omitempty"`
+	// LastStageFailure is written by the holder. distort-manager repeats it as an event on the claim.
+	// +optional
+	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
+	// Conditions are Replicated; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
+	// they sum up those of the replicas and their attachments.
+	// +listType=map
+	// +listMapKey=type
+	// +optional
+	Conditions []metav1.Condition `json:"conditions,omitempty"`
+}
+
+// VolumeMirror is a replicated volume. Its replicas are ordinary volumes, over which the pod's node
+// mirrors in its kernel.
+//
+// +kubebuilder:object:root=true
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:scope=Cluster,categories=distort
+// +kubebuilder:selectablefield:JSONPath=`.status.holder.nodeID`
+// +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.metadata.annotations.storage\.distort\.io/requested-by`
+// +kubebuilder:printcolumn:name="Current",type=string,JSONPath=`.status.current`
+// +kubebuilder:printcolumn:name="State",type=string,JSONPath=`.status.conditions[?(@.type=="Replicated")].reason`
+// +kubebuilder:printcolumn:name="Rebuild",type=string,JSONPath=`.status.rebuild`
+// +kubebuilder:printcolumn:name="Holder",type=string,JSONPath=`.status.holder.nodeID`
+// +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Replicated")].message`
+type VolumeMirror struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	Spec VolumeMirrorSpec `json:"spec"`
+	// +optional
+	Status VolumeMirrorStatus `json:"status,omitempty"`
+}
+
+// VolumeMirrorList is a list of VolumeMirror.
+// +kubebuilder:object:root=true
+type VolumeMirrorList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []VolumeMirror `json:"items"`
+}
