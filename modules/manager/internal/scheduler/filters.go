@@ -21,6 +21,7 @@ const (
 	NotTheSourcePool Reason = "not the pool of the source"
 	NotTogether      Reason = "apart from its keep-together group"
 	HasSibling       Reason = "in the failure domain of a sibling (spread is required)"
+	HasReplica       Reason = "in the failure domain of another replica"
 )
 
 // filters are in the order in which a refusal is explained.
@@ -38,6 +39,7 @@ var filters = [...]struct {
 	{perCandidate, withSource},
 	{perNode, onNodeOfGroup},
 	{perCandidate, withGroup},
+	{perNode, apartFromReplicas},
 	{perNode, apartFromSiblings},
 	{perCandidate, fits},
 }
@@ -106,6 +108,10 @@ func onNodeOfGroup(r *Request, n *Node, _ *Candidate) Reason {
 
 func withGroup(r *Request, _ *Node, c *Candidate) Reason {
 	return unless(r.Together == nil || *r.Together == c.Location, NotTogether)
+}
+
+func apartFromReplicas(r *Request, n *Node, _ *Candidate) Reason {
+	return unless(!slices.Contains(r.replicaDomains, r.failureDomain(n)), HasReplica)
 }
 
 func apartFromSiblings(r *Request, n *Node, _ *Candidate) Reason {

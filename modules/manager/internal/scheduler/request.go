@@ -64,7 +64,11 @@ type Request struct {
 	Source *Location
 	// Together, if set, holds the volumes that this one must stay with.
 	Together *Location
+	// ReplacedNode, if set, has the replica whose place the volume takes.
+	ReplacedNode string
 
+	// replicaDomains are the failure domains of the other replicas of its volume.
+	replicaDomains []string
 	// The numbers of siblings.
 	inDomain, onNode map[string]int64
 	at               map[Location]int64
@@ -78,4 +82,9 @@ func (r *Request) AddSibling(n *Node, at Location) {
 	r.inDomain[r.failureDomain(n)]++
 	r.onNode[n.Name]++
 	r.at[at]++
+}
+
+// AddReplica records that another replica of the same volume is on the node.
+func (r *Request) AddReplica(n *Node) {
+	r.replicaDomains = append(r.replicaDomains, r.failureDomain(n))
 }

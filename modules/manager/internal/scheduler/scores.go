@@ -13,6 +13,7 @@ var scores = [...]struct {
 }{
 	{perNode, unschedulable},
 	{perNode, networkDomain},
+	{perNode, onReplacedNode},
 	{perNode, siblingsInDomain},
 	{perNode, siblingsOnNode},
 	{perNode, awayFromPod},
@@ -38,6 +39,8 @@ func networkDomain(r *Request, n *Node, _ *Candidate) int64 {
 	}
 	return int64(len(r.Topology.Preferred))
 }
+
+func onReplacedNode(r *Request, n *Node, _ *Candidate) int64 { return costIf(r.ReplacedNode == n.Name) }
 
 func siblingsInDomain(r *Request, n *Node, _ *Candidate) int64 { return r.inDomain[r.failureDomain(n)] }
 

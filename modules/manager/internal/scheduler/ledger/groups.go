@@ -10,20 +10,33 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
-// group is a set of volumes that are spread, or that are kept together.
+// relation is what the volumes of a group are to each other.
+type relation int
+
+const (
+	spread relation = iota
+	together
+	replicas
+)
+
+// group is a set of volumes that are spread, that are kept together, or that are the replicas of one volume.
 type group struct {
-	name     string
-	together bool
+	name string
+	relation
 }
 
 // membership has the names of a volume's groups; empty means none.
 type membership struct {
-	spread, together string
+	spread, together, mirror string
+	// replaces is the name of the replica whose place it takes.
+	replaces string
 	// requestedBy is its claim, as "namespace/name".
 	requestedBy string
 }
 
-func (m membership) groups() [2]group { return [2]group{{m.spread, false}, {m.together, true}} }
+func (m membership) groups() [3]group {
+	return [3]group{{m.spread, spread}, {m.together, together}, {m.mirror, replicas}}
+}
 
 // statefulSetClaim matches "namespace/template-statefulset-ordinal".
 var statefulSetClaim = regexp.MustCompile(`^([^/]+/.+-.+)-(?:0|[1-9][0-9]*)$`)
@@ -33,8 +46,11 @@ func membershipOf(s v1alpha1.Slice) membership {
 	if v1alpha1.Deleting(s) {
 		return membership{}
 	}
-	rules := v1alpha1.PlacementOf(s)
-	m := membership{spread: rules.SpreadGroup, together: rules.TogetherGroup, requestedBy: s.GetAnnotations()[v1alpha1.RequestedByAnnotation]}
+	rules, annotations := v1alpha1.PlacementOf(s), s.GetAnnotations()
+	m := membership{
+		spread: rules.SpreadGroup, together: rules.TogetherGroup, requestedBy: annotations[v1alpha1.RequestedByAnnotation],
+		mirror: annotations[v1alpha1.ReplicaOfAnnotation], replaces: annotations[v1alpha1.ReplacesAnnotation],
+	}
 	if match := statefulSetClaim.FindStringSubmatch(m.requestedBy); match != nil {
 		m.spread = cmp.Or(m.spread, match[1])
 	}
@@ -71,13 +87,25 @@ func (l *Ledger) addGroups(r *scheduler.Request, v *volume) {
 	for _, g := range v.groups() {
 		for _, other := range l.groups[g] {
 			switch at := other.location(); {
-			case at == nil, v.requestedBy != "" && v.requestedBy == other.requestedBy:
-			case g.together && at.Kind() == r.Kind && (first == nil || other.ref.UID < first.ref.UID):
+			case at == nil:
+			case g.relation == replicas && other.ref.Name == v.replaces:
+				r.ReplacedNode = at.Node
+			case g.relation == replicas:
+				r.AddReplica(l.nodeNamed(at.Node))
+			case v.requestedBy != "" && v.requestedBy == other.requestedBy:
+			case g.relation == together && at.Kind() == r.Kind && (first == nil || other.ref.UID < first.ref.UID):
 				first, r.Together = other, at
-			case !g.together && r.Spread != v1alpha1.SpreadOff:
-				n := cmp.Or(l.nodes[at.Node], &node{Node: scheduler.Node{Name: at.Node}})
-				r.AddSibling(&n.Node, *at)
+			case g.relation == spread && r.Spread != v1alpha1.SpreadOff:
+				r.AddSibling(l.nodeNamed(at.Node), *at)
 			}
 		}
 	}
+}
+
+// nodeNamed returns a storage node, or one without facts if it is not known.
+func (l *Ledger) nodeNamed(name string) *scheduler.Node {
+	if n := l.nodes[name]; n != nil {
+		return &n.Node
+	}
+	return &scheduler.Node{Name: name}
 }
