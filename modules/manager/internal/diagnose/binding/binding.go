@@ -35,7 +35,7 @@ func HandleOf(pv *corev1.PersistentVolume) (handle.Handle, bool) {
 
 // Matches reports whether one of the Handles is the volume's, or may turn out to be.
 func Matches(handles []handle.Handle, s v1alpha1.Slice) bool {
-	return slices.Contains(handles, v1alpha1.HandleOf(s)) || len(handles) > 0 && v1alpha1.AwaitsHandle(s)
+	return slices.Contains(handles, gather.FrontHandle(s)) || len(handles) > 0 && v1alpha1.AwaitsHandle(s)
 }
 
 // Expected reports whether the volume should have a PersistentVolume by now.
@@ -62,7 +62,7 @@ func ListOnce(reader client.Reader) Finder {
 				}
 			}
 		}
-		return named[nameIn(v1alpha1.HandleOf(s))], nil
+		return named[nameIn(gather.FrontHandle(s))], nil
 	}
 }
 
@@ -70,12 +70,13 @@ func ListOnce(reader client.Reader) Finder {
 func Missing(ctx context.Context, reader client.Reader, find Finder, now time.Time) (missing []v1alpha1.Slice, err error) {
 	var partitions v1alpha1.NVMePartitionList
 	var pooled v1alpha1.VolumeList
-	for _, list := range []client.ObjectList{&partitions, &pooled} {
+	var mirrors v1alpha1.VolumeMirrorList
+	for _, list := range []client.ObjectList{&partitions, &pooled, &mirrors} {
 		if err := reader.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 			return nil, fmt.Errorf("list volumes: %w", err)
 		}
 	}
-	for _, s := range (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
+	for _, s := range (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items, Mirrors: mirrors.Items}).Claimable() {
 		handles, err := find(ctx, s)
 		if err != nil {
 			return nil, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 // Record is what the manager's cache keeps in the place of a PersistentVolume. It has a type of its own,
@@ -77,7 +78,7 @@ func (c *Cache) naming(ctx context.Context, s v1alpha1.Slice) (records []*Record
 	if err != nil {
 		return nil, fmt.Errorf("find the PersistentVolumes of %s: %w", s.GetName(), err)
 	}
-	found, err := informer.(toolscache.SharedIndexInformer).GetIndexer().ByIndex(byName, nameIn(v1alpha1.HandleOf(s)))
+	found, err := informer.(toolscache.SharedIndexInformer).GetIndexer().ByIndex(byName, nameIn(gather.FrontHandle(s)))
 	for _, o := range found {
 		records = append(records, o.(*Record))
 	}
@@ -97,7 +98,7 @@ func (c *Cache) Handles(ctx context.Context, s v1alpha1.Slice) (all []handle.Han
 func (c *Cache) Claims(ctx context.Context, s v1alpha1.Slice) (all []*corev1.ObjectReference, err error) {
 	records, err := c.naming(ctx, s)
 	for _, r := range records {
-		if r.Handle == v1alpha1.HandleOf(s) && r.Claim != nil {
+		if r.Handle == gather.FrontHandle(s) && r.Claim != nil {
 			all = append(all, r.Claim.DeepCopy())
 		}
 	}

@@ -16,7 +16,7 @@ var judges = []struct {
 	judge    func(*Snapshot) Finding
 }{
 	{Claim, judgeClaim},
-	{Placement, judgePlacement},
+	{Placement, withReplicas(judgePlacement)},
 	{Storage, judgeStorage},
 	{Export, judgeExport},
 	{Access, judgeAccess},

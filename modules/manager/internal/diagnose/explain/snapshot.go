@@ -26,6 +26,9 @@ type Snapshot struct {
 	// ClassError is why the CSI controller refuses the class of a pending claim.
 	ClassError string
 
+	// Mirror is set for a replicated volume. What follows is then about its Representative.
+	Mirror *v1alpha1.VolumeMirror
+
 	Partition *v1alpha1.NVMePartition
 	Device    *v1alpha1.NVMeDevice
 	// Pooled and its Owner stand in place of those two for a volume of a pool.
@@ -59,6 +62,7 @@ const (
 	KindPartition        = "NVMePartition"
 	KindDevice           = "NVMeDevice"
 	KindPooled           = "Volume"
+	KindMirror           = "VolumeMirror"
 	KindOwner            = "StorageNode"
 	KindTarget           = "RDMAStorageNode"
 	KindLease            = "Lease"

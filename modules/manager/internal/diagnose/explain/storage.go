@@ -27,8 +27,8 @@ func judgePlacement(s *Snapshot) Finding {
 		return s.volumeObjectMissing()
 	}
 	object := NameOf(p)
-	if s.Volume != nil {
-		if h, err := s.handle(); err == nil && h.UID != string(v1alpha1.OriginalUID(p)) && !v1alpha1.AwaitsHandle(p) {
+	if parent, _ := v1alpha1.ReplicaOf(p); s.Volume != nil {
+		if h, err := s.handle(); err == nil && h != parent && h.UID != string(v1alpha1.OriginalUID(p)) && !v1alpha1.AwaitsHandle(p) {
 			return broken(Owner{Component: CSIController}, fmt.Sprintf("%s is another volume than the one that %s was bound to", object, s.Volume.Name),
 				Evidence{Object: object, Reason: "Recreated", Message: fmt.Sprintf("its UID is %s, the volume's is %s", p.GetUID(), h.UID), Since: at(p.GetCreationTimestamp().Time)})
 		}
@@ -49,7 +49,7 @@ func judgePlacement(s *Snapshot) Finding {
 
 // volumeObjectMissing is the finding when there is no object of the volume.
 func (s *Snapshot) volumeObjectMissing() Finding {
-	for _, kind := range []string{KindPartition, KindPooled} {
+	for _, kind := range []string{KindPartition, KindPooled, KindMirror} {
 		if s.unreadable(kind) {
 			return unknown(kind)
 		}

@@ -23,7 +23,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 		&corev1.PersistentVolumeList{}, &corev1.PodList{}, &corev1.NodeList{}, &corev1.EventList{},
 		&storagev1.StorageClassList{}, &storagev1.VolumeAttachmentList{}, &coordinationv1.LeaseList{},
 		&v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceList{}, &v1alpha1.RDMAStorageNodeList{}, &v1alpha1.NVMeVolumeAttachmentList{},
-		&v1alpha1.VolumeList{}, &v1alpha1.StorageNodeList{},
+		&v1alpha1.VolumeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeMirrorList{},
 	)
 	if err != nil {
 		return nil, err
@@ -48,7 +48,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 			return nil, err
 		}
 		if slice := s.Slice(); slice != nil {
-			claimed[slice.GetUID()] = true
+			claimed[slice.GetUID()], claimed[types.UID(FrontHandle(slice).UID)] = true, true
 		}
 		all = append(all, s)
 	}
@@ -77,11 +77,11 @@ func (g *Gatherer) claimless(ctx context.Context, claimed map[types.UID]bool) ([
 	}
 	var all []explain.Snapshot
 	for _, p := range (&Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
-		if claimed[p.GetUID()] {
+		if _, replica := v1alpha1.ReplicaOf(p); claimed[p.GetUID()] || replica && claimed[types.UID(FrontHandle(p).UID)] {
 			continue
 		}
 		v := g.startAt(p)
-		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: p.GetName()}, &corev1.PersistentVolume{})
+		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: FrontHandle(p).Name}, &corev1.PersistentVolume{})
 		s, err := v.finish(ctx)
 		if err != nil {
 			return nil, err

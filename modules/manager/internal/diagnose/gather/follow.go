@@ -49,6 +49,11 @@ func (v *visit) readVolumeObject(ctx context.Context) {
 			return
 		}
 	}
+	if h.Kind == handle.VolumeMirror || h.Kind == "" && v.s.Claim.Spec.VolumeName == "" {
+		if v.s.Mirror = read(ctx, v, explain.KindMirror, client.ObjectKey{Name: h.Name}, &v1alpha1.VolumeMirror{}); v.s.Mirror != nil {
+			h = handle.Handle{Namespace: v.g.Namespace, Name: explain.Representative(v.s.Mirror)}
+		}
+	}
 	if h.Kind != handle.Volume {
 		v.s.Partition = read(ctx, v, explain.KindPartition, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, &v1alpha1.NVMePartition{})
 	}
@@ -163,10 +168,10 @@ func (v *visit) volumeHandle() string {
 
 // handleOf is the CSI volume ID; empty for a partition that its agent has not seen.
 func handleOf(s v1alpha1.Slice) string {
-	if p, ok := s.(*v1alpha1.NVMePartition); ok {
+	if p, ok := s.(*v1alpha1.NVMePartition); ok && p.Annotations[v1alpha1.ReplicaOfAnnotation] == "" {
 		return p.Status.VolumeHandle
 	}
-	return v1alpha1.HandleOf(s).String()
+	return FrontHandle(s).String()
 }
 
 // attachmentName is the name that Kubernetes gives a VolumeAttachment

@@ -10,6 +10,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 )
@@ -22,6 +23,7 @@ type Inventory struct {
 	Claims      []v1alpha1.NVMeDeviceClaim
 	Partitions  []v1alpha1.NVMePartition
 	Pooled      []v1alpha1.Volume
+	Mirrors     []v1alpha1.VolumeMirror
 	Attachments []v1alpha1.NVMeVolumeAttachment
 	// Leases are those in the driver's namespace.
 	Leases  []coordinationv1.Lease
@@ -44,6 +46,7 @@ func (g *Gatherer) Storage(ctx context.Context) (*Inventory, error) {
 		claims     v1alpha1.NVMeDeviceClaimList
 		partitions v1alpha1.NVMePartitionList
 		pooled     v1alpha1.VolumeList
+		mirrors    v1alpha1.VolumeMirrorList
 		volumes    corev1.PersistentVolumeList
 	)
 	for _, needed := range []client.ObjectList{&devices, &partitions} {
@@ -54,11 +57,12 @@ func (g *Gatherer) Storage(ctx context.Context) (*Inventory, error) {
 	v.list(ctx, explain.KindTarget, "", &targets)
 	v.list(ctx, explain.KindOwner, "", &owners)
 	v.list(ctx, explain.KindPooled, "", &pooled)
+	v.list(ctx, explain.KindMirror, "", &mirrors)
 	v.list(ctx, "NVMeDeviceClaim", "", &claims)
 	v.list(ctx, explain.KindVolume, "", &volumes)
 	return &Inventory{
 		Targets: targets.Items, Owners: owners.Items, Devices: devices.Items, Claims: claims.Items, Partitions: partitions.Items,
-		Pooled: pooled.Items, Volumes: volumes.Items, Unreadable: v.s.Unreadable,
+		Pooled: pooled.Items, Mirrors: mirrors.Items, Volumes: volumes.Items, Unreadable: v.s.Unreadable,
 	}, v.err
 }
 
@@ -96,6 +100,38 @@ func (i *Inventory) Slices() []v1alpha1.Slice {
 		all = append(all, &i.Pooled[j])
 	}
 	return all
+}
+
+// MirrorOf is the replicated volume that a replica belongs to; nil if there is none.
+func (i *Inventory) MirrorOf(s v1alpha1.Slice) *v1alpha1.VolumeMirror {
+	parent, replica := v1alpha1.ReplicaOf(s)
+	for j := 0; replica && j < len(i.Mirrors); j++ {
+		if m := &i.Mirrors[j]; m.Name == parent.Name && v1alpha1.HandleOf(m) == parent {
+			return m
+		}
+	}
+	return nil
+}
+
+// Claimable are the volumes as claims see them: a replicated volume stands in the place of its replicas.
+func (i *Inventory) Claimable() []v1alpha1.Slice {
+	var mirrors []v1alpha1.Slice
+	known := map[handle.Handle]bool{}
+	for j := range i.Mirrors {
+		mirrors, known[v1alpha1.HandleOf(&i.Mirrors[j])] = append(mirrors, &i.Mirrors[j]), true
+	}
+	return append(slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool {
+		parent, _ := v1alpha1.ReplicaOf(s)
+		return known[parent]
+	}), mirrors...)
+}
+
+// FrontHandle is the one that the PersistentVolume of a volume has. For a replica that is its mirror's.
+func FrontHandle(s v1alpha1.Slice) handle.Handle {
+	if parent, replica := v1alpha1.ReplicaOf(s); replica {
+		return parent
+	}
+	return v1alpha1.HandleOf(s)
 }
 
 // VolumeOf is the PersistentVolume of a volume, nil when none is known.

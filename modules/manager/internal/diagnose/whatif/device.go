@@ -24,7 +24,7 @@ func RemoveDevice(i *gather.Inventory, serial string) (*Plan, error) {
 	for _, d := range devices {
 		volumes := stored(i, d.Spec.NodeName, serial)
 		for _, v := range volumes {
-			p.affect(i, v, Stored, i.PodsOf(v), "for good: the data is on this drive alone")
+			p.affect(i, v, Stored, i.PodsOf(v), withoutReplica(i, v, "for good: the data is on this drive alone"))
 		}
 		p.release(d, volumes)
 		if eligibility.Absent(d) {

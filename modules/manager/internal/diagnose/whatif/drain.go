@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
@@ -26,7 +27,7 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 	}
 	p := plan(i, "drain-node", node)
 	for _, v := range stored(i, node, "") {
-		p.affect(i, v, Stored, i.PodsOf(v), whileDown(i, v))
+		p.affect(i, v, Stored, i.PodsOf(v), withoutReplica(i, v, whileDown(i, v)))
 	}
 	moved := map[*corev1.Pod]bool{}
 	for j := range i.Attachments {
@@ -34,6 +35,13 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 		v := sliceOf(i, a)
 		if a.Spec.NodeID != node || v == nil {
 			continue
+		}
+		if m := i.MirrorOf(v); m != nil {
+			// One replica that is fenced is enough for a pod to move.
+			if h := m.Status.Holder; h == nil || !h.Published || explain.Representative(m) != v.GetName() {
+				continue
+			}
+			v = m
 		}
 		pods := podsOn(i.PodsOf(v), node)
 		p.affect(i, v, Used, pods, "stops, and starts elsewhere once access from here is proven revoked")
