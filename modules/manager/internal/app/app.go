@@ -32,6 +32,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/controller/claim"
 	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/controller/placement"
 	"github.com/distort-io/distort/modules/manager/internal/controller/restore"
@@ -202,6 +203,13 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"stage failures": func() error {
 			return (&stagefailure.Reconciler{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(mgr)
+		},
+		"mirror": func() error {
+			r := &mirror.Reconciler{
+				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Bindings: bindings, Recorder: recorder, Tracer: tracer, Clock: clock,
+				Namespace: o.Namespace, DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain), MaxRebuilds: o.MaxRebuildsPerNode,
+			}
+			return r.SetupWithManager(ctx, mgr)
 		},
 		"handles": func() error {
 			return (&restore.Handles{Client: mgr.GetClient(), Bindings: bindings}).SetupWithManager(mgr)

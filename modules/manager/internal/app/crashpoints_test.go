@@ -342,7 +342,7 @@ func sorted(reservations ...v1alpha1.Reservation) []v1alpha1.Reservation {
 // code has a write at which no manager died.
 func TestCrashPoints(t *testing.T) {
 	reached := map[string]bool{}
-	for _, f := range flows() {
+	for _, f := range slices.Concat(flows(), mirrorFlows()) {
 		t.Run(f.name, func(t *testing.T) {
 			points, leaks, doubleUses := 0, 0, 0
 			for _, after := range []bool{false, true} {

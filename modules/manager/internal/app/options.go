@@ -20,6 +20,8 @@ type Options struct {
 	// DefaultNetworkDomain is the network domain of a storage node that no
 	// StorageNode describes.
 	DefaultNetworkDomain string
+	// MaxRebuildsPerNode is how many rebuilds of replicas may involve one node at a time.
+	MaxRebuildsPerNode int
 	// LeaderElect lets one of several replicas work. Without it there must be one.
 	LeaderElect bool
 	// LeaseDuration is how long another replica waits for a silent leader before
@@ -45,7 +47,7 @@ type Options struct {
 func Defaults(getenv func(string) string) Options {
 	o := Options{
 		Namespace: getenv("POD_NAMESPACE"), DefaultNetworkDomain: v1alpha1.DefaultNetworkDomain, LeaderElect: true, LeaseDuration: 15 * time.Second,
-		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200,
+		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
 	}
 	if o.Namespace == "" {
 		o.Namespace = v1alpha1.DefaultNamespace
@@ -59,6 +61,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags := pflag.NewFlagSet("distort-manager", pflag.ContinueOnError)
 	flags.StringVar(&o.Namespace, "namespace", o.Namespace, "namespace of DISTORT's own objects (POD_NAMESPACE)")
 	flags.StringVar(&o.DefaultNetworkDomain, "default-network-domain", o.DefaultNetworkDomain, "network domain of storage nodes that no StorageNode describes")
+	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out or receive at a time")
 	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas work, by the Lease "+leaderElectionID)
 	flags.DurationVar(&o.LeaseDuration, "leader-elect-lease-duration", o.LeaseDuration, "how long another replica waits for a silent leader before it takes over")
 	flags.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress, "address of /healthz and /readyz, 0 for none")
@@ -91,6 +94,9 @@ func (o Options) Validate() error {
 	}
 	if o.KubeAPIQPS <= 0 || o.KubeAPIBurst <= 0 {
 		errs = append(errs, fmt.Errorf("--kube-api-qps %v and --kube-api-burst %d: must be above 0", o.KubeAPIQPS, o.KubeAPIBurst))
+	}
+	if o.MaxRebuildsPerNode < 1 {
+		errs = append(errs, fmt.Errorf("--max-rebuilds-per-node %d: must be at least 1", o.MaxRebuildsPerNode))
 	}
 	if o.LeaseDuration < minLeaseDuration {
 		errs = append(errs, fmt.Errorf("--leader-elect-lease-duration %v: must be at least %v", o.LeaseDuration, minLeaseDuration))

@@ -29,6 +29,9 @@ func rights() []client.Object {
 			{APIGroups: group, Verbs: []string{"delete"}, Resources: []string{"nvmedevices"}},
 			{APIGroups: group, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"volumeimports", "volumeimports/status"}},
 			{APIGroups: group, Verbs: []string{"create", "delete"}, Resources: []string{"volumes"}},
+			{APIGroups: group, Verbs: []string{"get", "list", "watch", "patch"}, Resources: []string{"volumemirrors"}},
+			{APIGroups: group, Verbs: []string{"patch"}, Resources: []string{"volumemirrors/status"}},
+			{APIGroups: []string{"storage.k8s.io"}, Verbs: []string{"get"}, Resources: []string{"csinodes"}},
 			{APIGroups: []string{""}, Verbs: []string{"list", "watch"}, Resources: []string{"persistentvolumes"}},
 			{APIGroups: []string{"events.k8s.io"}, Verbs: []string{"create", "patch"}, Resources: []string{"events"}},
 		}},
@@ -37,7 +40,8 @@ func rights() []client.Object {
 			RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: managerUser},
 		},
 		&rbacv1.Role{ObjectMeta: local, Rules: []rbacv1.PolicyRule{
-			{APIGroups: group, Resources: []string{"nvmevolumeattachments"}, Verbs: []string{"list", "watch", "delete"}},
+			{APIGroups: group, Resources: []string{"nvmevolumeattachments"}, Verbs: []string{"get", "list", "watch", "create", "patch", "delete"}},
+			{APIGroups: group, Resources: []string{"nvmepartitions"}, Verbs: []string{"create", "delete"}},
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments/status"}, Verbs: []string{"patch"}},
 			{APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, Verbs: []string{"get", "list", "watch", "create"}},
 			{

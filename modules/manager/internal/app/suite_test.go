@@ -174,6 +174,7 @@ func empty(t *testing.T) {
 	sweep := func() {
 		ctx := context.Background()
 		for _, list := range []client.ObjectList{
+			&v1alpha1.VolumeMirrorList{},
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
 			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeImportList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
 			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{},
@@ -216,6 +217,8 @@ func objectsOf(list client.ObjectList) []client.Object {
 	case *v1alpha1.VolumeImportList:
 		objects = pointers(l.Items)
 	case *v1alpha1.VolumeList:
+		objects = pointers(l.Items)
+	case *v1alpha1.VolumeMirrorList:
 		objects = pointers(l.Items)
 	case *v1alpha1.SnapshotList:
 		objects = pointers(l.Items)

@@ -17,7 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
 
-// Handles writes v1alpha1.HandleAnnotation where placement has not: on snapshots, on imported volumes,
+// Handles writes v1alpha1.HandleAnnotation where placement has not: on snapshots, on imported and replicated volumes,
 // and on volumes of earlier releases.
 type Handles struct {
 	// Client reads from the cache.
@@ -28,7 +28,7 @@ type Handles struct {
 // SetupWithManager registers the reconciler. Its requests are handles without a UID.
 func (r *Handles) SetupWithManager(mgr ctrl.Manager) error {
 	b := builder.TypedControllerManagedBy[handle.Handle](mgr).Named("handles")
-	for _, kind := range []client.Object{&v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.Snapshot{}} {
+	for _, kind := range []client.Object{&v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.VolumeMirror{}, &v1alpha1.Snapshot{}} {
 		b = b.Watches(kind, handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []handle.Handle {
 			return request(v1alpha1.HandleOf(o))
 		}), builder.WithPredicates(predicate.NewPredicateFuncs(lacksHandle)))

@@ -1,9 +1,10 @@
 // Package stagefailure tells the owner of a claim that its pods have lost the volume. The node that
-// notices it may write only to its own attachment.
+// notices it may write only to its own attachment, or to a mirror that it holds.
 package stagefailure
 
 import (
 	"context"
+	"errors"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -13,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
@@ -21,7 +23,7 @@ import (
 // Reason is that of the event.
 const Reason = "VolumeFailedOnNode"
 
-// Reconciler records an event on the claim for each status.lastStageFailure of an attachment.
+// Reconciler records an event on the claim for each status.lastStageFailure.
 type Reconciler struct {
 	// Client reads from the cache.
 	Client   client.Client
@@ -29,41 +31,55 @@ type Reconciler struct {
 	Recorder events.EventRecorder
 }
 
-func failureOf(o client.Object) *v1alpha1.StageFailure {
-	return o.(*v1alpha1.NVMeVolumeAttachment).Status.LastStageFailure
+// failureOf returns the last failure of an attachment or a mirror, or nil.
+func failureOf(o client.Object) (failure *v1alpha1.StageFailure, volume v1alpha1.VolumeReference, node string) {
+	switch o := o.(type) {
+	case *v1alpha1.NVMeVolumeAttachment:
+		return o.Status.LastStageFailure, o.Spec.VolumeRef, o.Spec.NodeID
+	case *v1alpha1.VolumeMirror:
+		if h := o.Status.Holder; h != nil {
+			return o.Status.LastStageFailure, o.GetReference(), h.NodeID
+		}
+	}
+	return nil, volume, ""
 }
 
 // SetupWithManager registers the reconciler. A manager that starts repeats the last failures, since it may have missed them.
-func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
-	return ctrl.NewControllerManagedBy(mgr).Named("stage-failure").
-		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(predicate.Funcs{
-			CreateFunc: func(e event.CreateEvent) bool { return failureOf(e.Object) != nil },
-			UpdateFunc: func(e event.UpdateEvent) bool {
-				return !equality.Semantic.DeepEqual(failureOf(e.ObjectOld), failureOf(e.ObjectNew))
-			},
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) (err error) {
+	changed := func(before, after client.Object) bool {
+		old, _, _ := failureOf(before)
+		now, _, _ := failureOf(after)
+		return !equality.Semantic.DeepEqual(old, now)
+	}
+	for name, kind := range map[string]client.Object{"stage-failure": &v1alpha1.NVMeVolumeAttachment{}, "mirror-stage-failure": &v1alpha1.VolumeMirror{}} {
+		err = errors.Join(err, ctrl.NewControllerManagedBy(mgr).Named(name).For(kind, builder.WithPredicates(predicate.Funcs{
+			CreateFunc: func(e event.CreateEvent) bool { return changed(nil, e.Object) },
+			UpdateFunc: func(e event.UpdateEvent) bool { return changed(e.ObjectOld, e.ObjectNew) },
 			DeleteFunc: func(event.DeleteEvent) bool { return false },
-		})).Complete(r)
+		})).Complete(reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+			return ctrl.Result{}, r.report(ctx, request.NamespacedName, kind.DeepCopyObject().(client.Object))
+		})))
+	}
+	return err
 }
 
-// Reconcile implements reconcile.Reconciler.
-func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
-	a := &v1alpha1.NVMeVolumeAttachment{}
-	if err := r.Client.Get(ctx, request.NamespacedName, a); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
+func (r *Reconciler) report(ctx context.Context, key client.ObjectKey, o client.Object) error {
+	if err := r.Client.Get(ctx, key, o); err != nil {
+		return client.IgnoreNotFound(err)
 	}
-	ref, failure := a.Spec.VolumeRef, failureOf(a)
+	failure, ref, node := failureOf(o)
 	volume := v1alpha1.NewSlice(ref.Kind)
 	if failure == nil || volume == nil {
-		return ctrl.Result{}, nil
+		return nil
 	}
 	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, volume); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
+		return client.IgnoreNotFound(err)
 	}
 	claims, err := r.Bindings.Claims(ctx, volume)
 	for _, claim := range claims {
 		r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, Reason, "Monitor",
 			"The volume stopped working on node %s at %s: %s. Delete the pods there that started before then; their replacements get a working volume",
-			a.Spec.NodeID, failure.Time.UTC().Format("2006-01-02 15:04:05 MST"), failure.Message)
+			node, failure.Time.UTC().Format("2006-01-02 15:04:05 MST"), failure.Message)
 	}
-	return ctrl.Result{}, err
+	return err
 }

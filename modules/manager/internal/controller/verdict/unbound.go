@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
@@ -17,6 +18,9 @@ import (
 // unbound is the verdict on a volume without a PersistentVolume, with the time from which it holds;
 // else nil.
 func (r *Reconciler) unbound(ctx context.Context, s v1alpha1.Slice) (*metav1.Condition, error) {
+	if _, replica := v1alpha1.ReplicaOf(s); replica {
+		return nil, nil
+	}
 	due := s.GetCreationTimestamp().Add(binding.Grace)
 	if all, err := r.Bindings.Handles(ctx, s); err != nil || binding.Matches(all, s) || !binding.Expected(s, due) {
 		return nil, err
@@ -49,7 +53,8 @@ func (r *Reconciler) newVolumes() handler.TypedEventHandler[client.Object, v1alp
 func (r *Reconciler) persistentVolumes() handler.TypedEventHandler[client.Object, v1alpha1.VolumeReference] {
 	volumeOf := func(ctx context.Context, o client.Object) v1alpha1.Slice {
 		h := o.(*binding.Record).Handle
-		if s := v1alpha1.NewSlice(v1alpha1.VolumeKind(h.Kind)); s != nil && r.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, s) == nil {
+		if s := v1alpha1.NewSlice(v1alpha1.VolumeKind(h.Kind)); s != nil && h.Kind != handle.VolumeMirror &&
+			r.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, s) == nil {
 			return s
 		}
 		return nil

@@ -48,7 +48,7 @@ func Inventory(cache client.Reader, bindings *binding.Cache) {
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy} {
+	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy, replicated, replicas} {
 		to <- desc
 	}
 }
@@ -79,11 +79,13 @@ func collect(ctx context.Context, cache client.Reader, gauge func(*prometheus.De
 	var devices v1alpha1.NVMeDeviceList
 	var partitions v1alpha1.NVMePartitionList
 	var owners v1alpha1.StorageNodeList
-	for _, list := range []client.ObjectList{&nodes, &devices, &partitions, &owners} {
+	var mirrors v1alpha1.VolumeMirrorList
+	for _, list := range []client.ObjectList{&nodes, &devices, &partitions, &owners, &mirrors} {
 		if err := cache.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 			return err
 		}
 	}
+	collectMirrors(mirrors.Items, gauge)
 	collectThinPools(devices.Items, owners.Items, gauge)
 	for i := range nodes.Items {
 		ready := 0.0

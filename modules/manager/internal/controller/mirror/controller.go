@@ -1,0 +1,116 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/write"
+	"github.com/distort-io/distort/modules/manager/internal/telemetry"
+)
+
+// Reconciler reconciles VolumeMirrors. All fields but Tracer are required.
+type Reconciler struct {
+	// Client reads from the cache, and Live from the API server.
+	Client   client.Client
+	Live     client.Reader
+	Bindings *binding.Cache
+	Recorder events.EventRecorder
+	Tracer   *telemetry.Tracer
+	Clock    func() time.Time
+	// Namespace has the replicas on drives, and all attachments.
+	Namespace     string
+	DefaultDomain v1alpha1.DomainName
+	// MaxRebuilds is how many may involve one node at a time.
+	MaxRebuilds int
+
+	// started has the rebuildingNodes of each mirror, as last read from the API server or written.
+	started map[string][]string
+}
+
+// Reconcile implements reconcile.Reconciler. The cache only tells whether there is work. An attachment that
+// was created for an outdated status would admit a node that has been fenced.
+func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	p, base, err := r.decide(ctx, r.Client, request.Name)
+	if err == nil && p != nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
+		if p, base, err = r.decide(ctx, r.Live, request.Name); err == nil && p != nil {
+			err = r.carryOut(telemetry.Log(ctx, base), p, base)
+		}
+	}
+	if err != nil {
+		return ctrl.Result{}, write.IgnoreLost(err)
+	}
+	if r.noteRebuild(request.Name, p); p == nil || p.due.IsZero() {
+		return ctrl.Result{}, nil
+	}
+	return ctrl.Result{RequeueAfter: p.due.Sub(p.now)}, nil
+}
+
+// decide returns the decided plan, and the mirror as it was read.
+func (r *Reconciler) decide(ctx context.Context, reader client.Reader, name string) (*plan, *v1alpha1.VolumeMirror, error) {
+	p, err := r.read(ctx, reader, name)
+	if p == nil {
+		return nil, nil, err
+	}
+	base := p.DeepCopy()
+	p.decide()
+	return p, base, nil
+}
+
+func changed(p *plan, base *v1alpha1.VolumeMirror) bool {
+	return !equality.Semantic.DeepEqual(p.Status, base.Status)
+}
+
+func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) error {
+	if changed(p, base) {
+		if err := write.Status(ctx, r.Client, p.VolumeMirror, base); err != nil {
+			return fmt.Errorf("write the status of VolumeMirror %s: %w", p.Name, err)
+		}
+		r.report(ctx, p, base)
+	}
+	var failures []error
+	for _, do := range p.effects(r.Namespace) {
+		failures = append(failures, write.IgnoreLost(do(ctx, r.Client)))
+	}
+	return errors.Join(failures...)
+}
+
+// maxNote is the API server's limit for the message of an event, in bytes.
+const maxNote = 1024
+
+// report records an event on the mirror and on its claim when the condition Replicated has changed,
+// and a span for the time in which the volume was degraded.
+func (r *Reconciler) report(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) {
+	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionReplicated)
+	now := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionReplicated)
+	if now == nil || before == nil && now.Status == metav1.ConditionTrue || before != nil && before.Message == now.Message {
+		return
+	}
+	kind := corev1.EventTypeWarning
+	if now.Reason == v1alpha1.ReasonReplicated || now.Reason == v1alpha1.ReasonRebuilding {
+		kind = corev1.EventTypeNormal
+	}
+	if now.Status == metav1.ConditionTrue {
+		r.Tracer.Did(telemetry.Work{Name: "heal", Object: p.VolumeMirror, Late: true, Began: before.LastTransitionTime.Time, Changes: []string{before.Message}})
+	}
+	regarding := []runtime.Object{p.VolumeMirror}
+	claims, _ := r.Bindings.Claims(ctx, p.VolumeMirror) // fails only before the cache has started
+	for _, claim := range claims {
+		regarding = append(regarding, claim)
+	}
+	for _, o := range regarding {
+		r.Recorder.Eventf(o, nil, kind, now.Reason, "Replicate", "%s", now.Message[:min(len(now.Message), maxNote)])
+	}
+}

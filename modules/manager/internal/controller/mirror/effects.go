@@ -1,0 +1,143 @@
+package mirror
+
+import (
+	"context"
+	"fmt"
+	"maps"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/tracing"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/write"
+)
+
+// effect is one change of an object.
+type effect func(context.Context, client.Client) error
+
+// effects lists what makes the objects follow the status.
+func (p *plan) effects(namespace string) (all []effect) {
+	for i := range p.Status.Replicas {
+		r := &p.Status.Replicas[i]
+		f := p.facts[r.Name]
+		switch a := f.attachment; {
+		case a != nil && a.Spec.AttachmentID != r.AttachmentID && !v1alpha1.Deleting(a):
+			all = append(all, destroy(a))
+		case a == nil && r.AttachmentID != "" && f.volume != nil && !v1alpha1.Deleting(f.volume):
+			all = append(all, create(p.newAttachment(r, namespace)))
+		}
+		switch {
+		case f.volume == nil && r.UID == "" && r.State != v1alpha1.ReplicaRemoving:
+			all = append(all, create(p.newReplica(r, namespace)))
+		case f.volume == nil, v1alpha1.Deleting(f.volume):
+		case r.State == v1alpha1.ReplicaRemoving:
+			all = append(all, destroy(f.volume))
+		default:
+			all = append(all, p.follow(f.volume)...)
+		}
+	}
+	if v1alpha1.Deleting(p) && len(p.Status.Replicas) == 0 && controllerutil.ContainsFinalizer(p.VolumeMirror, v1alpha1.SliceFinalizer) {
+		all = append(all, func(ctx context.Context, c client.Client) error {
+			released := p.DeepCopy()
+			controllerutil.RemoveFinalizer(released, v1alpha1.SliceFinalizer)
+			return write.Patch(ctx, c, released, p.VolumeMirror)
+		})
+	}
+	return all
+}
+
+func create(o client.Object) effect {
+	return func(ctx context.Context, c client.Client) error {
+		if err := write.Create(ctx, c, o); client.IgnoreAlreadyExists(err) != nil {
+			return fmt.Errorf("create %s: %w", o.GetName(), err)
+		}
+		return nil
+	}
+}
+
+// destroy confirms the deletion of a replica or an attachment, and begins it.
+func destroy(base client.Object) effect {
+	return func(ctx context.Context, c client.Client) error {
+		o := base.DeepCopyObject().(client.Object)
+		annotations := map[string]string{}
+		maps.Copy(annotations, o.GetAnnotations())
+		annotations[v1alpha1.ConfirmDeleteAnnotation] = string(o.GetUID())
+		o.SetAnnotations(annotations)
+		err := write.Patch(ctx, c, o, base)
+		if err == nil {
+			err = write.Delete(ctx, c, o)
+		}
+		if err != nil {
+			return fmt.Errorf("delete %s: %w", o.GetName(), err)
+		}
+		return nil
+	}
+}
+
+// own gives a new object what all objects of the mirror have.
+func (p *plan) own(o client.Object, finalizer string) {
+	annotations := map[string]string{v1alpha1.ReplicaOfAnnotation: v1alpha1.HandleOf(p.VolumeMirror).String(), v1alpha1.DeletionProtectionAnnotation: "true"}
+	maps.Copy(annotations, o.GetAnnotations())
+	o.SetAnnotations(annotations)
+	o.SetFinalizers([]string{finalizer})
+}
+
+func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice {
+	v := p.DeepCopy().Template()
+	if first := p.Status.NetworkDomain == ""; !first {
+		topology := &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{p.Status.NetworkDomain}}
+		switch v := v.(type) {
+		case *v1alpha1.NVMePartition:
+			v.Spec.Source, v.Spec.Topology = nil, topology
+		case *v1alpha1.Volume:
+			v.Spec.SourceSnapshot, v.Spec.SourceVolume, v.Spec.Topology = nil, nil, topology
+		}
+	}
+	v.SetName(r.Name)
+	v.SetSize(max(p.GetSize(), p.Status.Size))
+	if v.GetReference().Kind == v1alpha1.KindNVMePartition {
+		v.SetNamespace(namespace)
+	}
+	annotations := map[string]string{v1alpha1.RequestedByAnnotation: p.Annotations[v1alpha1.RequestedByAnnotation], v1alpha1.ReplacesAnnotation: r.Replaces}
+	if !p.IsCarved() {
+		annotations[tracing.TraceparentAnnotation] = tracing.Traceparent(p.VolumeMirror)
+	}
+	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
+	v.SetAnnotations(annotations)
+	p.own(v, v1alpha1.SliceFinalizer)
+	return v
+}
+
+func (p *plan) newAttachment(r *v1alpha1.Replica, namespace string) *v1alpha1.NVMeVolumeAttachment {
+	h, v := p.Status.Holder, p.facts[r.Name].volume
+	a := &v1alpha1.NVMeVolumeAttachment{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: identity.AttachmentName(string(r.UID))},
+		Spec: v1alpha1.NVMeVolumeAttachmentSpec{
+			VolumeRef: v.GetReference(), TargetNode: r.Node, NodeID: h.NodeID, HostNQN: identity.HostNQN(h.NodeID), UniqueNQNs: true,
+			Authentication: h.Authentication, HostPublicKey: h.HostPublicKey, AttachmentID: r.AttachmentID,
+		},
+	}
+	v1alpha1.CreateFor(a, v)
+	p.own(a, v1alpha1.AccessFinalizer)
+	return a
+}
+
+// follow gives a replica the mirror's size, attributes and format record.
+func (p *plan) follow(base v1alpha1.Slice) (all []effect) {
+	v := base.DeepCopyObject().(v1alpha1.Slice)
+	// An expansion that was withdrawn goes back no further than the replica has got.
+	if size := max(p.GetSize(), p.Status.Size); v.GetSize() < size || v.IsCarved() && v.GetSize() > max(size, v.GetActualSize()) {
+		v.SetSize(max(size, v.GetActualSize()))
+	}
+	if v.SetAttributes(p.GetAttributes()); v.GetSize() != base.GetSize() || v.GetAttributes() != base.GetAttributes() {
+		return []effect{func(ctx context.Context, c client.Client) error { return write.Patch(ctx, c, v, base) }}
+	}
+	if record := p.Status.Filesystem; record != nil && record.FormattedAt != nil && v.IsCarved() && v.GetFilesystemStatus() == nil {
+		v.SetFilesystemStatus(record.DeepCopy())
+		return []effect{func(ctx context.Context, c client.Client) error { return write.Status(ctx, c, v, base) }}
+	}
+	return nil
+}

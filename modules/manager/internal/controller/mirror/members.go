@@ -1,0 +1,182 @@
+package mirror
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// adopt lists the replicas that come from a backup or were recovered. Nothing says which writes they have.
+func (p *plan) adopt() {
+	for _, name := range slices.Sorted(maps.Keys(p.facts)) {
+		if v := p.facts[name].volume; v != nil && !v1alpha1.Deleting(v) && p.Status.Replica(name) == nil {
+			p.add(v1alpha1.Replica{Name: name}, v1alpha1.ReplicaStale, "its object was restored")
+		}
+	}
+}
+
+func (p *plan) add(r v1alpha1.Replica, state v1alpha1.ReplicaState, message string) {
+	r.Set(state, message, p.now)
+	p.Status.Replicas = append(p.Status.Replicas, r)
+}
+
+func (p *plan) remove(r *v1alpha1.Replica, why string) { r.Set(v1alpha1.ReplicaRemoving, why, p.now) }
+
+// observe copies what the replicas' objects say, and removes those that were deleted.
+func (p *plan) observe() {
+	for _, r := range p.members() {
+		f := p.facts[r.Name]
+		if f.volume == nil && r.UID == "" {
+			continue
+		}
+		if f.volume == nil || v1alpha1.Deleting(f.volume) {
+			// The last current one stays listed, since a restored object would bring it back.
+			if r.State != v1alpha1.ReplicaCurrent || len(p.Status.In(v1alpha1.ReplicaCurrent)) > 1 {
+				p.remove(r, "its object was deleted")
+			}
+			continue
+		}
+		r.UID, r.Node = v1alpha1.OriginalUID(f.volume), f.volume.GetTargetNode()
+		p.Status.NetworkDomain = cmp.Or(p.Status.NetworkDomain, f.domain)
+		if r.State == v1alpha1.ReplicaCurrent && p.Status.Filesystem == nil {
+			p.Status.Filesystem = f.volume.GetFilesystemStatus().DeepCopy()
+		}
+		switch away := r.Node != "" && p.IsCarved() && p.unavailable(r) != ""; {
+		case away && r.AwaySince == nil:
+			r.AwaySince = &metav1.Time{Time: p.now}
+		case !away && r.FailedRebuilds == 0:
+			r.AwaySince = nil
+		}
+	}
+}
+
+// expired reports whether a replica has been away for too long.
+func (p *plan) expired(r *v1alpha1.Replica) bool {
+	if r.AwaySince == nil || r.State == v1alpha1.ReplicaSyncing {
+		return false
+	}
+	v := p.facts[r.Name].volume
+	return v != nil && v.IsFailed() || p.passed(r.AwaySince.Add(time.Duration(p.Spec.ReplaceAfterSeconds)*time.Second))
+}
+
+func (p *plan) replacementOf(r *v1alpha1.Replica) *v1alpha1.Replica {
+	for _, other := range p.members() {
+		if other.Replaces == r.Name {
+			return other
+		}
+	}
+	return nil
+}
+
+// retire removes the replicas that are not needed. A replica and its replacement both stay until one of
+// them is current and available.
+func (p *plan) retire() {
+	sources := p.sources()
+	if len(sources) == 0 {
+		return
+	}
+	for _, r := range p.members() {
+		old := p.Status.Replica(r.Replaces)
+		switch {
+		case old == nil || old.State == v1alpha1.ReplicaRemoving:
+			r.Replaces = ""
+		case slices.Contains(sources, r):
+			p.remove(old, "replica "+r.Name+" has replaced it")
+			r.Replaces = ""
+		case slices.Contains(sources, old):
+			p.remove(r, "replica "+old.Name+" is back")
+		case p.expired(r):
+			p.remove(r, "it was away for too long")
+		}
+	}
+	if len(p.sources()) >= int(p.Spec.Replicas) {
+		for _, r := range p.members() {
+			if !slices.Contains(sources, r) {
+				p.remove(r, "enough other replicas are current")
+			}
+		}
+	}
+}
+
+// supply adds the replicas that are missing, and a replacement for each that has expired.
+func (p *plan) supply() {
+	add := func(replaces string, state v1alpha1.ReplicaState, message string) {
+		p.add(v1alpha1.Replica{Name: identity.ReplicaName(p.Name, p.newID()), Replaces: replaces}, state, message)
+	}
+	state, message := v1alpha1.ReplicaStale, "it is new"
+	switch creating := !v1alpha1.MayHoldData(p.VolumeMirror); {
+	case creating && len(p.members()) == 0:
+		add("", v1alpha1.ReplicaCurrent, "")
+		return
+	case creating && p.Status.NetworkDomain == "":
+		return // the first one decides where the others may go
+	case creating && p.IsZeroed():
+		state, message = v1alpha1.ReplicaCurrent, ""
+	case !creating && len(p.sources()) == 0:
+		return
+	}
+	var expired []string
+	missing := int(p.Spec.Replicas)
+	for _, r := range p.members() {
+		if r.Replaces == "" {
+			missing--
+		}
+		if p.expired(r) && p.replacementOf(r) == nil {
+			expired = append(expired, r.Name)
+		}
+	}
+	for range missing {
+		add("", state, message)
+	}
+	for _, name := range expired {
+		add(name, v1alpha1.ReplicaStale, "it is new")
+	}
+}
+
+// resize raises status.size when every current replica has the wanted size, and reads the attributes back.
+func (p *plan) resize() {
+	needed := p.Status.In(v1alpha1.ReplicaCurrent)
+	if !v1alpha1.MayHoldData(p.VolumeMirror) {
+		if needed = p.members(); len(needed) < int(p.Spec.Replicas) {
+			return
+		}
+	}
+	has := func(r *v1alpha1.Replica) bool {
+		return p.unavailable(r) == "" && p.facts[r.Name].volume.GetActualSize() >= p.GetSize()
+	}
+	grows := p.GetSize() > p.Status.Size && slices.ContainsFunc(needed, has)
+	for _, r := range needed {
+		switch {
+		case !grows || has(r):
+		case p.IsCarved() && !p.published() && p.unavailable(r) != "":
+			// Under a pod it is the holder that gives a replica up.
+			r.Set(v1alpha1.ReplicaStale, "it was away when the volume was expanded", p.now)
+		default:
+			grows = false
+		}
+	}
+	if grows {
+		p.Status.Size = p.GetSize()
+	}
+	var actual []v1alpha1.Attributes
+	for _, r := range p.sources() {
+		actual = append(actual, p.facts[r.Name].volume.GetActualAttributes())
+	}
+	if actual = slices.Compact(actual); len(actual) == 1 {
+		p.Status.Compression, p.Status.RateLimits = actual[0].Compression, actual[0].RateLimits
+	}
+}
+
+// forget drops the replicas whose deletion has begun. Their agents finish that, also after a long absence.
+func (p *plan) forget() {
+	p.Status.Replicas = slices.DeleteFunc(p.Status.Replicas, func(r v1alpha1.Replica) bool {
+		f := p.facts[r.Name]
+		return r.State == v1alpha1.ReplicaRemoving && (f.volume == nil || v1alpha1.Deleting(f.volume)) && (f.attachment == nil || v1alpha1.Deleting(f.attachment))
+	})
+}

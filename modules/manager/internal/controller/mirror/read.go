@@ -1,0 +1,131 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/nodekey"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// read returns the plan of a mirror, or nil if there is none. Mirror, replicas and attachments come from the reader.
+func (r *Reconciler) read(ctx context.Context, reader client.Reader, name string) (*plan, error) {
+	m := &v1alpha1.VolumeMirror{}
+	if err := reader.Get(ctx, client.ObjectKey{Name: name}, m); err != nil {
+		return nil, client.IgnoreNotFound(err)
+	}
+	names, err := r.replicasOf(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	p := &plan{
+		VolumeMirror: m, facts: map[string]facts{}, now: r.Clock(), newID: func() string { return string(uuid.NewUUID()) },
+		rebuilder: func(node string) *v1alpha1.MirrorHolder { return r.rebuilder(ctx, m, node) },
+		hasSlot:   func(nodes ...string) bool { return r.hasSlot(ctx, name, nodes) },
+	}
+	for _, replica := range names {
+		if p.facts[replica], err = r.readReplica(ctx, reader, m, replica); err != nil {
+			return nil, fmt.Errorf("read replica %s of VolumeMirror %s: %w", replica, name, err)
+		}
+	}
+	return p, nil
+}
+
+// replicasOf lists those of the status, and the objects that name the mirror.
+func (r *Reconciler) replicasOf(ctx context.Context, m *v1alpha1.VolumeMirror) (names []string, err error) {
+	for _, replica := range m.Status.Replicas {
+		names = append(names, replica.Name)
+	}
+	var list client.ObjectList = &v1alpha1.NVMePartitionList{}
+	if m.Spec.Volume != nil {
+		list = &v1alpha1.VolumeList{}
+	}
+	if err := r.Client.List(ctx, list, client.MatchingFields{byMirror: v1alpha1.HandleOf(m).String()}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the replicas of VolumeMirror %s: %w", m.Name, err)
+	}
+	err = meta.EachListItem(list, func(o runtime.Object) error {
+		names = append(names, o.(client.Object).GetName())
+		return nil
+	})
+	return slices.Compact(slices.Sorted(slices.Values(names))), err
+}
+
+func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v1alpha1.VolumeMirror, name string) (f facts, err error) {
+	kind, key := m.Template().GetReference().Kind, client.ObjectKey{Name: name}
+	if kind == v1alpha1.KindNVMePartition {
+		key.Namespace = r.Namespace
+	}
+	listed := cmp.Or(m.Status.Replica(name), &v1alpha1.Replica{})
+	uid, v := listed.UID, v1alpha1.NewSlice(kind)
+	if err := reader.Get(ctx, key, v); client.IgnoreNotFound(err) != nil {
+		return f, err
+	} else if parent, _ := v1alpha1.ReplicaOf(v); err == nil && parent == v1alpha1.HandleOf(m) && (uid == "" || uid == v1alpha1.OriginalUID(v)) {
+		f.volume, uid = v, v1alpha1.OriginalUID(v)
+	}
+	if uid == "" {
+		return f, nil
+	}
+	a := &v1alpha1.NVMeVolumeAttachment{}
+	if err := reader.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: identity.AttachmentName(string(uid))}, a); err == nil {
+		f.attachment = a
+	} else if !apierrors.IsNotFound(err) {
+		return f, err
+	}
+	if f.beingCopied, err = r.beingCopied(ctx, string(uid)); err != nil || f.volume == nil || v.GetTargetNode() == "" {
+		return f, err
+	}
+	node, owner := &v1alpha1.RDMAStorageNode{}, &v1alpha1.StorageNode{}
+	for _, o := range []client.Object{node, owner} {
+		if err := r.Client.Get(ctx, client.ObjectKey{Name: v.GetTargetNode()}, o, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
+			return f, err
+		}
+	}
+	f.silent, f.domain = node.Name == "" || silent(node), cmp.Or(owner.Spec.NetworkDomain, r.DefaultDomain)
+	return f, nil
+}
+
+func silent(node *v1alpha1.RDMAStorageNode) bool {
+	c := meta.FindStatusCondition(node.Status.Conditions, v1alpha1.ConditionReady)
+	return c != nil && c.Reason == v1alpha1.ReasonHeartbeatExpired
+}
+
+func (r *Reconciler) beingCopied(ctx context.Context, uid string) (bool, error) {
+	for _, list := range []client.ObjectList{&v1alpha1.SnapshotList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}, &v1alpha1.VolumeMirrorList{}} {
+		if err := r.Client.List(ctx, list, client.MatchingFields{byAwaitedSource: uid}, client.UnsafeDisableDeepCopy); err != nil || meta.LenList(list) > 0 {
+			return true, err
+		}
+	}
+	return false, nil
+}
+
+// rebuilder reads what the node's plugin has announced. It returns nil if that cannot be read, too.
+func (r *Reconciler) rebuilder(ctx context.Context, m *v1alpha1.VolumeMirror, node string) *v1alpha1.MirrorHolder {
+	plugin := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "CSINode"}}
+	if err := r.Live.Get(ctx, client.ObjectKey{Name: node}, plugin); client.IgnoreNotFound(err) != nil {
+		log.FromContext(ctx).Error(err, "a node is not considered for a rebuild", "node", node)
+	}
+	h := &v1alpha1.MirrorHolder{
+		NodeID: node, ID: string(uuid.NewUUID()),
+		Authentication: cmp.Or(v1alpha1.SecurityOf(m).Authentication, m.Spec.Authentication, v1alpha1.AuthenticationPreferred),
+	}
+	if key := plugin.Annotations[v1alpha1.PublicKeyAnnotation]; h.Authentication != v1alpha1.AuthenticationOff && nodekey.CheckPublic(key) == nil {
+		h.HostPublicKey = v1alpha1.PublicKey(key)
+	}
+	if !slices.Contains(strings.Split(plugin.Annotations[v1alpha1.NodeFeaturesAnnotation], ","), v1alpha1.FeatureMirror) ||
+		h.Authentication == v1alpha1.AuthenticationRequired && h.HostPublicKey == "" {
+		return nil
+	}
+	return h
+}

@@ -1,0 +1,111 @@
+package mirror
+
+import (
+	"context"
+	"fmt"
+
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Indexes of the cache.
+const (
+	// byMirror finds replicas by the handle of their mirror.
+	byMirror = "mirror"
+	// byAwaitedSource finds the snapshots and clones that are not taken yet, by the UID of their source.
+	byAwaitedSource = "awaitedSource"
+	// byRelative finds mirrors by the storage nodes and the UIDs of their replicas.
+	byRelative = "relative"
+	// byRebuildingNode finds mirrors by their rebuildingNodes.
+	byRebuildingNode = "rebuildingNode"
+)
+
+func mirrorOf(o client.Object) []string {
+	if h, ok := v1alpha1.ReplicaOf(o); ok {
+		return []string{h.String()}
+	}
+	return nil
+}
+
+func awaitedSource(o client.Object) []string {
+	if v1alpha1.Deleting(o) {
+		return nil
+	}
+	switch o := o.(type) {
+	case *v1alpha1.Snapshot:
+		if o.Status.BackendGUID == "" {
+			return []string{string(o.Spec.Source.UID)}
+		}
+	case v1alpha1.Slice:
+		if source := o.GetSource().Volume; source != nil && !v1alpha1.MayHoldData(o) {
+			return []string{string(source.UID)}
+		}
+	}
+	return nil
+}
+
+func relatives(o client.Object) (all []string) {
+	for _, r := range o.(*v1alpha1.VolumeMirror).Status.Replicas {
+		all = append(all, r.Node, string(r.UID))
+	}
+	return all
+}
+
+// SetupWithManager registers the reconciler. It has one worker, which counts the rebuilds.
+func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) error {
+	partition, volume, mirror, snapshot := &v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.VolumeMirror{}, &v1alpha1.Snapshot{}
+	b := ctrl.NewControllerManagedBy(mgr).Named("mirror").For(mirror)
+	for _, index := range []struct {
+		name  string
+		keys  client.IndexerFunc
+		kinds []client.Object
+	}{
+		{byMirror, mirrorOf, []client.Object{partition, volume}},
+		{byAwaitedSource, awaitedSource, []client.Object{partition, volume, mirror, snapshot}},
+		{byRelative, relatives, []client.Object{mirror}},
+		{byRebuildingNode, func(o client.Object) []string { return rebuildingNodes(o.(*v1alpha1.VolumeMirror)) }, []client.Object{mirror}},
+	} {
+		for _, kind := range index.kinds {
+			if err := mgr.GetFieldIndexer().IndexField(ctx, kind, index.name, index.keys); err != nil {
+				return fmt.Errorf("index %T by %s: %w", kind, index.name, err)
+			}
+		}
+	}
+	for _, kind := range []client.Object{partition, volume, mirror, snapshot, &v1alpha1.NVMeVolumeAttachment{}} {
+		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.concerned))
+	}
+	return b.Watches(&v1alpha1.RDMAStorageNode{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, node client.Object) []ctrl.Request {
+		return r.related(ctx, node.GetName())
+	}), builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return silent(e.ObjectOld.(*v1alpha1.RDMAStorageNode)) != silent(e.ObjectNew.(*v1alpha1.RDMAStorageNode))
+	}})).Complete(r)
+}
+
+// concerned are the mirror that an object belongs to, and the one that it waits to copy.
+func (r *Reconciler) concerned(ctx context.Context, o client.Object) (requests []ctrl.Request) {
+	if h, ok := v1alpha1.ReplicaOf(o); ok {
+		requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKey{Name: h.Name}})
+	}
+	for _, source := range awaitedSource(o) {
+		requests = append(requests, r.related(ctx, source)...)
+	}
+	return requests
+}
+
+func (r *Reconciler) related(ctx context.Context, relative string) (requests []ctrl.Request) {
+	var list v1alpha1.VolumeMirrorList
+	if err := r.Client.List(ctx, &list, client.MatchingFields{byRelative: relative}, client.UnsafeDisableDeepCopy); err != nil {
+		log.FromContext(ctx).Error(err, "replicated volumes are not reconciled", "of", relative)
+	}
+	for i := range list.Items {
+		requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKeyFromObject(&list.Items[i])})
+	}
+	return requests
+}
