@@ -24,6 +24,7 @@ type State struct {
 	Claims                 []v1alpha1.NVMeDeviceClaim
 	Owners                 []v1alpha1.StorageNode
 	Volumes                []v1alpha1.Slice
+	Mirrors                []v1alpha1.VolumeMirror
 	Snapshots              []v1alpha1.Snapshot
 	Imports                []v1alpha1.VolumeImport
 	Attachments            []v1alpha1.NVMeVolumeAttachment
@@ -39,21 +40,22 @@ func Read(ctx context.Context, reader client.Reader) (*State, error) {
 		owners      v1alpha1.StorageNodeList
 		partitions  v1alpha1.NVMePartitionList
 		pooled      v1alpha1.VolumeList
+		mirrors     v1alpha1.VolumeMirrorList
 		snapshots   v1alpha1.SnapshotList
 		imports     v1alpha1.VolumeImportList
 		attachments v1alpha1.NVMeVolumeAttachmentList
 		persistent  corev1.PersistentVolumeList
 		requests    corev1.PersistentVolumeClaimList
 	)
-	for _, list := range []client.ObjectList{&devices, &claims, &owners, &partitions, &pooled, &snapshots, &imports, &attachments, &persistent, &requests} {
+	for _, list := range []client.ObjectList{&devices, &claims, &owners, &partitions, &pooled, &mirrors, &snapshots, &imports, &attachments, &persistent, &requests} {
 		if err := reader.List(ctx, list); err != nil {
 			return nil, fmt.Errorf("read the cluster: %w", err)
 		}
 	}
 	return &State{
 		Devices: devices.Items, Claims: claims.Items, Owners: owners.Items, Snapshots: snapshots.Items, Imports: imports.Items, Attachments: attachments.Items,
-		Volumes:           (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices(),
-		PersistentVolumes: persistent.Items, PersistentVolumeClaims: requests.Items,
+		Volumes: (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices(),
+		Mirrors: mirrors.Items, PersistentVolumes: persistent.Items, PersistentVolumeClaims: requests.Items,
 	}, nil
 }
 

@@ -37,6 +37,7 @@ func (p *packer) kinds() []kind {
 		{"rdmastoragenodes", &v1alpha1.RDMAStorageNodeList{}, false, nil},
 		{"storagenodes", &v1alpha1.StorageNodeList{}, false, nil},
 		{"volumes", &v1alpha1.VolumeList{}, false, nil},
+		{"volumemirrors", &v1alpha1.VolumeMirrorList{}, false, nil},
 		{"snapshots", &v1alpha1.SnapshotList{}, false, nil},
 		{"volumeimports", &v1alpha1.VolumeImportList{}, false, nil},
 		{"storageclasses", &storagev1.StorageClassList{}, false, p.ourClass},

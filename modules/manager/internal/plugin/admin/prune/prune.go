@@ -54,6 +54,9 @@ func Find(ctx context.Context, reader client.Reader, now time.Time) ([]Volume, e
 	}
 	for _, a := range attachments.Items {
 		users[a.Spec.VolumeRef.Name] = "it is attached to node " + a.Spec.NodeID
+		if parent, replica := v1alpha1.ReplicaOf(&a); replica && !v1alpha1.Deleting(&a) {
+			users[parent.Name] = users[a.Spec.VolumeRef.Name]
+		}
 	}
 	found := []Volume{}
 	for _, s := range missing {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,8 +44,11 @@ func (p *Plan) volumeOf(snapshot *Item) *Item {
 	return nil
 }
 
-// family is the same for an orphaned volume and its snapshots.
+// family is the same for an orphaned volume, its replicas and its snapshots.
 func (i *Item) family() string {
+	if i.label.ParentUID != "" {
+		return string(i.label.ParentUID)
+	}
 	if i.source != nil && i.source.GetUID() == "" {
 		return i.source.GetName()
 	}
@@ -90,9 +95,17 @@ func (p *Plan) named(names []string, refusal func(*Item) string) ([]*Item, error
 // its own object is no orphan, and a repeated run would not find it.
 func Recover(ctx context.Context, c client.Client, items []*Item) error {
 	for _, i := range items {
-		if i.front != nil {
-			if err := c.Create(ctx, i.front); err != nil {
-				return fmt.Errorf("create %s: %w", admin.Name(i.front), err)
+		first := []client.Object{i.front}
+		if i.parent != nil {
+			first = append(first, i.parent)
+		}
+		for _, o := range first {
+			if o == nil {
+				continue
+			}
+			// Replicas share theirs.
+			if err := c.Create(ctx, o.DeepCopyObject().(client.Object)); err != nil && (i.label.ParentUID == "" || !apierrors.IsAlreadyExists(err)) {
+				return fmt.Errorf("create %s: %w", admin.Name(o), err)
 			}
 		}
 		if err := i.create(ctx, c); err != nil {

@@ -61,6 +61,8 @@ type Item struct {
 	// front is its PersistentVolume or VolumeSnapshotContent; fronted is true if one exists.
 	front   client.Object
 	fronted bool
+	// parent is the VolumeMirror that a replica needs, if there is none.
+	parent *v1alpha1.VolumeMirror
 	// source is the volume of a snapshot: an object, that of another Item, or a stand-in.
 	source v1alpha1.Slice
 	// standIn is true if that volume was deleted. Its object must name the drive all the same.
@@ -82,6 +84,11 @@ type planner struct {
 	owners, planned map[string]client.Object
 	// handles are those that PersistentVolumes and VolumeSnapshotContents have, by the same name.
 	handles map[string]handle.Handle
+	// parents are the mirrors that are planned, and replicas counts the items of each.
+	parents  map[handle.Handle]*v1alpha1.VolumeMirror
+	replicas map[handle.Handle]int32
+	// fronts are the PersistentVolumes that are planned, which the replicas of one volume share.
+	fronts map[handle.Handle]*corev1.PersistentVolume
 	// contents has the handles of VolumeSnapshotContents; it is nil if the cluster lacks that kind.
 	contents map[handle.Handle]bool
 	// reserved are the claims that a PersistentVolume waits for.
@@ -152,6 +159,7 @@ func newPlanner(ctx context.Context, reader client.Reader, o Options) (*planner,
 	p := &planner{
 		State: state, Options: o, owners: map[string]client.Object{}, planned: map[string]client.Object{},
 		handles: map[string]handle.Handle{}, reserved: map[types.NamespacedName]bool{},
+		parents: map[handle.Handle]*v1alpha1.VolumeMirror{}, replicas: map[handle.Handle]int32{}, fronts: map[handle.Handle]*corev1.PersistentVolume{},
 	}
 	for _, v := range p.Volumes {
 		p.owners[medium.Name(v)] = v
@@ -171,7 +179,9 @@ func newPlanner(ctx context.Context, reader client.Reader, o Options) (*planner,
 		return nil, err
 	}
 	for h := range p.contents {
-		p.handles[identity.SnapshotID(h.UID)] = h
+		if h.Kind == handle.Snapshot {
+			p.handles[identity.SnapshotID(h.UID)] = h
+		}
 	}
 	return p, nil
 }

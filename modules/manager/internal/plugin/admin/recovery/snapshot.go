@@ -61,21 +61,21 @@ func (p *planner) snapshot(i *Item) {
 		s.Annotations[v1alpha1.FilesystemAnnotation] = string(i.label.Filesystem) + ":" + v1alpha1.AnyFilesystemUUID
 	}
 	i.object, i.Format = s, formatOf(i.source)
-	switch i.fronted = p.contents[p.handleOf(i)]; {
+	switch i.fronted = p.contents[p.frontHandle(i)]; {
 	case i.fronted:
 		i.Note = "it keeps its VolumeSnapshotContent"
 		return
 	case p.contents == nil:
 		i.Refusal = "the cluster has no VolumeSnapshotContents; install the snapshot controller"
 	}
-	by := cmp.Or(i.label.RequestedBy, types.NamespacedName{Namespace: p.ClaimNamespace, Name: i.Name})
+	by := cmp.Or(i.label.RequestedBy, types.NamespacedName{Namespace: p.ClaimNamespace, Name: p.frontHandle(i).Name})
 	content := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
 		"driver": v1alpha1.DriverName, "deletionPolicy": "Retain", "sourceVolumeMode": string(volumeModeOf(i.source)),
-		"source":            map[string]any{"snapshotHandle": p.handleOf(i).String()},
+		"source":            map[string]any{"snapshotHandle": p.frontHandle(i).String()},
 		"volumeSnapshotRef": map[string]any{"namespace": by.Namespace, "name": by.Name},
 	}}}
 	content.SetGroupVersionKind(contentKind)
-	content.SetName(i.Name)
+	content.SetName(p.frontHandle(i).Name)
 	i.front, i.ReservedFor = content, by.String()
 }
 
@@ -92,6 +92,7 @@ func (p *planner) findSource(i *Item) {
 		gone := *i
 		gone.Kind, gone.Name, gone.Orphan.Name, gone.Orphan.ID = handle.NVMePartition, i.label.SourceName, name, ""
 		gone.label.UID, gone.label.RequestedBy = i.label.SourceUID, types.NamespacedName{}
+		gone.label.ParentUID, gone.label.ParentName = "", ""
 		i.source, i.standIn = p.newVolume(&gone), true
 	}
 }

@@ -21,7 +21,8 @@ const raw, nfs = "raw", "nfs"
 
 // volume plans the objects of a volume.
 func (p *planner) volume(i *Item) {
-	existing := p.PersistentVolume(p.handleOf(i))
+	front := p.frontHandle(i)
+	existing := p.PersistentVolume(front)
 	if i.Orphan.Label == "" {
 		p.assume(i, existing)
 	}
@@ -29,17 +30,30 @@ func (p *planner) volume(i *Item) {
 	if i.object, i.fronted = v, existing != nil; i.Refusal == "" {
 		i.Format = formatOf(v)
 	}
+	if i.label.ParentUID != "" {
+		// A mirror that exists does not need this replica, and decides by itself whether it has a PersistentVolume.
+		if v = p.mirror(i, v); i.parent == nil {
+			i.fronted = false
+			return
+		}
+	}
 	if existing != nil {
 		if ref := existing.Spec.ClaimRef; ref != nil {
 			i.ReservedFor = ref.Namespace + "/" + ref.Name
 		}
-		i.Note = "it keeps PersistentVolume " + existing.Name
+		if i.parent == nil {
+			i.Note = "it keeps PersistentVolume " + existing.Name
+		}
 		return
 	}
-	if slices.ContainsFunc(p.PersistentVolumes, func(pv corev1.PersistentVolume) bool { return pv.Name == i.Name }) {
+	if slices.ContainsFunc(p.PersistentVolumes, func(pv corev1.PersistentVolume) bool { return pv.Name == front.Name }) {
 		i.Refusal = "another PersistentVolume has its name"
 	}
-	pv := p.newPersistentVolume(v, p.reserve(i))
+	if p.fronts[front] == nil {
+		p.fronts[front] = p.newPersistentVolume(v, i.Node, p.reserve(i, front.Name))
+	}
+	pv := p.fronts[front]
+	i.ReservedFor = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	if i.front = pv; i.label.Security.Encrypted {
 		if pv.Spec.CSI.NodeStageSecretRef = p.PassphraseSecret; p.PassphraseSecret == nil {
 			i.Refusal = "it is encrypted with LUKS; name it with --passphrase-secret"
@@ -90,20 +104,20 @@ func (p *planner) assume(i *Item, pv *corev1.PersistentVolume) {
 }
 
 // reserve chooses the claim. A PersistentVolume without one would go to anybody.
-func (p *planner) reserve(i *Item) *corev1.ObjectReference {
+func (p *planner) reserve(i *Item, volume string) *corev1.ObjectReference {
 	key := i.label.RequestedBy
 	if p.reserved[key] {
 		i.Note = "another volume is reserved for its claim " + key.String()
 	}
 	if key.Name == "" || p.reserved[key] {
-		key = types.NamespacedName{Namespace: cmp.Or(key.Namespace, p.ClaimNamespace), Name: i.Name}
+		key = types.NamespacedName{Namespace: cmp.Or(key.Namespace, p.ClaimNamespace), Name: volume}
 	}
-	p.reserved[key], i.ReservedFor = true, key.String()
+	p.reserved[key] = true
 	ref := &corev1.ObjectReference{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: key.Namespace, Name: key.Name}
 	for _, c := range p.PersistentVolumeClaims {
 		switch {
 		case client.ObjectKeyFromObject(&c) != key:
-		case c.Spec.VolumeName == i.Name:
+		case c.Spec.VolumeName == volume:
 			ref.UID = c.UID // a claim that was bound before takes nothing else
 		case c.Spec.VolumeName != "":
 			i.Note = "its claim is bound to another volume, and gets this one when it is created again"
@@ -120,6 +134,9 @@ func (p *planner) metaOf(i *Item) metav1.ObjectMeta {
 	}}
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
+	}
+	if parent := p.frontHandle(i); parent != h {
+		m.Annotations[v1alpha1.ReplicaOfAnnotation] = parent.String()
 	}
 	return m
 }
@@ -161,8 +178,8 @@ func volumeModeOf(v v1alpha1.Slice) corev1.PersistentVolumeMode {
 }
 
 // newPersistentVolume has no class: Kubernetes binds one that is reserved to a claim of any.
-func (p *planner) newPersistentVolume(v v1alpha1.Slice, claim *corev1.ObjectReference) *corev1.PersistentVolume {
-	domain := corev1.NodeSelectorRequirement{Key: p.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{string(p.Domain(v.GetTargetNode(), p.DefaultDomain))}}
+func (p *planner) newPersistentVolume(v v1alpha1.Slice, node string, claim *corev1.ObjectReference) *corev1.PersistentVolume {
+	domain := corev1.NodeSelectorRequirement{Key: p.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{string(p.Domain(node, p.DefaultDomain))}}
 	return &corev1.PersistentVolume{
 		// With the annotation, external-provisioner deletes the volume if the policy is changed to Delete.
 		ObjectMeta: metav1.ObjectMeta{Name: v.GetName(), Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": v1alpha1.DriverName}},

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
@@ -65,7 +66,7 @@ type Volume struct {
 
 func describe(s *admin.State, v v1alpha1.Slice) Volume {
 	out := Volume{Kind: v.GetReference().Kind, Name: v.GetName(), Bytes: max(v.GetSize(), v.GetActualSize()), object: v}
-	if pv := s.PersistentVolume(v1alpha1.HandleOf(v)); pv != nil && pv.Spec.ClaimRef != nil {
+	if pv := s.PersistentVolume(gather.FrontHandle(v)); pv != nil && pv.Spec.ClaimRef != nil {
 		out.Claim = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	}
 	for _, a := range s.Attachments {

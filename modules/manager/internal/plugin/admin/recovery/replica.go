@@ -1,0 +1,55 @@
+package recovery
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// The limits of spec.replicas of a VolumeMirror.
+const minReplicas, maxReplicas = 2, 3
+
+// frontHandle is the handle by which Kubernetes knows an item: that of its parent, if it is a replica or one
+// copy of a snapshot.
+func (p *planner) frontHandle(i *Item) handle.Handle {
+	if i.label.ParentUID == "" {
+		return p.handleOf(i)
+	}
+	h := handle.Handle{Kind: handle.VolumeMirror, Name: i.label.ParentName, UID: string(i.label.ParentUID)}
+	if i.Kind == handle.Snapshot {
+		h.Kind = handle.MirrorSnapshot
+	}
+	return h
+}
+
+// mirror returns the VolumeMirror of a replica. It plans one if there is none, which all its replicas share.
+// No replica of such a mirror is current, so an administrator must choose one.
+func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror {
+	h := p.frontHandle(i)
+	for n := range p.Mirrors {
+		if v1alpha1.HandleOf(&p.Mirrors[n]) == h {
+			i.Note = "it is a replica of " + h.Name + ", and is rebuilt or removed"
+			return &p.Mirrors[n]
+		}
+	}
+	i.Note = "it is a replica; afterwards choose one with: kubectl distort use-replica " + h.Name
+	if p.replicas[h]++; p.replicas[h] > 1 {
+		i.parent = p.parents[h]
+		i.parent.Spec.Replicas = min(p.replicas[h], maxReplicas)
+		return i.parent
+	}
+	m := &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: h.Name, Finalizers: []string{v1alpha1.SliceFinalizer}, Annotations: map[string]string{
+		v1alpha1.HandleAnnotation: h.String(), v1alpha1.DeletionProtectionAnnotation: "true",
+	}}, Spec: v1alpha1.VolumeMirrorSpec{Replicas: minReplicas}}
+	if by := i.label.RequestedBy; by.Name != "" {
+		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
+	}
+	if m.SetTemplate(replica); m.Spec.Volume != nil {
+		m.Spec.Volume.OwnerNode, m.Spec.Volume.PoolGUID, m.Spec.Volume.NetworkDomain = "", "", ""
+	} else {
+		m.Spec.Partition.NodeName, m.Spec.Partition.ParentDeviceSerialNumber, m.Spec.Partition.ClaimRef = "", "", nil
+	}
+	i.parent, p.parents[h] = m, m
+	return m
+}
