@@ -27,6 +27,9 @@ type Capacity struct {
 	Pool string
 	// Selection is the nodes and drives that count.
 	Selection eligibility.Selection
+	// Replicas is how many each has, or 0. FailureDomain is the node label that keeps them apart; empty means the node.
+	Replicas      int
+	FailureDomain string
 	// Domain from which the volumes must be reachable; empty means any.
 	Domain v1alpha1.DomainName
 }
@@ -52,7 +55,7 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 		}
 	}
 	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name, Thin: p.thin}
-	c.Overhead = p.security.Overhead()
+	c.Overhead, c.Replicas, c.FailureDomain = p.security.Overhead(), int(p.replication.Replicas), p.placement.Rules.FailureDomain
 	if c.Selection, err = eligibility.Select(p.placement.Rules); err != nil {
 		return Capacity{}, fmt.Errorf("%w: %w", ErrBadClass, invalidf("%w", err))
 	}

@@ -67,6 +67,8 @@ type CreateVolume struct {
 	// Placement is that of the class, and Rules is what follows from it for the claim.
 	Placement Placement
 	Rules     v1alpha1.PlacementRules
+	// Replication is zero for a volume without replicas.
+	Replication Replication
 	// Context is what the nodes are told.
 	Context volumecontext.Context
 
@@ -140,6 +142,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Placement: p.placement, Rules: p.placement.Rules, Context: p.context, filesystemOpen: open, mountFlags: flags,
+		Replication: p.replication,
 	}, nil
 }
 
@@ -180,6 +183,8 @@ func (p parameters) complete(a Access) (Access, error) {
 	switch {
 	case wanted == nfsFilesystem:
 		return Access{}, errNFSOnBlock
+	case p.replication.Replicas > 0 && !SingleNode(a.Mode):
+		return Access{}, invalidf("access mode %s and parameter %s \"%d\": %s", a.Mode, ParameterReplicas, p.replication.Replicas, oneNodeMirrors)
 	case a.Mode == v1alpha1.ReadWriteMany && !p.allowMultiWriter:
 		return Access{}, invalidf("access mode %s: several nodes may write a raw block volume only if parameter %s is \"true\"", a.Mode, ParameterAllowMultiWriter)
 	case a.Mode == v1alpha1.ReadWriteMany && p.security.Encrypted:
@@ -267,11 +272,13 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		Context       map[string]string       `json:"context,omitempty"`
 		Security      v1alpha1.Security       `json:"security,omitzero"`
 		Placement     Placement               `json:"placement,omitzero"`
+		Replication   Replication             `json:"replication,omitzero"`
 	}{
 		Size: c.Size - c.Padding, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
 		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
 		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(), Security: c.Security, Placement: c.Placement,
+		Replication: c.Replication,
 	})
 }
 

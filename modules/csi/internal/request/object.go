@@ -43,13 +43,13 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		if from := c.Source.reference(); from != nil {
 			v.Spec.SourceSnapshot, v.Spec.SourceVolume = from.Snapshot, from.Volume
 		}
-		return v, nil
+		return c.Replication.over(v), nil
 	}
 	var options *v1alpha1.TargetOptions
 	if c.Thin {
 		options = &v1alpha1.TargetOptions{Thin: true}
 	}
-	return &v1alpha1.NVMePartition{ObjectMeta: named, Spec: v1alpha1.NVMePartitionSpec{
+	return c.Replication.over(&v1alpha1.NVMePartition{ObjectMeta: named, Spec: v1alpha1.NVMePartitionSpec{
 		Size:               c.Size,
 		TargetBackend:      c.Backend,
 		TargetOptions:      options,
@@ -64,7 +64,7 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		RequestFingerprint: fingerprint,
 		Topology:           c.Topology,
 		Placement:          c.Rules,
-	}}, nil
+	}}), nil
 }
 
 // requester is the object of this kind that a sidecar with --extra-create-metadata names in the

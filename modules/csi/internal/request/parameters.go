@@ -62,6 +62,7 @@ type parameters struct {
 	allowMultiWriter bool
 	security         v1alpha1.Security
 	placement        Placement
+	replication      Replication
 	context          volumecontext.Context
 }
 
@@ -101,9 +102,13 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 	if p.placement, err = parsePlacement(values); err != nil {
 		return parameters{}, err
 	}
-	maps.DeleteFunc(values, func(key, _ string) bool { return !slices.Contains(volumecontext.Keys(), key) })
-	if p.context, err = volumecontext.Decode(values); err != nil {
+	forNodes := maps.Clone(values)
+	maps.DeleteFunc(forNodes, func(key, _ string) bool { return !slices.Contains(volumecontext.Keys(), key) })
+	if p.context, err = volumecontext.Decode(forNodes); err != nil {
 		return parameters{}, invalidf("parameters: %w", err)
+	}
+	if err := p.setReplication(values); err != nil {
+		return parameters{}, err
 	}
 	return p, nil
 }

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -63,7 +64,8 @@ func parsePlacement(values map[string]string) (p Placement, err error) {
 	}
 	p.Rules.FailureDomain = strings.Join(domain, "")
 	for _, name := range []string{ParameterSpreadBy, ParameterFailureDomain} {
-		if values[name] != "" && p.Rules.Spread == v1alpha1.SpreadOff {
+		separatesReplicas := name == ParameterFailureDomain && cmp.Or(values[ParameterReplicas], "1") != "1"
+		if values[name] != "" && p.Rules.Spread == v1alpha1.SpreadOff && !separatesReplicas {
 			return Placement{}, invalidf("parameter %s %s: has no effect with %s %q", name, shown(values[name]), ParameterSpread, v1alpha1.SpreadOff)
 		}
 	}

@@ -1,6 +1,7 @@
 package request
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -86,7 +87,7 @@ func parseSnapshotHandle(field, id string, kind handle.Kind, noun string) (handl
 		return handle.Handle{}, fmt.Errorf("%w: %s %s: %w", ErrNoSnapshot, field, shown(id), handle.ErrMalformed)
 	case err != nil:
 		return handle.Handle{}, invalidf("%s: %w", field, err)
-	case h.Kind != kind:
+	case h.Kind != kind && (kind != handle.Snapshot || h.Kind != handle.MirrorSnapshot):
 		return handle.Handle{}, invalidf("%s %q: kind %s is no %s", field, id, h.Kind, noun)
 	}
 	return h, nil
@@ -123,6 +124,8 @@ func ParseListSnapshots(r *csi.ListSnapshotsRequest, namespace string) (ListSnap
 type Source struct {
 	// Handle of a Snapshot or of a volume.
 	Handle handle.Handle
+	// Stored, if set, is the replica or the copy that is used for a replicated source.
+	Stored handle.Handle
 	// Content is how the request says it.
 	Content *csi.VolumeContentSource
 }
@@ -148,7 +151,7 @@ func parseSource(content *csi.VolumeContentSource, b backend.Backend, namespace 
 	if err != nil {
 		return nil, fmt.Errorf("volume_content_source: %w", err)
 	}
-	return &Source{h, content}, nil
+	return &Source{Handle: h, Content: content}, nil
 }
 
 // reference is the source as objects name it; nil is none.
@@ -156,7 +159,7 @@ func (s *Source) reference() *v1alpha1.VolumeSource {
 	if s == nil {
 		return nil
 	}
-	h := s.Handle
+	h := cmp.Or(s.Stored, s.Handle)
 	if h.Kind == handle.Snapshot {
 		return &v1alpha1.VolumeSource{Snapshot: &v1alpha1.SnapshotReference{Name: h.Name, UID: types.UID(h.UID)}}
 	}

@@ -105,6 +105,7 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 			"node-selector": "Zone in (A)", "drive-selector": "tier=fast", "spread": "required", "spread-by-label": "App", "failure-domain": "Rack",
 			"keep-together-by-label": "a,b", "prefer-pod-node": "true",
 		},
+		{"replicas": "3", "min-current-replicas": "2", "replace-replica-after": "120"},
 		{"pool": "Tank", "type": "block", "transport": "rdma", "blocksize": "8192", "compression": "off", "encryption-secret": "key"},
 		{"type": "filesystem", "transport": "nfs", "nfs-export-cidrs": "fd00::/64", "recordsize": "16384", "nfs-access-mode": "ro", "nfs-root-squash": "false"},
 	} {

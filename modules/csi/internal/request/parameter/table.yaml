@@ -84,6 +84,17 @@
   type: boolean
   text: "Prefers the node of the claim's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
 
+- name: replicas
+  aliases: [numberOfReplicas, repl]
+  type: integer
+  text: "How many copies a block volume has, each in another failure domain: 1, the default, 2 or 3. See [Replicate a volume](../operations/replication.md)."
+- name: min-current-replicas
+  type: integer
+  text: How many replicas must have a write before it is acknowledged; default 1. With fewer current replicas, I/O waits.
+- name: replace-replica-after
+  type: seconds
+  text: How long a replica may be away before a new one takes its place; default 10m.
+
 - name: ctrl-loss-tmo
   type: seconds
   text: How long the kernel tries to reconnect, -1 to 86400; -1, the default, is for ever.

@@ -53,6 +53,7 @@ const (
 	keyTargetKey           = "target-public-key"
 	keyTLS                 = "tls"
 	keyEncrypted           = "encrypted"
+	keyMirror              = "mirror"
 	keyAttachedAt          = "attached-at"
 )
 
@@ -74,7 +75,8 @@ type Context struct {
 	TLS bool
 	// Encrypted: the device holds the volume inside LUKS.
 	Encrypted bool
-	// Attachment is the object that admits it, and carries the format record.
+	// Attachment is the object that admits it, and carries the format record. If that is a mirror, there
+	// is nothing of a namespace or a target: the node reads the replicas from the object.
 	Attachment formatonce.AttachmentRef
 	// AttachmentID is this lifetime of the attachment.
 	AttachmentID string
@@ -139,7 +141,7 @@ func (c Context) Validate() error {
 // IsNFS reports whether the volume is a dataset.
 func (c Context) IsNFS() bool { return c.NFSServer.IsValid() }
 
-func (c Context) validateDevice() error {
+func (c Context) validateTarget() error {
 	if err := c.Namespace.Validate(); err != nil {
 		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
@@ -153,6 +155,13 @@ func (c Context) validateDevice() error {
 	}
 	if err := nodekey.CheckPublic(c.TargetKey); (c.TargetKey != "" || c.TLS) && err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrMalformed, keyTargetKey, err)
+	}
+	return nil
+}
+
+func (c Context) validateDevice() error {
+	if err := c.validateTarget(); err != nil && !c.Attachment.Mirror {
+		return err
 	}
 	if _, err := filesystem.ParseType(string(c.Filesystem)); c.Filesystem != "" && err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrMalformed, keyFilesystem, err)
@@ -192,8 +201,10 @@ func (c Context) Encode() (map[string]string, error) {
 		m[keyNFSServer] = c.NFSServer.String()
 		return m, nil
 	}
-	m[keyNQN], m[keyNSID], m[keyNamespaceUUID] = c.Namespace.NQN, strconv.FormatUint(uint64(c.Namespace.NSID), 10), c.Namespace.UUID
-	m[keyPortals] = strings.Join(initiator.PortalTexts(c.Portals), " ")
+	if !c.Attachment.Mirror {
+		m[keyNQN], m[keyNSID], m[keyNamespaceUUID] = c.Namespace.NQN, strconv.FormatUint(uint64(c.Namespace.NSID), 10), c.Namespace.UUID
+		m[keyPortals] = strings.Join(initiator.PortalTexts(c.Portals), " ")
+	}
 	m[keyFilesystemUUID], m[keyZeroed] = c.FilesystemUUID, strconv.FormatBool(c.Zeroed)
 	if c.Namespace.NGUID != "" {
 		m[keyNamespaceNGUID] = c.Namespace.NGUID
@@ -219,7 +230,7 @@ func (c Context) Encode() (map[string]string, error) {
 
 // flags are the keys that are "true" or absent.
 func (c *Context) flags() map[string]*bool {
-	return map[string]*bool{keyImported: &c.Imported, keyTLS: &c.TLS, keyEncrypted: &c.Encrypted}
+	return map[string]*bool{keyImported: &c.Imported, keyTLS: &c.TLS, keyEncrypted: &c.Encrypted, keyMirror: &c.Attachment.Mirror}
 }
 
 // keysOf says which keys a map must have, and which it may.
@@ -229,8 +240,12 @@ func keysOf(m map[string]string) (required, optional []string) {
 	if m[keyNFSServer] != "" {
 		return append(required, keyNFSServer), optional
 	}
+	optional = append(optional, keyFilesystem, keyEncrypted, keyRecordedType, keyRecordedUUID, keyRecordedAt)
+	if m[keyMirror] != "" {
+		return append(required, keyMirror, keyFilesystemUUID, keyZeroed), optional
+	}
 	return append(required, keyNQN, keyNSID, keyNamespaceUUID, keyPortals, keyFilesystemUUID, keyZeroed),
-		append(optional, keyNamespaceNGUID, keyFilesystem, keyImported, keyTargetKey, keyTLS, keyEncrypted, keyRecordedType, keyRecordedUUID, keyRecordedAt)
+		append(optional, keyNamespaceNGUID, keyImported, keyTargetKey, keyTLS)
 }
 
 // Decode reads what Encode writes, and nothing else.
@@ -270,20 +285,24 @@ func decodeDevice(c Context, m map[string]string) (Context, error) {
 			return Context{}, fmt.Errorf("%w: %s %q, want true or no such key", ErrMalformed, key, m[key])
 		}
 	}
-	c.TargetKey = m[keyTargetKey]
+	c.Filesystem = filesystem.Type(m[keyFilesystem])
+	if v := m[keyZeroed]; v != "true" && v != "false" {
+		return Context{}, fmt.Errorf("%w: %s %q, want true or false", ErrMalformed, keyZeroed, v)
+	}
+	var err error
+	if c.Recorded, err = decodeRecord(m); err != nil {
+		return Context{}, err
+	}
+	if c.Attachment.Mirror {
+		return c, c.Validate()
+	}
 	nsid, err := strconv.ParseUint(m[keyNSID], 10, 32)
 	if err != nil || strconv.FormatUint(nsid, 10) != m[keyNSID] {
 		return Context{}, fmt.Errorf("%w: %s %q is not a number", ErrMalformed, keyNSID, m[keyNSID])
 	}
-	c.Namespace.NSID, c.Filesystem = uint32(nsid), filesystem.Type(m[keyFilesystem])
-	if v := m[keyZeroed]; v != "true" && v != "false" {
-		return Context{}, fmt.Errorf("%w: %s %q, want true or false", ErrMalformed, keyZeroed, v)
-	}
+	c.Namespace.NSID, c.TargetKey = uint32(nsid), m[keyTargetKey]
 	if c.Portals, err = initiator.ParsePortals(strings.Split(m[keyPortals], " ")); err != nil {
 		return Context{}, fmt.Errorf("%w: %s: %w", ErrMalformed, keyPortals, err)
-	}
-	if c.Recorded, err = decodeRecord(m); err != nil {
-		return Context{}, err
 	}
 	return c, c.Validate()
 }
