@@ -47,7 +47,7 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 }
 
 func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1alpha1.Slice, error) {
-	f := s.family(want.Kind)
+	f := s.family(want.ObjectKind())
 	if err := s.nameIsFree(ctx, f, want.ObjectName); err != nil {
 		return nil, err
 	}
@@ -60,6 +60,9 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1al
 	wanted, err := want.Object()
 	if err != nil {
 		return nil, err
+	}
+	if m, replicated := wanted.(*v1alpha1.VolumeMirror); replicated {
+		m.Spec.Authentication = s.authentication
 	}
 	sub := f.volumes.Subscribe(f.key(want.ObjectName))
 	defer sub.Close()

@@ -59,6 +59,9 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	if err != nil || p == nil {
 		return err
 	}
+	if m, replicated := p.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
+		return refusef(errState, "published to node %s", m.Status.Holder.NodeID)
+	}
 	if err := s.remove(ctx, p); err != nil {
 		return err
 	}

@@ -47,8 +47,8 @@ func (s *Server) nodeExpands(ctx context.Context, p v1alpha1.Slice) (bool, error
 	if p.GetAccessType() == v1alpha1.AccessMount {
 		return p.GetTransport() != v1alpha1.TransportNFS, nil
 	}
-	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(p)))
-	return len(attached) > 0, err
+	nodes, err := s.publishedNodes(ctx, p)
+	return len(nodes) > 0, err
 }
 
 // expand takes one step after the other, each of them decided by the object
@@ -78,7 +78,7 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 			// An earlier call asked for more, and nobody waits for it any more.
 			p, err = s.resize(ctx, p, allocated)
 		case p.GetSize() != want.Size:
-			if err = s.checkCapacity(ctx, p, want.Size); err == nil {
+			if err = s.checkEachCapacity(ctx, p, want.Size); err == nil {
 				p, err = s.resize(ctx, p, want.Size)
 			}
 		case refusal != nil:

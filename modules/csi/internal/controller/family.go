@@ -10,7 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 )
 
-// family is where the volumes of one kind are kept: NVMePartitions or Volumes. All
+// family is where the volumes of one kind are kept: NVMePartitions, Volumes or VolumeMirrors. All
 // else is done alike, by what v1alpha1.Slice tells of them.
 type family struct {
 	kind v1alpha1.VolumeKind

@@ -79,6 +79,9 @@ func ailments(p v1alpha1.Slice, node *v1alpha1.RDMAStorageNode) []*csi.VolumeHea
 			add(csi.VolumeHealthErrorType_INACCESSIBLE, c.Reason, describe(c))
 		}
 	}
+	if c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionReplicated); c != nil && c.Status != metav1.ConditionTrue {
+		add(csi.VolumeHealthErrorType_DEGRADED, c.Reason, describe(c))
+	}
 	// I/O survives the loss of the agent, so this alone says only that nobody
 	// watches over the volume.
 	switch ready := nodeReady(node); {

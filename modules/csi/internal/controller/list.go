@@ -2,11 +2,12 @@ package controller
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -87,22 +88,21 @@ func (s *Server) list(ctx context.Context, page request.Page, wanted func(v1alph
 	return listed, next, nil
 }
 
-// all lists the volumes of all kinds, in no order.
-func (s *Server) all(ctx context.Context) ([]v1alpha1.Slice, error) {
-	var partitions v1alpha1.NVMePartitionList
-	var volumes v1alpha1.VolumeList
-	if err := errors.Join(
-		s.client.List(ctx, &partitions, client.InNamespace(s.namespace), client.UnsafeDisableDeepCopy),
-		s.client.List(ctx, &volumes, client.UnsafeDisableDeepCopy),
-	); err != nil {
-		return nil, fmt.Errorf("list volumes: %w", err)
-	}
-	all := make([]v1alpha1.Slice, 0, len(partitions.Items)+len(volumes.Items))
-	for i := range partitions.Items {
-		all = append(all, &partitions.Items[i])
-	}
-	for i := range volumes.Items {
-		all = append(all, &volumes.Items[i])
+// all lists the volumes of all kinds, in no order. A replica is no volume of its own.
+func (s *Server) all(ctx context.Context) (all []v1alpha1.Slice, err error) {
+	for _, list := range []client.ObjectList{&v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}, &v1alpha1.VolumeMirrorList{}} {
+		// The cache has only the partitions of the driver's namespace.
+		if err = s.client.List(ctx, list, client.UnsafeDisableDeepCopy); err == nil {
+			err = meta.EachListItem(list, func(o runtime.Object) error {
+				if _, replica := v1alpha1.ReplicaOf(o.(v1alpha1.Slice)); !replica {
+					all = append(all, o.(v1alpha1.Slice))
+				}
+				return nil
+			})
+		}
+		if err != nil {
+			return nil, fmt.Errorf("list volumes: %w", err)
+		}
 	}
 	return all, nil
 }
@@ -117,14 +117,8 @@ func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Vo
 	if err != nil {
 		return nil, nil, err
 	}
-	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(p)))
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, a := range attached {
-		nodes = append(nodes, a.Spec.NodeID)
-	}
-	return s.described(p, domain), nodes, nil
+	nodes, err = s.publishedNodes(ctx, p)
+	return s.described(p, domain), nodes, err
 }
 
 // described is a volume as the driver describes it to its callers.

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -26,18 +28,20 @@ func (s *Server) ListSnapshots(ctx context.Context, r *csi.ListSnapshotsRequest)
 	at := func(o *v1alpha1.Snapshot) request.Position {
 		return request.Position{Created: o.CreationTimestamp.Unix(), Name: o.Name}
 	}
-	var listed []*v1alpha1.Snapshot
+	// Of the copies of one snapshot, the first is listed.
+	first := map[handle.Handle]*v1alpha1.Snapshot{}
 	for i := range all.Items {
 		o := &all.Items[i]
-		switch {
-		case want.Nothing, o.Status.BackendGUID == "", at(o).Compare(want.Page.After) <= 0:
-		case want.Snapshot != nil && want.Snapshot.UID != string(v1alpha1.OriginalUID(o)):
-		case want.Source != nil && want.Source.UID != string(o.Spec.Source.UID):
-		default:
-			listed = append(listed, o)
+		switch h := snapshotHandle(o); {
+		case want.Nothing, o.Status.BackendGUID == "", h.Kind == handle.MirrorSnapshot && v1alpha1.Deleting(o):
+		case want.Snapshot != nil && *want.Snapshot != h:
+		case want.Source != nil && want.Source.UID != sourceHandle(o).UID:
+		case first[h] == nil || at(o).Compare(at(first[h])) < 0:
+			first[h] = o
 		}
 	}
-	slices.SortFunc(listed, func(a, b *v1alpha1.Snapshot) int { return at(a).Compare(at(b)) })
+	listed := slices.SortedFunc(maps.Values(first), func(a, b *v1alpha1.Snapshot) int { return at(a).Compare(at(b)) })
+	listed = slices.DeleteFunc(listed, func(o *v1alpha1.Snapshot) bool { return at(o).Compare(want.Page.After) <= 0 })
 	most := maxPage
 	if want.Page.Max > 0 {
 		most = min(most, want.Page.Max)

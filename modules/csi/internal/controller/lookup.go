@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,6 +32,7 @@ func registerReads(ctx context.Context, c cache.Cache) error {
 	if err := errors.Join(
 		inventory.AddIndex(ctx, c, newAttachment(), indexVolumeUID, func(a *v1alpha1.NVMeVolumeAttachment) string { return string(a.Spec.VolumeRef.UID) }),
 		inventory.AddIndex(ctx, c, newAttachment(), indexNodeID, func(a *v1alpha1.NVMeVolumeAttachment) string { return a.Spec.NodeID }),
+		inventory.AddIndex(ctx, c, newSnapshot(), indexCopyOf, copyOfSnapshot),
 	); err != nil {
 		return err
 	}
@@ -85,7 +87,7 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 // registeredNode is what a CSINode says of this driver.
 type registeredNode struct {
 	storagev1.CSINodeDriver
-	uniqueNQNs bool
+	uniqueNQNs, mirrors bool
 	// publicKey is empty for a node that cannot authenticate.
 	publicKey v1alpha1.PublicKey
 }
@@ -103,7 +105,7 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 	if err != nil || i < 0 {
 		return nil, refusef(errNotFound, "node %s: no CSINode says that driver %s runs there", nodeID, v1alpha1.DriverName)
 	}
-	return &registeredNode{n.Spec.Drivers[i], features.Has(&n, v1alpha1.FeatureUniqueNQNs), features.PublicKey(&n)}, nil
+	return &registeredNode{n.Spec.Drivers[i], features.Has(&n, v1alpha1.FeatureUniqueNQNs), features.Has(&n, v1alpha1.FeatureMirror), features.PublicKey(&n)}, nil
 }
 
 // hasSlot refuses one more volume on a node that has as many as it takes
@@ -117,8 +119,12 @@ func (s *Server) hasSlot(ctx context.Context, node *registeredNode) error {
 	if err := s.client.List(ctx, &list, client.InNamespace(s.namespace), client.MatchingFields{indexNodeID: node.NodeID}, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("list attachments of node %s: %w", node.NodeID, err)
 	}
-	if most := int(*node.Allocatable.Count); len(list.Items) >= most {
-		return refusef(errNoCapacity, "node %s has %d volumes of at most %d (CSINode)", node.NodeID, len(list.Items), most)
+	volumes := map[string]bool{}
+	for _, a := range list.Items {
+		volumes[cmp.Or(a.Annotations[v1alpha1.ReplicaOfAnnotation], a.Name)] = true
+	}
+	if most := int(*node.Allocatable.Count); len(volumes) >= most {
+		return refusef(errNoCapacity, "node %s has %d volumes of at most %d (CSINode)", node.NodeID, len(volumes), most)
 	}
 	return nil
 }

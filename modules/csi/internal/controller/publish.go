@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
@@ -50,8 +51,12 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 		return nil, err
 	case v1alpha1.Deleting(p):
 		return nil, refusef(errState, "the volume is being deleted")
+	case p.IsFailed() && want.Volume.Kind == handle.VolumeMirror:
+		return nil, refusef(errFailed, "%s", progress(p))
 	case p.GetTargetNode() == "":
 		return nil, refusef(errNotYet, "the volume is not placed yet")
+	case want.Volume.Kind == handle.VolumeMirror:
+		return s.publishMirror(ctx, want, node)
 	}
 	name, err := s.attachmentName(ctx, p, want.NodeID)
 	if err != nil {

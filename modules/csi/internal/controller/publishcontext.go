@@ -35,6 +35,10 @@ func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment, use requ
 	} else if err := describeDevice(&c, p, a); err != nil {
 		return nil, err
 	}
+	return encode(c, p, use)
+}
+
+func encode(c publishcontext.Context, p v1alpha1.Slice, use request.Access) (map[string]string, error) {
 	// Only where the node would guess wrong: one of an earlier version refuses the key.
 	if use.Filesystem == "" && p.GetFilesystem() == v1alpha1.XFS && !c.Recorded.Finished() {
 		c.Filesystem = filesystem.XFS

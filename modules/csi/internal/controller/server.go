@@ -30,7 +30,7 @@ type Options struct {
 	DefaultDomain v1alpha1.DomainName
 	// Authentication is that of volumes which name none; empty means preferred.
 	Authentication v1alpha1.Authentication
-	// Cache holds the informers of NVMePartition, Volume, NVMeVolumeAttachment,
+	// Cache holds the informers of NVMePartition, Volume, VolumeMirror, NVMeVolumeAttachment,
 	// CSINode and of the inventory; CacheOptions says how to make it.
 	Cache cache.Cache
 	// Client reads from Cache and writes to the API server; Live reads from the
@@ -78,7 +78,7 @@ func New(ctx context.Context, o Options) (*Server, error) {
 		s.newAttachmentID = newUUID
 	}
 	var err error
-	for _, kind := range []v1alpha1.VolumeKind{v1alpha1.KindNVMePartition, v1alpha1.KindVolume} {
+	for _, kind := range []v1alpha1.VolumeKind{v1alpha1.KindNVMePartition, v1alpha1.KindVolume, v1alpha1.KindVolumeMirror} {
 		f, err := newFamily(ctx, o, kind)
 		if err != nil {
 			return nil, err

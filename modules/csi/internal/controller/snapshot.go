@@ -51,6 +51,9 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 	if err != nil {
 		return nil, err
 	}
+	if want.Source.Kind == handle.VolumeMirror {
+		return s.takeCopies(ctx, want, fingerprint)
+	}
 	snapshot, err := s.intendSnapshot(ctx, sub, key, func(o *v1alpha1.Snapshot) error {
 		source, err := s.existingVolume(ctx, want.Source)
 		if err == nil {
@@ -171,6 +174,8 @@ func (s *Server) DeleteSnapshot(ctx context.Context, r *csi.DeleteSnapshotReques
 	defer sub.Close()
 	o, cached, err := s.snapshotNow(ctx, h)
 	switch {
+	case h.Kind == handle.MirrorSnapshot:
+		err = s.deleteCopies(ctx, h)
 	case err != nil, o == nil:
 	case o.Spec.Group != nil:
 		err = refusef(request.ErrInvalid, "it is a part of group snapshot %s, and is deleted with that", groupHandle(o))
@@ -218,6 +223,13 @@ func (s *Server) snapshotNow(ctx context.Context, h handle.Handle) (o *v1alpha1.
 
 // existingSnapshot is for calls that need the snapshot.
 func (s *Server) existingSnapshot(ctx context.Context, h handle.Handle) (*v1alpha1.Snapshot, error) {
+	if h.Kind == handle.MirrorSnapshot {
+		copies, err := s.existingCopies(ctx, h)
+		if err != nil {
+			return nil, err
+		}
+		return copies[0], nil
+	}
 	o, _, err := s.snapshotNow(ctx, h)
 	if err == nil && o == nil {
 		err = refusef(errNotFound, "snapshot %s does not exist", h)
@@ -255,10 +267,9 @@ func snapshotProgress(o *v1alpha1.Snapshot) string {
 
 // describeSnapshot is a snapshot as the driver describes it to its callers.
 func describeSnapshot(o *v1alpha1.Snapshot) *csi.Snapshot {
-	source := o.Spec.Source
 	d := &csi.Snapshot{
-		SnapshotId:     v1alpha1.HandleOf(o).String(),
-		SourceVolumeId: handle.Handle{Kind: handle.Kind(source.Kind), Namespace: source.Namespace, Name: source.Name, UID: string(source.UID)}.String(),
+		SnapshotId:     snapshotHandle(o).String(),
+		SourceVolumeId: sourceHandle(o).String(),
 		SizeBytes:      max(0, o.Status.Size-v1alpha1.Security{Encrypted: o.Spec.Encrypted}.Overhead()),
 		ReadyToUse:     o.Status.ReadyToUse,
 	}

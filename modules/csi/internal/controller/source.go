@@ -24,7 +24,11 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	} else if err == nil {
 		return nil
 	}
-	c, err := s.contentOf(ctx, want.Source.Handle)
+	var c content
+	var err error
+	if want.Source.Stored, err = s.storedSource(ctx, want.Source.Handle); err == nil {
+		c, err = s.contentOf(ctx, want.Source.Stored)
+	}
 	switch wanted := backend.For(want.Kind, want.Backend, want.VolumeManager); {
 	case err != nil:
 	case c.backend != wanted:

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
@@ -44,6 +45,9 @@ func (s *Server) ControllerUnpublishVolume(ctx context.Context, r *csi.Controlle
 }
 
 func (s *Server) unpublish(ctx context.Context, want request.Unpublish) error {
+	if want.Volume.Kind == handle.VolumeMirror {
+		return s.unpublishMirror(ctx, want)
+	}
 	held, cached, err := s.holders(ctx, want)
 	if err != nil {
 		return err
@@ -69,13 +73,17 @@ func (s *Server) unpublish(ctx context.Context, want request.Unpublish) error {
 // its deadline nobody listens any more.
 const answerMargin = 500 * time.Millisecond
 
+func withAnswerMargin(ctx context.Context) (context.Context, context.CancelFunc) {
+	if deadline, bounded := ctx.Deadline(); bounded {
+		return context.WithDeadline(ctx, deadline.Add(-answerMargin))
+	}
+	return ctx, func() {}
+}
+
 // revoked waits until the attachment is gone, which is the proof that its host is
 // fenced. Its error says which proof is missing.
 func (s *Server) revoked(ctx context.Context, sub *await.Subscription[*v1alpha1.NVMeVolumeAttachment], a *v1alpha1.NVMeVolumeAttachment, cached bool) error {
-	patience, cancel := ctx, context.CancelFunc(func() {})
-	if deadline, bounded := ctx.Deadline(); bounded {
-		patience, cancel = context.WithDeadline(ctx, deadline.Add(-answerMargin))
-	}
+	patience, cancel := withAnswerMargin(ctx)
 	defer cancel()
 	latest := a
 	gone := await.Gone[*v1alpha1.NVMeVolumeAttachment](a.UID, cached)

@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -33,7 +34,7 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 	if err != nil {
 		return Capacity{}, err
 	}
-	var sum Capacity
+	domains := map[string]*Capacity{}
 	for n := range nodes.Items {
 		node := &nodes.Items[n]
 		owner, err := i.owner(ctx, node.Name)
@@ -48,9 +49,14 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 			want.Selection.Node(node.Spec.NodeLabels) != "" {
 			continue
 		}
-		if want.Kind == v1alpha1.KindVolume {
+		failureDomain := node.Name
+		if want.FailureDomain != "" {
+			failureDomain = node.Spec.NodeLabels[want.FailureDomain]
+		}
+		sum := cmp.Or(domains[failureDomain], &Capacity{})
+		if domains[failureDomain] = sum; want.Kind == v1alpha1.KindVolume {
 			if owner != nil && eligibility.PoolNode(node, owner) == "" {
-				countPools(owner, want, declared, &sum)
+				countPools(owner, want, declared, sum)
 			}
 			continue
 		}
@@ -58,11 +64,11 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 			eligibility.VolumeManager(node.Spec.VolumeManagers, want.VolumeManager) != "" {
 			continue
 		}
-		if err := i.count(ctx, node.Name, want, &sum); err != nil {
+		if err := i.count(ctx, node.Name, want, sum); err != nil {
 			return Capacity{}, err
 		}
 	}
-	return sum, nil
+	return replicated(domains, max(1, want.Replicas)), nil
 }
 
 // declared counts the StorageNodes that declare each pool: one that several call

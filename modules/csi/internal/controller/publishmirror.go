@@ -1,0 +1,197 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/errortext"
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/tracing"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/request"
+	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
+)
+
+// liveMirror reads a mirror from the API server; nil if it is gone.
+func (s *Server) liveMirror(ctx context.Context, h handle.Handle) (*v1alpha1.VolumeMirror, error) {
+	m := &v1alpha1.VolumeMirror{}
+	if err := s.live.Get(ctx, client.ObjectKey{Name: h.Name}, m); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read VolumeMirror %s: %w", h.Name, err)
+	} else if err != nil || v1alpha1.HandleOf(m) != h {
+		return nil, nil
+	}
+	return m, nil
+}
+
+// publishedTo returns the holder that has the mirror for its pods, or nil.
+func publishedTo(m *v1alpha1.VolumeMirror) *v1alpha1.MirrorHolder {
+	if m != nil && m.Status.Holder != nil && m.Status.Holder.Published {
+		return m.Status.Holder
+	}
+	return nil
+}
+
+// publishMirror makes the node the holder, and waits until distort-manager has attached the replicas to it.
+func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *registeredNode) (map[string]string, error) {
+	if !node.mirrors {
+		return nil, refusef(errState, "node %s cannot use replicated volumes: it needs the kernel modules dm-mirror, dm-multipath, dm-round-robin and loop, "+
+			"and a plugin that knows replicas", node.NodeID)
+	}
+	m, err := s.hold(ctx, want.Volume, node)
+	if err != nil {
+		return nil, err
+	}
+	holder, version := *m.Status.Holder, m.ResourceVersion
+	m, err = s.awaitMirror(ctx, m, func(now *v1alpha1.VolumeMirror) (bool, error) {
+		if h := now.Status.Holder; h != nil && *h == holder {
+			version = ""
+			return admitted(now), nil
+		} else if version == "" {
+			return false, refusef(errBusy, "the access of node %s is being withdrawn", holder.NodeID)
+		}
+		return false, nil // the cache is behind
+	})
+	if err != nil {
+		return nil, err
+	}
+	c := publishcontext.Context{
+		HostNQN: identity.HostNQN(holder.NodeID), AttachmentID: holder.ID, Traceparent: tracing.Traceparent(m),
+		Attachment:     formatonce.AttachmentRef{Namespace: s.namespace, Name: m.Name, UID: holder.ID, Mirror: true},
+		FilesystemUUID: identity.FilesystemUUID(want.Volume.UID), Recorded: recorded(m.Status.Filesystem), Encrypted: v1alpha1.SecurityOf(m).Encrypted,
+	}
+	c.Zeroed = m.IsZeroed() && !c.Encrypted
+	return encode(c, m, want.Access)
+}
+
+// admitted reports whether the holder can reach a current replica, and each of the others unless that is away.
+func admitted(m *v1alpha1.VolumeMirror) bool {
+	current := m.Status.In(v1alpha1.ReplicaCurrent)
+	return slices.ContainsFunc(current, func(r *v1alpha1.Replica) bool { return r.Granted }) &&
+		!slices.ContainsFunc(current, func(r *v1alpha1.Replica) bool { return !r.Granted && r.AwaySince == nil })
+}
+
+// hold returns the mirror with the node as its holder.
+func (s *Server) hold(ctx context.Context, volume handle.Handle, node *registeredNode) (*v1alpha1.VolumeMirror, error) {
+	for {
+		m, err := s.liveMirror(ctx, volume)
+		if err != nil {
+			return nil, err
+		}
+		switch h := publishedTo(m); {
+		case m == nil:
+			return nil, await.ErrVanished
+		case h == nil:
+			err = s.becomeHolder(ctx, m, node)
+		case h.NodeID == node.NodeID && !h.Releasing:
+			return m, nil
+		case h.NodeID == node.NodeID, m.Annotations[v1alpha1.ForceDetachAnnotation] == h.NodeID:
+			err = s.releaseHolder(ctx, m)
+		case h.Releasing:
+			err = refusef(errState, "access of node %s is still being revoked (%s)", h.NodeID, mirrorAccess(m))
+		default:
+			err = refusef(errState, "the volume is published to node %s (VolumeMirror %s)", h.NodeID, m.Name)
+		}
+		if err != nil && !apierrors.IsConflict(err) {
+			return nil, err
+		}
+	}
+}
+
+// becomeHolder takes the volume at once from a node that only rebuilds it, which writes to no current replica.
+func (s *Server) becomeHolder(ctx context.Context, m *v1alpha1.VolumeMirror, node *registeredNode) error {
+	terms := newAttachment()
+	if err := errors.Join(s.hasSlot(ctx, node), s.askForKeys(terms, m, node)); err != nil {
+		return err
+	}
+	if _, forced := m.Annotations[v1alpha1.ForceDetachAnnotation]; forced {
+		// The permission was for one holder, and must not end a later one on the same node.
+		base := m.DeepCopy()
+		delete(m.Annotations, v1alpha1.ForceDetachAnnotation)
+		if err := s.client.Patch(ctx, m, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
+			return fmt.Errorf("remove annotation %s of VolumeMirror %s: %w", v1alpha1.ForceDetachAnnotation, m.Name, err)
+		}
+	}
+	return s.setHolder(ctx, m, v1alpha1.MirrorHolder{
+		NodeID: node.NodeID, ID: s.newAttachmentID(), Published: true, Authentication: terms.Spec.Authentication, HostPublicKey: terms.Spec.HostPublicKey,
+	})
+}
+
+func (s *Server) setHolder(ctx context.Context, m *v1alpha1.VolumeMirror, h v1alpha1.MirrorHolder) error {
+	base := m.DeepCopy()
+	m.SetHolder(&h, time.Now())
+	m.Status.LastStageFailure = nil
+	if err := s.client.Status().Patch(ctx, m, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
+		return fmt.Errorf("change the holder of VolumeMirror %s: %w", m.Name, err)
+	}
+	return nil
+}
+
+// releaseHolder waits until the holder is gone. distort-manager removes it when it is fenced on every current replica.
+func (s *Server) releaseHolder(ctx context.Context, m *v1alpha1.VolumeMirror) error {
+	holder := *m.Status.Holder
+	if !holder.Releasing {
+		holder.Releasing = true
+		if err := s.setHolder(ctx, m, holder); err != nil {
+			return err
+		}
+	}
+	// A cache that is behind may not even show the holder yet, so only the API server is believed that it is gone.
+	_, err := s.awaitMirror(ctx, m, func(cached *v1alpha1.VolumeMirror) (bool, error) {
+		is := func(h *v1alpha1.MirrorHolder) bool { return h != nil && h.ID == holder.ID }
+		if is(cached.Status.Holder) {
+			return false, nil
+		}
+		now, err := s.liveMirror(ctx, v1alpha1.HandleOf(m))
+		return err == nil && !is(publishedTo(now)), err
+	})
+	if err != nil && !errors.Is(err, await.ErrVanished) {
+		return fmt.Errorf("access of node %s is not proven to be revoked: %w", holder.NodeID, err)
+	}
+	return nil
+}
+
+func (s *Server) unpublishMirror(ctx context.Context, want request.Unpublish) error {
+	for {
+		m, err := s.liveMirror(ctx, want.Volume)
+		if h := publishedTo(m); h == nil || want.NodeID != "" && h.NodeID != want.NodeID {
+			return err
+		}
+		if err := s.releaseHolder(ctx, m); !apierrors.IsConflict(err) {
+			return err
+		}
+	}
+}
+
+// awaitMirror waits for a state of the mirror, and says in time what is missing.
+func (s *Server) awaitMirror(ctx context.Context, latest *v1alpha1.VolumeMirror, done func(*v1alpha1.VolumeMirror) (bool, error)) (*v1alpha1.VolumeMirror, error) {
+	ctx, cancel := withAnswerMargin(ctx)
+	defer cancel()
+	_, err := s.family(v1alpha1.KindVolumeMirror).volumes.WaitFor(ctx, client.ObjectKeyFromObject(latest), await.Present(latest.UID, func(v v1alpha1.Slice) (bool, error) {
+		latest = v.(*v1alpha1.VolumeMirror)
+		return done(latest)
+	}))
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("%s: %w", mirrorAccess(latest), err)
+	}
+	return latest, err
+}
+
+// mirrorAccess says what a change of the holder waits for.
+func mirrorAccess(m *v1alpha1.VolumeMirror) string {
+	for _, kind := range []string{v1alpha1.ConditionExported, v1alpha1.ConditionAccessReady} {
+		if meta.IsStatusConditionFalse(m.Status.Conditions, kind) {
+			return describe(meta.FindStatusCondition(m.Status.Conditions, kind))
+		}
+	}
+	return "no answer yet " + errortext.AwaitsManager
+}

@@ -1,0 +1,116 @@
+package controller
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// stores returns the objects that hold a volume's data and can be reached: the volume's own, or its
+// current replicas that are not away.
+func (s *Server) stores(ctx context.Context, v v1alpha1.Slice) (found []v1alpha1.Slice, err error) {
+	m, replicated := v.(*v1alpha1.VolumeMirror)
+	if !replicated {
+		return []v1alpha1.Slice{v}, nil
+	}
+	f := s.family(m.Template().GetReference().Kind)
+	for _, r := range m.Status.In(v1alpha1.ReplicaCurrent) {
+		replica := f.empty()
+		if err := s.client.Get(ctx, f.key(r.Name), replica); client.IgnoreNotFound(err) != nil {
+			return nil, fmt.Errorf("read replica %s: %w", r.Name, err)
+		} else if err == nil && r.AwaySince == nil && v1alpha1.OriginalUID(replica) == r.UID {
+			found = append(found, replica)
+		}
+	}
+	return found, nil
+}
+
+// replicasToCopy returns those that a snapshot or a clone of a replicated volume may be taken of. One that becomes
+// stale from now on keeps an earlier state of the volume, since distort-manager rebuilds none that is being copied.
+func (s *Server) replicasToCopy(ctx context.Context, h handle.Handle) ([]v1alpha1.Slice, error) {
+	m, err := s.liveMirror(ctx, h)
+	switch {
+	case err != nil:
+		return nil, err
+	case m == nil:
+		return nil, refusef(errNotFound, "volume %s does not exist", h)
+	case v1alpha1.Deleting(m):
+		return nil, refusef(errState, "VolumeMirror %s is being deleted", m.Name)
+	}
+	replicas, err := s.stores(ctx, m)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(replicas) == 0:
+		return nil, refusef(errNotYet, "VolumeMirror %s has no current replica that is available", m.Name)
+	case recorded(m.Status.Filesystem).Finished() && slices.ContainsFunc(replicas, func(r v1alpha1.Slice) bool { return r.GetFilesystemStatus() == nil }):
+		return nil, refusef(errNotYet, "the replicas of VolumeMirror %s do not have its format record yet", m.Name)
+	}
+	return replicas, nil
+}
+
+// storedSource returns the one replica or snapshot copy that stands for a replicated source. Any other source
+// stands for itself.
+func (s *Server) storedSource(ctx context.Context, h handle.Handle) (handle.Handle, error) {
+	var candidates []client.Object
+	switch h.Kind {
+	case handle.VolumeMirror:
+		replicas, err := s.replicasToCopy(ctx, h)
+		if err != nil {
+			return h, err
+		}
+		candidates = append(candidates, replicas[0])
+	case handle.MirrorSnapshot:
+		copies, err := s.existingCopies(ctx, h)
+		if err != nil {
+			return h, err
+		}
+		for _, o := range copies {
+			if alive, err := s.alive(ctx, o.Spec.NodeName); err != nil {
+				return h, err
+			} else if alive && o.Status.ReadyToUse {
+				candidates = append(candidates, o)
+			}
+		}
+	default:
+		return h, nil
+	}
+	if len(candidates) == 0 {
+		return h, refusef(errNotYet, "no copy of snapshot %s is available", h)
+	}
+	return v1alpha1.HandleOf(candidates[0]), nil
+}
+
+// alive reports whether the agent of a storage node renews its heartbeat.
+func (s *Server) alive(ctx context.Context, name string) (bool, error) {
+	node, err := s.inventory.Node(ctx, name)
+	ready := nodeReady(node)
+	return ready != nil && ready.Reason != v1alpha1.ReasonHeartbeatExpired, err
+}
+
+// publishedNodes are those that have, get or lose access to a volume.
+func (s *Server) publishedNodes(ctx context.Context, v v1alpha1.Slice) (nodes []string, err error) {
+	if m, replicated := v.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
+		return []string{m.Status.Holder.NodeID}, nil
+	}
+	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(v)))
+	for _, a := range attached {
+		nodes = append(nodes, a.Spec.NodeID)
+	}
+	return nodes, err
+}
+
+// checkEachCapacity is checkCapacity for all that hold the volume's data.
+func (s *Server) checkEachCapacity(ctx context.Context, v v1alpha1.Slice, size int64) error {
+	stores, err := s.stores(ctx, v)
+	for _, store := range stores {
+		err = errors.Join(err, s.checkCapacity(ctx, store, size))
+	}
+	return err
+}
