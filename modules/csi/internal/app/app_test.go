@@ -81,7 +81,10 @@ func TestEachModeServesItsServicesAlone(t *testing.T) {
 func TestANodeStartsWithoutModulesThatItCannotLoad(t *testing.T) {
 	for load, want := range map[bool][]string{
 		false: nil,
-		true:  {"modprobe -- nvme-fabrics", "modprobe -- nvme-tcp", "modprobe -- nvme-rdma", "modprobe -- dm-crypt", "modprobe -- dm-multipath", "modprobe -- dm-round-robin"},
+		true: {
+			"modprobe -- nvme-fabrics", "modprobe -- nvme-tcp", "modprobe -- nvme-rdma", "modprobe -- dm-crypt",
+			"modprobe -- dm-multipath", "modprobe -- dm-round-robin", "modprobe -- dm-mirror", "modprobe -- loop",
+		},
 	} {
 		o, h := options(t, app.ModeNode, "any"), newHost(t)
 		o.NetworkDomain, o.LoadModules = "rack-1", load

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/node/udev"
@@ -28,6 +29,8 @@ type Host struct {
 	Records     stack.Records
 	Crypt       luks.Host
 	Mapper      devmapper.Mapper
+	// Disks may be nil. The node then uses no replicated volumes.
+	Disks mirror.Disks
 	// NetworkMounts is nil without --run-dir.
 	NetworkMounts stack.NetworkMounts
 	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
@@ -54,6 +57,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev"},
 		Keyring:     nodekey.KernelKeyring{},
 		Mapper:      devmapper.Linux{Dev: "/dev"},
+		Disks:       mirror.LinuxDisks{Linux: loop.Linux{Sys: "/sys", Dev: "/dev"}},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, log) },
 
 		CanAuthenticate: initiator.CanAuthenticate,

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,8 +15,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
-// fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes and queues their I/O.
-var fabricModules = append([]string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt"}, devmapper.Modules...)
+// fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes, queues their I/O and mirrors them.
+var fabricModules = slices.Concat([]string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt"}, devmapper.Modules, devmapper.MirrorModules)
 
 // moduleTimeout bounds one modprobe, which may wait for hardware.
 const moduleTimeout = 30 * time.Second

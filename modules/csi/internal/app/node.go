@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -14,11 +15,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/nodekey"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/features"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatrecord"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
@@ -46,7 +50,7 @@ func newNodeClient(config *rest.Config) (client.Client, error) {
 }
 
 // newNode creates the Node service, and returns its stacks.
-func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Host, log logr.Logger) (*stack.Host, error) {
+func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c client.Client, host Host, log logr.Logger) (*stack.Host, error) {
 	domain, err := networkDomain(ctx, o, c)
 	if err != nil {
 		return nil, err
@@ -64,14 +68,24 @@ func (p *parts) newNode(ctx context.Context, o Options, c client.Client, host Ho
 	} else {
 		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH")
 	}
-	announcer := features.NewAnnouncer(c, o.NodeID, public, moduleFeatures(ctx, host)...)
+	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)
+	var mirrors mirror.Options
+	if mapper && host.Disks != nil && !slices.ContainsFunc(devmapper.MirrorModules, func(m string) bool { return !host.HasModule(ctx, m) }) {
+		objects, err := mirror.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
+		if err != nil {
+			return nil, err
+		}
+		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log)) })
+		mirrors, can = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks}, append(can, v1alpha1.FeatureMirror)
+	}
+	announcer := features.NewAnnouncer(c, o.NodeID, public, can...)
 	p.group.Go(func() error {
 		announcer.Run(logr.NewContext(ctx, log))
 		return nil
 	})
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
-		Records: host.Records, NetworkMounts: host.NetworkMounts, Keys: keys, Queue: host.Prepare(ctx) && o.QueueIO, Log: log,
+		Records: host.Records, NetworkMounts: host.NetworkMounts, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
 	if err != nil {

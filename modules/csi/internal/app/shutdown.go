@@ -25,7 +25,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	if err != nil {
 		return err
 	}
-	s, err := p.newNode(ctx, o, c, host, log)
+	s, err := p.newNode(ctx, o, config, c, host, log)
 	if err != nil {
 		return err
 	}

@@ -95,12 +95,17 @@ func checkContext(nodeID string, v stack.Volume, c publishcontext.Context) error
 	}
 	checks := []struct{ what, got, want string }{
 		{"host NQN", c.HostNQN, host},
+		{"filesystem UUID", c.FilesystemUUID, identity.FilesystemUUID(v.UID)},
 		{"subsystem NQN", c.Namespace.NQN, subsystem},
 		{"namespace UUID", c.Namespace.UUID, identity.NamespaceUUID(v.UID)},
-		{"filesystem UUID", c.FilesystemUUID, identity.FilesystemUUID(v.UID)},
 	}
-	if c.IsNFS() {
+	switch {
+	case c.Attachment.Mirror != v.Replicated():
+		return refusef(codes.FailedPrecondition, "publish_context: it is not for the kind of volume %s", v.ID)
+	case c.IsNFS():
 		checks = checks[:1]
+	case v.Replicated():
+		checks = checks[:2]
 	}
 	for _, check := range checks {
 		if check.got != check.want {
@@ -130,7 +135,7 @@ func parseVolume(id string) (stack.Volume, error) {
 	if err != nil {
 		return stack.Volume{}, invalidf("volume_id: %w", err)
 	}
-	if h.Kind != handle.NVMePartition && h.Kind != handle.Volume {
+	if h.Kind != handle.NVMePartition && h.Kind != handle.Volume && h.Kind != handle.VolumeMirror {
 		return stack.Volume{}, invalidf("volume_id %q is the handle of a %s", id, h.Kind)
 	}
 	return stack.Volume{ID: id, UID: h.UID}, nil

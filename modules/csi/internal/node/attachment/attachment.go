@@ -46,13 +46,14 @@ func (c Client) Get(ctx context.Context, volumeUID, attachmentID string) (State,
 			return State{}, fmt.Errorf("read NVMeVolumeAttachment %s: %w", name, err)
 		case err != nil, v1alpha1.Deleting(&a):
 		case a.Spec.AttachmentID == attachmentID, attachmentID == "" && a.Spec.NodeID == c.NodeID:
-			return stateOf(&a), nil
+			return StateOf(&a), nil
 		}
 	}
 	return State{Ended: true}, nil
 }
 
-func stateOf(a *v1alpha1.NVMeVolumeAttachment) State {
+// StateOf reads an attachment that has not ended.
+func StateOf(a *v1alpha1.NVMeVolumeAttachment) State {
 	s := State{Ref: formatonce.AttachmentRef{Namespace: a.Namespace, Name: a.Name, UID: string(a.UID)}}
 	ready := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady)
 	if ready != nil && ready.Reason == v1alpha1.ReasonWriteCacheLost && a.Status.AcceptedLoss != a.Status.WriteCache {

@@ -1,4 +1,4 @@
-// Package devmapper manages device-mapper devices that pass I/O on to one other device.
+// Package devmapper manages device-mapper devices that pass I/O on to other devices.
 package devmapper
 
 import (
@@ -24,6 +24,8 @@ const (
 	// might not have; errors such as "no space" or a medium error are passed back. Without a path it queues all I/O.
 	// The kernel lets only Multipath or Error replace it.
 	Multipath Target = "multipath"
+	// Mirror writes to all its legs, and reads from the first that has not failed.
+	Mirror Target = "mirror"
 	// Error fails all I/O.
 	Error Target = "error"
 )
@@ -36,8 +38,9 @@ const Paths = 8
 // Table is one target for the whole device.
 type Table struct {
 	Target Target
-	// Backing is zero for the target Error.
+	// Backing is zero for the targets Error and Mirror.
 	Backing blockdev.Number
+	Mirror  MirrorTable
 	// Size is in bytes.
 	Size int64
 }
@@ -51,6 +54,7 @@ type Device struct {
 	// FailedPaths and Queueing are the state of the target Multipath.
 	FailedPaths int
 	Queueing    bool
+	MirrorStatus
 }
 
 // Node is the kernel's name, such as dm-3.
@@ -81,6 +85,8 @@ func (t Table) parameters() string {
 	switch t.Target {
 	case Linear:
 		return t.Backing.String() + " 0"
+	case Mirror:
+		return t.Mirror.parameters()
 	case Multipath:
 		return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", Paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", Paths)
 	}
@@ -89,6 +95,9 @@ func (t Table) parameters() string {
 
 // parse reads the target's parts of the lines that `dmsetup table` and `dmsetup status` show.
 func (d *Device) parse(table, status string) (err error) {
+	if d.Target == Mirror {
+		return d.parseMirror(table, status)
+	}
 	fields := strings.Fields(table)
 	at := slices.IndexFunc(fields, func(f string) bool { return strings.Contains(f, ":") })
 	if at < 0 {

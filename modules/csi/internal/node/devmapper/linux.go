@@ -96,16 +96,28 @@ func (l Linux) read(name string) (Device, error) {
 	if _, err := binary.Decode(table, binary.NativeEndian, &spec); err != nil {
 		return d, err
 	}
-	d.Target, d.Size = Target(unix.ByteSliceToString(spec.Target_type[:])), int64(spec.Length)*sectorSize
+	d.Target, d.Size = targetOf(table), int64(spec.Length)*sectorSize
 	_, status, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG}, nil)
 	if err != nil {
 		return d, err
+	}
+	if targetOf(status) != d.Target {
+		return l.read(name) // it got another table between the two calls
 	}
 	text := func(data []byte) string {
 		return unix.ByteSliceToString(data[min(unix.SizeofDmTargetSpec, len(data)):])
 	}
 	err = d.parse(text(table), text(status))
 	return d, err
+}
+
+// targetOf reads the struct dm_target_spec with which an answer begins.
+func targetOf(answer []byte) Target {
+	var spec unix.DmTargetSpec
+	if _, err := binary.Decode(answer, binary.NativeEndian, &spec); err != nil {
+		return ""
+	}
+	return Target(unix.ByteSliceToString(spec.Target_type[:]))
 }
 
 // Create implements Mapper.

@@ -26,6 +26,8 @@ import (
 // AttachmentRef names the NVMeVolumeAttachment that carries the record.
 type AttachmentRef struct {
 	Namespace, Name, UID string
+	// Mirror: it names a VolumeMirror instead, and UID is the ID of its holder.
+	Mirror bool
 }
 
 // Record is what the control plane knows about a volume's filesystem. The zero

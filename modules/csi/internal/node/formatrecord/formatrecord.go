@@ -40,16 +40,13 @@ func New(nodeID string, c client.Client) *Recorder { return &Recorder{nodeID: no
 func (r *Recorder) Load(ctx context.Context, ref formatonce.AttachmentRef) (_ formatonce.Record, err error) {
 	ctx, end := step.Begin(ctx, "read the format record")
 	defer func() { end(err) }()
-	var a v1alpha1.NVMeVolumeAttachment
-	if err := r.client.Get(ctx, types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}, &a); err != nil {
-		return formatonce.Record{}, fmt.Errorf("read NVMeVolumeAttachment: %w", err)
+	o, kind, _, _ := carrier(ref)
+	if err := r.client.Get(ctx, client.ObjectKeyFromObject(o), o); err != nil {
+		return formatonce.Record{}, fmt.Errorf("read %s: %w", kind, err)
 	}
-	if err := r.check(&a, ref); err != nil {
+	f, err := r.recordOf(o, ref)
+	if err != nil || f == nil {
 		return formatonce.Record{}, err
-	}
-	f := a.Status.Filesystem
-	if f == nil {
-		return formatonce.Record{}, nil
 	}
 	return formatonce.Record{
 		Type: filesystem.Type(f.Type), UUID: f.UUID, StartedAt: fromAPI(f.FormatStartedAt), FormattedAt: fromAPI(f.FormattedAt),
@@ -69,9 +66,10 @@ func (r *Recorder) Save(ctx context.Context, ref formatonce.AttachmentRef, recor
 		Path  string `json:"path"`
 		Value any    `json:"value"`
 	}
+	o, kind, uidPath, nodePath := carrier(ref)
 	patch, err := json.Marshal([]operation{
-		{"test", "/metadata/uid", ref.UID},
-		{"test", "/spec/nodeID", r.nodeID},
+		{"test", uidPath, ref.UID},
+		{"test", nodePath, r.nodeID},
 		{"add", "/status/filesystem", v1alpha1.FilesystemStatus{
 			Type: v1alpha1.FilesystemType(record.Type), UUID: record.UUID,
 			FormatStartedAt: toAPI(record.StartedAt), FormattedAt: toAPI(record.FormattedAt),
@@ -81,11 +79,11 @@ func (r *Recorder) Save(ctx context.Context, ref formatonce.AttachmentRef, recor
 	if err != nil {
 		return fmt.Errorf("encode patch: %w", err)
 	}
-	a := v1alpha1.NVMeVolumeAttachment{ObjectMeta: metav1.ObjectMeta{Namespace: ref.Namespace, Name: ref.Name}}
-	if err := r.client.Status().Patch(ctx, &a, client.RawPatch(types.JSONPatchType, patch)); err != nil {
-		return fmt.Errorf("patch status of NVMeVolumeAttachment with UID %s of node %s: %w", ref.UID, r.nodeID, err)
+	if err := r.client.Status().Patch(ctx, o, client.RawPatch(types.JSONPatchType, patch)); err != nil {
+		return fmt.Errorf("patch status of %s with UID %s of node %s: %w", kind, ref.UID, r.nodeID, err)
 	}
-	return r.check(&a, ref)
+	_, err = r.recordOf(o, ref)
+	return err
 }
 
 func (r *Recorder) check(a *v1alpha1.NVMeVolumeAttachment, ref formatonce.AttachmentRef) error {

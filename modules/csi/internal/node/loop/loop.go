@@ -37,7 +37,7 @@ type Linux struct{ Sys, Dev string }
 const nodePrefix = "distort-read-only-"
 
 // attempts bounds how often somebody else may take a free loop device first.
-const attempts = 16
+const attempts = 64
 
 // Attach creates a loop device that belongs to owner, a volume's UID, and reads the block
 // device with this number past its page cache.
@@ -54,12 +54,12 @@ func (l Linux) Attach(owner string, backing blockdev.Number) (Device, error) {
 			return fmt.Errorf("read the block size: %w", err)
 		}
 		config := &unix.LoopConfig{Fd: uint32(fd), Size: blockSize, Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_READ_ONLY | unix.LO_FLAGS_DIRECT_IO}}
-		for range attempts {
-			if path, err = l.configureFree(config); !errors.Is(err, unix.EBUSY) {
-				break
-			}
+		device, err := l.configureFree(config, os.O_RDONLY)
+		if err != nil {
+			return err
 		}
-		return err
+		path = device.Name()
+		return device.Close()
 	})
 	if err = errors.Join(err, os.Remove(node)); err != nil {
 		return Device{}, fmt.Errorf("create a read-only loop device over %s: %w", backing, err)
@@ -67,20 +67,28 @@ func (l Linux) Attach(owner string, backing blockdev.Number) (Device, error) {
 	return l.read(filepath.Base(path), backing)
 }
 
-func (l Linux) configureFree(config *unix.LoopConfig) (string, error) {
-	var number int
-	err := withFile(filepath.Join(l.Dev, "loop-control"), 0, func(fd int) (err error) {
-		number, err = unix.IoctlRetInt(fd, unix.LOOP_CTL_GET_FREE)
-		return err
-	})
-	if err != nil {
-		return "", fmt.Errorf("find a free one (is the module loop loaded?): %w", err)
+// configureFree returns the new loop device, open in this mode.
+func (l Linux) configureFree(config *unix.LoopConfig, mode int) (*os.File, error) {
+	for attempt := 1; ; attempt++ {
+		var number int
+		err := withFile(filepath.Join(l.Dev, "loop-control"), 0, func(fd int) (err error) {
+			number, err = unix.IoctlRetInt(fd, unix.LOOP_CTL_GET_FREE)
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("find a free one (is the module loop loaded?): %w", err)
+		}
+		device, err := os.OpenFile(filepath.Join(l.Dev, fmt.Sprintf("loop%d", number)), mode, 0)
+		if err != nil {
+			return nil, err
+		}
+		if err = unix.IoctlLoopConfigure(int(device.Fd()), config); err == nil {
+			return device, nil
+		}
+		if err = errors.Join(err, device.Close()); !errors.Is(err, unix.EBUSY) || attempt == attempts {
+			return nil, fmt.Errorf("configure %s (needs Linux 5.8): %w", device.Name(), err)
+		}
 	}
-	path := filepath.Join(l.Dev, fmt.Sprintf("loop%d", number))
-	if err := withFile(path, 0, func(fd int) error { return unix.IoctlLoopConfigure(fd, config) }); err != nil {
-		return "", fmt.Errorf("configure %s (needs Linux 5.8): %w", path, err)
-	}
-	return path, nil
 }
 
 // List returns the loop devices of an owner.

@@ -107,7 +107,7 @@ func (f fabric) connect(ctx context.Context) error {
 func (f fabric) connectAsAttached(ctx context.Context, failure error) error {
 	a, known := f.askAttachment(ctx)
 	switch {
-	case !known:
+	case !known, a.LostCache != "" && f.member:
 	case a.LostCache != "":
 		// Once nothing is left that believes in the lost writes, the volume is as good as after a crash.
 		if err := f.cut(ctx); err != nil {

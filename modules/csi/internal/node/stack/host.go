@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
@@ -28,6 +29,7 @@ type Initiator interface {
 	Maintain(ctx context.Context, t initiator.Target) error
 	Find(ctx context.Context, id initiator.Identity) (initiator.Device, error)
 	Observe(id initiator.Identity) (initiator.Device, []initiator.Path, error)
+	Serves(p initiator.Path) bool
 	Probe(ctx context.Context, d initiator.Device) error
 	Paths(isOurs func(hostNQN string) bool) ([]initiator.Path, error)
 	Resize(ctx context.Context, id initiator.Identity, atLeast int64) (initiator.Device, error)
@@ -112,6 +114,8 @@ type Options struct {
 	NetworkMounts NetworkMounts
 	// Keys may be zero: the node then connects to no target that demands authentication.
 	Keys Keys
+	// Mirrors has what replicated volumes need besides. Without its Objects, none can be staged.
+	Mirrors mirror.Options
 	// Queue gives volumes that are staged from now on the layer queue.
 	Queue bool
 
@@ -126,6 +130,7 @@ type Options struct {
 // Host has the stacks of one node.
 type Host struct {
 	Options
+	mirrors   *mirror.Mirrors
 	luks      *luks.Volumes
 	formatter *formatonce.Formatter
 	// jobs format, check and mount, which may take longer than any call.
@@ -155,5 +160,9 @@ func NewHost(o Options) (*Host, error) {
 	if o.Patience <= 0 {
 		o.Patience = 10 * time.Second
 	}
-	return &Host{Options: o, luks: luks.New(o.Crypt), formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now)}, nil
+	h := &Host{Options: o, luks: luks.New(o.Crypt), formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now)}
+	o.Mirrors.NodeID, o.Mirrors.Links, o.Mirrors.Mapper, o.Mirrors.Log = o.NodeID, legs{h}, o.Mapper, o.Log
+	var err error
+	h.mirrors, err = mirror.New(o.Mirrors)
+	return h, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
 
 // users lists the mounts of the volume but for those at exceptPath: filesystems and bound device nodes.
@@ -66,13 +67,15 @@ func (s *Stack) checkOwner(path string, m filesystem.Mount) error {
 			return errorf(ErrConflict, "%s is a mount of the encrypted volume with UID %s, not of volume %s", path, mapping.Owner, s.ID)
 		}
 	}
-	queues, err := s.Mapper.List(queuePrefix)
-	if err != nil {
-		return err
-	}
-	for _, d := range queues {
-		if d.Number == m.Number && !strings.HasPrefix(d.Name, s.queuePrefix()) {
-			return errorf(ErrConflict, "%s is a mount of %s, which is not volume %s", path, d.Name, s.ID)
+	for _, prefix := range []string{queuePrefix, mirror.Prefix} {
+		devices, err := s.Mapper.List(prefix)
+		if err != nil {
+			return err
+		}
+		for _, d := range devices {
+			if d.Number == m.Number && !strings.HasPrefix(d.Name, prefix+s.UID+"-") {
+				return errorf(ErrConflict, "%s is a mount of %s, which is not volume %s", path, d.Name, s.ID)
+			}
 		}
 	}
 	owner, found, err := s.Initiator.Owner(m.Number)

@@ -29,10 +29,18 @@ func (v Volume) queuePrefixOf(attachmentID string) string {
 	return v.queuePrefix() + attachmentID + "-"
 }
 
+// list returns the volume's devices. A replica may have two legs, one that was given up and one that is rebuilt.
+func (q queue) list() ([]devmapper.Device, error) {
+	if q.leg {
+		return q.Mapper.List(q.queuePrefixOf(q.record.AttachmentID))
+	}
+	return q.Mapper.List(q.queuePrefix())
+}
+
 func working(d devmapper.Device) bool { return d.Target != "" && d.Target != devmapper.Error }
 
 func (q queue) observe(st *State) error {
-	all, err := q.Mapper.List(q.queuePrefix())
+	all, err := q.list()
 	if err != nil {
 		return err
 	}
@@ -81,8 +89,8 @@ func (q queue) up(ctx context.Context, st *State) (err error) {
 
 // wanted is false where the namespace itself is in use. It stays so until the volume is unstaged.
 func (q queue) wanted() (bool, error) {
-	if !q.Queue {
-		return false, nil
+	if q.leg || !q.Queue {
+		return q.leg, nil
 	}
 	st, err := q.Observe()
 	if err != nil {
@@ -224,7 +232,7 @@ func (q queue) expand(ctx context.Context, st *State, _ int64) error {
 
 func (q queue) down(ctx context.Context) error {
 	q.retries.Delete(q.UID)
-	all, err := q.Mapper.List(q.queuePrefix())
+	all, err := q.list()
 	if err != nil {
 		return err
 	}
@@ -240,7 +248,7 @@ func (q queue) down(ctx context.Context) error {
 
 // release removes the devices that have ended.
 func (q queue) release(shown func(node string) bool) error {
-	all, err := q.Mapper.List(q.queuePrefix())
+	all, err := q.list()
 	if err != nil {
 		return err
 	}

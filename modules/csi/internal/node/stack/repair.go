@@ -17,7 +17,7 @@ func (h *Host) Repair(ctx context.Context, v Volume) (failure string, err error)
 	var st *State
 	err = s.withLink(ctx, func() (err error) {
 		// Only under the lock is the record that of the present layers.
-		if s, err = h.Open(v); err == nil && s.found {
+		if s, err = h.Open(v); err == nil && (s.found || s.Replicated()) {
 			st, err = s.repair(ctx)
 		}
 		return err
@@ -40,6 +40,9 @@ func (h *Host) ReportFailure(ctx context.Context, v Volume, failure string) erro
 	s, err := h.Open(v)
 	if err != nil || !s.found {
 		return err
+	}
+	if s.Replicated() {
+		return h.mirrors.ReportFailure(ctx, v.handle(), s.record.AttachmentID, failure)
 	}
 	a, err := h.Attachments.Get(ctx, v.UID, s.record.AttachmentID)
 	if err != nil || a.Ended {
@@ -68,27 +71,37 @@ func (s *Stack) repairLink(ctx context.Context) (st *State, err error) {
 // repair connects again, or ends a stack whose I/O may never land. It is called with the lock of the link.
 // Storage that stays away is no error; the State says so.
 func (s *Stack) repair(ctx context.Context) (*State, error) {
+	if s.Replicated() {
+		return mirrored{s}.repair(ctx)
+	}
 	st, err := s.Observe()
 	if err != nil || !s.found || !st.exists() {
 		return st, err
 	}
-	var a attachment.State
 	if s.dataset {
 		st.Away = s.probe(ctx, st)
 	}
-	if st.Away != nil {
-		a, _ = s.askAttachment(ctx)
-		if why := endOf(a); why != "" {
-			return s.end(ctx, why)
-		}
-	}
-	if s.dataset {
+	switch why, err := s.repairFabric(ctx, st); {
+	case why != "":
+		return s.end(ctx, why)
+	case s.dataset:
 		return st, nil
-	}
-	if err := s.reconnect(ctx, st, a); err != nil {
+	case err != nil:
 		s.Log.Error(err, "a connection is degraded", "volume", s.ID)
 	}
 	return s.Observe()
+}
+
+// repairFabric connects again, unless it returns why no I/O may land any more.
+func (s *Stack) repairFabric(ctx context.Context, st *State) (ended string, err error) {
+	var a attachment.State
+	if st.Away != nil {
+		a, _ = s.askAttachment(ctx)
+	}
+	if ended = endOf(a); ended != "" || s.dataset {
+		return ended, nil
+	}
+	return "", s.reconnect(ctx, st, a)
 }
 
 // reconnect makes a new connection only under a queue: any other stack would not get the new namespace.
@@ -158,6 +171,9 @@ func (s *Stack) endIfDetached(ctx context.Context) (st *State, err error) {
 // askAttachment returns the zero State when the control plane does not answer. Without a record it
 // asks for any attachment of the volume to this node.
 func (s *Stack) askAttachment(ctx context.Context) (a attachment.State, known bool) {
+	if s.Replicated() {
+		return a, false // only its replicas have attachments
+	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
 	defer cancel()
 	a, err := s.Attachments.Get(ctx, s.UID, s.record.AttachmentID)
@@ -174,6 +190,11 @@ func (s *Stack) askAttachment(ctx context.Context) (a attachment.State, known bo
 // FailFast prepares for the end of this node: from now on no I/O waits longer than seconds for a target
 // that is lost. What is live stays live, and nothing is unmounted.
 func (h *Host) FailFast(ctx context.Context) {
+	reducing, cancel := context.WithTimeout(ctx, h.Patience)
+	defer cancel()
+	if err := h.mirrors.Reduce(reducing); err != nil {
+		h.Log.Error(err, "a replicated volume may hold up the shutdown")
+	}
 	queues, err := h.Mapper.List(queuePrefix)
 	for _, d := range slices.DeleteFunc(queues, func(d devmapper.Device) bool { return !d.Queueing }) {
 		err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))

@@ -66,6 +66,8 @@ type Stack struct {
 	// path, block and dataset come from the record, or else from the call.
 	path           string
 	block, dataset bool
+	// leg: the stack is one replica below a mirror, and has only a link. member: the mirror uses it.
+	leg, member bool
 	// request is zero outside of a stage and a publish.
 	request Request
 	// attachment is zero until a request or the control plane has named it.
@@ -89,11 +91,13 @@ func (h *Host) Open(v Volume) (*Stack, error) {
 
 func (s *Stack) use(r staging.Record) {
 	s.record, s.found = r, true
-	s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Identity == initiator.Identity{}
+	s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Identity == initiator.Identity{} && !s.Replicated()
 }
 
-func (s *Stack) save(r staging.Record) error {
-	err := s.Records.Save(r)
+func (s *Stack) save(r staging.Record) (err error) {
+	if !s.leg {
+		err = s.Records.Save(r)
+	}
 	if err == nil {
 		s.use(r)
 	}
@@ -102,15 +106,21 @@ func (s *Stack) save(r staging.Record) error {
 
 // link are the layers that reach the storage.
 func (s *Stack) link() []layer {
-	if s.dataset {
+	switch {
+	case s.dataset:
 		return nil
+	case s.Replicated():
+		return []layer{mirrored{s}}
 	}
 	return []layer{fabric{s}, queue{s}}
 }
 
 // upper are the layers above the link.
 func (s *Stack) upper() []layer {
-	if s.dataset {
+	switch {
+	case s.leg:
+		return nil
+	case s.dataset:
 		return []layer{s.top()}
 	}
 	return []layer{crypt{s}, s.top()}
@@ -207,6 +217,9 @@ func (s *Stack) withLink(ctx context.Context, do func() error) error {
 
 // holding keeps the namespace open while do runs, so that no other volume gets its name or number.
 func (s *Stack) holding(ctx context.Context, namespace initiator.Device, do func() error) error {
+	if s.Replicated() {
+		return do() // the device of a mirror stays until it is released
+	}
 	hold, err := s.Initiator.Hold(ctx, namespace)
 	if err != nil {
 		return err

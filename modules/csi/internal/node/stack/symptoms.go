@@ -3,11 +3,13 @@ package stack
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
@@ -16,7 +18,7 @@ import (
 // The error is about records that cannot be read; the others are returned all the same.
 func (h *Host) Symptoms() (map[Volume]string, error) {
 	records, unread := h.Records.List()
-	if len(records) == 0 {
+	if len(records) == 0 && h.mirrors.Idle() {
 		return nil, unread
 	}
 	paths, noPaths := h.Paths()
@@ -29,12 +31,20 @@ func (h *Host) Symptoms() (map[Volume]string, error) {
 			all[v] = h.symptoms(v, r, paths, queues)
 		}
 	}
-	return all, errors.Join(unread, noPaths, noQueues)
+	mirrors, noMirrors := h.mirrors.Symptoms(func(leg mirror.Leg) string {
+		s := legs{h}.stack(leg)
+		standby := slices.ContainsFunc(paths, func(p initiator.Path) bool { return p.HostNQN == leg.HostNQN && !h.Initiator.Serves(p) })
+		return fmt.Sprint(h.symptoms(s.Volume, s.record, paths, queues), standby)
+	})
+	for m, symptoms := range mirrors {
+		all[Volume{ID: m.String(), UID: m.UID}] = symptoms
+	}
+	return all, errors.Join(unread, noPaths, noQueues, noMirrors)
 }
 
 func (h *Host) symptoms(v Volume, r staging.Record, paths []initiator.Path, queues []devmapper.Device) string {
 	if r.Identity == (initiator.Identity{}) {
-		return "" // a dataset has no link
+		return "" // a dataset has no link, and a mirror has several
 	}
 	var found []string
 	live := false

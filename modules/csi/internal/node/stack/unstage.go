@@ -31,6 +31,9 @@ func (s *Stack) Unstage(ctx context.Context, path string) error {
 			return err
 		}
 	}
+	if s.Replicated() {
+		mirrored{s}.close(ctx)
+	}
 	defer s.MarkMounts()
 	return s.down(ctx, false, func() error { return s.Records.Delete(s.ID) })
 }
@@ -173,6 +176,9 @@ func (s *Stack) release(ctx context.Context, keepKey bool) error {
 	}
 	if err := (crypt{s}).release(ctx, st, shown, keepKey); err != nil {
 		return err
+	}
+	if s.Replicated() {
+		return s.mirrors.Release(s.handle(), shown)
 	}
 	return queue{s}.release(shown)
 }

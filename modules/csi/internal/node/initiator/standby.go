@@ -1,0 +1,25 @@
+package initiator
+
+import (
+	"path/filepath"
+	"regexp"
+)
+
+// pathName is that of a namespace as one controller reaches it under native multipath.
+var pathName = regexp.MustCompile(`^nvme[0-9]+c[0-9]+n[0-9]+$`)
+
+// Serves reports whether I/O takes a path now. That of a standby export is live, and its I/O waits.
+func (i *Initiator) Serves(p Path) bool {
+	if !p.Live() {
+		return false
+	}
+	dir := filepath.Join(i.sysfs.classDir("nvme"), p.Controller)
+	list, _ := entries(dir) // one that cannot be read is judged by its state alone
+	for _, entry := range list {
+		if pathName.MatchString(entry.Name()) {
+			state, _ := attribute(filepath.Join(dir, entry.Name()), "ana_state")
+			return state == "" || state == "optimized" || state == "non-optimized"
+		}
+	}
+	return true
+}

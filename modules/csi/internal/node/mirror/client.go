@@ -1,0 +1,161 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"sync/atomic"
+	"time"
+
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/connrotation"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+)
+
+const (
+	// firstAttempt is how long a request may take before its API server counts as dead. That may have been on
+	// the node whose loss is to be recorded, and its connections would only time out after most of a minute.
+	firstAttempt  = 3 * time.Second
+	secondAttempt = 15 * time.Second
+	// watchPause is how long a watch waits that could not be started.
+	watchPause = 10 * time.Second
+)
+
+// Client implements Objects.
+type Client struct {
+	namespace, nodeID string
+	client            client.Client
+	connections       *connrotation.Dialer
+	// closed is when the connections were last closed, in nanoseconds since 1970.
+	closed atomic.Int64
+	cache  cache.Cache
+	synced atomic.Bool
+}
+
+var _ Objects = (*Client)(nil)
+
+// NewClient returns the client of a node. Held is empty until Watch has begun.
+func NewClient(config *rest.Config, scheme *runtime.Scheme, namespace, nodeID string) (*Client, error) {
+	c := &Client{namespace: namespace, nodeID: nodeID}
+	config = rest.CopyConfig(config)
+	dial := config.Dial
+	if dial == nil {
+		dial = (&net.Dialer{Timeout: firstAttempt}).DialContext
+	}
+	c.connections = connrotation.NewDialer(dial)
+	config.Dial = c.connections.DialContext
+	var err error
+	if c.client, err = client.New(config, client.Options{Scheme: scheme}); err == nil {
+		c.cache, err = cache.New(config, cache.Options{
+			Scheme: scheme, DefaultTransform: cache.TransformStripManagedFields(), DefaultFieldSelector: fields.OneTermEqualSelector("status.holder.nodeID", nodeID),
+		})
+	}
+	if err != nil {
+		return nil, fmt.Errorf("client for VolumeMirrors: %w", err)
+	}
+	return c, nil
+}
+
+// Watch keeps Held current until ctx ends.
+func (c *Client) Watch(ctx context.Context) error {
+	return together(func() error { return c.cache.Start(ctx) }, func() error {
+		for ctx.Err() == nil {
+			_, err := c.cache.GetInformer(ctx, &v1alpha1.VolumeMirror{})
+			if c.synced.Store(err == nil); err == nil || ctx.Err() != nil {
+				break
+			}
+			log.FromContext(ctx).Error(err, "replicated volumes are not watched yet")
+			select {
+			case <-ctx.Done():
+			case <-time.After(watchPause):
+			}
+		}
+		return nil
+	})
+}
+
+// Held implements Objects.
+func (c *Client) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
+	var list v1alpha1.VolumeMirrorList
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if !c.synced.Load() || c.cache.List(ctx, &list, client.UnsafeDisableDeepCopy) != nil {
+		return nil
+	}
+	held := map[handle.Handle]*v1alpha1.VolumeMirror{}
+	for i := range list.Items {
+		if m := &list.Items[i]; m.Status.Holder != nil {
+			held[v1alpha1.HandleOf(m)] = m
+		}
+	}
+	return held
+}
+
+// request tries once more, on a new connection, if the API server does not answer.
+func (c *Client) request(ctx context.Context, do func(context.Context) error) error {
+	attempt := func(limit time.Duration) error {
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		return do(ctx)
+	}
+	began := time.Now().UnixNano()
+	err := attempt(firstAttempt)
+	if _, network := errors.AsType[net.Error](err); !network && !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
+		return err
+	}
+	// Many volumes fail at once, and must not close each other's second attempts.
+	if last := c.closed.Load(); last < began-int64(secondAttempt) && c.closed.CompareAndSwap(last, time.Now().UnixNano()) {
+		c.connections.CloseAll()
+	}
+	return attempt(secondAttempt)
+}
+
+// Get implements Objects.
+func (c *Client) Get(ctx context.Context, h handle.Handle) (*v1alpha1.VolumeMirror, error) {
+	m := &v1alpha1.VolumeMirror{}
+	err := c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, client.ObjectKey{Name: h.Name}, m) })
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read VolumeMirror %s: %w", h.Name, err)
+	} else if err != nil || v1alpha1.HandleOf(m) != h {
+		return nil, nil
+	}
+	return m, nil
+}
+
+// Update implements Objects.
+func (c *Client) Update(ctx context.Context, m *v1alpha1.VolumeMirror) error {
+	m.Summarize()
+	if err := c.request(ctx, func(ctx context.Context) error { return c.client.Status().Update(ctx, m) }); err != nil {
+		return fmt.Errorf("write the status of VolumeMirror %s: %w", m.Name, err)
+	}
+	return nil
+}
+
+// Leg implements Objects.
+func (c *Client) Leg(ctx context.Context, m *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (Leg, error) {
+	a, key := &v1alpha1.NVMeVolumeAttachment{}, client.ObjectKey{Namespace: c.namespace, Name: identity.AttachmentName(string(r.UID))}
+	if err := c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, key, a) }); err != nil {
+		return Leg{}, fmt.Errorf("%w: read the attachment of replica %s: %w", ErrAway, r.Name, err)
+	}
+	if a.Spec.AttachmentID != r.AttachmentID || a.Spec.NodeID != c.nodeID {
+		return Leg{}, fmt.Errorf("%w: replica %s has just got another attachment", ErrAway, r.Name)
+	}
+	state := attachment.StateOf(a)
+	return Leg{
+		Name: r.Name, UID: string(r.UID), Node: r.Node, Attachment: state.Ref, AttachmentID: a.Spec.AttachmentID,
+		HostNQN: cmp.Or(a.Status.HostNQN, a.Spec.HostNQN), Portals: initiator.PortalTexts(state.Portals),
+		TargetKey: string(a.Status.TargetPublicKey), TLS: v1alpha1.SecurityOf(m).TLS, WriteCache: a.Status.WriteCache,
+	}, nil
+}

@@ -1,0 +1,130 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+)
+
+// Close ends the I/O of a volume that no pod uses, and records that its current replicas are equal. Down
+// must follow. Without that record the next holder goes on with one replica, and rebuilds the others.
+func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
+	return m.with(ctx, h, func(v *volume) error {
+		view, err := m.Observe(h)
+		if err != nil || view.Top.Name == "" || view.Away != nil {
+			return errors.Join(err, view.Away)
+		}
+		ctx, cancel := context.WithTimeout(ctx, 2*v.Patience)
+		defer cancel()
+		if err := v.flush(ctx, view.Top); err != nil {
+			return err
+		}
+		if _, err := v.ensure(ctx, view.Top.Name, devmapper.Table{Target: devmapper.Error, Size: view.Top.Size}); err != nil {
+			return err
+		}
+		return retryConflicts(func() error {
+			o, err := v.get(ctx, v.state.Load().Holder)
+			if err != nil {
+				return err
+			}
+			o.Status.Open = false
+			return v.Objects.Update(ctx, o)
+		})
+	})
+}
+
+func (v *volume) flush(ctx context.Context, d devmapper.Device) error {
+	disk, err := v.Disks.Open(d.Path, false)
+	if err != nil {
+		return err
+	}
+	// A flush that began earlier does not cover the writes since.
+	done := make(chan error, 1)
+	go func() { done <- errors.Join(disk.Sync(), disk.Close()) }()
+	select {
+	case err = <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Down fails all I/O of the volume for good, and disconnects it. Its top device stays until Release.
+func (m *Mirrors) Down(ctx context.Context, h handle.Handle) error {
+	return m.with(ctx, h, func(v *volume) error { return v.down(ctx) })
+}
+
+func (v *volume) down(ctx context.Context) error {
+	v.settled = ""
+	if err := v.stopJob(ctx); err != nil {
+		return err
+	}
+	var legs []Leg
+	if s := v.state.Load(); s != nil {
+		legs = s.legs()
+		// From here on nothing may be repaired.
+		if err := v.change(func(s *state) { s.Members, s.Dropped, s.Joining, s.Unused = nil, nil, nil, legs }); err != nil {
+			return err
+		}
+	}
+	legs = slices.Clone(legs)
+	if err := forEach(legs, func(leg *Leg) error { return v.Links.Disconnect(ctx, *leg) }); err != nil {
+		return err
+	}
+	all, err := v.Mapper.List(prefixOf(v.UID))
+	if err != nil {
+		return err
+	}
+	// Each load may wait for I/O that only another one releases.
+	ends := []func() error{func() error { return forEach(legs, func(leg *Leg) error { return v.Links.Remove(ctx, *leg) }) }}
+	for _, d := range all {
+		if d.Target != "" && d.Target != devmapper.Error {
+			ends = append(ends, func() error {
+				_, err := v.ensure(ctx, d.Name, devmapper.Table{Target: devmapper.Error, Size: d.Size})
+				return err
+			})
+		}
+	}
+	if err := together(ends...); err != nil {
+		return err
+	}
+	if err := v.remove(ctx, slices.DeleteFunc(all, isTop)); err != nil {
+		return err
+	}
+	return v.save(nil)
+}
+
+func isTop(d devmapper.Device) bool { return !strings.Contains(d.Name, ".") }
+
+// Release removes the top devices that have ended, unless a pod still has their node.
+func (m *Mirrors) Release(h handle.Handle, shown func(node string) bool) error {
+	all, err := m.Mapper.List(prefixOf(h.UID))
+	for _, d := range all {
+		if isTop(d) && d.Target == devmapper.Error && !shown(d.Node()) {
+			err = errors.Join(err, m.Mapper.Remove(d.Name))
+		}
+	}
+	return err
+}
+
+// Reduce prepares for the end of this node. The kernel's mirror would hold its writes for ever if one of several
+// legs failed while no plugin runs. So each volume goes on with one, as its next holder would after a crash.
+func (m *Mirrors) Reduce(ctx context.Context) error {
+	m.closing.Store(true)
+	m.mu.Lock()
+	handles := slices.Collect(maps.Keys(m.volumes))
+	m.mu.Unlock()
+	var all []func() error
+	for _, h := range handles {
+		all = append(all, func() error {
+			_, err := m.Repair(ctx, h)
+			return err
+		})
+	}
+	return together(all...)
+}

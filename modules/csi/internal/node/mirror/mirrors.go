@@ -1,0 +1,211 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/detach"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+)
+
+// Errors that callers branch on.
+var (
+	// ErrAway: the volume does not serve I/O now.
+	ErrAway = errors.New("too few replicas")
+	// ErrNotHolder: this node does not hold the volume, or not by that ID.
+	ErrNotHolder = errors.New("not the holder")
+)
+
+// Leg is the attachment of one replica to this node.
+type Leg struct {
+	// Name, UID and Node are the replica's.
+	Name string `json:"name"`
+	UID  string `json:"uid"`
+	Node string `json:"node"`
+
+	Attachment   formatonce.AttachmentRef `json:"attachment"`
+	AttachmentID string                   `json:"attachmentID"`
+	HostNQN      string                   `json:"hostNQN"`
+	Portals      []string                 `json:"portals"`
+	Params       initiator.Params         `json:"params"`
+	TargetKey    string                   `json:"targetKey,omitempty"`
+	TLS          bool                     `json:"tls,omitempty"`
+	// WriteCache names the volatile cache of its storage node. It is empty where writes are durable.
+	WriteCache string `json:"writeCache,omitempty"`
+	// Disconnected is true once a leg that was given up has no controller.
+	Disconnected bool `json:"disconnected,omitempty"`
+}
+
+// Link is what is there of a leg.
+type Link struct {
+	// Queue is zero if the leg has none, or one that has ended.
+	Queue devmapper.Device
+	// Away is why I/O does not reach the replica now.
+	Away error
+}
+
+// Links connect legs; package stack has the real ones.
+type Links interface {
+	// Observe sends no I/O, and cannot hang.
+	Observe(Leg) (Link, error)
+	// Up connects a leg and creates its queue.
+	Up(context.Context, *Leg) (Link, error)
+	// Repair connects a leg again under its queue. It returns why that may never be done, or "".
+	Repair(context.Context, *Leg) (lost string, err error)
+	// Grow waits until the queue has at least so many bytes.
+	Grow(ctx context.Context, leg Leg, atLeast int64) error
+	// Disconnect ends all connections to the replica. The leg's I/O waits in its queue.
+	Disconnect(context.Context, Leg) error
+	// Redirect sends the I/O of the queue to another device.
+	Redirect(ctx context.Context, leg Leg, to devmapper.Device) error
+	// Remove fails the I/O of the queue for good, and removes it.
+	Remove(context.Context, Leg) error
+}
+
+// Objects are the mirrors in the control plane; Client is one.
+type Objects interface {
+	// Get reads from the API server, and returns nil if there is no such mirror.
+	Get(context.Context, handle.Handle) (*v1alpha1.VolumeMirror, error)
+	// Update writes the status, unless the mirror has changed since it was read.
+	Update(context.Context, *v1alpha1.VolumeMirror) error
+	// Leg reads the attachment of a replica.
+	Leg(context.Context, *v1alpha1.VolumeMirror, *v1alpha1.Replica) (Leg, error)
+	// Held are the mirrors that this node holds, as far as a watch has shown. Callers must not modify them.
+	Held() map[handle.Handle]*v1alpha1.VolumeMirror
+}
+
+// none are the Objects of a node that cannot mirror. Nothing else is asked about a mirror that does not exist.
+type none struct{ Objects }
+
+func (none) Get(context.Context, handle.Handle) (*v1alpha1.VolumeMirror, error) { return nil, nil }
+func (none) Held() map[handle.Handle]*v1alpha1.VolumeMirror                     { return nil }
+
+// Disk is an open block device, without a cache. Buffers must come from newBuffer.
+type Disk interface {
+	io.ReaderAt
+	io.WriterAt
+	io.Closer
+	Sync() error
+	// BlockSize is the least that can be written, in bytes.
+	BlockSize() (int, error)
+}
+
+// Disks opens devices; LinuxDisks is one.
+type Disks interface {
+	Open(path string, write bool) (Disk, error)
+	// InMemory creates a device with this content, which lasts while anything has it open.
+	InMemory(name string, content []byte) (blockdev.Number, io.Closer, error)
+}
+
+// Options configure Mirrors. All but Log and Patience are required, unless Objects is nil: the node then holds no mirror.
+type Options struct {
+	NodeID string
+	// Dir keeps a file for each mirror. They mean nothing after a reboot.
+	Dir     string
+	Objects Objects
+	Links   Links
+	Mapper  devmapper.Mapper
+	Disks   Disks
+	// Patience is how long a device or a connection is waited for in one call; 0 means 15 s.
+	Patience time.Duration
+	Log      logr.Logger
+}
+
+// Mirrors are those of one node.
+type Mirrors struct {
+	Options
+	// calls are those that wait for I/O.
+	calls detach.Group
+	// closing: the node is going down.
+	closing atomic.Bool
+
+	mu      sync.Mutex
+	volumes map[handle.Handle]*volume
+}
+
+// volume is one mirror. Only state and job may be read without its lock.
+type volume struct {
+	*Mirrors
+	handle.Handle
+	lock  chan struct{}
+	users int
+	// state is nil while nothing is set up. It is replaced, and never modified.
+	state atomic.Pointer[state]
+	job   atomic.Pointer[job]
+	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.
+	settled string
+}
+
+// New takes over the mirrors that an earlier process has left.
+func New(o Options) (*Mirrors, error) {
+	if o.Patience <= 0 {
+		o.Patience = 15 * time.Second
+	}
+	m := &Mirrors{Options: o, volumes: map[handle.Handle]*volume{}}
+	if o.Objects == nil {
+		m.Objects = none{}
+		return m, nil
+	}
+	return m, m.loadStates()
+}
+
+func (m *Mirrors) volume(h handle.Handle) *volume {
+	if m.volumes[h] == nil {
+		m.volumes[h] = &volume{Mirrors: m, Handle: h, lock: make(chan struct{}, 1)}
+	}
+	return m.volumes[h]
+}
+
+// with runs do under the volume's lock.
+func (m *Mirrors) with(ctx context.Context, h handle.Handle, do func(*volume) error) error {
+	m.mu.Lock()
+	v := m.volume(h)
+	v.users++
+	m.mu.Unlock()
+	defer func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		if v.users--; v.users == 0 && v.state.Load() == nil {
+			delete(m.volumes, h)
+		}
+	}()
+	select {
+	case v.lock <- struct{}{}:
+		defer func() { <-v.lock }()
+		return do(v)
+	case <-ctx.Done():
+		return fmt.Errorf("the mirror of volume %s is being changed: %w", h.Name, ctx.Err())
+	}
+}
+
+// together runs all functions at once.
+func together(all ...func() error) error {
+	failures := make([]error, len(all))
+	var running sync.WaitGroup
+	for i, do := range all {
+		running.Go(func() { failures[i] = do() })
+	}
+	running.Wait()
+	return errors.Join(failures...)
+}
+
+// forEach runs do for all legs at once. It may modify them.
+func forEach(legs []Leg, do func(*Leg) error) error {
+	var all []func() error
+	for i := range legs {
+		all = append(all, func() error { return do(&legs[i]) })
+	}
+	return together(all...)
+}

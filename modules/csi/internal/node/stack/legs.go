@@ -1,0 +1,104 @@
+package stack
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+)
+
+// legs implements mirror.Links. Each leg is a stack of a fabric and a queue, whose record the mirror keeps.
+type legs struct{ *Host }
+
+func (l legs) stack(leg mirror.Leg) *Stack {
+	v := Volume{ID: leg.Name, UID: leg.UID}
+	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
+	s := &Stack{Host: l.Host, Volume: v, leg: true, attachment: leg.Attachment}
+	s.use(staging.Record{
+		AttachmentID: leg.AttachmentID, HostNQN: leg.HostNQN, Identity: v.identity(), Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
+	})
+	return s
+}
+
+// keep copies what a connect may have changed.
+func (s *Stack) keep(leg *mirror.Leg) {
+	leg.Portals, leg.TargetKey = initiator.PortalTexts(s.record.Portals), s.record.TargetKey
+}
+
+// Why a leg is away. These end up in events on the claim.
+var (
+	errNoPath  = errors.New("its connection is lost")
+	errStandby = errors.New("its target is on standby")
+)
+
+func (l legs) Observe(leg mirror.Leg) (mirror.Link, error) {
+	st, err := l.stack(leg).Observe()
+	if err != nil {
+		return mirror.Link{}, err
+	}
+	switch {
+	case !slices.ContainsFunc(st.paths, initiator.Path.Live):
+		st.Away = errNoPath
+	case st.Away == nil && !slices.ContainsFunc(st.paths, l.Initiator.Serves):
+		st.Away = errStandby
+	}
+	return mirror.Link{Queue: st.queue, Away: st.Away}, nil
+}
+
+func (l legs) Up(ctx context.Context, leg *mirror.Leg) (mirror.Link, error) {
+	s := l.stack(*leg)
+	_, err := s.upLink(ctx)
+	if s.keep(leg); err != nil {
+		return mirror.Link{}, err
+	}
+	link, err := l.Observe(*leg)
+	return link, errors.Join(err, link.Away)
+}
+
+func (l legs) Repair(ctx context.Context, leg *mirror.Leg) (lost string, err error) {
+	s := l.stack(*leg)
+	s.member = true
+	st, err := s.Observe()
+	if err != nil {
+		return "", err
+	}
+	defer s.keep(leg)
+	return s.repairFabric(ctx, st)
+}
+
+func (l legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
+	s := l.stack(leg)
+	st, err := s.Observe()
+	for _, layer := range s.link() {
+		if err == nil {
+			err = layer.expand(ctx, st, atLeast)
+		}
+	}
+	return err
+}
+
+func (l legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
+	return fabric{l.stack(leg)}.down(ctx)
+}
+
+func (l legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device) error {
+	s := l.stack(leg)
+	st, err := s.Observe()
+	want := devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size}
+	if err != nil || st.queue.Name == "" || st.queue.Table == want {
+		return err
+	}
+	return queue{s}.load(ctx, st.queue.Name, want)
+}
+
+func (l legs) Remove(ctx context.Context, leg mirror.Leg) error {
+	q := queue{l.stack(leg)}
+	if err := q.down(ctx); err != nil {
+		return err
+	}
+	return q.release(func(string) bool { return false })
+}
