@@ -335,6 +335,16 @@ storageClasses:
     parameters:
       target-backend: zfs
       transport: tcp
+  # Two replicas on LVM. Needs two storage nodes.
+  - name: distort-replicated-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm
+      transport: tcp
+      replicas: "2"
 
 # VolumeSnapshots of volumes of lvm-thin, ZFS and SPDK. The cluster needs the CRDs and the
 # snapshot-controller of external-snapshotter, which are not part of this chart.

@@ -95,8 +95,22 @@ groups:
         annotations:
           summary: A thin pool of {{ $labels.node }} is nearly full, full or failed.
           description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.
+      - alert: DistortReplicasMissing
+        expr: distort_manager_replicated_volumes{state="Degraded"} > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A replica is missing in {{ $value }} replicated volumes.
+          description: kubectl get volumemirrors -o wide says which, and why.
+      - alert: DistortReplicatedVolumeBlocked
+        expr: distort_manager_replicated_volumes{state=~"TooFewReplicas|NoCurrentReplica"} > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Writes wait in {{ $value }} replicated volumes ({{ $labels.state }}).
+          description: kubectl get volumemirrors -o wide says which, and why.
       - alert: DistortReconcilesFail
-        expr: sum by (controller) (rate(controller_runtime_reconcile_total{result="error", controller=~"partition|access|placement|claim|capacity|nodehealth"}[15m])) > 0.1
+        expr: sum by (controller) (rate(controller_runtime_reconcile_total{result="error", controller=~"partition|access|placement|claim|capacity|nodehealth|mirror"}[15m])) > 0.1
         for: 15m
         labels: {severity: warning}
         annotations:

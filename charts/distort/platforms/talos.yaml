@@ -1,5 +1,5 @@
 # No container may load modules. List them in machine.kernel.modules: nvme_tcp, nvme_rdma, dm_crypt,
-# dm_multipath and dm_round_robin where pods run; nvmet, nvmet_tcp, nvmet_rdma and loop on storage nodes.
+# dm_multipath, dm_round_robin, dm_mirror and loop where pods run; nvmet, nvmet_tcp, nvmet_rdma and loop on storage nodes.
 agent:
   loadModules: false
   # /etc is read-only.

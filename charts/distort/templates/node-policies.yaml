@@ -5,7 +5,7 @@ refused. `of` is the node that an object belongs to; the object before the chang
 is checked too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
-{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
+{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered', 'storage.distort.io/replica-of'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
 {{- /* What identity.DeviceName makes of a node's name. */}}
 {{- $devicePrefix := "(size(variables.node) > 40 ? variables.node.substring(0, 40) : variables.node).replace('.', '-').find('.*[^-]')" }}
 {{- range $policy := list
@@ -61,6 +61,13 @@ is checked too, so that none can be taken over. What must hold besides is in
       (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")
       (dict "expression" "object.?status.?writeCache == oldObject.?status.?writeCache && object.?status.?portals == oldObject.?status.?portals" "message" "status.writeCache and status.portals are the agent's")
       (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey && object.?status.?observedHostPublicKey == oldObject.?status.?observedHostPublicKey" "message" "status.targetPublicKey and status.observedHostPublicKey are the agent's")))
+  (dict "name" "mirrors" "component" "csi-node" "group" "storage.distort.io" "version" "v1alpha1"
+    "resources" (list "volumemirrors" "volumemirrors/status")
+    "of" "OBJECT.?status.?holder.?nodeID.orValue('')"
+    "also" (list
+      (dict "expression" "object.?status.?holder == oldObject.?status.?holder && !oldObject.?status.?holder.?releasing.orValue(false)" "message" "a node does not change the holder, and records nothing once it is being fenced")
+      (dict "expression" "object.?status.?size == oldObject.?status.?size && object.?status.?conditions == oldObject.?status.?conditions" "message" "status.size and status.conditions are the manager's")
+      (dict "expression" "object.?status.?replicas.orValue([]).map(r, r.name + r.?uid.orValue('')) == oldObject.?status.?replicas.orValue([]).map(r, r.name + r.?uid.orValue('')) && object.?status.?replicas.orValue([]).map(r, r.state == 'Removing') == oldObject.?status.?replicas.orValue([]).map(r, r.state == 'Removing')" "message" "only the manager adds and removes replicas")))
   (dict "name" "features" "component" "csi-node" "group" "storage.k8s.io" "version" "v1"
     "resources" (list "csinodes")
     "of" "OBJECT.metadata.name"

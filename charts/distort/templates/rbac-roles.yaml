@@ -34,6 +34,16 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [volumes]
     verbs: [create, delete]
+  # Replicated volumes, and what a node that could rebuild one has announced.
+  - apiGroups: [storage.distort.io]
+    resources: [volumemirrors]
+    verbs: [get, list, watch, patch]
+  - apiGroups: [storage.distort.io]
+    resources: [volumemirrors/status]
+    verbs: [patch]
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [get]
   # The objects of drives that were taken out for good.
   - apiGroups: [storage.distort.io]
     resources: [nvmedevices]
@@ -55,10 +65,14 @@ metadata:
     {{- include "distort.labels" (dict "root" . "component" "manager") | nindent 4 }}
 rules:
   # What a revocation waits for while its storage node is silent. Those that come back
-  # from a backup are deleted.
+  # from a backup are deleted. Those of replicas are the manager's own.
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments]
-    verbs: [list, watch, delete]
+    verbs: [get, list, watch, create, patch, delete]
+  # Replicas on drives.
+  - apiGroups: [storage.distort.io]
+    resources: [nvmepartitions]
+    verbs: [create, delete]
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments/status]
     verbs: [patch]
@@ -148,6 +162,13 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [volumes]
     verbs: [get, list, watch, create, delete, patch]
+  # distort-csi: replicated volumes, and their holder.
+  - apiGroups: [storage.distort.io]
+    resources: [volumemirrors]
+    verbs: [get, list, watch, create, delete, patch]
+  - apiGroups: [storage.distort.io]
+    resources: [volumemirrors/status]
+    verbs: [patch]
   # distort-csi: their snapshots.
   - apiGroups: [storage.distort.io]
     resources: [snapshots]
@@ -282,6 +303,13 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [csinodes]
     verbs: [patch]
+  # The replicated volumes that it holds: which replicas are current, and the format record.
+  - apiGroups: [storage.distort.io]
+    resources: [volumemirrors]
+    verbs: [get, list, watch]
+  - apiGroups: [storage.distort.io]
+    resources: [volumemirrors/status]
+    verbs: [update, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -231,6 +231,29 @@ tests:
               summary: No PersistentVolume speaks of 2 volumes.
               description: They take space that nobody uses. kubectl distort prune lists them, and deletes those that you name.
 
+  - name: a replica stays away, and then too many are missing
+    interval: 1m
+    input_series:
+      - {series: 'distort_manager_replicated_volumes{state="Degraded"}', values: '0 2x20'}
+      - {series: 'distort_manager_replicated_volumes{state="TooFewReplicas"}', values: '0x16 1x4'}
+    alert_rule_test:
+      - {alertname: DistortReplicasMissing, eval_time: 15m, exp_alerts: []}
+      - alertname: DistortReplicasMissing
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, state: Degraded}
+            exp_annotations:
+              summary: A replica is missing in 2 replicated volumes.
+              description: kubectl get volumemirrors -o wide says which, and why.
+      - {alertname: DistortReplicatedVolumeBlocked, eval_time: 18m, exp_alerts: []}
+      - alertname: DistortReplicatedVolumeBlocked
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: {severity: critical, state: TooFewReplicas}
+            exp_annotations:
+              summary: Writes wait in 1 replicated volumes (TooFewReplicas).
+              description: kubectl get volumemirrors -o wide says which, and why.
+
   - name: a thin pool fills
     interval: 1m
     input_series:
