@@ -74,8 +74,8 @@ e2e-fast: LAB = fast
 e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no kubelet
 
 .PHONY: soak
-soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, BACKENDS=partition,zvol)
-	DISTORT_SOAK_SEED=$(SEED) DISTORT_SOAK_FAULTS=$(FAULTS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
+soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, BACKENDS=partition,zvol)
+	DISTORT_SOAK_SEED=$(SEED) DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: e2e-upstream
 e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
@@ -218,8 +218,9 @@ fuzz: ## Run every fuzz target for FUZZTIME (FUZZ=pattern: those whose file or n
 	hack/fuzz $(FUZZTIME) '$(FUZZ)'
 
 .PHONY: fence-model
-fence-model: ## Check the attachment protocol exhaustively, deeper than make test does
+fence-model: ## Check the attachment protocol exhaustively, and replicas under random faults, deeper than make test does
 	FENCE_MODEL_DEEP=1 go test -count=1 -v -timeout 60m -run TestFenceModel ./modules/agent/internal/controller/attachment/fencemodel
+	go test -count=1 -v -timeout 60m -run TestModel ./modules/csi/internal/node/mirror -seeds 3000
 
 .PHONY: conformance
 ifdef SPDK_DIR

@@ -116,7 +116,7 @@ func (e *e2e) runAll(tests []suite.Test) error {
 	repeated := false
 	for len(tests) > 0 {
 		end := 1
-		for end < len(tests) && e.labOf(tests[end]) == e.labOf(tests[0]) {
+		for end < len(tests) && e.labOf(tests[end]) == e.labOf(tests[0]) && tests[end].StorageNodes() == tests[0].StorageNodes() {
 			end++
 		}
 		left, err := e.runInOneLab(tests[:end])
@@ -138,7 +138,7 @@ func (e *e2e) runAll(tests []suite.Test) error {
 }
 
 func (e *e2e) runInOneLab(tests []suite.Test) (left []suite.Test, err error) {
-	p := plan{storageNodes: 1, fast: e.labOf(tests[0]) == fastLab, disk: suite.ImageDisk(tests)}
+	p := plan{storageNodes: tests[0].StorageNodes(), fast: e.labOf(tests[0]) == fastLab, disk: suite.ImageDisk(tests)}
 	err = withLab(e.cmd, p, func(ctx context.Context, l *lab.Lab) error {
 		return l.UntilPanic(ctx, func(ctx context.Context) (err error) {
 			options := e.options

@@ -23,6 +23,7 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -30,6 +31,8 @@ import (
 type Lab interface {
 	// Guest gives access to a guest by its name.
 	Guest(name string) (*guestexec.Client, error)
+	// Nodes are the guests.
+	Nodes() []layout.Node
 	// Explain says which boundary each volume did not pass.
 	Explain(ctx context.Context, out io.Writer, flags ...string) error
 	// Busy reports whether a node is computing at this moment.

@@ -68,6 +68,7 @@ func (f *Flow) leftObjects(ctx context.Context) (string, []string, error) {
 		{"NVMeVolumeAttachment", &v1alpha1.NVMeVolumeAttachmentList{}, nil},
 		{"NVMeDeviceClaim", &v1alpha1.NVMeDeviceClaimList{}, nil},
 		{"Volume", &v1alpha1.VolumeList{}, nil},
+		{"VolumeMirror", &v1alpha1.VolumeMirrorList{}, nil},
 		{"Snapshot", &v1alpha1.SnapshotList{}, nil},
 		{"VolumeAttachment", &storagev1.VolumeAttachmentList{}, func(o client.Object) bool {
 			attachment, ok := o.(*storagev1.VolumeAttachment)
@@ -107,7 +108,7 @@ const (
 // guests.
 func (f *Flow) leftOnStorage(ctx context.Context) (string, []string, error) {
 	var found []string
-	for _, node := range layout.Nodes() {
+	for _, node := range f.lab.Nodes() {
 		if node.Role != layout.Storage {
 			continue
 		}
@@ -144,7 +145,7 @@ func (f *Flow) leftOnStorage(ctx context.Context) (string, []string, error) {
 // leftOnConsumers lists controllers, mounts, LUKS mappings and TLS keys of remote volumes.
 func (f *Flow) leftOnConsumers(ctx context.Context) (string, []string, error) {
 	var found []string
-	for _, node := range layout.Nodes() {
+	for _, node := range f.lab.Nodes() {
 		guest, err := f.lab.Guest(node.Name)
 		if err != nil {
 			return "", nil, err
@@ -163,7 +164,7 @@ func (f *Flow) leftOnConsumers(ctx context.Context) (string, []string, error) {
 		for _, mount := range volumeMounts(mounts) {
 			found = append(found, fmt.Sprintf("%s: mount %s", node.Name, mount))
 		}
-		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys 2>/dev/null | grep -E '^distort-(luks|queue)-|NVMe.*distort' || true`)
+		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys 2>/dev/null | grep -E '^distort-(luks|queue|mirror)-|NVMe.*distort' || true`)
 		if err != nil {
 			return "", nil, err
 		}

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -60,11 +61,16 @@ func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1
 	if err := f.waitReadyToUse(ctx, object); err != nil {
 		return nil, err
 	}
-	snapshot := &v1alpha1.Snapshot{}
-	if err := f.client.Get(ctx, client.ObjectKey{Name: snapshotName(object)}, snapshot); err != nil {
+	var all v1alpha1.SnapshotList
+	if err := f.client.List(ctx, &all); err != nil {
 		return nil, fmt.Errorf("snapshot of VolumeSnapshot %s: %w", name, err)
 	}
-	return snapshot, nil
+	for i := range all.Items {
+		if parent, _ := v1alpha1.ReplicaOf(&all.Items[i]); cmp.Or(parent.Name, all.Items[i].Name) == snapshotName(object) {
+			return &all.Items[i], nil
+		}
+	}
+	return nil, fmt.Errorf("VolumeSnapshot %s has no Snapshot", name)
 }
 
 // BindSnapshot makes the VolumeSnapshot that a VolumeSnapshotContent is reserved for, and waits until

@@ -103,6 +103,8 @@ type Bound struct {
 	// Partition is the NVMePartition behind it, or Pooled the Volume.
 	Partition *v1alpha1.NVMePartition
 	Pooled    *v1alpha1.Volume
+	// Mirror stands in place of both for a replicated volume.
+	Mirror *v1alpha1.VolumeMirror
 	// Exported and Bound are how long after since the volume was exported and the
 	// claim bound.
 	Exported, Bound time.Duration
@@ -148,6 +150,11 @@ func (f *Flow) WaitBound(ctx context.Context, name string, since time.Time) (Bou
 		} else if err == nil {
 			if bound.Pooled, err = f.PoolVolume(ctx, name); bound.Pooled != nil {
 				conditions = bound.Pooled.Status.Conditions
+			}
+		}
+		if err == nil && bound.Partition == nil && bound.Pooled == nil {
+			if bound.Mirror, err = f.MirrorOf(ctx, claim); bound.Mirror != nil {
+				conditions = bound.Mirror.Status.Conditions
 			}
 		}
 		if err != nil {

@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -25,6 +26,20 @@ func (t Test) String() string { return t.Suite + "/" + t.Name }
 
 // Fast reports whether the test runs in the fast lab.
 func (t Test) Fast() bool { return !slices.Contains(inFullLab, t.Suite) }
+
+// ReplicaNodes is how many storage nodes the tests of replicas need.
+const ReplicaNodes = 3
+
+// EnvSoakReplicas is how many replicas the volumes of the suite soak have; one when it is empty.
+const EnvSoakReplicas = "DISTORT_SOAK_REPLICAS"
+
+// StorageNodes is how many the test's lab has.
+func (t Test) StorageNodes() int {
+	if t.Suite == "replication" || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
+		return ReplicaNodes
+	}
+	return 1
+}
 
 // Choose returns the tests of the wanted suites, in that order; "pools/TestPools" is one test.
 // When none is wanted it returns all, those of the fast lab first.

@@ -32,14 +32,20 @@ const (
 	grownBytes  = 128 << 20
 )
 
-// envVolumeManager gives TestSanity other volumes than partitions.
-const envVolumeManager = "TEST_SANITY_VOLUME_MANAGER"
+// These give TestSanity other volumes than partitions with one replica.
+const envVolumeManager, envReplicas = "TEST_SANITY_VOLUME_MANAGER", "TEST_SANITY_REPLICAS"
 
-// TestSanityOfThinVolumes includes the specs about snapshots and clones. A suite of csi-sanity
-// runs only once in a process.
-func TestSanityOfThinVolumes(t *testing.T) {
+// TestSanityOfThinVolumes includes the specs about snapshots and clones.
+func TestSanityOfThinVolumes(t *testing.T) { runWith(t, envVolumeManager+"=lvm-thin") }
+
+func TestSanityOfReplicatedVolumes(t *testing.T) {
+	runWith(t, envVolumeManager+"=lvm-thin", envReplicas+"=2")
+}
+
+// runWith runs TestSanity in a process of its own, since a suite of csi-sanity runs only once in each.
+func runWith(t *testing.T, env ...string) {
 	self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestSanity$", "-test.v")
-	self.Env, self.Stdout, self.Stderr = append(os.Environ(), envVolumeManager+"=lvm-thin"), os.Stdout, os.Stderr
+	self.Env, self.Stdout, self.Stderr = append(os.Environ(), env...), os.Stdout, os.Stderr
 	suite.Must(t, self.Run())
 }
 
@@ -50,7 +56,13 @@ func TestSanity(t *testing.T) {
 	}
 	l := suite.Open(t)
 	f := suite.Flow(t, l, "e2e-sanity")
-	drives := layout.Drives()
+	drives, parameters := layout.Drives(), map[string]string{"transport": "tcp", "volume-manager": manager}
+	if replicas := os.Getenv(envReplicas); replicas != "" {
+		drives, parameters["replicas"] = nil, replicas
+		for _, node := range l.Nodes() {
+			drives = append(drives, node.Drives...)
+		}
+	}
 	suite.Must(t, f.ClaimDrives(t.Context(), drives))
 	name := layout.Consumers()[0]
 	host := suite.Guest(t, l, name)
@@ -65,7 +77,7 @@ func TestSanity(t *testing.T) {
 	config.DialOptions = driver.Options(t.Context(), host, driver.Node(name))
 	config.ControllerDialOptions = driver.Options(t.Context(), suite.Guest(t, l, controller.Node), controller)
 	config.TestVolumeSize, config.TestVolumeExpandSize = volumeBytes, grownBytes
-	config.TestVolumeParameters = map[string]string{"transport": "tcp", "volume-manager": manager}
+	config.TestVolumeParameters = parameters
 	// A retry is a retry; ten of each take an emulated node minutes.
 	config.IdempotentCount = 2
 	config.TargetPath, config.StagingPath = path.Join(root, "target"), path.Join(root, "staging")

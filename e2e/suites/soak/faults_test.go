@@ -21,6 +21,9 @@ import (
 type soak struct {
 	*world.World
 	writers []*writer
+	// stores are the storage nodes, and replicas is how many of them each volume is on.
+	stores   []string
+	replicas uint64
 	// targets has a mutex for each guest, and for whatever else takes one fault at a time.
 	targets   sync.Map
 	snapshots atomic.Int64
@@ -70,7 +73,11 @@ type fault struct {
 // draw takes all that is random about a fault from the seed.
 func (s *soak) draw(random *rand.Rand) fault {
 	consumer, w := s.consumers()[random.IntN(2)], s.writers[random.IntN(len(s.writers))]
-	node := []string{world.Storage, consumer}[random.IntN(2)]
+	store := s.stores[0]
+	if len(s.stores) > 1 {
+		store = s.stores[random.IntN(len(s.stores))]
+	}
+	node := []string{store, consumer}[random.IntN(2)]
 	long, short := between(random, 5*time.Second, 60*time.Second), between(random, 3*time.Second, 20*time.Second)
 	on := func(target, name string, run func(context.Context) error) fault {
 		return fault{name, func(ctx context.Context) error {
@@ -85,13 +92,13 @@ func (s *soak) draw(random *rand.Rand) fault {
 	}
 	switch kind := random.IntN(16); {
 	case kind < 3:
-		return on(consumer, fmt.Sprintf("cut %s off its storage for %s", consumer, long), func(ctx context.Context) error {
-			return s.cut(ctx, consumer, func() { wait(ctx, long) })
+		return on(consumer, fmt.Sprintf("cut %s off %s for %s", consumer, store, long), func(ctx context.Context) error {
+			return s.cut(ctx, consumer, store, func() { wait(ctx, long) })
 		})
 	case kind < 5:
-		return on(consumer, fmt.Sprintf("flap the link of %s three times, for %s", consumer, short), func(ctx context.Context) (err error) {
+		return on(consumer, fmt.Sprintf("flap the link of %s to %s three times, for %s", consumer, store, short), func(ctx context.Context) (err error) {
 			for range 3 {
-				err = errors.Join(err, s.cut(ctx, consumer, func() { wait(ctx, short) }))
+				err = errors.Join(err, s.cut(ctx, consumer, store, func() { wait(ctx, short) }))
 				wait(ctx, long/6)
 			}
 			return err
@@ -120,11 +127,23 @@ func (s *soak) draw(random *rand.Rand) fault {
 			}
 			return s.DeleteSnapshot(ctx, name)
 		})
+	case kind == 15 && len(s.stores) > 1:
+		var all []fault
+		for _, n := range s.Lab.Nodes() {
+			all = append(all, on(n.Name, "cut the power of "+n.Name, func(ctx context.Context) error { return s.cutPower(ctx, n.Name, short) }))
+		}
+		return fault{fmt.Sprintf("cut the power of all nodes for %s", short), func(ctx context.Context) error {
+			var cuts errgroup.Group
+			for _, f := range all {
+				cuts.Go(func() error { return f.run(ctx) })
+			}
+			return cuts.Wait()
+		}}
 	case kind == 13:
 		// A pod can end during an outage only until it flushes, so two separate faults would rarely meet in time.
-		return on(consumer, fmt.Sprintf("cut %s off its storage for %s, and move the pod of %s at once", consumer, long, w.Claim), func(ctx context.Context) error {
+		return on(consumer, fmt.Sprintf("cut %s off %s for %s, and move the pod of %s at once", consumer, store, long, w.Claim), func(ctx context.Context) error {
 			var moves errgroup.Group
-			err := s.cut(ctx, consumer, func() {
+			err := s.cut(ctx, consumer, store, func() {
 				moves.Go(func() error { return w.order(ctx, move) })
 				wait(ctx, long)
 			})
@@ -142,10 +161,10 @@ func (s *soak) shell(ctx context.Context, node, script string) error {
 	return err
 }
 
-// cut drops the packets of the storage node on a consumer, since the storage node may be off meanwhile. Like
+// cut drops the packets of a storage node on a consumer, since the storage node may be off meanwhile. Like
 // suite.Drop it leaves alone what is sent: soft-RoCE takes a refused packet for an error of its own.
-func (s *soak) cut(ctx context.Context, node string, meanwhile func()) error {
-	storage, err := layout.Find(world.Storage)
+func (s *soak) cut(ctx context.Context, node, store string, meanwhile func()) error {
+	storage, err := layout.FindIn(s.Lab.Nodes(), store)
 	if err != nil {
 		return err
 	}

@@ -35,9 +35,12 @@ func number(t *testing.T, name, fallback string) uint64 {
 
 func TestSoak(t *testing.T) {
 	seed, count := number(t, envSeed, "1"), number(t, envFaults, "8")
-	s := &soak{World: world.Open(t, "e2e-soak")}
+	s := &soak{World: world.Open(t, "e2e-soak"), stores: []string{world.Storage}, replicas: number(t, suite.EnvSoakReplicas, "1")}
+	if s.replicas > 1 {
+		s.stores = s.UseAllStorageNodes()
+	}
 	var volumes []*world.Volume
-	for i, b := range s.Backends(nil) {
+	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 }) {
 		s.Provide(b)
 		transports := []string{"tcp", "rdma"}
 		s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.create(b, b.Name+"-files", transports[i%2], "ext4", "64Mi")})
@@ -57,6 +60,9 @@ func TestSoak(t *testing.T) {
 	if err := supervisors.Wait(); err != nil {
 		t.Fatalf("with SEED=%d FAULTS=%d: %v", seed, count, err)
 	}
+	if s.replicas > 1 {
+		s.MustHeal(volumes...)
+	}
 	for _, w := range s.writers {
 		t.Logf("%s: %d pods, %d writes checked, %d pods with a permitted error", w.Claim, w.pod, w.checked, w.failures)
 	}
@@ -69,7 +75,7 @@ func TestSoak(t *testing.T) {
 func (s *soak) create(b suite.Backend, name, transport, filesystem, size string) *world.Volume {
 	class := b.Class(transport, filesystem)
 	if b.Block {
-		class["keep-alive-tmo"] = "15"
+		class["keep-alive-tmo"], class["replicas"] = "15", strconv.FormatUint(s.replicas, 10)
 	}
 	return s.Bound(s.Request(flow.Claim{Name: name, Size: size, Block: filesystem == ""}, class))
 }

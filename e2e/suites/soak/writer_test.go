@@ -3,6 +3,7 @@ package soak
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -159,7 +160,9 @@ func (w *writer) stop(ctx context.Context) error {
 	}
 	now := w.crashes()
 	// Only a thin pool acknowledges writes that a power loss can take.
-	lostCache := func(since crashes) bool { return w.backend.Is(suite.Thin) && now.since(since, world.Storage) }
+	lostCache := func(since crashes) bool {
+		return w.backend.Is(suite.Thin) && slices.ContainsFunc(w.stores, func(node string) bool { return now.since(since, node) })
+	}
 	if log.Failed {
 		if w.failures++; !lostCache(w.began) {
 			return fmt.Errorf("its I/O failed after %d writes, although its class waits for ever", log.Wrote)

@@ -97,21 +97,27 @@ func (w *World) Provide(b suite.Backend) {
 	case b.Is(suite.SPDK):
 		w.Claim(layout.SPDKDrive())
 	case !b.OnPool:
-		w.Claim(layout.Drives()[len(w.drives)])
+		var drives []string
+		for _, node := range w.stores {
+			drives = append(drives, node.Drives[w.perNode])
+		}
+		w.Claim(drives...)
 	case !w.hasPool:
 		w.hasPool, w.zfs = true, suite.Prepared(w.T, prepare.StepZFS)
 		w.Configure("agent.nfs=true")
-		guid, err := w.importPool(w.T.Context())
-		w.Must(err)
-		w.Must(w.DeclarePools(w.T.Context(), Storage, v1alpha1.DefaultNetworkDomain, guid))
-		_, err = w.WaitStorageNode(w.T.Context(), Storage, v1alpha1.ReasonObservationSucceeded)
-		w.Must(err)
+		for _, node := range w.stores {
+			guid, err := w.importPool(w.T.Context(), node.Name)
+			w.Must(err)
+			w.Must(w.DeclarePools(w.T.Context(), node.Name, v1alpha1.DefaultNetworkDomain, guid))
+			_, err = w.WaitStorageNode(w.T.Context(), node.Name, v1alpha1.ReasonObservationSucceeded)
+			w.Must(err)
+		}
 	}
 }
 
 // importPool does what a storage node does at boot, and creates the pool the first time.
-func (w *World) importPool(ctx context.Context) (guid string, err error) {
-	guest, err := w.Lab.Guest(Storage)
+func (w *World) importPool(ctx context.Context, node string) (guid string, err error) {
+	guest, err := w.Lab.Guest(node)
 	if err == nil {
 		err = zpool.Load(ctx, guest, w.zfs)
 	}
@@ -133,8 +139,8 @@ func (w *World) PowerOn(node string) {
 // Boot is PowerOn for a goroutine that is not the test's.
 func (w *World) Boot(ctx context.Context, node string) error {
 	err := w.Lab.PowerOn(ctx, node)
-	if err == nil && node == Storage && w.hasPool {
-		_, err = w.importPool(ctx)
+	if err == nil && w.hasPool && slices.ContainsFunc(w.stores, func(n layout.Node) bool { return n.Name == node }) {
+		_, err = w.importPool(ctx, node)
 	}
 	return err
 }
@@ -142,18 +148,19 @@ func (w *World) Boot(ctx context.Context, node string) error {
 // releaseStorage gives drives and pool back, and proves that nothing is left.
 func (w *World) releaseStorage() {
 	w.T.Helper()
-	ctx, guest := w.T.Context(), suite.Guest(w.T, w.Lab, Storage)
+	ctx := w.T.Context()
 	w.Must(w.ReleaseDrives(ctx, w.drives))
 	_, err := w.NothingLeft(ctx)
 	w.Must(err)
-	if w.hasPool {
+	for i := 0; w.hasPool && i < len(w.stores); i++ {
+		guest := suite.Guest(w.T, w.Lab, w.stores[i].Name)
 		if left, err := zpool.Datasets(ctx, guest, pool); err != nil || slices.ContainsFunc(left, func(name string) bool { return strings.Count(name, "/") > 2 }) {
 			w.T.Fatalf("the pool has %v, %v", left, err)
 		}
-		w.Must(w.DeleteStorageNode(ctx, Storage))
+		w.Must(w.DeleteStorageNode(ctx, w.stores[i].Name))
 		w.Must(zpool.Destroy(ctx, guest, pool))
 	}
-	w.drives, w.hasPool = nil, false
+	w.drives, w.perNode, w.hasPool = nil, 0, false
 }
 
 // Configure adds a value to the lab's installation, until the test ends.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
@@ -29,6 +30,9 @@ type World struct {
 
 // provided is what a test and its parts have added to the lab, and Finish removes.
 type provided struct {
+	// stores are the storage nodes in use. Each has given perNode of its drives.
+	stores  []layout.Node
+	perNode int
 	drives  []string
 	hasPool bool
 	// zfs is where its modules and programs are.
@@ -40,7 +44,7 @@ type provided struct {
 // Open returns the running lab, with a namespace for the test.
 func Open(t *testing.T, namespace string) *World {
 	l := suite.Open(t)
-	return &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l, provided: &provided{}}
+	return &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l, provided: &provided{stores: layout.Nodes()[:1]}}
 }
 
 // Must ends the test at an error.
@@ -53,7 +57,7 @@ func (w *World) Must(err error) {
 func (w *World) Claim(drives ...string) {
 	w.T.Helper()
 	w.Must(w.ClaimDrives(w.T.Context(), drives))
-	w.drives = append(w.drives, drives...)
+	w.drives, w.perNode = append(w.drives, drives...), w.perNode+len(drives)/len(w.stores)
 }
 
 // Finish removes the volumes and proves that nothing is left.

@@ -1,0 +1,54 @@
+package world
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// UseAllStorageNodes makes Provide give each storage node of the lab a drive or a pool, and returns their names.
+func (w *World) UseAllStorageNodes() (names []string) {
+	w.stores = nil
+	for _, node := range w.Lab.Nodes() {
+		if node.Role == layout.Storage {
+			w.stores, names = append(w.stores, node), append(names, node.Name)
+		}
+	}
+	return names
+}
+
+// Await waits for a state of a replicated volume, and leaves it in v.Mirror.
+func (w *World) Await(v *Volume, what string, done func(*v1alpha1.VolumeMirror) bool) {
+	w.T.Helper()
+	m, err := w.WaitMirror(w.T.Context(), v.Volume, "of "+v.Claim+" "+what, done)
+	w.Must(err)
+	v.Mirror = m
+}
+
+// Compare returns in how many bytes the replicas of a volume differ, as kubectl distort verify says.
+func (w *World) Compare(v *Volume) int64 {
+	w.T.Helper()
+	var out strings.Builder
+	var result v1alpha1.Verification
+	err := w.Lab.Plugin(w.T.Context(), &out, "verify", "-n", w.Namespace, v.Claim, "-o", "json")
+	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || len(result.Replicas) != int(v.Mirror.Spec.Replicas) {
+		w.T.Fatalf("verify %s: %v: %s", v.Claim, err, out.String())
+	}
+	return result.DifferentBytes
+}
+
+// MustHeal waits until all replicas of the volumes are current, and checks that they are equal.
+func (w *World) MustHeal(volumes ...*Volume) {
+	w.T.Helper()
+	for _, v := range volumes {
+		w.Await(v, "has all its replicas", flow.Replicated)
+	}
+	for _, v := range volumes {
+		if different := w.Compare(v); different != 0 {
+			w.T.Errorf("the replicas of %s differ in %d bytes", v.Claim, different)
+		}
+	}
+}
