@@ -56,13 +56,20 @@ func (p *plan) observe() {
 	}
 }
 
+// replacementPatience is the least time that a replacement gets on a node that is alive. Its successor may be
+// placed on the same node, whose agent would then fall further behind with each attempt.
+const replacementPatience = 10 * time.Minute
+
 // expired reports whether a replica has been away for too long.
 func (p *plan) expired(r *v1alpha1.Replica) bool {
 	if r.AwaySince == nil || r.State == v1alpha1.ReplicaSyncing {
 		return false
 	}
-	v := p.facts[r.Name].volume
-	return v != nil && v.IsFailed() || p.passed(r.AwaySince.Add(time.Duration(p.Spec.ReplaceAfterSeconds)*time.Second))
+	f, patience := p.facts[r.Name], time.Duration(p.Spec.ReplaceAfterSeconds)*time.Second
+	if r.Replaces != "" && !f.silent {
+		return p.passed(r.AwaySince.Add(max(patience, replacementPatience)))
+	}
+	return f.volume != nil && f.volume.IsFailed() || p.passed(r.AwaySince.Add(patience))
 }
 
 func (p *plan) replacementOf(r *v1alpha1.Replica) *v1alpha1.Replica {

@@ -149,6 +149,18 @@ func TestReplacement(t *testing.T) {
 		p.silence("b", false)
 		p.expect(t, "a=Current, b=Current, Replicated")
 	})
+	t.Run("the new one has time to be created", func(t *testing.T) {
+		p := expired(t)
+		p.Spec.ReplaceAfterSeconds = 10
+		name := p.Status.Replicas[2].Name
+		p.export(name, "c")
+		p.facts[name].volume.SetConditions(nil)
+		p.decide()
+		p.now = p.now.Add(replacementPatience - time.Second)
+		p.expect(t, "a=Current, b=Current, c=Stale, Degraded")
+		p.now = p.now.Add(time.Second)
+		p.expect(t, "a=Current, b=Current, c=Removing, Stale, Degraded")
+	})
 	t.Run("nothing is replaced without a source", func(t *testing.T) {
 		p := given(current, stale)
 		p.silence("a", true)
