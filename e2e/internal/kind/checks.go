@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/command"
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -94,6 +95,8 @@ type explainer struct {
 }
 
 func (explainer) Busy() bool { return false }
+
+func (explainer) Nodes() []layout.Node { return nil }
 
 func (explainer) Guest(name string) (*guestexec.Client, error) {
 	return nil, fmt.Errorf("node %s of kind is a container, not a guest of the lab", name)
