@@ -46,11 +46,11 @@ func TestSelectableFieldsSelect(t *testing.T) {
 	for _, object := range completeObjects() {
 		crd := crdOf(t, object)
 		t.Run(crd.Spec.Names.Kind, func(t *testing.T) {
-			createComplete(t, object)
 			content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
 			if err != nil {
 				t.Fatal(err)
 			}
+			createComplete(t, object)
 			fields := crd.Spec.Versions[0].SelectableFields
 			if len(fields) == 0 {
 				t.Fatal("the kind has no selectable field")

@@ -17,10 +17,10 @@ type (
 
 func refusals() []refusal {
 	return slices.Concat(inventoryRefusals(), partitionRefusals(), attachmentRefusals(),
-		storageNodeRefusals(), volumeRefusals(), snapshotRefusals(), importRefusals(), securityRefusals())
+		storageNodeRefusals(), volumeRefusals(), snapshotRefusals(), importRefusals(), mirrorRefusals(), securityRefusals())
 }
 
-func acceptances() []acceptance { return slices.Concat(deviceAcceptances(), poolAcceptances()) }
+func acceptances() []acceptance { return slices.Concat(deviceAcceptances(), poolAcceptances(), mirrorAcceptances()) }
 
 func inventoryRefusals() []refusal {
 	return []refusal{

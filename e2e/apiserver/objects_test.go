@@ -178,7 +178,13 @@ func completeObjects() []client.Object {
 	s.Status = v1alpha1.SnapshotStatus{ReadyToUse: true, Size: 64 * mib}
 	i := blockImport()
 	i.Status = v1alpha1.VolumeImportStatus{VolumeName: "import-1", Conditions: condition(v1alpha1.ConditionAdopted)}
-	return []client.Object{d, c, p, a, r, n, v, s, i}
+	m := mirror()
+	m.Annotations = map[string]string{v1alpha1.RequestedByAnnotation: "default/data"}
+	m.Status = v1alpha1.VolumeMirrorStatus{
+		Current: "1/2", Rebuild: "40%", Holder: &v1alpha1.MirrorHolder{NodeID: "consumer-a", ID: uidA}, Conditions: condition(v1alpha1.ConditionReplicated),
+	}
+	m.Status.Conditions[0].Message = "1 of 2 replicas are current"
+	return []client.Object{d, c, p, a, r, n, v, s, i, m}
 }
 
 func importedVolume() *v1alpha1.Volume {

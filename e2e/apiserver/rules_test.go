@@ -11,6 +11,16 @@ import (
 // rule is one CEL rule of a CRD.
 type rule struct{ kind, field, message string }
 
+// origin is the rule of a replica's own kind, if this one is on the spec of a mirror's replicas.
+func (r rule) origin() rule {
+	for field, kind := range map[string]string{"spec.partition": "NVMePartition", "spec.volume": "Volume"} {
+		if below, found := strings.CutPrefix(r.field, field); found && r.kind == "VolumeMirror" {
+			return rule{kind, "spec" + below, r.message}
+		}
+	}
+	return r
+}
+
 // rulesOf lists the CEL rules below a schema. Elements of lists are written as
 // "[*]", as no test needs to know which one was refused.
 func rulesOf(kind, field string, schema apiextensionsv1.JSONSchemaProps) []rule {
@@ -47,7 +57,7 @@ func TestEveryRuleHasARefusedCase(t *testing.T) {
 				if r.message == "" {
 					t.Errorf("%s %s has a rule without a message", r.kind, r.field)
 				}
-				if !tested[r] {
+				if !tested[r] && !tested[r.origin()] {
 					t.Errorf("no refused case for %s, field %s, message %q", r.kind, r.field, r.message)
 				}
 			}
@@ -64,8 +74,8 @@ func TestEveryKindIsTested(t *testing.T) {
 		kinds = append(kinds, crd.Spec.Names.Kind)
 	}
 	sort.Strings(kinds)
-	if len(kinds) != 9 {
-		t.Errorf("CRDs of kinds %v, want 9", kinds)
+	if len(kinds) != 10 {
+		t.Errorf("CRDs of kinds %v, want 10", kinds)
 	}
 	complete, accepted := map[string]bool{}, map[string]bool{}
 	for _, object := range completeObjects() {
