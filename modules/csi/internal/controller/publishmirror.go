@@ -27,7 +27,8 @@ func (s *Server) liveMirror(ctx context.Context, h handle.Handle) (*v1alpha1.Vol
 	m := &v1alpha1.VolumeMirror{}
 	if err := s.live.Get(ctx, client.ObjectKey{Name: h.Name}, m); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read VolumeMirror %s: %w", h.Name, err)
-	} else if err != nil || v1alpha1.HandleOf(m) != h {
+	}
+	if m.UID == "" || v1alpha1.HandleOf(m) != h {
 		return nil, nil
 	}
 	return m, nil

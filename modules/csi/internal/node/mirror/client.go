@@ -82,7 +82,7 @@ func (c *Client) Watch(ctx context.Context) error {
 			case <-time.After(watchPause):
 			}
 		}
-		return nil
+		return nil //nolint:nilerr // it only gives up when the plugin stops
 	})
 }
 
@@ -128,7 +128,8 @@ func (c *Client) Get(ctx context.Context, h handle.Handle) (*v1alpha1.VolumeMirr
 	err := c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, client.ObjectKey{Name: h.Name}, m) })
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read VolumeMirror %s: %w", h.Name, err)
-	} else if err != nil || v1alpha1.HandleOf(m) != h {
+	}
+	if m.UID == "" || v1alpha1.HandleOf(m) != h {
 		return nil, nil
 	}
 	return m, nil

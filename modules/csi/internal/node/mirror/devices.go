@@ -240,12 +240,13 @@ func (v *volume) remove(ctx context.Context, all []devmapper.Device) (err error)
 
 // ensureTracker returns the device that writes to all members and logs where.
 func (v *volume) ensureTracker(ctx context.Context, s *state, members []devmapper.Device) (tracker devmapper.Device, err error) {
-	set, second := members[0], devmapper.Device{}
+	set := members[0]
 	if len(members) > 1 {
 		if set, err = v.ensure(ctx, s.below(roleSet), mirrorOf(s.Size, members...)); err != nil {
 			return tracker, err
 		}
 	}
+	var second devmapper.Device
 	copying := s.Joining != nil && s.Joining.Copying
 	if copying {
 		second, err = v.queueOf(s.Joining.Leg)

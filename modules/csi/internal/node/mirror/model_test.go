@@ -73,7 +73,7 @@ func newModel(t *testing.T, replicas, minCurrent int32, s sabotage) *model {
 	}}
 	all := map[string]*replica{}
 	for i := range replicas {
-		name := string(rune('a' + i))
+		name := string('a' + i)
 		all[name] = &replica{name: name, cache: "0"}
 		m.object.Status.Replicas = append(m.object.Status.Replicas, v1alpha1.Replica{Name: name, UID: types.UID(name), Node: name, State: v1alpha1.ReplicaCurrent})
 	}
