@@ -20,7 +20,9 @@ func refusals() []refusal {
 		storageNodeRefusals(), volumeRefusals(), snapshotRefusals(), importRefusals(), mirrorRefusals(), securityRefusals())
 }
 
-func acceptances() []acceptance { return slices.Concat(deviceAcceptances(), poolAcceptances(), mirrorAcceptances()) }
+func acceptances() []acceptance {
+	return slices.Concat(deviceAcceptances(), poolAcceptances(), mirrorAcceptances())
+}
 
 func inventoryRefusals() []refusal {
 	return []refusal{
