@@ -52,12 +52,12 @@ func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *
 	if err != nil {
 		return nil, err
 	}
-	holder, version := *m.Status.Holder, m.ResourceVersion
+	holder, seen := *m.Status.Holder, false
 	m, err = s.awaitMirror(ctx, m, func(now *v1alpha1.VolumeMirror) (bool, error) {
 		if h := now.Status.Holder; h != nil && *h == holder {
-			version = ""
+			seen = true
 			return admitted(now), nil
-		} else if version == "" {
+		} else if seen {
 			return false, refusef(errBusy, "the access of node %s is being withdrawn", holder.NodeID)
 		}
 		return false, nil // the cache is behind

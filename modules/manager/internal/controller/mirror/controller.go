@@ -40,7 +40,7 @@ type Reconciler struct {
 	started map[string][]string
 }
 
-// Reconcile implements reconcile.Reconciler. The cache only tells whether there is work. An attachment that
+// Reconcile implements reconcile.Reconciler. The cache only reports whether there is work. An attachment that
 // was created for an outdated status would admit a node that has been fenced.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	p, base, err := r.decide(ctx, r.Client, request.Name)
