@@ -19,4 +19,6 @@ type ClassCheck struct {
 	Transport Transport     `json:"transport,omitempty"`
 	// VolumeManager is absent for partitions and for volumes of pools.
 	VolumeManager VolumeManager `json:"volumeManager,omitempty"`
+	// Replicas is absent for volumes that are not replicated.
+	Replicas int32 `json:"replicas,omitempty"`
 }

@@ -180,6 +180,14 @@ type NVMeVolumeAttachmentStatus struct {
 	// LastStageFailure is written by distort-csi on the node. distort-manager repeats it as an event on the claim.
 	// +optional
 	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
+	// HolesRequest asks for holes, once for each new value. distort-csi on the node writes it when it compares
+	// replicas, and removes it together with the answer.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	HolesRequest string `json:"holesRequest,omitempty"`
+	// Holes answer holesRequest.
+	// +optional
+	Holes *Holes `json:"holes,omitempty"`
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`

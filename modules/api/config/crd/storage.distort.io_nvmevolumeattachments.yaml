@@ -272,6 +272,45 @@ spec:
                 - type
                 - uuid
                 type: object
+              holes:
+                description: Holes answer holesRequest.
+                properties:
+                  ranges:
+                    description: Ranges are the largest holes, in order. There is
+                      none for a volume that is not thin.
+                    items:
+                      description: ByteRange is a part of a volume.
+                      properties:
+                        length:
+                          description: Length in bytes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                        offset:
+                          description: Offset of its first byte.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                      required:
+                      - length
+                      - offset
+                      type: object
+                    maxItems: 1024
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  request:
+                    description: Request is the holesRequest that they answer.
+                    maxLength: 64
+                    type: string
+                required:
+                - request
+                type: object
+              holesRequest:
+                description: |-
+                  HolesRequest asks for holes, once for each new value. distort-csi on the node writes it when it compares
+                  replicas, and removes it together with the answer.
+                maxLength: 64
+                type: string
               hostCannotAuthenticate:
                 description: |-
                   HostCannotAuthenticate withdraws the node's key. distort-csi on the node writes it when the node has
