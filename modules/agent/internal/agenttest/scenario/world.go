@@ -249,7 +249,10 @@ func (a *Agent) Settle() error {
 		}
 		for i := range attachments.Items {
 			_, err := a.ReconcileAttachment(&attachments.Items[i])
-			errs = append(errs, err)
+			if errs = append(errs, err); attachments.Items[i].Status.HolesRequest != "" {
+				_, err = a.Access.ReconcileHoles(context.Background(), RequestOf(&attachments.Items[i]))
+				errs = append(errs, err)
+			}
 		}
 		if a.Dead() || maps.Equal(before, a.Writes()) && errors.Join(errs...) == nil {
 			return nil

@@ -3,6 +3,7 @@ package attachment
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -46,6 +47,8 @@ type Reconciler struct {
 
 	writer  reconcileutil.Writer[*v1alpha1.NVMeVolumeAttachment]
 	volumes reconcileutil.Writer[v1alpha1.Slice]
+	// searches has a context.CancelFunc for each attachment whose holes are being found.
+	searches sync.Map
 }
 
 // Reconcile implements reconcile.Reconciler for attachments in any state.

@@ -26,6 +26,7 @@ import (
 const (
 	admitConcurrency = 16
 	fenceConcurrency = 256
+	holesConcurrency = 4
 )
 
 // SetupWithManager registers the reconciler.
@@ -37,6 +38,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(predicate.NewPredicateFuncs(deleting), attachmentChanged())).
 		WithOptions(reconcileutil.Options(fenceConcurrency)).
 		Complete(r.only(deleting))
+	if err != nil {
+		return err
+	}
+	err = ctrl.NewControllerManagedBy(mgr).
+		Named("holes").
+		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(r.requestChanged())).
+		WithOptions(reconcileutil.Options(holesConcurrency)).
+		Complete(reconcile.Func(r.ReconcileHoles))
 	if err != nil {
 		return err
 	}

@@ -35,6 +35,7 @@ var cases = []struct {
 	{"a pool promises what its ratio allows", overcommit},
 	{"shared blocks count once, and the pool holds every volume overwritten whole", sharedBlocks},
 	{"a snapshot that outgrows the pool while it is taken is removed", outgrown},
+	{"what was never written is a hole", holes},
 	{"volumes and snapshots say whose they are", labels},
 	{"the metadata is read again only after a change by somebody else", cachedMetadata},
 }

@@ -3,15 +3,11 @@ package lvm
 import (
 	"cmp"
 	"context"
-	"encoding/xml"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -132,83 +128,9 @@ func (s *session) tagHolds(ctx context.Context, predecessor, v volume) error {
 // added is the size in bytes of the blocks of v that the predecessor does not have. A predecessor without
 // a UUID has none.
 func (s *session) added(ctx context.Context, predecessor, v volume) (bytes int64, err error) {
-	tmeta, err := s.poolMetadata(ctx)
-	if err != nil {
-		return 0, err
-	}
-	ctx = context.WithoutCancel(ctx)
-	message := func(text string) error {
-		_, err := s.Runner.Run(ctx, command.New("dmsetup", "message", "--", s.mappingName(poolName)+"-tpool", "0", text))
-		return err
-	}
-	// thin_delta can read only a frozen copy of live metadata. A killed agent may have left one.
-	if err = message("reserve_metadata_snap"); err != nil && message("release_metadata_snap") == nil {
-		err = message("reserve_metadata_snap")
-	}
-	if err == nil {
-		left, counts := predecessor.thinID, []string{"different", "right_only"}
-		if predecessor.uuid == "" {
-			left, counts = v.thinID, []string{"same"}
-		}
-		delta := command.New("thin_delta", "--metadata-snap", "--snap1", strconv.Itoa(left), "--snap2", strconv.Itoa(v.thinID), tmeta)
-		delta.Read = func(out io.Reader) (err error) {
-			bytes, err = sumRanges(out, counts)
-			return err
-		}
-		_, err = s.Runner.Run(ctx, delta)
-		err = errors.Join(err, message("release_metadata_snap"))
-	}
-	if err != nil {
-		return 0, fmt.Errorf("drive %q: count the blocks of %s: %w", s.drive.Serial, v.name, err)
-	}
-	return bytes, nil
-}
-
-// poolMetadata is the path of the thin pool's metadata. A pool with only snapshots may have to be activated.
-func (s *session) poolMetadata(ctx context.Context) (string, error) {
-	name := s.mappingName(poolName) + "_tmeta"
-	d, active, err := s.Mapper.Lookup(name)
-	if err == nil && !active {
-		if err = s.activateAll(ctx); err == nil {
-			d, _, err = s.Mapper.Lookup(name)
-		}
-	}
-	return d.Path, err
-}
-
-// sumRanges adds up the bytes of the ranges of these kinds in the output of thin_delta.
-func sumRanges(out io.Reader, kinds []string) (int64, error) {
-	const sector = 512
-	var blocks, blockSectors int64
-	for decoder := xml.NewDecoder(out); ; {
-		token, err := decoder.Token()
-		if err != nil {
-			return 0, fmt.Errorf("read the output of thin_delta: %w", err)
-		}
-		switch e := token.(type) {
-		case xml.EndElement:
-			if e.Name.Local == "superblock" && blockSectors > 0 {
-				return blocks * blockSectors * sector, nil
-			}
-		case xml.StartElement:
-			var n int64
-			if e.Name.Local == "superblock" {
-				blockSectors, err = attribute(e, "data_block_size")
-			} else if slices.Contains(kinds, e.Name.Local) {
-				n, err = attribute(e, "length")
-			}
-			if blocks += n; err != nil {
-				return 0, err
-			}
-		}
-	}
-}
-
-func attribute(e xml.StartElement, name string) (int64, error) {
-	for _, a := range e.Attr {
-		if n, err := strconv.ParseInt(a.Value, 10, 64); a.Name.Local == name && err == nil && n >= 0 {
-			return n, nil
-		}
-	}
-	return 0, fmt.Errorf("thin_delta printed <%s> without a number for %s", e.Name.Local, name)
+	err = s.addedRanges(ctx, predecessor, v, func(_, length int64) error {
+		bytes += length
+		return nil
+	})
+	return bytes, err
 }

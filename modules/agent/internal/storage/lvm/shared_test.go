@@ -2,6 +2,7 @@ package lvm_test
 
 import (
 	"context"
+	"slices"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
@@ -62,6 +63,24 @@ func sharedBlocks(e *env) {
 	_, err = e.config.Runner.Run(e.Context(), command.New("dmsetup", "message", "--", identity.VolumeGroup(serial)+"-pool-tpool", "0", "reserve_metadata_snap"))
 	e.must(err)
 	remove("first-again", size)
+}
+
+func holes(e *env) {
+	p := e.volume(thin, "a", 16*mib)
+	want := func(ranges ...v1alpha1.ByteRange) {
+		e.Helper()
+		if got, err := e.of(p).(storage.HoleFinder).Holes(e.Context(), p); err != nil || !slices.Equal(got, ranges) {
+			e.Errorf("the holes are %v (%v), want %v", got, err, ranges)
+		}
+	}
+	d := e.create(p, nil)
+	want(v1alpha1.ByteRange{Length: 16 * mib})
+	e.write(d)
+	want()
+	p.Spec.Size += 8 * mib
+	_, err := e.of(p).Expand(e.Context(), p)
+	e.must(err)
+	want(v1alpha1.ByteRange{Offset: 16 * mib, Length: 8 * mib})
 }
 
 // beforeCreate calls do before each lvcreate.

@@ -28,6 +28,7 @@ type Thin struct {
 var (
 	_ drive.Driver            = (*Thin)(nil)
 	_ storage.Snapshotter     = (*Thin)(nil)
+	_ storage.HoleFinder      = (*Thin)(nil)
 	_ storage.SnapshotCounter = (*Thin)(nil)
 )
 

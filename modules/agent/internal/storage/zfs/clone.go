@@ -92,7 +92,7 @@ func (m *Manager) alike(ctx context.Context, p Pool, of Snapshot, s Spec) error 
 // snapshots which no clone can take.
 func (m *Manager) disinherit(ctx context.Context, p Pool, name string) error {
 	for {
-		left, err := m.snapshots(ctx, p, "-d", "1", "-t", "snapshot", snapshotProperties, "--", name)
+		left, err := m.lastingSnapshots(ctx, p, name)
 		if err != nil || len(left) == 0 {
 			return err
 		}

@@ -29,6 +29,8 @@ func (h *Host) zfs(_ context.Context, args []string, stdin string) (stdout, stde
 		return finish("", h.create(args[1:], stdin))
 	case "load-key":
 		return finish("", h.loadKey(args[1:], stdin))
+	case "send":
+		return finish(h.send(args[len(args)-1]))
 	case "destroy":
 		return finish(h.destroy(args[1:]))
 	}
