@@ -23,6 +23,8 @@ type job struct {
 	err error
 	// offset is how far it has got, and different how many bytes a verification has found.
 	offset, different atomic.Int64
+	// holes is nil until the storage nodes have answered.
+	holes atomic.Pointer[holes]
 }
 
 func isClosed(c chan struct{}) bool {
@@ -102,12 +104,23 @@ const (
 	pieceSize = 64 << 10
 )
 
-// scan calls visit for each chunk from the job's offset on, with two buffers of the chunk's size.
-func (j *job) scan(ctx context.Context, size int64, visit func(offset int64, a, b []byte) error) error {
+// scan calls visit for each chunk from the job's offset on in which one of the legs may have data, with two
+// buffers of the chunk's size.
+func (v *volume) scan(ctx context.Context, j *job, legs []Leg, size int64, visit func(offset int64, a, b []byte) error) error {
+	if j.offset.Load() >= size {
+		return nil
+	}
+	v.askForHoles(ctx, j, legs)
 	buffers := newBuffer(2 * parallel * chunkSize)
 	for offset := j.offset.Load(); offset < size; j.offset.Store(offset) {
 		var visits []func() error
-		for i := int64(0); i < parallel && offset < size; i++ {
+		for i := range int64(parallel) {
+			if known := j.holes.Load(); known != nil {
+				offset = known.skip(offset, size)
+			}
+			if offset >= size {
+				break
+			}
 			at, length := offset, min(chunkSize, size-offset)
 			a, b := buffers[2*i*chunkSize:][:length], buffers[(2*i+1)*chunkSize:][:length]
 			visits, offset = append(visits, func() error { return visit(at, a, b) }), offset+length

@@ -25,6 +25,8 @@ type replica struct {
 	data, durable content
 	// cut: the holder does not reach it. full: it fails writes with an error that a queue passes on.
 	cut, full bool
+	// silent: its agent does not reach the API server, so it goes on serving the attachment that it has.
+	silent bool
 	// cache names its write cache. admitted is the attachment that it serves, and admittedWith the cache at that time.
 	cache, admitted, admittedWith string
 	written                       int
@@ -37,10 +39,13 @@ type connection struct {
 	*replica
 	attachment string
 	closed     bool
+	// former: its node has lost the volume, and reaches the replicas that the holder is cut off from, too.
+	// unfenced: the target has failed to end it.
+	former, unfenced bool
 }
 
 func (c *connection) works() bool {
-	return !c.closed && !c.cut && c.admitted == c.attachment && !c.lostCache()
+	return !c.closed && (c.former || !c.cut) && (c.unfenced || c.admitted == c.attachment) && !c.lostCache()
 }
 
 // The major numbers of namespaces and logs.

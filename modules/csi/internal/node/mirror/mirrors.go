@@ -82,6 +82,8 @@ type Objects interface {
 	Update(context.Context, *v1alpha1.VolumeMirror) error
 	// Leg reads the attachment of a replica.
 	Leg(context.Context, *v1alpha1.VolumeMirror, *v1alpha1.Replica) (Leg, error)
+	// Holes asks the storage node for those of a replica, and waits for the answer. An older agent gives none.
+	Holes(context.Context, Leg) ([]v1alpha1.ByteRange, error)
 	// Held are the mirrors that this node holds, as far as a watch has shown. Callers must not modify them.
 	Held() map[handle.Handle]*v1alpha1.VolumeMirror
 }

@@ -35,6 +35,10 @@ const (
 	noSabotage sabotage = iota
 	// staleNotRecorded: the API server drops a write that gives a replica up.
 	staleNotRecorded
+	// staleHidden: a new holder is told that every replica is current.
+	staleHidden
+	// notFenced: a former holder keeps its connections.
+	notFenced
 	// lostCacheHidden: every replica seems to have kept its write cache.
 	lostCacheHidden
 	// crashHidden: the last holder seems to have stopped in order.
@@ -62,6 +66,8 @@ type model struct {
 	pending               *request
 	// unknown are regions whose write was in flight when the holder crashed.
 	unknown [regions]bool
+	// former is the last holder that lost the volume while it was alive.
+	former  *formerHolder
 	history []string
 }
 
@@ -118,6 +124,10 @@ func (m *model) Get(context.Context, handle.Handle) (*v1alpha1.VolumeMirror, err
 	o := m.object.DeepCopy()
 	if s := m.state(); m.sabotage == crashHidden && !s.open() {
 		o.Status.Open = false
+	} else if m.sabotage == staleHidden && !s.open() {
+		for _, r := range o.Status.In(v1alpha1.ReplicaStale) {
+			r.State = v1alpha1.ReplicaCurrent
+		}
 	}
 	return o, nil
 }
@@ -152,6 +162,18 @@ func (m *model) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.Rep
 	return leg, nil
 }
 
+// Holes takes a region that was never written for one.
+func (m *model) Holes(_ context.Context, leg Leg) (found []v1alpha1.ByteRange, _ error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for region, value := range m.replicas[leg.Name].data {
+		if value == 0 {
+			found = append(found, v1alpha1.ByteRange{Offset: int64(region) * chunkSize, Length: chunkSize})
+		}
+	}
+	return found, nil
+}
+
 func (m *model) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
 	return map[handle.Handle]*v1alpha1.VolumeMirror{volumeHandle: m.object}
 }
@@ -161,11 +183,11 @@ func (m *model) manage() {
 	o := m.object.DeepCopy()
 	for i := range o.Status.Replicas {
 		r := &o.Status.Replicas[i]
-		if stored := m.replicas[r.Name]; r.AttachmentID == "" {
+		if stored := m.replicas[r.Name]; r.AttachmentID == "" && !stored.silent {
 			r.AttachmentID, r.Granted = m.next(), true
 			stored.admitted, stored.admittedWith = r.AttachmentID, stored.cache
 		}
-		if r.State == v1alpha1.ReplicaStale && !m.replicas[r.Name].cut && o.Status.Open && len(o.Status.In(v1alpha1.ReplicaSyncing)) == 0 {
+		if r.State == v1alpha1.ReplicaStale && r.Granted && !m.replicas[r.Name].cut && o.Status.Open && len(o.Status.In(v1alpha1.ReplicaSyncing)) == 0 {
 			r.Set(v1alpha1.ReplicaSyncing, "", time.Now())
 		}
 	}
@@ -256,15 +278,18 @@ func (m *model) current() (all []*replica) {
 	return all
 }
 
-// checkCurrent is the first rule.
+// checkCurrent demands that current replicas have every write of the holder, and none of a former one.
 func (m *model) checkCurrent() error {
 	if len(m.current()) == 0 {
 		return errors.New("no replica is current")
 	}
+	if m.former != nil && m.former.acknowledged {
+		return errors.New("a write of the former holder was acknowledged")
+	}
 	for _, r := range m.current() {
 		for region := range regions {
 			settled := !m.unknown[region] && (m.pending == nil || m.pending.region != region) && !r.lostCache()
-			if r.durable[region] < m.flushed[region] || settled && r.data[region] != m.acknowledged[region] {
+			if r.data[region] == formerValue || r.durable[region] < m.flushed[region] || settled && r.data[region] != m.acknowledged[region] {
 				return fmt.Errorf("replica %s is current with %v (durable: %v); acknowledged is %v, and flushed %v", r.name, r.data, r.durable, m.acknowledged, m.flushed)
 			}
 		}
@@ -276,7 +301,7 @@ func (m *model) checkCurrent() error {
 func (m *model) step(random *rand.Rand) string {
 	r := m.replicas[m.object.Status.Replicas[random.IntN(len(m.replicas))].Name]
 	othersWell := slices.ContainsFunc(m.current(), func(other *replica) bool { return other != r && !other.lostCache() && !other.full })
-	switch kind := random.IntN(40); {
+	switch kind := random.IntN(44); {
 	case kind < 9 && m.pending == nil:
 		m.serial++
 		m.pending = &request{region: random.IntN(regions+1) - 1, value: uint64(m.serial)}
@@ -291,7 +316,7 @@ func (m *model) step(random *rand.Rand) string {
 		r.cut = true
 		return "cut " + r.name
 	case kind < 23:
-		r.cut, r.full, m.apiDown = false, false, false
+		r.cut, r.full, r.silent, m.apiDown = false, false, false, false
 		return "heal " + r.name
 	case kind == 23 && othersWell && !slices.ContainsFunc(m.current(), func(other *replica) bool { return other.cut }):
 		r.data, r.cache = r.durable, m.next()
@@ -308,12 +333,23 @@ func (m *model) step(random *rand.Rand) string {
 	case kind == 27:
 		m.effectsLeft.Store(1 + random.Int64N(20))
 		return fmt.Sprint("kill after effect ", m.effectsLeft.Load())
-	case kind == 28 && random.IntN(2) == 0:
-		// The next pod may find any state since the last flush.
-		m.unknown, m.pending = [regions]bool{true, true, true, true}, nil
-		m.object.ResourceVersion = m.next()
-		m.boot(m.replicas)
+	case kind == 28 && slices.ContainsFunc(m.current(), func(r *replica) bool { return !r.silent && !r.full }):
+		if random.IntN(2) == 0 {
+			m.keepFormer()
+			m.takeOver()
+			return "the holder is replaced while it lives"
+		}
+		m.takeOver()
 		return "the holder crashes"
+	case kind == 29:
+		r.silent = true
+		return "silence " + r.name
+	case kind == 30 && m.former != nil:
+		_, _ = m.former.mirrors.Repair(m.t.Context(), volumeHandle)
+		return "the former holder's plugin"
+	case (kind == 31 || kind == 32) && m.former != nil:
+		m.former.write(random.IntN(regions))
+		return "the former holder's pod writes"
 	}
 	m.plugin()
 	return "plugin"
@@ -324,7 +360,7 @@ func (m *model) heal() error {
 	m.apiDown, m.lateAnswer = false, false
 	m.restart()
 	for _, r := range m.replicas {
-		r.cut, r.full = false, false
+		r.cut, r.full, r.silent = false, false, false
 	}
 	for range 60 {
 		m.manage()
@@ -370,7 +406,13 @@ func TestModelKeepsEveryWrite(t *testing.T) {
 }
 
 func TestModelNoticesAMissingRule(t *testing.T) {
-	for name, s := range map[string]sabotage{"stale is not recorded": staleNotRecorded, "a lost cache is trusted": lostCacheHidden, "a crash is ignored": crashHidden} {
+	for name, s := range map[string]sabotage{
+		"rule 1: stale is not recorded":         staleNotRecorded,
+		"rule 2: a stale replica is used":       staleHidden,
+		"rule 3: a former holder is not fenced": notFenced,
+		"rule 4: a lost cache is trusted":       lostCacheHidden,
+		"rule 4: a crash is ignored":            crashHidden,
+	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range uint64(1000) {
 				if err := explore(t, seed, s); err != nil && strings.Contains(err.Error(), "is current with") {

@@ -108,7 +108,8 @@ func (v *volume) compare(ctx context.Context, j *job, s *state) error {
 	if err != nil {
 		return err
 	}
-	disks, err := v.openLegs(j, []Leg{s.Members[0], leg}, true)
+	legs := []Leg{s.Members[0], leg}
+	disks, err := v.openLegs(j, legs, true)
 	if err != nil {
 		return err
 	}
@@ -121,7 +122,7 @@ func (v *volume) compare(ctx context.Context, j *job, s *state) error {
 	if err != nil {
 		return err
 	}
-	return j.scan(ctx, s.Size, func(offset int64, a, b []byte) error { return copyDifferences(disks[0], disks[1], offset, a, b) })
+	return v.scan(ctx, j, legs, s.Size, func(offset int64, a, b []byte) error { return copyDifferences(disks[0], disks[1], offset, a, b) })
 }
 
 // promote flushes the replica, whose storage node may only have cached what was copied, and records it as current.

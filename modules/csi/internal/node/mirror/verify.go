@@ -50,7 +50,7 @@ func (v *volume) countDifferences(ctx context.Context, j *job, s *state) error {
 		return err
 	}
 	defer closeAll(disks)
-	return j.scan(ctx, s.Size, func(offset int64, a, b []byte) error {
+	return v.scan(ctx, j, s.Members, s.Size, func(offset int64, a, b []byte) error {
 		found := map[int]bool{}
 		for _, other := range disks[1:] {
 			blocks, err := lastingDifferences(ctx, disks[0], other, offset, a, b)
