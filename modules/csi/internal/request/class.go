@@ -34,7 +34,7 @@ func CheckClass(all map[string]string, mountOptions []string, d Defaults) v1alph
 		// CreateVolume cannot see this, and no node could stage the volume.
 		return v1alpha1.ClassCheck{ParameterError: invalidf("parameter %s \"true\": needs %s", ParameterEncrypted, stageSecretName).Error()}
 	}
-	check := v1alpha1.ClassCheck{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport}
+	check := v1alpha1.ClassCheck{Kind: p.backend.Kind, Backend: p.backend.Target, Transport: p.transport, Replicas: p.replication.Replicas}
 	if p.backend.VolumeGroup {
 		check.VolumeManager = p.backend.VolumeManager
 	}

@@ -31,18 +31,34 @@ func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
 	if check.MountOptionError != "" {
 		s.add(Failed, "mount options", check.MountOptionError, "kubectl edit storageclass "+class.Name)
 	}
-	if !slices.ContainsFunc(c.Targets, func(t v1alpha1.RDMAStorageNode) bool { return c.serves(&t, check) }) {
+	serving := slices.DeleteFunc(slices.Clone(c.Targets), func(t v1alpha1.RDMAStorageNode) bool { return !c.serves(&t, check) })
+	if len(serving) == 0 {
 		s.add(Warning, "storage", "no storage node serves "+what, "delete the class if it is not needed; else "+needs(check))
 		return
 	}
+	if len(serving) < int(check.Replicas) {
+		s.add(Warning, "storage", fmt.Sprintf("its %d replicas need as many storage nodes that serve %s, and the cluster has %d", check.Replicas, what, len(serving)),
+			"delete the class if it is not needed; else add a storage node")
+		return
+	}
+	c.checkNodesHave(s, check.Transport.InitiatorModule()+", which is", func(n *storagev1.CSINode) bool { return !lacksModule(n, check.Transport) })
+	if check.Replicas > 0 {
+		c.checkNodesHave(s, "dm-mirror, dm-multipath, dm-round-robin, loop and a plugin that knows replicas; one of these is", func(n *storagev1.CSINode) bool {
+			return slices.Contains(features(n), v1alpha1.FeatureMirror)
+		})
+	}
+}
+
+// checkNodesHave names the nodes whose plugin lacks something that the volumes of a class need.
+func (c *Cluster) checkNodesHave(s subject, what string, has func(*storagev1.CSINode) bool) {
 	var lacking []string
 	for i := range c.CSINodes {
-		if n := c.registered(c.CSINodes[i].Name); n != nil && lacksModule(n, check.Transport) {
+		if n := c.registered(c.CSINodes[i].Name); n != nil && !has(n) {
 			lacking = append(lacking, n.Name)
 		}
 	}
 	if len(lacking) > 0 {
-		s.add(Warning, "modules", fmt.Sprintf("its volumes need %s, which is missing on %s", check.Transport.InitiatorModule(), strings.Join(lacking, ", ")), installModules)
+		s.add(Warning, "modules", fmt.Sprintf("its volumes need %s missing on %s", what, strings.Join(lacking, ", ")), installModules)
 	}
 }
 

@@ -60,6 +60,11 @@ func TestEachFaultIsNamedOnceWithWhatToDo(t *testing.T) {
 	class := func(check v1alpha1.ClassCheck) func(*cluster) {
 		return func(c *cluster) { c.ClassChecks["fast"] = check }
 	}
+	replicated := class(v1alpha1.ClassCheck{Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP, Replicas: 2})
+	onTwoNodes := func(c *cluster) {
+		replicated(c)
+		c.Targets = append(c.Targets, v1alpha1.RDMAStorageNode{ObjectMeta: metav1.ObjectMeta{Name: "b"}, Spec: c.Targets[0].Spec})
+	}
 	for name, tc := range map[string]struct {
 		change func(*cluster)
 		// want is the start of the only finding that has not passed; fix is in its advice.
@@ -104,6 +109,9 @@ func TestEachFaultIsNamedOnceWithWhatToDo(t *testing.T) {
 			class(v1alpha1.ClassCheck{Kind: v1alpha1.KindVolume, Transport: v1alpha1.TransportTCP}),
 			"warning storageclass/fast storage: no storage node serves zfs over tcp", "declare a pool",
 		},
+		"replicas":                {change: func(c *cluster) { onTwoNodes(c); announce(c, "modules,nvme-tcp,mirror") }},
+		"replicas on one node":    {replicated, "warning storageclass/fast storage: its 2 replicas need as many storage nodes", "add a storage node"},
+		"a node cannot mirror":    {onTwoNodes, "warning storageclass/fast modules: its volumes need dm-mirror", "restart"},
 		"a node lacks its module": {func(c *cluster) { announce(c, "modules,nvme-rdma") }, "warning storageclass/fast modules: its volumes need nvme-tcp", "restart"},
 	} {
 		t.Run(name, func(t *testing.T) {
