@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -75,7 +77,60 @@ func eachReplica(check func(*v1alpha1.NVMePartition) error) func(context.Context
 	}
 }
 
+// exported is mirrored with these replicas exported.
+func exported(t *testing.T, names ...string) *v1alpha1.VolumeMirror {
+	m := mirrored(t)
+	for _, name := range names {
+		alter(t, partition(name, 2), func(p *v1alpha1.NVMePartition) {
+			p.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionExported, metav1.ConditionTrue, v1alpha1.ReasonExported, "exported")}
+		})
+	}
+	return m
+}
+
+// held is a mirror that is open on a node. Its attachments are granted, and are gone as soon as they are deleted.
+func held(t *testing.T, change func(*v1alpha1.VolumeMirror)) {
+	m := exported(t, "a", "b")
+	var id string
+	for _, r := range m.Status.Replicas {
+		a := attachment(identity.AttachmentName(string(r.UID)), r.Node)
+		a.Finalizers, a.Annotations = nil, map[string]string{v1alpha1.ReplicaOfAnnotation: v1alpha1.HandleOf(m).String()}
+		a.Spec.VolumeRef.Name, a.Spec.VolumeRef.UID, id = r.Name, r.UID, a.Spec.AttachmentID
+		create(t, a)
+	}
+	alter(t, m, func(m *v1alpha1.VolumeMirror) {
+		m.Status.Holder, m.Status.Open = &v1alpha1.MirrorHolder{NodeID: consumer, ID: id, Published: true}, true
+		for i := range m.Status.Replicas {
+			m.Status.Replicas[i].AttachmentID, m.Status.Replicas[i].Granted = id, true
+		}
+		change(m)
+	})
+}
+
+// mirrorIs checks the states of the replicas, and that each has the attachment that the status names if there is a holder.
+func mirrorIs(holder bool, want ...v1alpha1.ReplicaState) func(context.Context) error {
+	return func(ctx context.Context) error {
+		m, list := mirror(2), &v1alpha1.NVMeVolumeAttachmentList{}
+		if err := errors.Join(server.client.Get(ctx, client.ObjectKeyFromObject(m), m), server.client.List(ctx, list)); err != nil {
+			return err
+		}
+		var states []v1alpha1.ReplicaState
+		for _, r := range m.Status.Replicas {
+			if states = append(states, r.State); holder && !slices.ContainsFunc(list.Items, func(a v1alpha1.NVMeVolumeAttachment) bool {
+				return a.Spec.VolumeRef.UID == r.UID && a.Spec.AttachmentID == r.AttachmentID
+			}) {
+				return fmt.Errorf("replica %s lacks its attachment %q", r.Name, r.AttachmentID)
+			}
+		}
+		if !slices.Equal(states, want) || holder != (m.Status.Holder != nil) || !holder && len(list.Items) > 0 {
+			return fmt.Errorf("the replicas are %v, with holder %+v and %d attachments", states, m.Status.Holder, len(list.Items))
+		}
+		return nil
+	}
+}
+
 func mirrorFlows() []flow {
+	const current, stale = v1alpha1.ReplicaCurrent, v1alpha1.ReplicaStale
 	return []flow{
 		{
 			name: "replicate",
@@ -104,6 +159,38 @@ func mirrorFlows() []flow {
 				}
 				return nil
 			}),
+		},
+		{
+			name: "reattach",
+			found: func(t *testing.T) {
+				held(t, func(m *v1alpha1.VolumeMirror) { m.Status.Replica("b").Set(stale, "given up", time.Now()) })
+			},
+			done: mirrorIs(true, current, stale),
+		},
+		{
+			name:  "rebuild",
+			found: func(t *testing.T) { held(t, func(m *v1alpha1.VolumeMirror) { m.Status.Replica("b").State = stale }) },
+			done:  mirrorIs(true, current, v1alpha1.ReplicaSyncing),
+		},
+		{
+			name: "unhold",
+			found: func(t *testing.T) {
+				held(t, func(m *v1alpha1.VolumeMirror) {
+					m.Status.Holder.Releasing = true
+					m.SetHolder(m.Status.Holder, time.Now())
+				})
+			},
+			done: mirrorIs(false, current, current),
+		},
+		{
+			name: "replace",
+			found: func(t *testing.T) {
+				boundDrive(t, "c", 64)
+				alter(t, exported(t, "a"), func(m *v1alpha1.VolumeMirror) {
+					m.Status.Replica("b").AwaySince = &metav1.Time{Time: time.Now().Add(-time.Hour)}
+				})
+			},
+			done: all(replicasOn("a", "b", "c"), mirrorIs(false, current, current, stale)),
 		},
 		{
 			name:  "unreplicate",
