@@ -53,16 +53,16 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 		t.Fatal(err)
 	}
 	way, consumers := demo.Ways()[0], layout.Consumers()
-	if err := f.CreateClass(ctx, way.Class()); err != nil {
+	if err := errors.Join(f.CreateClass(ctx, way.Class()), f.CreateClass(ctx, demo.Replicated().Class())); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(f.CreateClaim(ctx, way.Claim()), f.CreateClaim(ctx, way.Restored())); err != nil {
+	if err := errors.Join(f.CreateClaim(ctx, way.Claim()), f.CreateClaim(ctx, way.Restored()), f.CreateClaim(ctx, demo.Replicated().Claim())); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.CreatePod(ctx, way.Pod(prepare.WorkloadImage, consumers[0])); err != nil {
 		t.Fatal(err)
 	}
-	for _, serial := range layout.Drives() {
+	for _, serial := range append(layout.Drives(), layout.SecondStorage().Drives[0]) {
 		if err := f.ClaimDrive(ctx, flow.DriveClaimName(serial), serial); err != nil {
 			t.Fatal(err)
 		}
@@ -74,8 +74,8 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 	if diff := cmp.Diff(made, shown); diff != "" {
 		t.Errorf("-demo +%s:\n%s", tutorial, diff)
 	}
-	if want := 4 + len(layout.Drives()); len(shown) != want {
-		t.Errorf("%s shows %d objects, the demo makes %d for one way", tutorial, len(shown), want)
+	if want := 7 + len(layout.Drives()); len(shown) != want {
+		t.Errorf("%s shows %d objects, the demo makes %d for one way and for replicas", tutorial, len(shown), want)
 	}
 }
 

@@ -26,7 +26,7 @@ func newDemo() *cobra.Command {
 		Short: "From nothing to data on NVMe-oF and back to nothing; KEEP=1 keeps the lab",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			p := plan{storageNodes: 1, snapshots: true, chart: install.Chart{Set: traced(), Values: []string{snapshotsEnabled}}}
+			p := plan{storageNodes: 2, snapshots: true, chart: install.Chart{Set: traced(), Values: []string{snapshotsEnabled}}}
 			if err := p.check(); err != nil {
 				return err
 			}
@@ -69,7 +69,7 @@ func showDemo(ctx context.Context, out io.Writer, l *lab.Lab) error {
 	if err != nil {
 		return err
 	}
-	show := &demo.Demo{Flow: f, Image: prepare.WorkloadImage, Out: out, Drives: layout.Drives(), Nodes: layout.Consumers()}
+	show := &demo.Demo{Flow: f, Image: prepare.WorkloadImage, Out: out, Drives: layout.Drives(), Nodes: layout.Consumers(), Second: layout.SecondStorage(), Lab: l}
 	if err := show.Run(ctx); err != nil {
 		return diagnosed(ctx, l, f, errors.Join(err, showTraces(ctx, io.Discard, l, "http://"+collector)))
 	}

@@ -4,13 +4,16 @@ package demo
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
 // Namespace is where the demo makes its objects.
@@ -73,6 +76,9 @@ type Demo struct {
 	Flow *flow.Flow
 	// Drives are claimed at the start and released at the end.
 	Drives []string
+	// Second is the storage node that gets a replica, and loses its power in Lab.
+	Second layout.Node
+	Lab    Lab
 	// Nodes are two consumers, between which pods move.
 	Nodes [2]string
 	// Image is that of the pods.
@@ -105,6 +111,9 @@ func (d *Demo) Run(ctx context.Context) error {
 		group.Go(func() error { return d.show(together, &shown{way: way}) })
 	}
 	if err := group.Wait(); err != nil {
+		return err
+	}
+	if err := d.failOver(ctx, &shown{way: Replicated()}); err != nil {
 		return err
 	}
 	return d.finish(ctx)
@@ -238,9 +247,29 @@ func (d *Demo) remove(ctx context.Context, s *shown) error {
 	})
 }
 
+func (d *Demo) failOver(ctx context.Context, s *shown) error {
+	var volume string
+	err := d.step(s.way.Title+": ", "a pod writes to a volume on two storage nodes")(func() (_ string, err error) {
+		if volume, err = d.replicate(ctx, s); err != nil {
+			return "", err
+		}
+		return d.replicas(ctx, volume, "has both replicas", flow.Replicated)
+	})
+	if err == nil {
+		err = d.step(s.way.Title+": ", "node %s loses its power, and the pod goes on", d.Second.Name)(func() (string, error) { return d.loseNode(ctx, s, volume) })
+	}
+	if err == nil {
+		err = d.step(s.way.Title+": ", "the node returns, and its replica is rebuilt")(func() (string, error) { return d.heal(ctx, s, volume) })
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(d.Flow.DeletePod(ctx, s.pod()), d.Flow.DeleteClaim(ctx, s.way.Claim().Name), d.Flow.DeleteClass(ctx, s.way.Class().Name))
+}
+
 func (d *Demo) finish(ctx context.Context) error {
 	if err := d.step("", "the claims of the drives are deleted")(func() (string, error) {
-		return "all released", d.Flow.ReleaseDrives(ctx, d.Drives)
+		return "all released", d.Flow.ReleaseDrives(ctx, slices.Concat(d.Drives, d.Second.Drives[:1]))
 	}); err != nil {
 		return err
 	}

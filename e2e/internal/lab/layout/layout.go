@@ -94,6 +94,9 @@ func WithStorageNodes(count int) []Node {
 	return nodes
 }
 
+// SecondStorage returns the guest storage-2.
+func SecondStorage() Node { return WithStorageNodes(2)[len(Nodes())] }
+
 // storageNode is the guest with that number, which has that many storage nodes before it.
 func storageNode(name string, number, before int) Node {
 	node := Node{Name: name, Role: Storage, Number: number, MemoryMiB: memoryMiB, Disks: []string{fmt.Sprintf("DISTORTVIRTIO%d", before+1)}}

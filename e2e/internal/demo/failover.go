@@ -1,0 +1,135 @@
+package demo
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// Lab is what the demo does besides using the cluster; lab.Lab is one.
+type Lab interface {
+	PowerOff(ctx context.Context, node string) error
+	PowerOn(ctx context.Context, node string) error
+	Plugin(ctx context.Context, out io.Writer, args ...string) error
+}
+
+// keepAlive is longer than the default, which an emulated node can miss. It is in seconds.
+const keepAlive = "10"
+
+// Replicated is the way of the volume that loses a storage node.
+func Replicated() Way {
+	return Way{Title: "two replicas", Name: "replicated", Parameters: map[string]string{
+		"volume-manager": "lvm-thin", "transport": "tcp", "replicas": "2", "keep-alive-tmo": keepAlive,
+	}}
+}
+
+const (
+	// writer appends the time to a file each second, forces it to the volume, and stops at the first error.
+	writer = `: >/tmp/times; (while date +%s | dd conv=fsync >>` + flow.DataDir + `/log 2>/tmp/dd; do date +%s >>/tmp/times; sleep 1; done; mv /tmp/dd /tmp/failed) >/dev/null 2>&1 &`
+	// times prints when each write had ended, and fails if one has failed.
+	times = `! cat /tmp/failed 2>/dev/null && cat /tmp/times`
+)
+
+// awaitWrite waits for a write that begins after the call, and returns the longest time between two writes in seconds.
+func (d *Demo) awaitWrite(ctx context.Context, pod string) (longest int, err error) {
+	before := -1
+	var ends []string
+	err = d.Flow.Eventually(ctx, "pod "+pod+" writes", func(ctx context.Context) (string, error) {
+		text, err := d.Flow.Exec(ctx, pod, "sh", "-c", times)
+		if err != nil {
+			return "", fmt.Errorf("ask for its writes: %w: %s", err, text)
+		}
+		if ends = strings.Fields(text); before < 0 {
+			before = len(ends)
+		}
+		if len(ends) < before+2 {
+			return fmt.Sprintf("%d writes", len(ends)), nil
+		}
+		return "", nil
+	})
+	for i := 1; i < len(ends); i++ {
+		from, badFrom := strconv.Atoi(ends[i-1])
+		to, badTo := strconv.Atoi(ends[i])
+		longest, err = max(longest, to-from), errors.Join(err, badFrom, badTo)
+	}
+	return longest, err
+}
+
+// replicate gives the second storage node a drive, and returns the name of a volume that is on both nodes and is being written.
+func (d *Demo) replicate(ctx context.Context, s *shown) (string, error) {
+	since := time.Now()
+	err := errors.Join(d.Flow.ClaimDrives(ctx, d.Second.Drives[:1]), d.Flow.CreateClass(ctx, s.way.Class()), d.Flow.CreateClaim(ctx, s.way.Claim()))
+	if err != nil {
+		return "", err
+	}
+	bound, err := d.Flow.WaitBound(ctx, s.way.Claim().Name, since)
+	if err == nil {
+		_, err = d.Flow.StartPod(ctx, s.way.Pod(d.Image, d.Nodes[0]))
+	}
+	if err == nil {
+		s.sum, err = d.Flow.WriteFile(ctx, s.pod(), file, fileMiB)
+	}
+	if err == nil {
+		_, err = d.Flow.Exec(ctx, s.pod(), "sh", "-c", writer)
+	}
+	if err == nil {
+		_, err = d.awaitWrite(ctx, s.pod())
+	}
+	return bound.Volume, err
+}
+
+// replicas waits for a state of a volume's replicas, and describes them.
+func (d *Demo) replicas(ctx context.Context, volume, what string, done func(*v1alpha1.VolumeMirror) bool) (string, error) {
+	m, err := d.Flow.WaitMirror(ctx, volume, what, done)
+	if err != nil {
+		return "", err
+	}
+	return flow.Replicas(m), nil
+}
+
+// loseNode cuts the power of the second storage node, and says how the pod has fared.
+func (d *Demo) loseNode(ctx context.Context, s *shown, volume string) (string, error) {
+	if err := d.Lab.PowerOff(ctx, d.Second.Name); err != nil {
+		return "", err
+	}
+	pause, err := d.awaitWrite(ctx, s.pod())
+	if err == nil {
+		err = d.Flow.DropCaches(ctx, d.Nodes[0])
+	}
+	if err != nil {
+		return "", err
+	}
+	same, err := d.sameSum(ctx, s, s.pod())
+	if err != nil {
+		return "", err
+	}
+	replicas, err := d.replicas(ctx, volume, "has lost a replica", func(m *v1alpha1.VolumeMirror) bool { return !flow.Replicated(m) })
+	return fmt.Sprintf("no write failed, and the longest pause was %ds (keep-alive %ss); %s; %s", pause, keepAlive, same, replicas), err
+}
+
+// heal boots that node, and compares the replicas when both are current.
+func (d *Demo) heal(ctx context.Context, s *shown, volume string) (string, error) {
+	if err := d.Lab.PowerOn(ctx, d.Second.Name); err != nil {
+		return "", err
+	}
+	replicas, err := d.replicas(ctx, volume, "has both replicas again", flow.Replicated)
+	if err != nil {
+		return "", err
+	}
+	var out strings.Builder
+	var result v1alpha1.Verification
+	err = d.Lab.Plugin(ctx, &out, "verify", volume, "--output=json")
+	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || result.Error != "" || result.DifferentBytes > 0 {
+		return "", errors.Join(fmt.Errorf("kubectl distort verify: %s", out.String()), err)
+	}
+	_, err = d.awaitWrite(ctx, s.pod())
+	return replicas + "; kubectl distort verify finds them equal", err
+}
