@@ -78,7 +78,7 @@ soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of fault
 	DISTORT_SOAK_SEED=$(SEED) DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: e2e-upstream
-e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
+e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|replicated|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
 	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$${FOCUS:-}" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(FRESH),--fresh)
 
 .PHONY: lab-up lab-down lab-status

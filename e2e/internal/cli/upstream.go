@@ -18,13 +18,14 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite/upstream"
 )
 
 // backends are the folders of e2e/upstream.
-var backends = []string{"kernel", "lvm-thin", "spdk", "zfs", "nfs"}
+var backends = []string{"kernel", "lvm-thin", "replicated", "spdk", "zfs", "nfs"}
 
 // fewVolumes is a node's limit that the lab's drives can fill, as one spec does.
 const fewVolumes = "csiNode.maxVolumes=16"
@@ -121,6 +122,12 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	}
 	_, down := l.State()
 	p := plan{storageNodes: 1}
+	if backend == "replicated" {
+		p.storageNodes = 2
+	}
+	if down == nil && len(l.Nodes()) < len(layout.WithStorageNodes(p.storageNodes)) {
+		return fmt.Errorf("--backend %s: needs %d storage nodes; stop the running lab with: lab down", backend, p.storageNodes)
+	}
 	if down != nil {
 		if err := p.check(); err != nil {
 			return err
@@ -144,7 +151,12 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 		return err
 	}
 	// The suite's pods would starve the agent, which every spec waits for.
-	if err := f.Spare(ctx, "storage"); err != nil {
+	for _, node := range l.Nodes() {
+		if node.Role == layout.Storage {
+			err = errors.Join(err, f.Spare(ctx, node.Name))
+		}
+	}
+	if err != nil {
 		return err
 	}
 	switch backend {
@@ -153,7 +165,7 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 			return err
 		}
 		return installProduct(ctx, out, l, install.Chart{Values: []string{fewVolumes}})
-	case "lvm-thin":
+	case "lvm-thin", "replicated":
 		err = claimDrives(ctx, out, l)
 	default:
 		err = declarePool(ctx, out, l, "storage")

@@ -154,3 +154,17 @@ func (f *Flow) Cordon(ctx context.Context, serial string, on bool) error {
 	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%s}}}`, v1alpha1.CordonedAnnotation, value)
 	return f.client.Patch(ctx, &v1alpha1.NVMeDevice{ObjectMeta: metav1.ObjectMeta{Name: name}}, client.RawPatch(client.Merge.Type(), patch))
 }
+
+// Overcommit lets a claimed drive promise so many times its capacity to thin volumes.
+func (f *Flow) Overcommit(ctx context.Context, serial string, ratio float64) error {
+	return f.overcommit(ctx, &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: DriveClaimName(serial)}}, ratio)
+}
+
+// OvercommitPools does the same for the pools of a node.
+func (f *Flow) OvercommitPools(ctx context.Context, node string, ratio float64) error {
+	return f.overcommit(ctx, &v1alpha1.StorageNode{ObjectMeta: metav1.ObjectMeta{Name: node}}, ratio)
+}
+
+func (f *Flow) overcommit(ctx context.Context, o client.Object, ratio float64) error {
+	return f.client.Patch(ctx, o, client.RawPatch(client.Merge.Type(), fmt.Appendf(nil, `{"spec":{"overcommitRatio":%g}}`, ratio)))
+}

@@ -12,15 +12,16 @@ import (
 
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
-	"outage":  {prepare.StepSystemd},
-	"pools":   {prepare.StepZFS},
-	"restore": {prepare.StepZFS},
-	"speed":   {prepare.StepZFS, prepare.StepFio},
-	"upgrade": {prepare.StepZFS, prepare.StepReleased},
+	"outage":      {prepare.StepSystemd},
+	"pools":       {prepare.StepZFS},
+	"replication": {prepare.StepPostgres},
+	"restore":     {prepare.StepZFS},
+	"speed":       {prepare.StepZFS, prepare.StepFio},
+	"upgrade":     {prepare.StepZFS, prepare.StepReleased},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
-var ofScenarios = []string{"outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery"}
+var ofScenarios = []string{"outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication"}
 
 // Prepare makes what the tests need. It is done before the lab runs, whose guests it would starve.
 func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {

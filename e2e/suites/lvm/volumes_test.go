@@ -61,8 +61,7 @@ func TestVolumes(t *testing.T) {
 func fillThePool(w *world.World, bystander *world.Volume, sum string) (huge, late *world.Volume) {
 	t, ctx := w.T, w.T.Context()
 	t.Log("an overcommitted pool runs full")
-	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(thinDrive)}}
-	w.Must(w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300.5}}`))))
+	w.Must(w.Overcommit(ctx, thinDrive, 300.5))
 	huge = w.Bound(w.Request(flow.Claim{Name: "huge", Size: "1Ti", Block: true}, suite.Thin.Class("tcp", "")))
 	w.Start(nodeB, huge)
 	write := func(mib int) string {

@@ -72,7 +72,7 @@ func (w *world) compare(devices [2]string, j job) (c comparison) {
 	for turn := range turns {
 		ours, other := report.Jobs[2*turn+turn%2], report.Jobs[2*turn+1-turn%2]
 		a, b := ours.Write, other.Write
-		if j == reads {
+		if j.pattern == reads.pattern {
 			a, b = ours.Read, other.Read
 		}
 		c.baseline, c.iops, c.latency = append(c.baseline, b.IOPS), append(c.iops, a.IOPS/b.IOPS), append(c.latency, a.Latency.Mean/b.Latency.Mean)

@@ -6,9 +6,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
@@ -82,8 +79,7 @@ The target is 1.5 times at most. ext4 has a descriptor for each 128 MiB, whateve
 func (w *world) claimOvercommitted(drive string) {
 	t, ctx := w.t, w.t.Context()
 	suite.Must(t, w.ClaimDrives(ctx, []string{drive}))
-	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: v1alpha1.DefaultNamespace, Name: flow.DriveClaimName(drive)}}
-	suite.Must(t, w.Client().Patch(ctx, claim, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":300}}`))))
+	suite.Must(t, w.Overcommit(ctx, drive, 300))
 }
 
 func TestThinVolumesBySize(t *testing.T) {

@@ -32,6 +32,7 @@ const (
 	StepUpstreamImages = "upstream-images"
 	StepSystemd        = "systemd"
 	StepFio            = "fio"
+	StepPostgres       = "postgres"
 )
 
 // Catalogue returns every step, for that version of Kubernetes or for the default.
@@ -55,7 +56,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
-		onDemand(systemdStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
+		onDemand(systemdStep()), onDemand(postgresStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }
 

@@ -15,14 +15,17 @@ import (
 const VolumeFailed = "VolumeFailedOnNode"
 
 // CutStorage drops all packets between a node and the storage node, until heal is called.
-func (w *World) CutStorage(node string) (heal func()) {
+func (w *World) CutStorage(node string) (heal func()) { return w.Cut(node, Storage) }
+
+// Cut does so for any storage node.
+func (w *World) Cut(node, storage string) (heal func()) {
 	w.T.Helper()
 	drop := func(at, from string) func() {
-		sender, err := layout.Find(from)
+		sender, err := layout.FindIn(w.Lab.Nodes(), from)
 		w.Must(err)
 		return suite.Drop(w.T, suite.Guest(w.T, w.Lab, at), "-s", sender.Address())
 	}
-	atStorage, atNode := drop(Storage, node), drop(node, Storage)
+	atStorage, atNode := drop(storage, node), drop(node, storage)
 	return func() { atStorage(); atNode() }
 }
 

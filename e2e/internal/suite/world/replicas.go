@@ -2,7 +2,10 @@ package world
 
 import (
 	"encoding/json"
+	"fmt"
 	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
@@ -51,4 +54,34 @@ func (w *World) MustHeal(volumes ...*Volume) {
 			w.T.Errorf("the replicas of %s differ in %d bytes", v.Claim, different)
 		}
 	}
+}
+
+// Transferred counts the bytes that a node has read from and written to a replica under its present attachment.
+func (w *World) Transferred(node string, r v1alpha1.Replica) (read, written int64) {
+	w.T.Helper()
+	const sector = 512
+	script := fmt.Sprintf(`name=$(grep -l %s-%s- /sys/block/dm-*/dm/name); awk '{print $3, $7}' ${name%%/dm/name}/stat`, r.UID, r.AttachmentID)
+	_, err := fmt.Sscan(w.On(node, script), &read, &written)
+	w.Must(err)
+	return read * sector, written * sector
+}
+
+// DeleteReplica deletes one with its data, as an administrator can.
+func (w *World) DeleteReplica(v *Volume, r v1alpha1.Replica) {
+	w.T.Helper()
+	o := v1alpha1.NewSlice(v.Mirror.Template().GetReference().Kind)
+	if o.SetName(r.Name); v.Mirror.Spec.Partition != nil {
+		o.SetNamespace(v1alpha1.DefaultNamespace)
+	}
+	confirm := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.ConfirmDeleteAnnotation, r.UID)
+	w.Must(w.Client().Patch(w.T.Context(), o, client.RawPatch(client.Merge.Type(), confirm)))
+	w.Must(w.Client().Delete(w.T.Context(), o))
+}
+
+// ReplaceReplica deletes a replica, and returns the new one when that is current.
+func (w *World) ReplaceReplica(v *Volume, old v1alpha1.Replica) v1alpha1.Replica {
+	w.T.Helper()
+	w.DeleteReplica(v, old)
+	w.Await(v, "has a new replica", func(m *v1alpha1.VolumeMirror) bool { return flow.Replicated(m) && m.Status.Replica(old.Name) == nil })
+	return v.Mirror.Status.Replicas[len(v.Mirror.Status.Replicas)-1]
 }

@@ -1,0 +1,98 @@
+package replication
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+)
+
+// The workload's image has only busybox, so PostgreSQL runs on the pod's node, in the pod's mount of the volume.
+const (
+	home = "/var/tmp/postgres"
+	data = home + "/volume/data"
+
+	mountVolume = "mkdir -p " + home + "/volume; mount --bind /var/lib/kubelet/pods/*/volumes/kubernetes.io~csi/*/mount " + home + "/volume; chown nobody " + home + " " + home + "/volume"
+	startServer = "pg_ctl start -t 3600 -l server.log -o '-k " + home + " -c listen_addresses= -c jit=off -c max_wal_size=32MB -c min_wal_size=8MB -c shared_buffers=8MB' >/dev/null 2>&1"
+	// load repeats short runs, each of which reports the commits that it was told of. It ends at the first error.
+	load = `: >runs; (until [ -e stop ]; do pgbench -n -c 2 -T 5 >>runs 2>&1 || { touch failed; break; }; done; touch stopped) >/dev/null 2>&1 &`
+	// committed prints the number of runs and of their commits.
+	committed = `if [ -e failed ]; then tail runs server.log; else awk '/actually processed/ {runs++; sum += $NF} END {print runs+0, sum+0}' runs; fi`
+	// balances prints the number of transactions, and whether each table has them all.
+	balances = `psql -Atc "select count(*), sum(delta) = all(values ((select sum(abalance) from pgbench_accounts)),
+((select sum(tbalance) from pgbench_tellers)), ((select sum(bbalance) from pgbench_branches))) from pgbench_history"`
+)
+
+// postgres runs a script as the database's user.
+func postgres(w *world.World, script string) string {
+	w.T.Helper()
+	out, err := suite.Guest(w.T, w.Lab, world.NodeA).Output(w.T.Context(), "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "env", "-C", home,
+		"PATH="+home+"/"+prepare.PostgresPrograms+":/usr/bin:/bin", "LD_LIBRARY_PATH="+home, "PGHOST="+home, "PGDATA="+data, "PGDATABASE=postgres", "sh", "-ec", script)
+	w.Must(err)
+	return strings.TrimSpace(out)
+}
+
+func commits(w *world.World) (runs, sum int) {
+	w.T.Helper()
+	text := postgres(w, committed)
+	if _, err := fmt.Sscan(text, &runs, &sum); err != nil {
+		w.T.Fatalf("pgbench has failed:\n%s", text)
+	}
+	return runs, sum
+}
+
+// mustCommit waits for a whole run that begins after the call.
+func mustCommit(w *world.World) {
+	w.T.Helper()
+	before, _ := commits(w)
+	w.Must(w.Eventually(w.T.Context(), "pgbench goes on", func(context.Context) (string, error) {
+		if now, _ := commits(w); now < before+2 {
+			return fmt.Sprintf("%d runs, %d before", now, before), nil
+		}
+		return "", nil
+	}))
+}
+
+func TestPostgreSQLOutlivesEachStorageNode(t *testing.T) {
+	w, ctx := open(t, "e2e-postgres"), t.Context()
+	files, err := exec.CommandContext(ctx, "tar", "-c", "-C", suite.Prepared(t, prepare.StepPostgres), ".").Output()
+	w.Must(err)
+	_, err = suite.Guest(t, w.Lab, world.NodeA).Pipe(ctx, bytes.NewReader(files), "sh", "-ec", "mkdir -p "+home+"; tar -x -C "+home)
+	w.Must(err)
+	b := w.Backends(world.Block)[0]
+	w.Provide(b)
+	v := w.Bound(w.Request(flow.Claim{Name: "database", Size: "192Mi"}, class(b, map[string]string{"replicas": "3", "node-selector": ""})))
+	w.Start(world.NodeA, v)
+	w.On(world.NodeA, mountVolume)
+	postgres(w, "initdb --no-sync --no-locale --data-checksums --wal-segsize=1; sync -f "+data+"; "+startServer+"; pgbench -iq -I dtGp; "+load)
+	mustCommit(w)
+
+	for _, node := range []string{first, second, third} {
+		w.Must(w.Lab.PowerOff(ctx, node))
+		mustCommit(w)
+		w.PowerOn(node)
+		w.Await(v, "has all its replicas", flow.Replicated)
+	}
+
+	postgres(w, "touch stop")
+	w.Until("pgbench has ended", world.NodeA, "find "+home+" -maxdepth 1 -name stopped | wc -l", "1")
+	_, told := commits(w)
+	// Each replica has been rebuilt by now, and the server recovers from what they have.
+	postgres(w, "pg_ctl stop -t 3600 -m immediate")
+	w.Must(w.DropCaches(ctx, world.NodeA))
+	if got := postgres(w, startServer+"; "+balances); told == 0 || got != fmt.Sprintf("%d|t", told) {
+		t.Errorf("pgbench has committed %d transactions, and the database has %q", told, got)
+	}
+	postgres(w, "pg_amcheck --install-missing --heapallindexed postgres; pg_ctl stop -t 3600")
+	t.Logf("%d transactions are there, and pg_amcheck finds nothing", told)
+	w.On(world.NodeA, "umount "+home+"/volume; rm -r "+home)
+	w.MustHeal(v)
+	w.Finish(v)
+}
