@@ -11,14 +11,19 @@ func mirror() *aMirror {
 func onPools(m *aMirror) { m.Spec.Partition, m.Spec.Volume = nil, &blockVolume().Spec }
 
 func mirrorRefusals() []refusal {
-	const oneKind, counts = "exactly one of partition and volume must be set", "replicas and minCurrentReplicas are immutable"
+	const oneKind = "exactly one of partition and volume must be set"
 	return []refusal{
 		refuse("no kind of replicas", "spec", oneKind, mirror, func(m *aMirror) { m.Spec.Partition = nil }),
 		refuse("both kinds of replicas", "spec", oneKind, mirror, func(m *aMirror) { m.Spec.Volume = &blockVolume().Spec }),
-		refuse("one replica", "spec.replicas", "greater than or equal to 2", mirror, func(m *aMirror) { m.Spec.Replicas = 1 }),
+		refuse("four replicas", "spec.replicas", "less than or equal to 3", mirror, func(m *aMirror) { m.Spec.Replicas = 4 }),
+		refuse("a key that another backend would drop", "spec", "a volume that ZFS encrypts cannot get another backend, which would store it in plain text", mirror, func(m *aMirror) {
+			onPools(m)
+			m.Spec.Volume.Encryption, m.Spec.Backend = &v1alpha1.Encryption{SecretName: "key"}, &v1alpha1.MirrorBackend{Name: "lvm"}
+		}),
 		refuse("too many must be current", "spec", "minCurrentReplicas must not be above replicas", mirror, func(m *aMirror) { m.Spec.MinCurrentReplicas = 3 }),
 		keep("spec", "the kind of the replicas is immutable", mirror, onPools),
-		keep("spec", counts, mirror, func(m *aMirror) { m.Spec.Replicas = 3 }),
+		keep("spec", "minCurrentReplicas is immutable", mirror, func(m *aMirror) { m.Spec.MinCurrentReplicas = 2 }),
+		keep("spec", "origin is immutable", mirror, func(m *aMirror) { m.Spec.Origin = "another" }),
 		keep("spec.partition", "transport is immutable", mirror, func(m *aMirror) { m.Spec.Partition.Transport = v1alpha1.TransportRDMA }),
 	}
 }
@@ -28,6 +33,10 @@ func mirrorAcceptances() []acceptance {
 		accept("on drives", mirror),
 		accept("on pools", mirror, onPools),
 		allow("expansion", mirror, func(m *aMirror) { m.SetSize(128 * mib) }),
+		allow("fewer replicas", mirror, func(m *aMirror) { m.Spec.Replicas = 1 }),
+		allow("migration", mirror, func(m *aMirror) {
+			m.Spec.Backend, m.Spec.Migration = &v1alpha1.MirrorBackend{Name: "zfs"}, &v1alpha1.Migration{Replica: "a"}
+		}),
 		allow("verification", mirror, func(m *aMirror) { m.Spec.Verify = "now" }),
 	}
 }

@@ -24,6 +24,10 @@ func Drive(device *v1alpha1.NVMeDevice, claim *v1alpha1.NVMeDeviceClaim, duplica
 		return DriveUnusable
 	case device.DeletionTimestamp != nil || v1alpha1.Cordoned(device):
 		return DriveCordoned
+	case meta.IsStatusConditionFalse(device.Status.Conditions, v1alpha1.ConditionHealthy):
+		return DriveUnhealthy
+	case claim.Spec.Evacuate:
+		return DriveEvacuated
 	}
 	return ""
 }

@@ -22,6 +22,8 @@ func Node(node *v1alpha1.RDMAStorageNode, owner *v1alpha1.StorageNode) Reason {
 		return NodeDisabled
 	case owner != nil && v1alpha1.Cordoned(owner):
 		return NodeCordoned
+	case owner != nil && owner.Spec.Evacuate:
+		return NodeEvacuated
 	}
 	return ""
 }

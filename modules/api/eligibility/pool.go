@@ -22,6 +22,8 @@ func PoolNode(node *v1alpha1.RDMAStorageNode, owner *v1alpha1.StorageNode) Reaso
 		return NodeDisabled
 	case owner.DeletionTimestamp != nil || v1alpha1.Cordoned(owner):
 		return NodeCordoned
+	case owner.Spec.Evacuate:
+		return NodeEvacuated
 	case ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != owner.Generation:
 		return NodeNotReady
 	}

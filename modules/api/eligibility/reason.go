@@ -17,6 +17,8 @@ const (
 	DriveUnavailable Reason = "drive not available"
 	DriveUnusable    Reason = "drive content not usable"
 	DriveCordoned    Reason = "drive cordoned"
+	DriveUnhealthy   Reason = "drive has a critical warning"
+	DriveEvacuated   Reason = "drive being evacuated"
 )
 
 // Reasons that concern a pool whatever is asked of it.
@@ -33,6 +35,7 @@ const (
 	InventoryIncomplete Reason = "inventory of drives incomplete"
 	NodeDisabled        Reason = "storage node disabled"
 	NodeCordoned        Reason = "storage node cordoned"
+	NodeEvacuated       Reason = "storage node being evacuated"
 )
 
 // Reasons that depend on what is asked.

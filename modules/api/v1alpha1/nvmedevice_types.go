@@ -74,6 +74,21 @@ const (
 	ReasonPartsMissing = "PartsMissing"
 )
 
+// Condition Healthy of an NVMeDevice: its health log has no critical warning. A drive for which it is False
+// takes no new volumes. Other block devices than NVMe drives do not have it. Written by distort-agent.
+const (
+	ConditionHealthy = "Healthy"
+	// ReasonNoWarning: the drive reports nothing wrong.
+	ReasonNoWarning = "NoWarning"
+	// ReasonDriveWorn: it has no warning, but has used up its rated endurance or has had media errors.
+	ReasonDriveWorn = "DriveWorn"
+	// ReasonDriveTemperature (retryable): it is too hot or too cold.
+	ReasonDriveTemperature = "DriveTemperature"
+	// ReasonDriveFailing (terminal): its spare blocks run out, it is unreliable or read-only, or its protection
+	// against a power loss has failed.
+	ReasonDriveFailing = "DriveFailing"
+)
+
 // NVMeDeviceSpec is what distort-agent found.
 // +kubebuilder:validation:XValidation:rule="self.nodeName == oldSelf.nodeName",message="nodeName is immutable"
 // +kubebuilder:validation:XValidation:rule="self.serialNumber == oldSelf.serialNumber",message="serialNumber is immutable"
@@ -210,7 +225,7 @@ type NVMeDeviceStatus struct {
 	// distort-agent.
 	// +optional
 	ActiveBackend ActiveBackend `json:"activeBackend,omitempty"`
-	// Conditions are HardwareAvailable, MediaUsable, Audited and ThinPoolHealthy. Written by
+	// Conditions are HardwareAvailable, MediaUsable, Healthy, Audited and ThinPoolHealthy. Written by
 	// distort-agent.
 	// +listType=map
 	// +listMapKey=type
@@ -241,6 +256,7 @@ func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s
 // +kubebuilder:printcolumn:name="Model",type=string,JSONPath=`.spec.model`,priority=1
 // +kubebuilder:printcolumn:name="PCI",type=string,JSONPath=`.spec.pciAddress`,priority=1
 // +kubebuilder:printcolumn:name="Path",type=string,JSONPath=`.spec.blockDevicePath`,priority=1
+// +kubebuilder:printcolumn:name="Health",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Healthy")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type NVMeDevice struct {
 	metav1.TypeMeta   `json:",inline"`

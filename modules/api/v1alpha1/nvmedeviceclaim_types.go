@@ -52,6 +52,12 @@ type NVMeDeviceClaimSpec struct {
 	// of its first volume. It may change at any time, and existing volumes stay.
 	// +optional
 	Layout DriveLayout `json:"layout,omitempty"`
+	// Evacuate keeps new volumes off the drive, and migrates those that it has.
+	// +optional
+	Evacuate bool `json:"evacuate,omitempty"`
+	// EvacuateWhenFailing does the same while the drive's condition Healthy has the reason DriveFailing.
+	// +optional
+	EvacuateWhenFailing bool `json:"evacuateWhenFailing,omitempty"`
 }
 
 // NVMeDeviceClaimStatus is written by distort-manager.

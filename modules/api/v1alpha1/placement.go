@@ -15,7 +15,7 @@ const (
 	SpreadOff Spread = "off"
 )
 
-// PlacementRules say where a new volume may go. They never move a volume that is placed.
+// PlacementRules say where a volume may go. Changing them moves no volume that is placed.
 type PlacementRules struct {
 	// NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
 	// store the volume.
@@ -48,6 +48,9 @@ type PlacementRules struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	PreferredNode string `json:"preferredNode,omitempty"`
+	// MoveToExpand lets a volume that cannot expand in place be migrated to where it can.
+	// +optional
+	MoveToExpand bool `json:"moveToExpand,omitempty"`
 }
 
 // DriveLayout is how a drive is divided into volumes: by GPT partitions, by LVM with or without a

@@ -53,7 +53,7 @@ func (r *Replica) Set(state ReplicaState, message string, now time.Time) {
 
 // SetHolder replaces the holder; nil is none. All attachments of the one before end, and so does its rebuild.
 func (m *VolumeMirror) SetHolder(h *MirrorHolder, now time.Time) {
-	m.Status.Holder = h
+	m.Status.Holder, m.Status.NeedsRestart = h, false
 	for i := range m.Status.Replicas {
 		r := &m.Status.Replicas[i]
 		if r.AttachmentID, r.Granted = "", false; r.State == ReplicaSyncing {

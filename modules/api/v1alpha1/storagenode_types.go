@@ -81,6 +81,9 @@ type StorageNodeSpec struct {
 	// +kubebuilder:default=true
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`
+	// Evacuate keeps new volumes off the node's drives and pools, and migrates those that they have.
+	// +optional
+	Evacuate bool `json:"evacuate,omitempty"`
 	// NetworkDomain is the network that the node's endpoints are on.
 	NetworkDomain DomainName `json:"networkDomain"`
 	// OvercommitRatio is how many times their space each pool may promise to thin volumes,

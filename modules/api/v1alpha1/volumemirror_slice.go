@@ -11,6 +11,13 @@ var _ Slice = (*VolumeMirror)(nil)
 
 // Template returns an object without a name that has the spec of the replicas. It shares memory with m.
 func (m *VolumeMirror) Template() Slice {
+	if m.Spec.Backend != nil {
+		return m.Spec.Backend.apply(m.firstTemplate())
+	}
+	return m.firstTemplate()
+}
+
+func (m *VolumeMirror) firstTemplate() Slice {
 	switch {
 	case m.Spec.Volume != nil:
 		return &Volume{Spec: *m.Spec.Volume}
@@ -63,14 +70,18 @@ func (m *VolumeMirror) GetFilesystem() FilesystemType { return m.Template().GetF
 func (m *VolumeMirror) GetRequestFingerprint() string { return m.Template().GetRequestFingerprint() }
 
 // GetSource implements Slice.
-func (m *VolumeMirror) GetSource() VolumeSource { return m.Template().GetSource() }
+func (m *VolumeMirror) GetSource() VolumeSource { return m.firstTemplate().GetSource() }
 
 // GetAttributes implements Slice.
 func (m *VolumeMirror) GetAttributes() Attributes { return m.Template().GetAttributes() }
 
 // SetAttributes implements Slice.
 func (m *VolumeMirror) SetAttributes(a Attributes) {
-	t := m.Template()
+	if b := m.Spec.Backend; b != nil {
+		b.Compression, b.RateLimits = a.Compression, a.RateLimits
+		return
+	}
+	t := m.firstTemplate()
 	t.SetAttributes(a)
 	m.SetTemplate(t)
 }
@@ -85,7 +96,7 @@ func (m *VolumeMirror) GetSize() int64 { return m.Template().GetSize() }
 
 // SetSize implements Slice.
 func (m *VolumeMirror) SetSize(bytes int64) {
-	t := m.Template()
+	t := m.firstTemplate()
 	t.SetSize(bytes)
 	m.SetTemplate(t)
 }
@@ -105,7 +116,9 @@ func (m *VolumeMirror) IsFailed() bool {
 func (m *VolumeMirror) IsImported() bool { return false }
 
 // IsZeroed implements Slice.
-func (m *VolumeMirror) IsZeroed() bool { return m.GetSource() == VolumeSource{} && !Restored(m) }
+func (m *VolumeMirror) IsZeroed() bool {
+	return m.GetSource() == VolumeSource{} && !Restored(m) && m.Spec.Origin == ""
+}
 
 // GetNQN implements Slice. Only replicas have one.
 func (m *VolumeMirror) GetNQN() string { return "" }

@@ -37,14 +37,16 @@ const (
 	ReasonNoCurrentReplica = "NoCurrentReplica"
 )
 
-// VolumeMirrorSpec is written by distort-csi, but for verify.
+// VolumeMirrorSpec is written by distort-csi. An administrator may change replicas, backend, migration and verify.
 // +kubebuilder:validation:XValidation:rule="has(self.partition) != has(self.volume)",message="exactly one of partition and volume must be set"
 // +kubebuilder:validation:XValidation:rule="has(self.partition) == has(oldSelf.partition)",message="the kind of the replicas is immutable"
-// +kubebuilder:validation:XValidation:rule="self.replicas == oldSelf.replicas && self.minCurrentReplicas == oldSelf.minCurrentReplicas",message="replicas and minCurrentReplicas are immutable"
+// +kubebuilder:validation:XValidation:rule="self.minCurrentReplicas == oldSelf.minCurrentReplicas",message="minCurrentReplicas is immutable"
+// +kubebuilder:validation:XValidation:rule="has(self.origin) == has(oldSelf.origin) && (!has(self.origin) || self.origin == oldSelf.origin)",message="origin is immutable"
+// +kubebuilder:validation:XValidation:rule="!has(self.backend) || self.backend.name == 'zfs' || !has(self.volume) || !has(self.volume.encryption)",message="a volume that ZFS encrypts cannot get another backend, which would store it in plain text"
 // +kubebuilder:validation:XValidation:rule="self.minCurrentReplicas <= self.replicas",message="minCurrentReplicas must not be above replicas"
 type VolumeMirrorSpec struct {
 	// Replicas is how many the volume should have.
-	// +kubebuilder:validation:Minimum=2
+	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=3
 	Replicas int32 `json:"replicas"`
 	// MinCurrentReplicas is how many must have a write before it is acknowledged.
@@ -66,6 +68,17 @@ type VolumeMirrorSpec struct {
 	// Volume is the same for replicas on pools.
 	// +optional
 	Volume *VolumeSpec `json:"volume,omitempty"`
+	// Origin is the handle of a volume of the same name that was created without a mirror. It becomes the first
+	// replica, and its handle then stands for the mirror, so its PersistentVolume stays as it is.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	Origin string `json:"origin,omitempty"`
+	// Backend takes the place of the one that partition or volume has. Replicas of any other backend are migrated.
+	// +optional
+	Backend *MirrorBackend `json:"backend,omitempty"`
+	// Migration asks for one replica to be migrated. Removing it cancels that, unless the copy is current already.
+	// +optional
+	Migration *Migration `json:"migration,omitempty"`
 	// Verify asks for a comparison of the current replicas, once for each new value. Written by `kubectl distort verify`.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
@@ -137,6 +150,9 @@ type Replica struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Replaces string `json:"replaces,omitempty"`
+	// Leaving asks the holder to stop using it, since enough other replicas are current.
+	// +optional
+	Leaving bool `json:"leaving,omitempty"`
 }
 
 // MirrorHolder is the one node that may use the replicas.
@@ -202,6 +218,9 @@ type VolumeMirrorStatus struct {
 	// current replicas may differ in writes that were not acknowledged.
 	// +optional
 	Open bool `json:"open,omitempty"`
+	// NeedsRestart is written by a holder whose pods use the first replica in a way that no mirror can be put under.
+	// +optional
+	NeedsRestart bool `json:"needsRestart,omitempty"`
 	// Replicas are the volume's, with those that replace others.
 	// +listType=map
 	// +listMapKey=name
@@ -229,7 +248,7 @@ type VolumeMirrorStatus struct {
 	// LastStageFailure is written by the holder. distort-manager repeats it as an event on the claim.
 	// +optional
 	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
-	// Conditions are Replicated; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
+	// Conditions are Replicated and Migrating; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
 	// they sum up those of the replicas and their attachments.
 	// +listType=map
 	// +listMapKey=type
@@ -237,7 +256,7 @@ type VolumeMirrorStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// VolumeMirror is a replicated volume. Its replicas are ordinary volumes, over which the pod's node
+// VolumeMirror is a volume that is replicated or was migrated. Its replicas are ordinary volumes, over which the pod's node
 // mirrors in its kernel.
 //
 // +kubebuilder:object:root=true
@@ -248,6 +267,7 @@ type VolumeMirrorStatus struct {
 // +kubebuilder:printcolumn:name="Current",type=string,JSONPath=`.status.current`
 // +kubebuilder:printcolumn:name="State",type=string,JSONPath=`.status.conditions[?(@.type=="Replicated")].reason`
 // +kubebuilder:printcolumn:name="Rebuild",type=string,JSONPath=`.status.rebuild`
+// +kubebuilder:printcolumn:name="Migration",type=string,JSONPath=`.status.conditions[?(@.type=="Migrating")].reason`
 // +kubebuilder:printcolumn:name="Holder",type=string,JSONPath=`.status.holder.nodeID`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Replicated")].message`

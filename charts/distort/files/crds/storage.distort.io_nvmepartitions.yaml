@@ -152,6 +152,10 @@ spec:
                       each node is one.
                     maxLength: 317
                     type: string
+                  moveToExpand:
+                    description: MoveToExpand lets a volume that cannot expand in
+                      place be migrated to where it can.
+                    type: boolean
                   nodeSelector:
                     description: |-
                       NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may

@@ -89,6 +89,10 @@ spec:
                 default: true
                 description: Enabled lets new volumes be placed here.
                 type: boolean
+              evacuate:
+                description: Evacuate keeps new volumes off the node's drives and
+                  pools, and migrates those that they have.
+                type: boolean
               networkDomain:
                 description: NetworkDomain is the network that the node's endpoints
                   are on.

@@ -66,6 +66,14 @@ spec:
           spec:
             description: NVMeDeviceClaimSpec says which drive DISTORT may use.
             properties:
+              evacuate:
+                description: Evacuate keeps new volumes off the drive, and migrates
+                  those that it has.
+                type: boolean
+              evacuateWhenFailing:
+                description: EvacuateWhenFailing does the same while the drive's condition
+                  Healthy has the reason DriveFailing.
+                type: boolean
               layout:
                 description: |-
                   Layout keeps the drive for volumes of one layout. Without it the drive takes the layout

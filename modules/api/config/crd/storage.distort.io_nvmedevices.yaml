@@ -58,6 +58,10 @@ spec:
       name: Path
       priority: 1
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Healthy")].reason
+      name: Health
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -184,7 +188,7 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  Conditions are HardwareAvailable, MediaUsable, Audited and ThinPoolHealthy. Written by
+                  Conditions are HardwareAvailable, MediaUsable, Healthy, Audited and ThinPoolHealthy. Written by
                   distort-agent.
                 items:
                   description: Condition contains details for one aspect of the current

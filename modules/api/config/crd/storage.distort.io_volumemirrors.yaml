@@ -29,6 +29,9 @@ spec:
     - jsonPath: .status.rebuild
       name: Rebuild
       type: string
+    - jsonPath: .status.conditions[?(@.type=="Migrating")].reason
+      name: Migration
+      type: string
     - jsonPath: .status.holder.nodeID
       name: Holder
       type: string
@@ -43,7 +46,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          VolumeMirror is a replicated volume. Its replicas are ordinary volumes, over which the pod's node
+          VolumeMirror is a volume that is replicated or was migrated. Its replicas are ordinary volumes, over which the pod's node
           mirrors in its kernel.
         properties:
           apiVersion:
@@ -64,7 +67,8 @@ spec:
           metadata:
             type: object
           spec:
-            description: VolumeMirrorSpec is written by distort-csi, but for verify.
+            description: VolumeMirrorSpec is written by distort-csi. An administrator
+              may change replicas, backend, migration and verify.
             properties:
               authentication:
                 description: Authentication is that of a node which rebuilds the volume
@@ -74,6 +78,79 @@ spec:
                 - preferred
                 - "off"
                 type: string
+              backend:
+                description: Backend takes the place of the one that partition or
+                  volume has. Replicas of any other backend are migrated.
+                properties:
+                  compression:
+                    description: Compression is that of a Volume, for zfs.
+                    maxLength: 16
+                    type: string
+                  name:
+                    description: Name is that of a volume manager of the kernel target,
+                      or spdk, or zfs.
+                    enum:
+                    - partition
+                    - lvm
+                    - lvm-thin
+                    - spdk
+                    - zfs
+                    type: string
+                  rateLimits:
+                    description: RateLimits are those of an NVMePartition, for spdk.
+                    properties:
+                      readMiBps:
+                        description: ReadMiBps are MiB read in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        type: integer
+                      readWriteIOPS:
+                        description: ReadWriteIOPS are reads and writes in a second,
+                          a multiple of 1000.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        multipleOf: 1000
+                        type: integer
+                      readWriteMiBps:
+                        description: ReadWriteMiBps are MiB read and written in a
+                          second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        type: integer
+                      writeMiBps:
+                        description: WriteMiBps are MiB written in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 0
+                        type: integer
+                    type: object
+                  thin:
+                    description: Thin is for spdk and zfs what the parameter thin-provision
+                      is.
+                    type: boolean
+                required:
+                - name
+                type: object
+              migration:
+                description: Migration asks for one replica to be migrated. Removing
+                  it cancels that, unless the copy is current already.
+                properties:
+                  replica:
+                    description: Replica is the name of the one that is to be replaced.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  to:
+                    description: To is a storage node, the serial number of a drive
+                      or the GUID of a pool. Absent means any other drive or pool.
+                    maxLength: 253
+                    type: string
+                required:
+                - replica
+                type: object
               minCurrentReplicas:
                 default: 1
                 description: MinCurrentReplicas is how many must have a write before
@@ -81,6 +158,12 @@ spec:
                 format: int32
                 minimum: 1
                 type: integer
+              origin:
+                description: |-
+                  Origin is the handle of a volume of the same name that was created without a mirror. It becomes the first
+                  replica, and its handle then stands for the mirror, so its PersistentVolume stays as it is.
+                maxLength: 128
+                type: string
               partition:
                 description: Partition is the spec of each replica on a drive. Only
                   the first replica gets its source.
@@ -164,6 +247,10 @@ spec:
                           each node is one.
                         maxLength: 317
                         type: string
+                      moveToExpand:
+                        description: MoveToExpand lets a volume that cannot expand
+                          in place be migrated to where it can.
+                        type: boolean
                       nodeSelector:
                         description: |-
                           NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
@@ -468,7 +555,7 @@ spec:
                 description: Replicas is how many the volume should have.
                 format: int32
                 maximum: 3
-                minimum: 2
+                minimum: 1
                 type: integer
               verify:
                 description: Verify asks for a comparison of the current replicas,
@@ -612,6 +699,10 @@ spec:
                           each node is one.
                         maxLength: 317
                         type: string
+                      moveToExpand:
+                        description: MoveToExpand lets a volume that cannot expand
+                          in place be migrated to where it can.
+                        type: boolean
                       nodeSelector:
                         description: |-
                           NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
@@ -929,9 +1020,15 @@ spec:
               rule: has(self.partition) != has(self.volume)
             - message: the kind of the replicas is immutable
               rule: has(self.partition) == has(oldSelf.partition)
-            - message: replicas and minCurrentReplicas are immutable
-              rule: self.replicas == oldSelf.replicas && self.minCurrentReplicas ==
-                oldSelf.minCurrentReplicas
+            - message: minCurrentReplicas is immutable
+              rule: self.minCurrentReplicas == oldSelf.minCurrentReplicas
+            - message: origin is immutable
+              rule: has(self.origin) == has(oldSelf.origin) && (!has(self.origin)
+                || self.origin == oldSelf.origin)
+            - message: a volume that ZFS encrypts cannot get another backend, which
+                would store it in plain text
+              rule: '!has(self.backend) || self.backend.name == ''zfs'' || !has(self.volume)
+                || !has(self.volume.encryption)'
             - message: minCurrentReplicas must not be above replicas
               rule: self.minCurrentReplicas <= self.replicas
           status:
@@ -944,7 +1041,7 @@ spec:
                 type: string
               conditions:
                 description: |-
-                  Conditions are Replicated; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
+                  Conditions are Replicated and Migrating; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
                   they sum up those of the replicas and their attachments.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -1098,6 +1195,10 @@ spec:
                 - message
                 - time
                 type: object
+              needsRestart:
+                description: NeedsRestart is written by a holder whose pods use the
+                  first replica in a way that no mirror can be put under.
+                type: boolean
               networkDomain:
                 description: NetworkDomain is that of all replicas.
                 maxLength: 63
@@ -1167,6 +1268,10 @@ spec:
                     granted:
                       description: Granted is true once the target has admitted that
                         attachment.
+                      type: boolean
+                    leaving:
+                      description: Leaving asks the holder to stop using it, since
+                        enough other replicas are current.
                       type: boolean
                     message:
                       description: Message says why it became stale, or why its last
