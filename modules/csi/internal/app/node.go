@@ -76,7 +76,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 			return nil, err
 		}
 		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log)) })
-		mirrors, can = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks}, append(can, v1alpha1.FeatureMirror)
+		mirrors, can = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks}, append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	announcer := features.NewAnnouncer(c, o.NodeID, public, can...)
 	p.group.Go(func() error {

@@ -39,26 +39,28 @@ func (s *Server) DeleteVolume(ctx context.Context, r *csi.DeleteVolumeRequest) (
 }
 
 func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
+	p, cached, err := s.volumeNow(ctx, h)
+	if err != nil {
+		return err
+	}
 	// Attachments that the cache has not heard of yet still hold the object:
 	// distort-agent revokes every host before it lets go.
 	attached, err := s.cachedAttachments(ctx, h.UID)
 	if err != nil {
 		return err
 	}
-	if len(attached) > 0 {
+	if len(attached) > 0 && (p == nil || !isMirror(p)) {
 		var holders []string
 		for _, a := range attached {
 			holders = append(holders, fmt.Sprintf("%s (node %s)", a.Name, a.Spec.NodeID))
 		}
 		return refusef(errState, "attached by NVMeVolumeAttachment %s", strings.Join(holders, ", "))
 	}
-	f := s.familyOf(h)
-	sub := f.volumes.Subscribe(f.key(h.Name))
-	defer sub.Close()
-	p, cached, err := s.volumeNow(ctx, h)
-	if err != nil || p == nil {
-		return err
+	if p == nil {
+		return nil
 	}
+	sub := s.subscribe(p)
+	defer sub.Close()
 	if m, replicated := p.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
 		return refusef(errState, "published to node %s", m.Status.Holder.NodeID)
 	}

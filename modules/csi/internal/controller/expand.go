@@ -51,12 +51,8 @@ func (s *Server) nodeExpands(ctx context.Context, p v1alpha1.Slice) (bool, error
 	return len(nodes) > 0, err
 }
 
-// expand takes one step after the other, each of them decided by the object
-// alone. So it makes no difference whether an earlier call came any further.
+// expand gives a volume that cannot expand in place a mirror, if its class lets it move.
 func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slice, error) {
-	f := s.familyOf(want.Volume)
-	sub := f.volumes.Subscribe(f.key(want.Volume.Name))
-	defer sub.Close()
 	p, err := s.existingVolume(ctx, want.Volume)
 	if err == nil {
 		want, err = want.Of(p)
@@ -67,6 +63,27 @@ func (s *Server) expand(ctx context.Context, want request.Expand) (v1alpha1.Slic
 	if err == nil && p.GetAccessMode() == v1alpha1.ReadOnlyMany {
 		err = refusef(request.ErrInvalid, "access mode %s: every node only reads, and none could expand the filesystem", p.GetAccessMode())
 	}
+	if err != nil {
+		return nil, err
+	}
+	expanded, err := s.expandObject(ctx, p, want)
+	if !errors.Is(err, errNoCapacityToExpand) || isMirror(p) || !v1alpha1.PlacementOf(p).MoveToExpand {
+		return expanded, err
+	}
+	if why := v1alpha1.Immovable(p); why != "" {
+		return nil, fmt.Errorf("%w; it cannot move: %s", err, why)
+	}
+	if p, err = s.ensureMirror(ctx, p); err != nil {
+		return nil, err
+	}
+	return s.expandObject(ctx, p, want)
+}
+
+// expandObject takes one step after the other, each of them decided by the object
+// alone. So it makes no difference whether an earlier call came any further.
+func (s *Server) expandObject(ctx context.Context, p v1alpha1.Slice, want request.Expand) (_ v1alpha1.Slice, err error) {
+	sub := s.subscribe(p)
+	defer sub.Close()
 	for err == nil {
 		if err := expandable(p, want.Limit); err != nil {
 			return nil, err

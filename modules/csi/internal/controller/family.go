@@ -55,5 +55,11 @@ func (s *Server) family(kind v1alpha1.VolumeKind) *family {
 
 func (s *Server) familyOf(h handle.Handle) *family { return s.family(v1alpha1.VolumeKind(h.Kind)) }
 
+// subscribe follows the changes of a volume's object.
+func (s *Server) subscribe(v v1alpha1.Slice) *await.Subscription[v1alpha1.Slice] {
+	f := s.family(v.GetReference().Kind)
+	return f.volumes.Subscribe(f.key(v.GetName()))
+}
+
 // copyOf copies a volume's object.
 func copyOf(v v1alpha1.Slice) v1alpha1.Slice { return v.DeepCopyObject().(v1alpha1.Slice) }

@@ -54,7 +54,7 @@ func (s *Server) health(ctx context.Context, p v1alpha1.Slice) (*csi.VolumeHealt
 	if err != nil {
 		return nil, err
 	}
-	return &csi.VolumeHealth{VolumeId: v1alpha1.HandleOf(p).String(), HealthStatuses: ailments(p, node)}, nil
+	return &csi.VolumeHealth{VolumeId: volumeID(p), HealthStatuses: ailments(p, node)}, nil
 }
 
 // ailments lists what is wrong with a volume that was once exported; node is

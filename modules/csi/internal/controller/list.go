@@ -124,7 +124,7 @@ func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Vo
 // described is a volume as the driver describes it to its callers.
 func (s *Server) described(p v1alpha1.Slice, domain v1alpha1.DomainName) *csi.Volume {
 	return &csi.Volume{
-		VolumeId:           v1alpha1.HandleOf(p).String(),
+		VolumeId:           volumeID(p),
 		CapacityBytes:      capacityOf(p),
 		AccessibleTopology: []*csi.Topology{{Segments: map[string]string{s.defaults.TopologyKey: string(domain)}}},
 	}

@@ -42,25 +42,41 @@ func registerReads(ctx context.Context, c cache.Cache) error {
 	return nil
 }
 
-// volumeNow finds the object of a handle, and reports whether the cache has it;
-// nil when the API server says that this object, in this life, is no more.
+// volumeNow finds the object that a handle stands for, and reports whether the cache has it; nil when the API
+// server says that this volume, in this life, is no more. That is a mirror once it has taken the volume over.
 func (s *Server) volumeNow(ctx context.Context, h handle.Handle) (p v1alpha1.Slice, cached bool, err error) {
-	f := s.familyOf(h)
-	key := f.key(h.Name)
-	for _, source := range []struct {
-		reader client.Reader
-		cached bool
-	}{{s.client, true}, {s.live, false}} {
-		p := f.empty()
-		err := source.reader.Get(ctx, key, p)
-		if err == nil && v1alpha1.OriginalUID(p) == types.UID(h.UID) {
-			return p, source.cached, nil
+	for i, reader := range []client.Reader{s.client, s.live} {
+		if p, err = s.read(ctx, reader, h); err != nil {
+			return nil, false, err
 		}
-		if client.IgnoreNotFound(err) != nil {
-			return nil, false, fmt.Errorf("read %s %s: %w", f.kind, name(key), err)
+		if h.Kind != handle.VolumeMirror && (i == 0 || p == nil || isOrigin(p)) {
+			if m, err := readMirror(ctx, reader, h); err != nil {
+				return nil, false, err
+			} else if m != nil {
+				return m, i == 0, nil
+			}
+		}
+		if p != nil && !isOrigin(p) {
+			return p, i == 0, nil
 		}
 	}
+	if p != nil && !v1alpha1.Deleting(p) {
+		return nil, false, refusef(errNotYet, "%s %s is a replica that may be stale, and its VolumeMirror is missing; restore that object", h.Kind, h.Name)
+	}
 	return nil, false, nil
+}
+
+// read returns exactly the object that a handle names, or nil.
+func (s *Server) read(ctx context.Context, reader client.Reader, h handle.Handle) (v1alpha1.Slice, error) {
+	f := s.familyOf(h)
+	p, key := f.empty(), f.key(h.Name)
+	if err := reader.Get(ctx, key, p); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read %s %s: %w", f.kind, name(key), err)
+	}
+	if v1alpha1.OriginalUID(p) != types.UID(h.UID) {
+		return nil, nil
+	}
+	return p, nil
 }
 
 // volumeOf finds the volume that an ID names, for calls that only read it.
@@ -87,7 +103,7 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 // registeredNode is what a CSINode says of this driver.
 type registeredNode struct {
 	storagev1.CSINodeDriver
-	uniqueNQNs, mirrors bool
+	uniqueNQNs, mirrors, migrates bool
 	// publicKey is empty for a node that cannot authenticate.
 	publicKey v1alpha1.PublicKey
 }
@@ -105,7 +121,10 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 	if err != nil || i < 0 {
 		return nil, refusef(errNotFound, "node %s: no CSINode says that driver %s runs there", nodeID, v1alpha1.DriverName)
 	}
-	return &registeredNode{n.Spec.Drivers[i], features.Has(&n, v1alpha1.FeatureUniqueNQNs), features.Has(&n, v1alpha1.FeatureMirror), features.PublicKey(&n)}, nil
+	return &registeredNode{
+		CSINodeDriver: n.Spec.Drivers[i], publicKey: features.PublicKey(&n),
+		uniqueNQNs: features.Has(&n, v1alpha1.FeatureUniqueNQNs), mirrors: features.Has(&n, v1alpha1.FeatureMirror), migrates: features.Has(&n, v1alpha1.FeatureMigration),
+	}, nil
 }
 
 // hasSlot refuses one more volume on a node that has as many as it takes

@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,8 +16,8 @@ import (
 )
 
 // ControllerModifyVolume changes ZFS's compression or SPDK's rate limits, and waits until
-// distort-agent has read them back. What cannot change is refused, never passed over:
-// partitions have nothing that could. A value that ZFS does not take is withdrawn, so
+// distort-agent has read them back. It also records another number of replicas. What cannot
+// change is refused, never passed over. A value that ZFS does not take is withdrawn, so
 // that it does not happen later, unasked.
 func (s *Server) ControllerModifyVolume(ctx context.Context, r *csi.ControllerModifyVolumeRequest) (*csi.ControllerModifyVolumeResponse, error) {
 	want, err := request.ParseModify(r, s.namespace)
@@ -37,14 +38,20 @@ func (s *Server) ControllerModifyVolume(ctx context.Context, r *csi.ControllerMo
 // modify takes one step after the other, each of them decided by the object alone, as
 // expand does.
 func (s *Server) modify(ctx context.Context, want request.Modify) error {
-	f := s.familyOf(want.Volume)
-	sub := f.volumes.Subscribe(f.key(want.Volume.Name))
-	defer sub.Close()
 	p, err := s.existingVolume(ctx, want.Volume)
 	if err != nil {
 		return err
 	}
-	wanted, err := want.Attributes(p)
+	wanted, badAttribute := want.Attributes(p)
+	replicas, badReplicas := want.Replicas(p)
+	if err = cmp.Or(badAttribute, badReplicas, modifiable(p)); err == nil {
+		p, err = s.setReplicas(ctx, p, replicas)
+	}
+	if err != nil {
+		return err
+	}
+	sub := s.subscribe(p)
+	defer sub.Close()
 	for err == nil {
 		if err := modifiable(p); err != nil {
 			return err

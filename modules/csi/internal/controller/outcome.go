@@ -83,6 +83,9 @@ func growthRefusal(p v1alpha1.Slice) error {
 
 // growth says what a volume waits for that is to have more space.
 func growth(p v1alpha1.Slice) string {
+	if meta.IsStatusConditionTrue(p.GetConditions(), v1alpha1.ConditionMigrating) {
+		return describe(meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionMigrating))
+	}
 	if c := meta.FindStatusCondition(p.GetConditions(), v1alpha1.ConditionResized); c != nil && c.ObservedGeneration == p.GetGeneration() {
 		return describe(c)
 	}

@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
@@ -51,11 +50,11 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 		return nil, err
 	case v1alpha1.Deleting(p):
 		return nil, refusef(errState, "the volume is being deleted")
-	case p.IsFailed() && want.Volume.Kind == handle.VolumeMirror:
+	case p.IsFailed() && isMirror(p):
 		return nil, refusef(errFailed, "%s", progress(p))
 	case p.GetTargetNode() == "":
 		return nil, refusef(errNotYet, "the volume is not placed yet")
-	case want.Volume.Kind == handle.VolumeMirror:
+	case isMirror(p):
 		return s.publishMirror(ctx, want, node)
 	}
 	name, err := s.attachmentName(ctx, p, want.NodeID)
@@ -166,6 +165,8 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 		switch {
 		case a.Spec.VolumeRef.UID != v1alpha1.OriginalUID(p):
 			return nil, refusef(errFailed, "NVMeVolumeAttachment %s is of volume %s", key, a.Spec.VolumeRef.UID)
+		case a.Annotations[v1alpha1.ReplicaOfAnnotation] != "":
+			return nil, refusef(errBusy, "NVMeVolumeAttachment %s belongs to a VolumeMirror", key)
 		case v1alpha1.Predates(a, p):
 			// distort-manager deletes it, and distort-agent fences its host.
 		case a.Spec.NodeID != nodeID && v1alpha1.Deleting(a):

@@ -22,18 +22,6 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 
-// liveMirror reads a mirror from the API server; nil if it is gone.
-func (s *Server) liveMirror(ctx context.Context, h handle.Handle) (*v1alpha1.VolumeMirror, error) {
-	m := &v1alpha1.VolumeMirror{}
-	if err := s.live.Get(ctx, client.ObjectKey{Name: h.Name}, m); client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("read VolumeMirror %s: %w", h.Name, err)
-	}
-	if m.UID == "" || v1alpha1.HandleOf(m) != h {
-		return nil, nil
-	}
-	return m, nil
-}
-
 // publishedTo returns the holder that has the mirror for its pods, or nil.
 func publishedTo(m *v1alpha1.VolumeMirror) *v1alpha1.MirrorHolder {
 	if m != nil && m.Status.Holder != nil && m.Status.Holder.Published {
@@ -44,9 +32,9 @@ func publishedTo(m *v1alpha1.VolumeMirror) *v1alpha1.MirrorHolder {
 
 // publishMirror makes the node the holder, and waits until distort-manager has attached the replicas to it.
 func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *registeredNode) (map[string]string, error) {
-	if !node.mirrors {
-		return nil, refusef(errState, "node %s cannot use replicated volumes: it needs the kernel modules dm-mirror, dm-multipath, dm-round-robin and loop, "+
-			"and a plugin that knows replicas", node.NodeID)
+	if !node.mirrors || want.Volume.Kind != handle.VolumeMirror && !node.migrates {
+		return nil, refusef(errState, "node %s cannot use volumes that are replicated or were migrated: it needs the kernel modules dm-mirror, dm-multipath, dm-round-robin and loop, "+
+			"and a plugin as new as the controller", node.NodeID)
 	}
 	m, err := s.hold(ctx, want.Volume, node)
 	if err != nil {
@@ -84,7 +72,7 @@ func admitted(m *v1alpha1.VolumeMirror) bool {
 // hold returns the mirror with the node as its holder.
 func (s *Server) hold(ctx context.Context, volume handle.Handle, node *registeredNode) (*v1alpha1.VolumeMirror, error) {
 	for {
-		m, err := s.liveMirror(ctx, volume)
+		m, err := readMirror(ctx, s.live, volume)
 		if err != nil {
 			return nil, err
 		}
@@ -152,7 +140,7 @@ func (s *Server) releaseHolder(ctx context.Context, m *v1alpha1.VolumeMirror) er
 		if is(cached.Status.Holder) {
 			return false, nil
 		}
-		now, err := s.liveMirror(ctx, v1alpha1.HandleOf(m))
+		now, err := readMirror(ctx, s.live, m.VolumeHandle())
 		return err == nil && !is(publishedTo(now)), err
 	})
 	if err != nil && !errors.Is(err, await.ErrVanished) {
@@ -163,7 +151,7 @@ func (s *Server) releaseHolder(ctx context.Context, m *v1alpha1.VolumeMirror) er
 
 func (s *Server) unpublishMirror(ctx context.Context, want request.Unpublish) error {
 	for {
-		m, err := s.liveMirror(ctx, want.Volume)
+		m, err := readMirror(ctx, s.live, want.Volume)
 		if h := publishedTo(m); h == nil || want.NodeID != "" && h.NodeID != want.NodeID {
 			return err
 		}

@@ -39,7 +39,7 @@ func TestWhatPartitionsCannotDoIsRefusedWithTheReason(t *testing.T) {
 		code codes.Code
 		says []string
 	}{
-		"modify":                  {modify(id, iops), codes.InvalidArgument, []string{`"bandwidth", "iops"`, "no parameter that can change"}},
+		"modify":                  {modify(id, iops), codes.InvalidArgument, []string{`"bandwidth", "iops"`, "cannot change; want replicas"}},
 		"modify nothing":          {modify(id, nil), codes.InvalidArgument, []string{"mutable_parameters are missing"}},
 		"modify what is gone":     {modify(gone, iops), codes.NotFound, nil},
 		"modify without a name":   {modify("", iops), codes.InvalidArgument, []string{"volume_id is missing"}},

@@ -3,28 +3,27 @@ package controller
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // stores returns the objects that hold a volume's data and can be reached: the volume's own, or its
-// current replicas that are not away.
+// current replicas that are not away, not leaving, and not of a former backend.
 func (s *Server) stores(ctx context.Context, v v1alpha1.Slice) (found []v1alpha1.Slice, err error) {
 	m, replicated := v.(*v1alpha1.VolumeMirror)
 	if !replicated {
 		return []v1alpha1.Slice{v}, nil
 	}
-	f := s.family(m.Template().GetReference().Kind)
+	b := backend.Of(m)
 	for _, r := range m.Status.In(v1alpha1.ReplicaCurrent) {
-		replica := f.empty()
-		if err := s.client.Get(ctx, f.key(r.Name), replica); client.IgnoreNotFound(err) != nil {
-			return nil, fmt.Errorf("read replica %s: %w", r.Name, err)
-		} else if err == nil && r.AwaySince == nil && v1alpha1.OriginalUID(replica) == r.UID {
+		if replica, err := s.read(ctx, s.client, handle.Handle{Kind: handle.Kind(b.Kind), Name: r.Name, UID: string(r.UID)}); err != nil {
+			return nil, err
+		} else if replica != nil && r.AwaySince == nil && !r.Leaving && backend.Of(replica) == b {
 			found = append(found, replica)
 		}
 	}
@@ -34,7 +33,7 @@ func (s *Server) stores(ctx context.Context, v v1alpha1.Slice) (found []v1alpha1
 // replicasToCopy returns those that a snapshot or a clone of a replicated volume may be taken of. One that becomes
 // stale from now on keeps an earlier state of the volume, since distort-manager rebuilds none that is being copied.
 func (s *Server) replicasToCopy(ctx context.Context, h handle.Handle) ([]v1alpha1.Slice, error) {
-	m, err := s.liveMirror(ctx, h)
+	m, err := readMirror(ctx, s.live, h)
 	switch {
 	case err != nil:
 		return nil, err
@@ -48,7 +47,7 @@ func (s *Server) replicasToCopy(ctx context.Context, h handle.Handle) ([]v1alpha
 	case err != nil:
 		return nil, err
 	case len(replicas) == 0:
-		return nil, refusef(errNotYet, "VolumeMirror %s has no current replica that is available", m.Name)
+		return nil, refusef(errNotYet, "VolumeMirror %s has no current replica of its backend that is available", m.Name)
 	case recorded(m.Status.Filesystem).Finished() && slices.ContainsFunc(replicas, func(r v1alpha1.Slice) bool { return r.GetFilesystemStatus() == nil }):
 		return nil, refusef(errNotYet, "the replicas of VolumeMirror %s do not have its format record yet", m.Name)
 	}
@@ -59,14 +58,16 @@ func (s *Server) replicasToCopy(ctx context.Context, h handle.Handle) ([]v1alpha
 // stands for itself.
 func (s *Server) storedSource(ctx context.Context, h handle.Handle) (handle.Handle, error) {
 	var candidates []client.Object
-	switch h.Kind {
-	case handle.VolumeMirror:
+	switch mirrored, err := s.mirrored(ctx, h); {
+	case err != nil:
+		return h, err
+	case mirrored:
 		replicas, err := s.replicasToCopy(ctx, h)
 		if err != nil {
 			return h, err
 		}
 		candidates = append(candidates, replicas[0])
-	case handle.MirrorSnapshot:
+	case h.Kind == handle.MirrorSnapshot:
 		copies, err := s.existingCopies(ctx, h)
 		if err != nil {
 			return h, err
@@ -98,6 +99,8 @@ func (s *Server) alive(ctx context.Context, name string) (bool, error) {
 func (s *Server) publishedNodes(ctx context.Context, v v1alpha1.Slice) (nodes []string, err error) {
 	if m, replicated := v.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
 		return []string{m.Status.Holder.NodeID}, nil
+	} else if replicated {
+		return nil, nil
 	}
 	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(v)))
 	for _, a := range attached {
@@ -108,6 +111,9 @@ func (s *Server) publishedNodes(ctx context.Context, v v1alpha1.Slice) (nodes []
 
 // checkEachCapacity is checkCapacity for all that hold the volume's data.
 func (s *Server) checkEachCapacity(ctx context.Context, v v1alpha1.Slice, size int64) error {
+	if isMirror(v) && v1alpha1.PlacementOf(v).MoveToExpand {
+		return nil
+	}
 	stores, err := s.stores(ctx, v)
 	for _, store := range stores {
 		err = errors.Join(err, s.checkCapacity(ctx, store, size))

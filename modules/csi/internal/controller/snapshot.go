@@ -51,12 +51,17 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 	if err != nil {
 		return nil, err
 	}
-	if want.Source.Kind == handle.VolumeMirror {
+	// A snapshot from before the volume got its mirror keeps its one object.
+	if mirrored, err := s.mirrored(ctx, want.Source); err != nil {
+		return nil, err
+	} else if mirrored && apierrors.IsNotFound(s.client.Get(ctx, key, newSnapshot())) {
 		return s.takeCopies(ctx, want, fingerprint)
 	}
 	snapshot, err := s.intendSnapshot(ctx, sub, key, func(o *v1alpha1.Snapshot) error {
 		source, err := s.existingVolume(ctx, want.Source)
-		if err == nil {
+		if err == nil && isMirror(source) {
+			err = refusef(errBusy, "volume %s has just got a mirror", source.GetName())
+		} else if err == nil {
 			err = cmp.Or(want.Suits(source), checkSnapshotSource("source_volume_id", source))
 		}
 		if err != nil {

@@ -98,8 +98,8 @@ func (s *Server) groupSources(ctx context.Context, handles []handle.Handle) ([]v
 		if err != nil {
 			return nil, err
 		}
-		if h.Kind == handle.VolumeMirror {
-			return nil, refusef(errState, "%s: %s is replicated; %s", field, v.GetName(), rule)
+		if isMirror(v) {
+			return nil, refusef(errState, "%s: %s is replicated or was migrated; %s", field, v.GetName(), rule)
 		}
 		if b := backend.Of(v); !b.Snapshots || len(handles) > 1 && !b.GroupSnapshots {
 			return nil, refusef(errState, "%s: %s is a %s; %s", field, v.GetName(), b.Noun, rule)

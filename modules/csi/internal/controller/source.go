@@ -103,7 +103,11 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		}
 		return c, nil
 	}
-	v, err := s.existingVolume(ctx, h)
+	// A replica may have the handle of its mirror.
+	v, err := s.read(ctx, s.client, h)
+	if v == nil || !isOrigin(v) {
+		v, err = s.existingVolume(ctx, h)
+	}
 	switch {
 	case err != nil:
 		return content{}, err

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
@@ -45,7 +44,9 @@ func (s *Server) ControllerUnpublishVolume(ctx context.Context, r *csi.Controlle
 }
 
 func (s *Server) unpublish(ctx context.Context, want request.Unpublish) error {
-	if want.Volume.Kind == handle.VolumeMirror {
+	if mirrored, err := s.mirrored(ctx, want.Volume); err != nil {
+		return err
+	} else if mirrored {
 		return s.unpublishMirror(ctx, want)
 	}
 	held, cached, err := s.holders(ctx, want)

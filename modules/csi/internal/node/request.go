@@ -100,11 +100,11 @@ func checkContext(nodeID string, v stack.Volume, c publishcontext.Context) error
 		{"namespace UUID", c.Namespace.UUID, identity.NamespaceUUID(v.UID)},
 	}
 	switch {
-	case c.Attachment.Mirror != v.Replicated():
+	case v.CreatedAsMirror() && !c.Attachment.Mirror:
 		return refusef(codes.FailedPrecondition, "publish_context: it is not for the kind of volume %s", v.ID)
 	case c.IsNFS():
 		checks = checks[:1]
-	case v.Replicated():
+	case c.Attachment.Mirror:
 		checks = checks[:2]
 	}
 	for _, check := range checks {

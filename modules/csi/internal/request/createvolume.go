@@ -85,7 +85,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err := validateName(r.GetName()); err != nil {
 		return CreateVolume{}, err
 	}
-	p, err := parseParameters(r.GetParameters(), d)
+	p, err := parseParameters(withMutableReplicas(r.GetParameters(), r.GetMutableParameters()), d)
 	if err != nil {
 		return CreateVolume{}, err
 	}

@@ -56,17 +56,57 @@ func setMutable(a *v1alpha1.Attributes, class string, values map[string]string) 
 			others = append(others, shown(key))
 		}
 	}
-	switch {
-	case len(others) == 0:
-		values, err := canonical("mutable_parameters", values)
-		if err != nil {
-			return err
-		}
-		return setAttributes(a, "mutable_parameters", values)
-	case len(known) == 0:
-		return invalidf("mutable_parameters %s: volumes of %s %q have no parameter that can change", strings.Join(others, ", "), ParameterTargetBackend, class)
+	if len(others) > 0 {
+		return invalidf("mutable_parameters %s: cannot change; want %s", strings.Join(others, ", "), strings.Join(known, ", "))
 	}
-	return invalidf("mutable_parameters %s: cannot change; want %s", strings.Join(others, ", "), strings.Join(known, ", "))
+	values, err := canonical("mutable_parameters", values)
+	if err != nil {
+		return err
+	}
+	return setAttributes(a, "mutable_parameters", values)
+}
+
+// Replicas is how many the volume shall have, or 0 if the request does not say. The error is ErrInvalid.
+func (m Modify) Replicas(volume v1alpha1.Slice) (int32, error) {
+	values, err := canonical("mutable_parameters", m.parameters)
+	text, given := values[ParameterReplicas]
+	if !given {
+		return 0, err
+	}
+	least := int64(1)
+	mirror, replicated := volume.(*v1alpha1.VolumeMirror)
+	if replicated {
+		least = int64(mirror.Spec.MinCurrentReplicas)
+	}
+	n, err := strconv.ParseInt(text, 10, 32)
+	if err != nil || n < least || n > maxReplicas {
+		return 0, invalidf("mutable_parameters %s %s: want %d (%s) to %d", ParameterReplicas, shown(text), least, ParameterMinCurrent, maxReplicas)
+	}
+	if why := v1alpha1.Immovable(volume); why != "" && n > 1 && !replicated {
+		return 0, invalidf("mutable_parameters %s %s: the volume cannot have replicas: %s", ParameterReplicas, shown(text), why)
+	}
+	return int32(n), nil
+}
+
+// withMutableReplicas returns the parameters of a class with the replicas of mutable_parameters, if those name any.
+func withMutableReplicas(class, mutable map[string]string) map[string]string {
+	all := map[string]string{}
+	isReplicas := func(key string) bool {
+		p, _ := parameter.Find(key)
+		return p.Name == ParameterReplicas
+	}
+	for key, value := range mutable {
+		if isReplicas(key) {
+			all[key] = value
+		}
+	}
+	replaced := len(all) > 0
+	for key, value := range class {
+		if !replaced || !isReplicas(key) {
+			all[key] = value
+		}
+	}
+	return all
 }
 
 // setAttributes reads those of the values that can change; in says where they came from.

@@ -20,6 +20,7 @@ const (
 	ParameterFailureDomain = "failure-domain"
 	ParameterTogetherBy    = "keep-together-by-label"
 	ParameterPreferPodNode = "prefer-pod-node"
+	ParameterMoveToExpand  = "move-to-expand"
 )
 
 // These limits keep selectors and the names of groups within those of the API.
@@ -42,7 +43,7 @@ type Placement struct {
 }
 
 func parsePlacement(values map[string]string) (p Placement, err error) {
-	p.PreferPodNode = values[ParameterPreferPodNode] == yes
+	p.PreferPodNode, p.Rules.MoveToExpand = values[ParameterPreferPodNode] == yes, values[ParameterMoveToExpand] == yes
 	if spread := v1alpha1.Spread(values[ParameterSpread]); spread != v1alpha1.SpreadPreferred {
 		p.Rules.Spread = spread
 	}

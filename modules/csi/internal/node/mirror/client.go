@@ -97,7 +97,7 @@ func (c *Client) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
 	held := map[handle.Handle]*v1alpha1.VolumeMirror{}
 	for i := range list.Items {
 		if m := &list.Items[i]; m.Status.Holder != nil {
-			held[v1alpha1.HandleOf(m)] = m
+			held[m.VolumeHandle()] = m
 		}
 	}
 	return held
@@ -129,7 +129,7 @@ func (c *Client) Get(ctx context.Context, h handle.Handle) (*v1alpha1.VolumeMirr
 	if client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("read VolumeMirror %s: %w", h.Name, err)
 	}
-	if m.UID == "" || v1alpha1.HandleOf(m) != h {
+	if m.UID == "" || m.VolumeHandle() != h {
 		return nil, nil
 	}
 	return m, nil
@@ -155,7 +155,7 @@ func (c *Client) Leg(ctx context.Context, m *v1alpha1.VolumeMirror, r *v1alpha1.
 	}
 	state := attachment.StateOf(a)
 	return Leg{
-		Name: r.Name, UID: string(r.UID), Node: r.Node, Attachment: state.Ref, AttachmentID: a.Spec.AttachmentID,
+		Name: r.Name, UID: string(r.UID), Node: r.Node, Origin: string(r.UID) == m.VolumeHandle().UID, Attachment: state.Ref, AttachmentID: a.Spec.AttachmentID,
 		HostNQN: cmp.Or(a.Status.HostNQN, a.Spec.HostNQN), Portals: initiator.PortalTexts(state.Portals),
 		TargetKey: string(a.Status.TargetPublicKey), TLS: v1alpha1.SecurityOf(m).TLS, WriteCache: a.Status.WriteCache,
 	}, nil

@@ -76,7 +76,13 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 		}
 	}
 	keep := working
+	staying := slices.DeleteFunc(slices.Clone(working), func(m member) bool { return o.Status.Replica(m.Name).Leaving })
 	switch {
+	case len(staying) < len(working) && len(staying) >= int(o.Spec.Replicas):
+		keep = staying
+		for _, m := range working {
+			d.reasons[m.Name] = "enough other replicas are current"
+		}
 	case len(working) > 1 && leaving != "":
 		keep = working[max(0, slices.IndexFunc(working, func(m member) bool { return m.Node != leaving })):][:1]
 	case len(working) > 0, len(usable) == 0:

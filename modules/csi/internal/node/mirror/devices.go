@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
@@ -116,17 +117,43 @@ func (v *volume) queueOf(leg Leg) (devmapper.Device, error) {
 	return link.Queue, err
 }
 
+// partingTime is how long a leg that was given up and still works may take to finish its I/O.
+const partingTime = 2 * time.Second
+
 // converge makes the devices what the state says.
 func (v *volume) converge(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
-	if err := v.endLegs(ctx); err != nil {
-		return err
-	}
 	s := v.state.Load()
 	if !s.serves() {
-		return nil
+		return v.endLegs(ctx)
 	}
+	before, err := v.devicesOf(s)
+	if err != nil {
+		return err
+	}
+	old := slices.DeleteFunc(before.below(s), func(d devmapper.Device) bool {
+		return d.Name == s.below(roleSet) || d.Name == s.below(roleTracker) || d.Name == s.below(roleError)
+	})
+	parting, loaded := context.WithTimeout(ctx, partingTime)
+	err = together(func() error {
+		defer loaded()
+		return v.load(ctx, s, old)
+	}, func() error {
+		// A leg that only leaves is disconnected last, so that no I/O has to wait.
+		if s.Complete && len(s.Unused) == 0 {
+			<-parting.Done()
+		}
+		return v.endLegs(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	return v.removeOld(ctx, s, old)
+}
+
+// load points the top device, the dropped legs and the old devices at this generation.
+func (v *volume) load(ctx context.Context, s *state, old []devmapper.Device) error {
 	var members []devmapper.Device
 	for _, leg := range s.Members {
 		queue, err := v.queueOf(leg)
@@ -135,43 +162,46 @@ func (v *volume) converge(ctx context.Context) error {
 		}
 		members = append(members, queue)
 	}
-	before, err := v.devicesOf(s)
-	if err != nil {
-		return err
-	}
-	top := mirrorOf(s.Size, members...)
-	// Each load may wait for I/O that only another one releases.
-	loads := []func() error{func() error {
-		_, err := v.ensure(ctx, s.Top, top)
-		return err
-	}}
-	old := slices.DeleteFunc(before.below(s), func(d devmapper.Device) bool {
-		return d.Name == s.below(roleSet) || d.Name == s.below(roleTracker) || d.Name == s.below(roleError)
-	})
-	if !s.Complete || len(s.Dropped) > 0 {
-		tracker, err := v.ensureTracker(ctx, s, members)
+	loadTop := func(t devmapper.Table) error {
+		top, err := v.ensure(ctx, s.Top, t)
 		if err != nil {
 			return err
 		}
-		if !s.Complete {
-			top = linear(tracker, s.Size)
-		}
-		for _, leg := range s.Dropped {
-			loads = append(loads, func() error { return v.Links.Redirect(ctx, leg, tracker) })
-		}
-		for _, d := range old {
-			if d.Target == devmapper.Mirror { // which may hold writes
-				loads = append(loads, func() error {
-					_, err := v.ensure(ctx, d.Name, linear(tracker, d.Size))
-					return err
-				})
+		return v.ensureFront(ctx, s, top)
+	}
+	// Each load may wait for I/O that only another one releases.
+	var loads []func() error
+	tracker := sync.OnceValues(func() (devmapper.Device, error) { return v.ensureTracker(ctx, s, members) })
+	withTracker := func(load func(devmapper.Device) error) {
+		loads = append(loads, func() error {
+			t, err := tracker()
+			if err != nil {
+				return err
 			}
+			return load(t)
+		})
+	}
+	switch {
+	case !s.Complete:
+		withTracker(func(t devmapper.Device) error { return loadTop(linear(t, s.Size)) })
+	case len(members) == 1:
+		loads = append(loads, func() error { return loadTop(linear(members[0], s.Size)) })
+	default:
+		loads = append(loads, func() error { return loadTop(mirrorOf(s.Size, members...)) })
+	}
+	for _, leg := range s.Dropped {
+		withTracker(func(t devmapper.Device) error { return v.Links.Redirect(ctx, leg, t) })
+	}
+	for _, d := range old {
+		// A mirror may hold writes for a leg that has failed.
+		if d.Target == devmapper.Mirror && (!s.Complete || len(s.Dropped) > 0 || s.Aborted) {
+			withTracker(func(t devmapper.Device) error {
+				_, err := v.ensure(ctx, d.Name, linear(t, d.Size))
+				return err
+			})
 		}
 	}
-	if err := together(loads...); err != nil {
-		return err
-	}
-	return v.removeOld(ctx, s, old)
+	return together(loads...)
 }
 
 // below lists the devices but for top.

@@ -7,8 +7,8 @@
 //	one is away:               top → tracker = mirror(set, error), with a log; set = mirror(other legs)
 //	it is being caught up:     top → tracker = mirror(set, its leg), with the same log
 //
-// A leg is given up in this order: record its replica as stale, disconnect it, create a new set and tracker,
-// point its queue at that tracker, and then point top there. So the writes that waited for it reach the other
+// A leg is given up in this order: record its replica as stale; then disconnect it, create a new set and tracker,
+// and point its queue and top at that tracker. So the writes that waited for it reach the other
 // replicas and the log. Sets and trackers belong to one generation, and each change of the members begins a new one.
 //
 // With fewer members than the volume demands, the queue of the lost leg is left as it is, and writes go on waiting.

@@ -34,6 +34,8 @@ type Leg struct {
 	Name string `json:"name"`
 	UID  string `json:"uid"`
 	Node string `json:"node"`
+	// Origin: it was the volume itself before that got its mirror, and has the same UID.
+	Origin bool `json:"origin,omitempty"`
 
 	Attachment   formatonce.AttachmentRef `json:"attachment"`
 	AttachmentID string                   `json:"attachmentID"`
@@ -84,7 +86,7 @@ type Objects interface {
 	Leg(context.Context, *v1alpha1.VolumeMirror, *v1alpha1.Replica) (Leg, error)
 	// Holes asks the storage node for those of a replica, and waits for the answer. An older agent gives none.
 	Holes(context.Context, Leg) ([]v1alpha1.ByteRange, error)
-	// Held are the mirrors that this node holds, as far as a watch has shown. Callers must not modify them.
+	// Held are the mirrors that this node holds, as far as a watch has shown; nil before it has begun. Callers must not modify them.
 	Held() map[handle.Handle]*v1alpha1.VolumeMirror
 }
 

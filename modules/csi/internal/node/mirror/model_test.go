@@ -196,14 +196,7 @@ func (m *model) manage() {
 	}
 }
 
-func (m *model) state() *state {
-	m.mirrors.mu.Lock()
-	defer m.mirrors.mu.Unlock()
-	if v := m.mirrors.volumes[volumeHandle]; v != nil {
-		return v.state.Load()
-	}
-	return nil
-}
+func (m *model) state() *state { return m.mirrors.stateOf(volumeHandle) }
 
 // plugin is one call of kubelet or of the monitor. Failures are what the model is about, so only the data counts.
 func (m *model) plugin() {

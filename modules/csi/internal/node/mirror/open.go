@@ -24,7 +24,7 @@ func (m *Mirrors) Up(ctx context.Context, h handle.Handle, holder string, params
 			}
 		}
 		if s := v.state.Load(); !s.open() || s.Holder != holder {
-			if err := retryConflicts(func() error { return v.open(ctx, holder, params) }); err != nil {
+			if err := retryConflicts(func() error { return v.open(ctx, holder, params, "") }); err != nil {
 				return err
 			}
 			if err := v.converge(ctx); err != nil {
@@ -48,7 +48,7 @@ func (m *Mirrors) heldBy(o *v1alpha1.VolumeMirror, holder string) bool {
 }
 
 // open connects the current replicas and makes the reachable ones members.
-func (v *volume) open(ctx context.Context, holder string, params initiator.Params) error {
+func (v *volume) open(ctx context.Context, holder string, params initiator.Params, front string) error {
 	o, err := v.get(ctx, holder)
 	if err != nil {
 		return err
@@ -69,6 +69,11 @@ func (v *volume) open(ctx context.Context, holder string, params initiator.Param
 	if len(reached) == 0 {
 		return fmt.Errorf("%w: the current replicas have just changed", ErrAway)
 	}
+	if front != "" {
+		if err := v.checkFront(ctx, front, reached[0], o.Status.Size); err != nil {
+			return err
+		}
+	}
 	if o.Status.Holder.Published {
 		if reached, err = v.recordOpen(ctx, o, reached); err != nil {
 			return err
@@ -76,7 +81,7 @@ func (v *volume) open(ctx context.Context, holder string, params initiator.Param
 	}
 	return v.change(func(s *state) {
 		s.Unused = slices.DeleteFunc(s.Unused, func(leg Leg) bool { return has(reached, leg.Name) })
-		s.Members, s.Size, s.Generation = reached, o.Status.Size, 1
+		s.Members, s.Size, s.Generation, s.Front = reached, o.Status.Size, 1, front
 		s.Complete = complete(o, reached)
 	})
 }
@@ -162,7 +167,7 @@ func (v *volume) recordOpen(ctx context.Context, o *v1alpha1.VolumeMirror, reach
 			r.Set(v1alpha1.ReplicaStale, "node "+v.NodeID+" started the volume without it", time.Now())
 		}
 	}
-	o.Status.Open = true
+	o.Status.Open, o.Status.NeedsRestart = true, false
 	return members, v.Objects.Update(ctx, o)
 }
 
@@ -178,5 +183,8 @@ func is(o *v1alpha1.VolumeMirror, leg Leg, state v1alpha1.ReplicaState) bool {
 
 // complete reports whether the members are all the replicas that the volume has or should have.
 func complete(o *v1alpha1.VolumeMirror, members []Leg) bool {
-	return len(members) >= int(o.Spec.Replicas) && len(o.Status.In(v1alpha1.ReplicaStale))+len(o.Status.In(v1alpha1.ReplicaSyncing)) == 0
+	return len(members) >= int(o.Spec.Replicas) && !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool {
+		// A replacement may wait long for a place, and the log would slow writes down meanwhile.
+		return r.State == v1alpha1.ReplicaSyncing || r.State == v1alpha1.ReplicaStale && r.Node != "" && !r.Leaving
+	})
 }

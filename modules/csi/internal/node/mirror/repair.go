@@ -111,7 +111,7 @@ func (v *volume) reconcileClosed(ctx context.Context, watched *v1alpha1.VolumeMi
 			slices.ContainsFunc(watched.Status.In(v1alpha1.ReplicaCurrent), func(r *v1alpha1.Replica) bool { return !r.Granted && r.AwaySince == nil }) {
 			return nil
 		}
-		if err := v.open(ctx, watched.Status.Holder.ID, initiator.Params{}); err != nil {
+		if err := v.open(ctx, watched.Status.Holder.ID, initiator.Params{}, ""); err != nil {
 			return err
 		}
 		return errAgain
@@ -176,6 +176,7 @@ func (v *volume) chooseMembers(ctx context.Context, o *v1alpha1.VolumeMirror, me
 	}
 	if renew {
 		s.Generation, s.Members, s.Complete, s.Covered = s.Generation+1, d.keep, complete(o, d.keep), map[string]string{}
+		s.Aborted = abort || s.Aborted && len(all.below(s)) > 0
 		for _, m := range d.drop {
 			if s.Dropped = append(s.Dropped, m.Leg); !m.failed {
 				s.Covered[m.UID] = m.WriteCache

@@ -26,8 +26,12 @@ type state struct {
 	Generation int    `json:"generation"`
 	Size       int64  `json:"size"`
 	MinCurrent int    `json:"minCurrent"`
+	// Front is the device that pods had before the mirror was put under it, if any.
+	Front string `json:"front,omitempty"`
 	// Complete: no replica is missing, so changes need no log.
 	Complete bool `json:"complete,omitempty"`
+	// Aborted: this generation began with the end of a rebuild, whose tracker may hold writes.
+	Aborted bool `json:"aborted,omitempty"`
 	// Members are the legs of the current replicas. There are none until the mirror is open.
 	Members []Leg `json:"members,omitempty"`
 	// Dropped were members. The I/O that waits for them goes to the tracker.

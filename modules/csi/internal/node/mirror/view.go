@@ -26,14 +26,19 @@ type View struct {
 	Degraded bool
 }
 
+// stateOf is nil for a volume of which nothing is set up.
+func (m *Mirrors) stateOf(h handle.Handle) *state {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if v := m.volumes[h]; v != nil {
+		return v.state.Load()
+	}
+	return nil
+}
+
 // Observe sends no I/O, and cannot hang.
 func (m *Mirrors) Observe(h handle.Handle) (view View, err error) {
-	var s *state
-	m.mu.Lock()
-	if v := m.volumes[h]; v != nil {
-		s = v.state.Load()
-	}
-	m.mu.Unlock()
+	s := m.stateOf(h)
 	all, err := m.Mapper.List(prefixOf(h.UID))
 	for _, d := range all {
 		if s.open() && d.Name == s.Top && d.Target != "" && d.Target != devmapper.Error {

@@ -140,7 +140,7 @@ type Host struct {
 	links locks
 	// loopSizes has, by volume UID, the size that its loop devices were last given.
 	loopSizes sync.Map
-	// retries has, by volume UID, how many repairs in a row have found all paths of its queue failed.
+	// retries has, by the prefix of its name, how many repairs in a row have found all paths of a queue failed.
 	retries sync.Map
 	// marking keeps an older list of mounts from being written over a newer one.
 	marking sync.Mutex

@@ -15,7 +15,7 @@ import (
 type legs struct{ *Host }
 
 func (l legs) stack(leg mirror.Leg) *Stack {
-	v := Volume{ID: leg.Name, UID: leg.UID}
+	v := Volume{ID: leg.Name, UID: leg.UID, origin: leg.Origin}
 	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
 	s := &Stack{Host: l.Host, Volume: v, leg: true, attachment: leg.Attachment}
 	s.use(staging.Record{
@@ -51,7 +51,11 @@ func (l legs) Observe(leg mirror.Leg) (mirror.Link, error) {
 
 func (l legs) Up(ctx context.Context, leg *mirror.Leg) (mirror.Link, error) {
 	s := l.stack(*leg)
-	_, err := s.upLink(ctx)
+	// Pods that have written to the replica before it became a leg must not go on if it has lost its cache.
+	fronts, err := l.Mapper.List(Volume{UID: leg.UID}.queuePrefixOf(leg.AttachmentID))
+	if s.member = leg.Origin && slices.ContainsFunc(fronts, working); err == nil {
+		_, err = s.upLink(ctx)
+	}
 	if s.keep(leg); err != nil {
 		return mirror.Link{}, err
 	}

@@ -20,8 +20,8 @@ func (v Volume) handle() handle.Handle {
 	return h
 }
 
-// Replicated reports whether the volume is a VolumeMirror.
-func (v Volume) Replicated() bool { return v.handle().Kind == handle.VolumeMirror }
+// CreatedAsMirror reports whether the volume has had a VolumeMirror from the start. Any other may get one later.
+func (v Volume) CreatedAsMirror() bool { return v.handle().Kind == handle.VolumeMirror }
 
 func (m mirrored) observe(st *State) error {
 	view, err := m.mirrors.Observe(m.handle())
@@ -85,6 +85,9 @@ func (m mirrored) repair(ctx context.Context) (*State, error) {
 		m.Log.Error(err, "a mirror is not repaired yet", "volume", m.ID)
 	}
 	st, err := m.Observe()
+	if err == nil && st.queue.Name != "" {
+		st, err = front{queue(m)}.repair(ctx, st)
+	}
 	if err == nil && failure != "" {
 		st.Failure = failure
 	}

@@ -19,7 +19,9 @@ func (s *Stack) Publish(ctx context.Context, r Request, t Target) error {
 	if err := s.checkStaged(r); err != nil {
 		return err
 	}
-	s.begin(r)
+	if err := s.begin(ctx, r); err != nil {
+		return err
+	}
 	st, err := s.clear(ctx)
 	if err != nil {
 		return err

@@ -23,7 +23,12 @@ type queue struct{ *Stack }
 // A device is named <queuePrefix><volume UID>-<attachment ID>-<number>.
 const queuePrefix = "distort-queue-"
 
-func (v Volume) queuePrefix() string { return queuePrefix + v.UID + "-" }
+func (v Volume) queuePrefix() string {
+	if v.origin {
+		return queuePrefix + "origin-" + v.UID + "-" // the front may have the usual name
+	}
+	return queuePrefix + v.UID + "-"
+}
 
 func (v Volume) queuePrefixOf(attachmentID string) string {
 	return v.queuePrefix() + attachmentID + "-"
@@ -170,13 +175,13 @@ const (
 // waits. If it serves others and fails one again and again, that error is the pod's to see, and the queue is failed.
 func (q queue) reinstate(ctx context.Context, st *State) error {
 	d := st.queue
-	stored, _ := q.retries.LoadAndDelete(q.UID)
+	stored, _ := q.retries.LoadAndDelete(q.queuePrefix())
 	if retries, _ := stored.(int); d.FailedPaths == devmapper.Paths {
 		if err := q.patiently(ctx, func(ctx context.Context) error { return q.Initiator.Probe(ctx, st.namespace) }); err != nil {
 			return errorf(ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
 		if retries < maxRetries {
-			q.retries.Store(q.UID, retries+1)
+			q.retries.Store(q.queuePrefix(), retries+1)
 		} else if err := q.failQueue(d); err != nil {
 			return err
 		}
@@ -231,7 +236,7 @@ func (q queue) expand(ctx context.Context, st *State, _ int64) error {
 }
 
 func (q queue) down(ctx context.Context) error {
-	q.retries.Delete(q.UID)
+	q.retries.Delete(q.queuePrefix())
 	all, err := q.list()
 	if err != nil {
 		return err

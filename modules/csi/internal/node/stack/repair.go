@@ -17,8 +17,10 @@ func (h *Host) Repair(ctx context.Context, v Volume) (failure string, err error)
 	var st *State
 	err = s.withLink(ctx, func() (err error) {
 		// Only under the lock is the record that of the present layers.
-		if s, err = h.Open(v); err == nil && (s.found || s.Replicated()) {
-			st, err = s.repair(ctx)
+		if s, err = h.Open(v); err == nil && (s.found || s.replicated) {
+			if st, err = s.repair(ctx); err == nil {
+				err = s.insertMirror(ctx, st)
+			}
 		}
 		return err
 	})
@@ -41,7 +43,7 @@ func (h *Host) ReportFailure(ctx context.Context, v Volume, failure string) erro
 	if err != nil || !s.found {
 		return err
 	}
-	if s.Replicated() {
+	if s.replicated {
 		return h.mirrors.ReportFailure(ctx, v.handle(), s.record.AttachmentID, failure)
 	}
 	a, err := h.Attachments.Get(ctx, v.UID, s.record.AttachmentID)
@@ -71,7 +73,7 @@ func (s *Stack) repairLink(ctx context.Context) (st *State, err error) {
 // repair connects again, or ends a stack whose I/O may never land. It is called with the lock of the link.
 // Storage that stays away is no error; the State says so.
 func (s *Stack) repair(ctx context.Context) (*State, error) {
-	if s.Replicated() {
+	if s.replicated {
 		return mirrored{s}.repair(ctx)
 	}
 	st, err := s.Observe()
@@ -171,7 +173,7 @@ func (s *Stack) endIfDetached(ctx context.Context) (st *State, err error) {
 // askAttachment returns the zero State when the control plane does not answer. Without a record it
 // asks for any attachment of the volume to this node.
 func (s *Stack) askAttachment(ctx context.Context) (a attachment.State, known bool) {
-	if s.Replicated() {
+	if s.replicated {
 		return a, false // only its replicas have attachments
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)

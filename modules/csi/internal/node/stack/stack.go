@@ -17,7 +17,11 @@ import (
 )
 
 // Volume is the CSI volume ID, and the UID in it.
-type Volume struct{ ID, UID string }
+type Volume struct {
+	ID, UID string
+	// origin: it is a replica that has the UID of its mirror.
+	origin bool
+}
 
 // Request is how a volume is to be staged.
 type Request struct {
@@ -66,6 +70,8 @@ type Stack struct {
 	// path, block and dataset come from the record, or else from the call.
 	path           string
 	block, dataset bool
+	// replicated: its link is a mirror.
+	replicated bool
 	// leg: the stack is one replica below a mirror, and has only a link. member: the mirror uses it.
 	leg, member bool
 	// request is zero outside of a stage and a publish.
@@ -85,18 +91,21 @@ func (h *Host) Open(v Volume) (*Stack, error) {
 	}
 	if found {
 		s.use(record)
+	} else {
+		s.replicated = v.CreatedAsMirror() || h.mirrors.Has(v.handle())
 	}
 	return s, nil
 }
 
 func (s *Stack) use(r staging.Record) {
-	s.record, s.found = r, true
-	s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Identity == initiator.Identity{} && !s.Replicated()
+	r = s.underMirror(r)
+	s.record, s.found, s.replicated = r, true, r.Mirrored
+	s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Identity == initiator.Identity{} && !s.replicated
 }
 
 func (s *Stack) save(r staging.Record) (err error) {
 	if !s.leg {
-		err = s.Records.Save(r)
+		err = s.Records.Save(s.underMirror(r))
 	}
 	if err == nil {
 		s.use(r)
@@ -109,8 +118,8 @@ func (s *Stack) link() []layer {
 	switch {
 	case s.dataset:
 		return nil
-	case s.Replicated():
-		return []layer{mirrored{s}}
+	case s.replicated:
+		return []layer{mirrored{s}, front{queue{s}}}
 	}
 	return []layer{fabric{s}, queue{s}}
 }
@@ -212,12 +221,15 @@ func (s *Stack) withLink(ctx context.Context, do func() error) error {
 		return err
 	}
 	defer unlock()
+	if s.found && !s.replicated && s.underMirror(s.record).Mirrored {
+		s.use(s.record) // the monitor has just put a mirror in
+	}
 	return do()
 }
 
 // holding keeps the namespace open while do runs, so that no other volume gets its name or number.
 func (s *Stack) holding(ctx context.Context, namespace initiator.Device, do func() error) error {
-	if s.Replicated() {
+	if s.replicated {
 		return do() // the device of a mirror stays until it is released
 	}
 	hold, err := s.Initiator.Hold(ctx, namespace)

@@ -17,7 +17,9 @@ import (
 // Stage brings all layers up, after it has removed a stack that has failed or is of an earlier attachment.
 func (s *Stack) Stage(ctx context.Context, r Request) error {
 	again := s.staged()
-	s.begin(r)
+	if err := s.begin(ctx, r); err != nil {
+		return err
+	}
 	if _, err := s.clear(ctx); err != nil {
 		return err
 	}
@@ -33,20 +35,22 @@ func (s *Stack) Stage(ctx context.Context, r Request) error {
 
 func (s *Stack) staged() bool { return s.record.State == staging.Staged }
 
-func (s *Stack) begin(r Request) {
-	s.request, s.attachment = r, r.Publish.Attachment
-	if !s.found {
+func (s *Stack) begin(ctx context.Context, r Request) error {
+	if s.request = r; !s.found {
 		s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Publish.IsNFS()
 	}
+	err := s.followMirror(ctx)
+	s.attachment = s.request.Publish.Attachment
+	return err
 }
 
 // wanted is the record of the request.
 func (s *Stack) wanted() staging.Record {
 	r, p := s.request, s.request.Publish
-	return staging.Record{
+	return s.underMirror(staging.Record{
 		VolumeHandle: s.ID, AttachmentID: p.AttachmentID, HostNQN: p.HostNQN, Identity: p.Namespace, StagingPath: r.StagingPath, Block: r.Block,
-		State: staging.Staging, Portals: p.Portals, Params: r.Context.Connection, TargetKey: p.TargetKey, TLS: p.TLS,
-	}
+		State: staging.Staging, Portals: p.Portals, Params: r.Context.Connection, TargetKey: p.TargetKey, TLS: p.TLS, Mirrored: p.Attachment.Mirror,
+	})
 }
 
 // clear removes a stack that the request cannot build on, and returns what is there then. The new stack

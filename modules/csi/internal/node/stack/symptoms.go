@@ -37,19 +37,17 @@ func (h *Host) Symptoms() (map[Volume]string, error) {
 		return fmt.Sprint(h.symptoms(s.Volume, s.record, paths, queues), standby)
 	})
 	for m, symptoms := range mirrors {
-		all[Volume{ID: m.String(), UID: m.UID}] = symptoms
+		all[Volume{ID: m.String(), UID: m.UID}] += symptoms
 	}
 	return all, errors.Join(unread, noPaths, noQueues, noMirrors)
 }
 
 func (h *Host) symptoms(v Volume, r staging.Record, paths []initiator.Path, queues []devmapper.Device) string {
-	if r.Identity == (initiator.Identity{}) {
-		return "" // a dataset has no link, and a mirror has several
-	}
 	var found []string
-	live := false
+	live := r.Identity == initiator.Identity{} // a dataset has no link, and a mirror has several
+	host, prefix := h.hostNQN(r), v.queuePrefix()
 	for _, p := range paths {
-		if p.HostNQN != h.hostNQN(r) {
+		if r.Identity.NQN == "" || p.HostNQN != host {
 			continue
 		}
 		if live = live || p.Live(); !p.Live() {
@@ -60,7 +58,7 @@ func (h *Host) symptoms(v Volume, r staging.Record, paths []initiator.Path, queu
 		found = append(found, "no live path")
 	}
 	for _, d := range queues {
-		if strings.HasPrefix(d.Name, v.queuePrefix()) && d.Target == devmapper.Multipath && (d.FailedPaths > 0 || !d.Queueing) {
+		if strings.HasPrefix(d.Name, prefix) && d.Target == devmapper.Multipath && (d.FailedPaths > 0 || !d.Queueing) {
 			found = append(found, fmt.Sprintf("%s has %d failed paths", d.Node(), d.FailedPaths))
 		}
 	}

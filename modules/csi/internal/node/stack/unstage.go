@@ -31,7 +31,7 @@ func (s *Stack) Unstage(ctx context.Context, path string) error {
 			return err
 		}
 	}
-	if s.Replicated() {
+	if s.replicated {
 		mirrored{s}.close(ctx)
 	}
 	defer s.MarkMounts()
@@ -177,8 +177,8 @@ func (s *Stack) release(ctx context.Context, keepKey bool) error {
 	if err := (crypt{s}).release(ctx, st, shown, keepKey); err != nil {
 		return err
 	}
-	if s.Replicated() {
-		return s.mirrors.Release(s.handle(), shown)
+	if err := (queue{s}).release(shown); err != nil || !s.replicated {
+		return err
 	}
-	return queue{s}.release(shown)
+	return s.mirrors.Release(s.handle(), shown)
 }

@@ -40,7 +40,9 @@ type Record struct {
 	HostNQN string
 	// Supersedes: the stage replaces that of an earlier attachment, and is not finished.
 	Supersedes bool
-	// Identity is that of the device; a dataset has none.
+	// Mirrored: a mirror is the link, and has the connections.
+	Mirrored bool
+	// Identity is that of the device; a dataset and a mirror have none.
 	Identity    initiator.Identity
 	StagingPath string
 	// Block is a raw block volume: nothing is mounted at the staging path.
@@ -87,6 +89,7 @@ type file struct {
 
 	HostNQN    string           `json:"hostNQN,omitempty"`
 	Supersedes bool             `json:"supersedes,omitempty"`
+	Mirrored   bool             `json:"mirrored,omitempty"`
 	Portals    []string         `json:"portals,omitempty"`
 	Params     initiator.Params `json:"params"`
 	TargetKey  string           `json:"targetKey,omitempty"`
@@ -116,7 +119,7 @@ func (s *Store) Save(r Record) error {
 
 func (s *Store) save(r Record) error {
 	text, err := json.Marshal(file{
-		Version: version, VolumeHandle: r.VolumeHandle, AttachmentID: r.AttachmentID, HostNQN: r.HostNQN, Supersedes: r.Supersedes,
+		Version: version, VolumeHandle: r.VolumeHandle, AttachmentID: r.AttachmentID, HostNQN: r.HostNQN, Supersedes: r.Supersedes, Mirrored: r.Mirrored,
 		NQN: r.Identity.NQN, NSID: r.Identity.NSID, UUID: r.Identity.UUID, NGUID: r.Identity.NGUID,
 		StagingPath: r.StagingPath, Block: r.Block, State: r.State, Portals: initiator.PortalTexts(r.Portals), Params: r.Params,
 		TargetKey: r.TargetKey, TLS: r.TLS,
@@ -206,7 +209,7 @@ func read(path, handle string) (Record, error) {
 		return Record{}, of("%w", err)
 	}
 	return Record{
-		VolumeHandle: f.VolumeHandle, AttachmentID: f.AttachmentID, HostNQN: f.HostNQN, Supersedes: f.Supersedes,
+		VolumeHandle: f.VolumeHandle, AttachmentID: f.AttachmentID, HostNQN: f.HostNQN, Supersedes: f.Supersedes, Mirrored: f.Mirrored,
 		Identity:    initiator.Identity{NQN: f.NQN, NSID: f.NSID, UUID: f.UUID, NGUID: f.NGUID},
 		StagingPath: f.StagingPath, Block: f.Block, State: f.State, Portals: portals, Params: f.Params,
 		TargetKey: f.TargetKey, TLS: f.TLS,

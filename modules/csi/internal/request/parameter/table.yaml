@@ -83,10 +83,14 @@
 - name: prefer-pod-node
   type: boolean
   text: "Prefers the node of the claim's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
+- name: move-to-expand
+  type: boolean
+  text: "A block volume that cannot expand in place is [migrated](../operations/migrate.md#expand-beyond-the-drive) to where it can."
 
 - name: replicas
   aliases: [numberOfReplicas, repl]
   type: integer
+  mutable: true
   text: "How many copies a block volume has, each in another failure domain: 1, the default, 2 or 3. See [Replicate a volume](../operations/replication.md)."
 - name: min-current-replicas
   type: integer

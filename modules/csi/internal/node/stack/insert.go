@@ -1,0 +1,99 @@
+package stack
+
+import (
+	"context"
+	"errors"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+)
+
+// A volume that is staged may get a mirror, to be migrated or replicated. Its connection then becomes the mirror's
+// first leg, and its queue, which pods have open, is pointed at the mirror:
+//
+//	before:  fabric → queue → …
+//	after:   fabric → the leg's queue → mirror → queue, as the front → …
+
+// insertMirror does that for a stack that works. It is called with the lock of the link.
+func (s *Stack) insertMirror(ctx context.Context, st *State) error {
+	if s.replicated || s.dataset || !s.staged() || st.Away != nil || st.Failure != "" {
+		return nil
+	}
+	err := s.mirrors.Insert(ctx, s.handle(), s.record.AttachmentID, patient(s.record.Params), st.queue.Name)
+	if s.underMirror(s.record).Mirrored {
+		err = errors.Join(err, s.save(s.record))
+	}
+	return err
+}
+
+// patient are the parameters of a leg. A timeout would fail the last replica too.
+func patient(p initiator.Params) initiator.Params {
+	if !p.WaitsForever() {
+		p.CtrlLossTimeout, p.FastIOFailTimeout = nil, nil
+	}
+	return p
+}
+
+// underMirror removes the connection from the record of a stack that has a mirror.
+func (s *Stack) underMirror(r staging.Record) staging.Record {
+	if s.leg {
+		return r
+	}
+	if r.Mirrored = r.Mirrored || s.CreatedAsMirror() || s.mirrors.Front(s.handle(), r.AttachmentID) != ""; r.Mirrored {
+		r.Identity, r.Portals, r.TargetKey, r.TLS, r.Params = initiator.Identity{}, nil, "", false, patient(r.Params)
+	}
+	return r
+}
+
+// followMirror corrects a publish context from before the volume got its mirror. Kubernetes keeps that while the
+// volume is attached, and writes to the one replica that it names would miss the others.
+func (s *Stack) followMirror(ctx context.Context) (err error) {
+	p := &s.request.Publish
+	if p.Attachment.Mirror || p.IsNFS() {
+		return nil
+	}
+	if same := s.record.AttachmentID == p.AttachmentID; !s.replicated || !same {
+		held, unknown := s.mirrors.Holds(ctx, s.handle(), p.AttachmentID)
+		if unknown == nil && !held {
+			return nil
+		}
+		// What is there already gets its mirror from the monitor.
+		if st, err := s.Observe(); err != nil || !s.replicated && st.exists() && !s.outdated(st) {
+			return err
+		}
+		if unknown != nil {
+			return errorf(ErrAway, "it is not known whether volume %s has a mirror: %v", s.ID, unknown)
+		}
+	}
+	p.Attachment = formatonce.AttachmentRef{Namespace: p.Attachment.Namespace, Name: s.handle().Name, UID: p.AttachmentID, Mirror: true}
+	return nil
+}
+
+// front is the queue that a stack had before it got its mirror. Any other stack with a mirror has none.
+type front struct{ queue }
+
+func (f front) up(ctx context.Context, st *State) error {
+	switch {
+	case st.queue.Name == "":
+		return nil
+	case !st.namespace.Is(st.queue.Backing):
+		// Its I/O must never reach a later mirror, which may lack writes that it has acknowledged.
+		return errorf(ErrAway, "%s does not lead to the mirror of volume %s", st.queue.Node(), f.ID)
+	}
+	return f.follow(ctx, st)
+}
+
+func (f front) expand(ctx context.Context, st *State, _ int64) error { return f.up(ctx, st) }
+
+// repair ends the front with its mirror, since its I/O would wait for ever.
+func (f front) repair(ctx context.Context, st *State) (*State, error) {
+	if f.mirrors.Front(f.handle(), f.record.AttachmentID) != st.queue.Name && f.found {
+		if err := f.down(ctx); err != nil {
+			return nil, err
+		}
+	} else if err := f.up(ctx, st); err != nil {
+		f.Log.Error(err, "a connection is degraded", "volume", f.ID)
+	}
+	return f.Observe()
+}
