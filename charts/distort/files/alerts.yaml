@@ -95,6 +95,20 @@ groups:
         annotations:
           summary: A thin pool of {{ $labels.node }} is nearly full, full or failed.
           description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.
+      - alert: DistortDriveWarning
+        expr: distort_agent_drive_critical_warning > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Drive {{ $labels.serial }} has a critical warning.
+          description: Condition Healthy of its NVMeDevice says which. kubectl distort evacuate empties it.
+      - alert: DistortDriveWorn
+        expr: distort_agent_drive_endurance_used_ratio >= 0.9 or increase(distort_agent_drive_media_errors_total[1h]) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Drive {{ $labels.serial }} is nearly worn out, or has new media errors.
+          description: Plan to replace it. kubectl distort evacuate empties it.
       - alert: DistortReplicasMissing
         expr: distort_manager_replicated_volumes{state="Degraded"} > 0
         for: 15m

@@ -267,3 +267,26 @@ tests:
             exp_annotations:
               summary: A thin pool of s1 is nearly full, full or failed.
               description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.
+  - name: drives warn and wear out
+    interval: 1m
+    input_series:
+      - {series: 'distort_agent_drive_critical_warning{serial="A"}', values: '0x4 4x9'}
+      - {series: 'distort_agent_drive_endurance_used_ratio{serial="A"}', values: '0.89x14'}
+      - {series: 'distort_agent_drive_media_errors_total{serial="A"}', values: '3x4 4x9'}
+    alert_rule_test:
+      - {alertname: DistortDriveWarning, eval_time: 4m, exp_alerts: []}
+      - {alertname: DistortDriveWorn, eval_time: 4m, exp_alerts: []}
+      - alertname: DistortDriveWarning
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: critical, serial: A}
+            exp_annotations:
+              summary: Drive A has a critical warning.
+              description: Condition Healthy of its NVMeDevice says which. kubectl distort evacuate empties it.
+      - alertname: DistortDriveWorn
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {severity: warning, serial: A}
+            exp_annotations:
+              summary: Drive A is nearly worn out, or has new media errors.
+              description: Plan to replace it. kubectl distort evacuate empties it.

@@ -94,6 +94,8 @@ func TestRealDriveIsIdentified(t *testing.T) {
 	if must(t, drives.New(client).DisableWriteCache(t.Context(), "drive")); !before || cacheOn() {
 		t.Errorf("the write cache was on: %t, and is on: %t", before, cacheOn())
 	}
+	_, err = drives.New(client).HealthLog(t.Context(), "drive")
+	must(t, err)
 	// SPDK's own namespaces promise nothing.
 	if zeroes, err := wire.UnmapZeroes(t.Context(), client, b.Name); zeroes || err != nil {
 		t.Errorf("%t, %v with DLFEAT %#x", zeroes, err, namespace[33])

@@ -123,6 +123,9 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 		return nil, fmt.Errorf("create the manager: %w", err)
 	}
 	gate, uevents := volume.NewGate(), report.NewUevents()
+	if host.Health != nil {
+		host.Health.Changed = uevents.Poke
+	}
 	node, err := NewBackends(host, o, mgr.GetClient(), mgr.GetAPIReader())
 	if err != nil {
 		return nil, err
@@ -185,7 +188,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 			return nil, fmt.Errorf("add to the manager: %w", err)
 		}
 	}
-	measured := metrics.Source{Cache: c, Orphans: check.Orphans, Sessions: check.Sessions}
+	measured := metrics.Source{Cache: c, Orphans: check.Orphans, Sessions: check.Sessions, Health: host.Health}
 	if host.SPDK != nil {
 		measured.Traffic = lvol.New(host.SPDK.Client).Stats
 	}
@@ -226,7 +229,7 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 		managers = host.LVM.Managers
 	}
 	reporter, err := report.New(report.Config{
-		VolumeManagers: managers, Recorder: mgr.GetEventRecorder(component),
+		VolumeManagers: managers, Health: host.Health, Recorder: mgr.GetEventRecorder(component),
 		SPDK: spdk, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
 		Tables: drive.DriversIn(node.Drivers), Orphans: check.Orphans, Unseen: check.Unseen, Ready: gate.IsOpen,
 		TCPPort: o.TCPPort, RDMAPort: o.RDMAPort, Delay: reconcileutil.Jittered(o.ScanInterval),

@@ -23,6 +23,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
 	"github.com/distort-io/distort/modules/agent/internal/host/udev"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/inventory/health"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
@@ -30,6 +31,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
+	"github.com/distort-io/distort/modules/nvmeof/spdk/drives"
 )
 
 // Hardware is what a node's drives and addresses are read from.
@@ -49,6 +51,8 @@ type Host struct {
 	// Key authenticates hosts, and Keyring takes their keys for TLS.
 	Key     export.NodeKey
 	Keyring nodekey.Keyring
+	// Health is nil where drives have no health log.
+	Health *health.Monitor
 	// Caches is nil where every write is durable.
 	Caches *writecache.Caches
 	// Placeholders stand in for missing devices.
@@ -98,6 +102,12 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	} else if host.Key.Key == nil {
 		logger.Info("hosts are not authenticated", "reason", host.Key.Missing)
 	}
+	host.Health = &health.Monitor{Read: func(ctx context.Context, d inventory.Drive) ([]byte, error) {
+		if controller, attached := strings.CutSuffix(d.Bdev, "n1"); attached {
+			return drives.New(host.SPDK.Client).HealthLog(ctx, controller)
+		}
+		return health.ReadDevice(d.Path)
+	}}
 	if host.Caches, err = openCaches(o, run); err != nil {
 		return Host{}, err
 	}

@@ -132,6 +132,9 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 	if c, ok := s.media(); ok {
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, c) || changed
 	}
+	if l, known := r.Health.Logs()[s.serial]; known && s.single() {
+		changed = r.setCondition(&want.Status.Conditions, want.Generation, l.Condition()) || changed
+	}
 	if v := s.audit; v != nil {
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, v.condition) || changed ||
 			want.Status.LargestFreeExtent != v.largestFree || !ptr.Equal(want.Status.PartitionLimit, v.partitionLimit)

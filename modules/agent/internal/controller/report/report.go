@@ -22,6 +22,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/inventory/health"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -66,7 +67,7 @@ type Lister interface {
 	Changes(serial string) uint64
 }
 
-// Config is what a Reporter needs. All fields but Live, SPDK, VolumeManagers, Recorder, Delay and Now are
+// Config is what a Reporter needs. All fields but Live, Health, SPDK, VolumeManagers, Recorder, Delay and Now are
 // required.
 type Config struct {
 	// Client reads from a cache that holds this node's objects and has
@@ -78,6 +79,7 @@ type Config struct {
 	Hardware Inventory
 	Media    Prober
 	Tables   Lister
+	Health   *health.Monitor
 	// Orphans are what the target has although no object asks for it; false when
 	// nobody has looked yet (export.Check).
 	Orphans func() ([]string, bool)
@@ -147,6 +149,7 @@ func (r *Reporter) Reconcile(ctx context.Context, req reconcile.Request) (reconc
 	scanCtx, cancel := context.WithTimeout(ctx, scanTimeout)
 	defer cancel()
 	scan := r.Hardware.Scan(scanCtx)
+	r.Health.Refresh(ctx, scan.Drives)
 	portals := r.Hardware.Portals(scanCtx)
 	err := errors.Join(r.reportDrives(ctx, scanCtx, scan), r.reportNode(ctx, scanCtx, scan, portals))
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/nvmeadmin"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 )
 
@@ -76,21 +76,11 @@ func disksBelow(link string) (disks []Disk, err error) {
 	return disks, nil
 }
 
-// adminCommand is struct nvme_passthru_cmd of linux/nvme_ioctl.h, for a command without data.
-type adminCommand struct {
-	opcode       uint8
-	_            [39]byte
-	cdw10, cdw11 uint32
-	_            [5]uint32
-	result       uint32
-}
-
-// From the NVMe base specification, and linux/nvme_ioctl.h.
+// From the NVMe base specification.
 const (
-	nvmeIoctlAdminCommand = 0xc0484e41
-	setFeatures           = 0x09
-	getFeatures           = 0x0a
-	volatileWriteCache    = 0x06
+	setFeatures        = 0x09
+	getFeatures        = 0x0a
+	volatileWriteCache = 0x06
 )
 
 // DisableCache implements Host for NVMe drives.
@@ -104,14 +94,8 @@ func (l Linux) DisableCache(d Disk) error {
 	}
 	defer drive.Close()
 	send := func(opcode uint8) (enabled bool, err error) {
-		c := adminCommand{opcode: opcode, cdw10: volatileWriteCache}
-		switch status, _, errno := unix.Syscall(unix.SYS_IOCTL, drive.Fd(), nvmeIoctlAdminCommand, uintptr(unsafe.Pointer(&c))); {
-		case errno != 0:
-			return false, fmt.Errorf("admin command %#x: %w", opcode, errno)
-		case status != 0:
-			return false, fmt.Errorf("admin command %#x: status %#x", opcode, status)
-		}
-		return c.result&1 != 0, nil
+		result, err := nvmeadmin.Send(drive, nvmeadmin.Command{Opcode: opcode, CDW10: volatileWriteCache})
+		return result&1 != 0, err
 	}
 	if enabled, err := send(getFeatures); err != nil || !enabled {
 		return err

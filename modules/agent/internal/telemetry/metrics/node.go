@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/agent/internal/inventory/health"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 )
@@ -33,6 +34,8 @@ type Source struct {
 	Orphans func() ([]string, bool)
 	// Sessions counts the connected hosts by the name of the volume.
 	Sessions func() map[string]int
+	// Health may be nil.
+	Health *health.Monitor
 	// Traffic reads the I/O of logical volumes by their UUIDs; nil on a node without SPDK.
 	Traffic func(context.Context) (map[string]lvol.Stats, error)
 }
@@ -47,7 +50,10 @@ func Node(from Source) { node.source.Store(&from) }
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{drives, exports, hosts, orphans, sessions, operations, transferred, latency} {
+	for _, desc := range []*prometheus.Desc{
+		drives, exports, hosts, orphans, sessions, operations, transferred, latency,
+		driveWarning, driveSpare, driveUsed, driveErrors, driveTemperature,
+	} {
 		to <- desc
 	}
 }
@@ -65,6 +71,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	}); err != nil {
 		to <- prometheus.NewInvalidMetric(drives, err)
 	}
+	source.collectHealth(to)
 	source.collectVolumes(ctx, to)
 }
 
