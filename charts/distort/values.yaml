@@ -282,6 +282,13 @@ networkPolicy:
   # which must be those of the API server's endpoints.
   apiServerPorts: []
 
+# Make `kubectl drain` wait while a node has the last current replica of a replicated volume.
+# Each node with such replicas gets an idle pod and a PodDisruptionBudget for that.
+drainGuard: true
+
+# Annotate the nodes that store volumes, so that cluster-autoscaler and Karpenter do not remove them.
+autoscalerGuard: true
+
 # Refuse `helm uninstall` while the release's namespace has volumes or claims on
 # drives, which nobody could delete any more afterwards. Output of `helm template` has no guard.
 uninstallGuard: true

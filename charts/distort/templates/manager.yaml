@@ -36,6 +36,12 @@ spec:
             {{- end }}
           env:
             {{- include "distort.memoryLimit" . | nindent 12 }}
+            {{- if .Values.drainGuard }}
+            - {name: DISTORT_DRAIN_GUARD_TEMPLATE, value: {{ include "distort.name" "drain-guard" }}}
+            {{- end }}
+            {{- if .Values.autoscalerGuard }}
+            - {name: DISTORT_ANNOTATE_NODES, value: "true"}
+            {{- end }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}

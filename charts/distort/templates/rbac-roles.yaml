@@ -37,13 +37,19 @@ rules:
   # Replicated volumes, and what a node that could rebuild one has announced.
   - apiGroups: [storage.distort.io]
     resources: [volumemirrors]
-    verbs: [get, list, watch, patch]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [storage.distort.io]
     resources: [volumemirrors/status]
     verbs: [patch]
   - apiGroups: [storage.k8s.io]
     resources: [csinodes]
     verbs: [get]
+  {{- if or .Values.drainGuard .Values.autoscalerGuard }}
+  # Cordons, and the annotations for autoscalers. A policy refuses any other change.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list, watch{{ if .Values.autoscalerGuard }}, patch{{ end }}]
+  {{- end }}
   # The objects of drives that were taken out for good.
   - apiGroups: [storage.distort.io]
     resources: [nvmedevices]
@@ -76,6 +82,18 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments/status]
     verbs: [patch]
+  {{- if .Values.drainGuard }}
+  # Drain guards. A policy refuses any other pod or budget.
+  - apiGroups: [""]
+    resources: [podtemplates]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch, create, delete]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [list, watch, create, delete]
+  {{- end }}
   # The heartbeats of agents, and its own election.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"time"
 
@@ -14,10 +15,12 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
+	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -33,6 +36,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/claim"
 	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
 	"github.com/distort-io/distort/modules/manager/internal/controller/mirror"
+	"github.com/distort-io/distort/modules/manager/internal/controller/nodeguard"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/controller/placement"
 	"github.com/distort-io/distort/modules/manager/internal/controller/restore"
@@ -54,6 +58,10 @@ const flushTimeout = 3 * time.Second
 
 // Run runs distort-manager until the context ends.
 func Run(ctx context.Context, o Options) error {
+	if o.Idle {
+		<-ctx.Done()
+		return nil
+	}
 	logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: o.LogLevel}))
 	ctrl.SetLogger(logger)
 	cfg, err := restConfig(o)
@@ -110,12 +118,13 @@ type informerFactory func(toolscache.ListerWatcher, runtime.Object, time.Duratio
 func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme,
+		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, policyv1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
 			return nil, fmt.Errorf("create the scheme: %w", err)
 		}
 	}
+	local := map[string]cache.Config{o.Namespace: {}}
 	skipNames := true // several managers share a process in tests
 	mgr, err := ctrl.NewManager(cfg, manager.Options{
 		Scheme: scheme,
@@ -123,10 +132,14 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 			NewInformer:      informers,
 			DefaultTransform: cache.TransformStripManagedFields(),
 			ByObject: map[client.Object]cache.ByObject{
-				&coordinationv1.Lease{}:          {Namespaces: map[string]cache.Config{o.Namespace: {}}},
-				&v1alpha1.NVMeVolumeAttachment{}: {Namespaces: map[string]cache.Config{o.Namespace: {}}},
+				&coordinationv1.Lease{}:          {Namespaces: maps.Clone(local)},
+				&v1alpha1.NVMeVolumeAttachment{}: {Namespaces: maps.Clone(local)},
 				&corev1.PersistentVolume{}:       {Transform: binding.Transform},
 				&v1alpha1.NVMePartition{}:        {Transform: slim.Partition},
+				&corev1.Node{}:                   {Transform: nodeguard.SlimNode},
+				&corev1.PodTemplate{}:            {Namespaces: maps.Clone(local)},
+				&corev1.Pod{}:                    {Namespaces: maps.Clone(local), Label: nodeguard.Guards()},
+				&policyv1.PodDisruptionBudget{}:  {Namespaces: maps.Clone(local), Label: nodeguard.Guards()},
 			},
 		},
 		Controller:                    config.Controller{SkipNameValidation: &skipNames},
@@ -211,6 +224,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 			}
 			return r.SetupWithManager(ctx, mgr)
 		},
+		"node guard": func() error { return addNodeGuards(ctx, mgr, o, recorder) },
 		"handles": func() error {
 			return (&restore.Handles{Client: mgr.GetClient(), Bindings: bindings}).SetupWithManager(mgr)
 		},
@@ -226,6 +240,18 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		}
 	}
 	return nil
+}
+
+// addNodeGuards adds the controllers that need permissions for nodes and pods, if the options ask for them.
+func addNodeGuards(ctx context.Context, mgr manager.Manager, o Options, recorder events.EventRecorder) (err error) {
+	if o.AnnotateNodes {
+		err = (&nodeguard.Marks{Client: mgr.GetClient()}).SetupWithManager(ctx, mgr)
+	}
+	if err == nil && o.DrainGuardTemplate != "" {
+		template := client.ObjectKey{Namespace: o.Namespace, Name: o.DrainGuardTemplate}
+		err = (&nodeguard.Drains{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Recorder: recorder, Template: template}).SetupWithManager(mgr)
+	}
+	return err
 }
 
 // releasedDrives enqueues the claims of drives that lost a partition.

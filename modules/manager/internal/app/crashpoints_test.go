@@ -79,6 +79,14 @@ type flow struct {
 	found func(*testing.T)
 	// done checks the end, beside the books, which the audit compares.
 	done func(context.Context) error
+	// guards is true if the manager guards nodes.
+	guards bool
+}
+
+func (f flow) configure(o *app.Options) {
+	if f.guards {
+		o.AnnotateNodes, o.DrainGuardTemplate = true, guardTemplate
+	}
 }
 
 // boundDrive makes a live node with a drive that a claim owns, as if a manager
@@ -342,7 +350,7 @@ func sorted(reservations ...v1alpha1.Reservation) []v1alpha1.Reservation {
 // code has a write at which no manager died.
 func TestCrashPoints(t *testing.T) {
 	reached := map[string]bool{}
-	for _, f := range slices.Concat(flows(), mirrorFlows()) {
+	for _, f := range slices.Concat(flows(), mirrorFlows(), maintenanceFlows()) {
 		t.Run(f.name, func(t *testing.T) {
 			points, leaks, doubleUses := 0, 0, 0
 			for _, after := range []bool{false, true} {
@@ -389,7 +397,7 @@ func (f flow) dies(t *testing.T, c *crash, found *findings) {
 	empty(t)
 	f.found(t)
 	ended := make(chan struct{})
-	stop := manageOver(t, c.wrap, func(*app.Options) {})
+	stop := manageOver(t, c.wrap, f.configure)
 	// The end of the flow is looked for as well: it may come before the crash point.
 	go func() {
 		defer close(ended)
@@ -405,7 +413,7 @@ func (f flow) dies(t *testing.T, c *crash, found *findings) {
 	select {
 	case <-c.dead:
 		stop()
-		manage(t, func(*app.Options) {})
+		manage(t, f.configure)
 	default: // this manager has finished, and has no such write
 	}
 	settles(t, "the flow's end", func(ctx context.Context) error {

@@ -22,6 +22,12 @@ type Options struct {
 	DefaultNetworkDomain string
 	// MaxRebuildsPerNode is how many rebuilds of replicas may involve one node at a time.
 	MaxRebuildsPerNode int
+	// DrainGuardTemplate names the PodTemplate of drain guards; empty means that there are none.
+	DrainGuardTemplate string
+	// AnnotateNodes keeps autoscalers away from the nodes that store volumes.
+	AnnotateNodes bool
+	// Idle makes the program do nothing, as the pod of a drain guard.
+	Idle bool
 	// LeaderElect lets one of several replicas work. Without it there must be one.
 	LeaderElect bool
 	// LeaseDuration is how long another replica waits for a silent leader before
@@ -48,6 +54,7 @@ func Defaults(getenv func(string) string) Options {
 	o := Options{
 		Namespace: getenv("POD_NAMESPACE"), DefaultNetworkDomain: v1alpha1.DefaultNetworkDomain, LeaderElect: true, LeaseDuration: 15 * time.Second,
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
+		DrainGuardTemplate: getenv("DISTORT_DRAIN_GUARD_TEMPLATE"), AnnotateNodes: getenv("DISTORT_ANNOTATE_NODES") == "true",
 	}
 	if o.Namespace == "" {
 		o.Namespace = v1alpha1.DefaultNamespace
@@ -61,7 +68,10 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags := pflag.NewFlagSet("distort-manager", pflag.ContinueOnError)
 	flags.StringVar(&o.Namespace, "namespace", o.Namespace, "namespace of DISTORT's own objects (POD_NAMESPACE)")
 	flags.StringVar(&o.DefaultNetworkDomain, "default-network-domain", o.DefaultNetworkDomain, "network domain of storage nodes that no StorageNode describes")
-	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out or receive at a time")
+	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out, receive or migrate away at a time")
+	flags.StringVar(&o.DrainGuardTemplate, "drain-guard-template", o.DrainGuardTemplate, "PodTemplate of the pods that make a drain wait for replicas; default none (DISTORT_DRAIN_GUARD_TEMPLATE)")
+	flags.BoolVar(&o.AnnotateNodes, "annotate-nodes", o.AnnotateNodes, "keep autoscalers from removing nodes that store volumes (DISTORT_ANNOTATE_NODES)")
+	flags.BoolVar(&o.Idle, "idle", false, "do nothing until a signal comes, as the pod of a drain guard")
 	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas work, by the Lease "+leaderElectionID)
 	flags.DurationVar(&o.LeaseDuration, "leader-elect-lease-duration", o.LeaseDuration, "how long another replica waits for a silent leader before it takes over")
 	flags.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress, "address of /healthz and /readyz, 0 for none")

@@ -29,7 +29,8 @@ func rights() []client.Object {
 			{APIGroups: group, Verbs: []string{"delete"}, Resources: []string{"nvmedevices"}},
 			{APIGroups: group, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"volumeimports", "volumeimports/status"}},
 			{APIGroups: group, Verbs: []string{"create", "delete"}, Resources: []string{"volumes"}},
-			{APIGroups: group, Verbs: []string{"get", "list", "watch", "patch"}, Resources: []string{"volumemirrors"}},
+			{APIGroups: group, Verbs: []string{"get", "list", "watch", "create", "patch", "delete"}, Resources: []string{"volumemirrors"}},
+			{APIGroups: []string{""}, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"nodes"}},
 			{APIGroups: group, Verbs: []string{"patch"}, Resources: []string{"volumemirrors/status"}},
 			{APIGroups: []string{"storage.k8s.io"}, Verbs: []string{"get"}, Resources: []string{"csinodes"}},
 			{APIGroups: []string{""}, Verbs: []string{"list", "watch"}, Resources: []string{"persistentvolumes"}},
@@ -43,6 +44,8 @@ func rights() []client.Object {
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments"}, Verbs: []string{"get", "list", "watch", "create", "patch", "delete"}},
 			{APIGroups: group, Resources: []string{"nvmepartitions"}, Verbs: []string{"create", "delete"}},
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments/status"}, Verbs: []string{"patch"}},
+			{APIGroups: []string{""}, Resources: []string{"podtemplates"}, Verbs: []string{"list", "watch"}},
+			{APIGroups: []string{"", "policy"}, Resources: []string{"pods", "poddisruptionbudgets"}, Verbs: []string{"list", "watch", "create", "delete"}},
 			{APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, Verbs: []string{"get", "list", "watch", "create"}},
 			{
 				APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, Verbs: []string{"update", "patch"},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -14,7 +15,9 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	policyv1 "k8s.io/api/policy/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -44,7 +47,7 @@ func TestMain(m *testing.M) { apitest.Main(m, prepare) }
 func prepare(env *envtest.Environment, config *rest.Config) (err error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		v1alpha1.AddToScheme, corev1.AddToScheme, coordinationv1.AddToScheme, eventsv1.AddToScheme, rbacv1.AddToScheme,
+		v1alpha1.AddToScheme, corev1.AddToScheme, coordinationv1.AddToScheme, eventsv1.AddToScheme, rbacv1.AddToScheme, policyv1.AddToScheme, storagev1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
 			return err
@@ -89,8 +92,10 @@ func (w *writes) wrap(next http.RoundTripper) http.RoundTripper {
 
 // changesOurs reports whether a request changes an object of ours.
 func changesOurs(request *http.Request) bool {
-	return request.Method != http.MethodGet && strings.Contains(request.URL.Path, "/storage.distort.io/")
+	return request.Method != http.MethodGet && ours.MatchString(request.URL.Path)
 }
+
+var ours = regexp.MustCompile(`/(storage\.distort\.io|nodes|pods|poddisruptionbudgets)(/|$)`)
 
 // to lists the writes whose path contains the text.
 func (w *writes) to(text string) []string {
@@ -178,6 +183,7 @@ func empty(t *testing.T) {
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
 			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeImportList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
 			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{},
+			&corev1.PodTemplateList{}, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &corev1.NodeList{}, &storagev1.CSINodeList{},
 		} {
 			if err := server.client.List(ctx, list); err != nil {
 				t.Fatalf("list %T: %v", list, err)
@@ -199,50 +205,14 @@ func empty(t *testing.T) {
 	t.Cleanup(sweep)
 }
 
-func objectsOf(list client.ObjectList) []client.Object {
-	var objects []client.Object
-	switch l := list.(type) {
-	case *v1alpha1.NVMeVolumeAttachmentList:
-		objects = pointers(l.Items)
-	case *v1alpha1.NVMePartitionList:
-		objects = pointers(l.Items)
-	case *v1alpha1.NVMeDeviceClaimList:
-		objects = pointers(l.Items)
-	case *v1alpha1.NVMeDeviceList:
-		objects = pointers(l.Items)
-	case *v1alpha1.RDMAStorageNodeList:
-		objects = pointers(l.Items)
-	case *v1alpha1.StorageNodeList:
-		objects = pointers(l.Items)
-	case *v1alpha1.VolumeImportList:
-		objects = pointers(l.Items)
-	case *v1alpha1.VolumeList:
-		objects = pointers(l.Items)
-	case *v1alpha1.VolumeMirrorList:
-		objects = pointers(l.Items)
-	case *v1alpha1.SnapshotList:
-		objects = pointers(l.Items)
-	case *corev1.PersistentVolumeList:
-		objects = pointers(l.Items)
-	case *coordinationv1.LeaseList:
-		for _, object := range pointers(l.Items) {
-			if object.GetNamespace() == namespace {
-				objects = append(objects, object)
-			}
+func objectsOf(list client.ObjectList) (objects []client.Object) {
+	items, _ := meta.ExtractList(list) // fails only for what is no list
+	for _, item := range items {
+		if lease, ok := item.(*coordinationv1.Lease); !ok || lease.Namespace == namespace {
+			objects = append(objects, item.(client.Object))
 		}
 	}
 	return objects
-}
-
-func pointers[T any, P interface {
-	*T
-	client.Object
-}](items []T) []client.Object {
-	var all []client.Object
-	for i := range items {
-		all = append(all, P(&items[i]))
-	}
-	return all
 }
 
 // eventually waits until check returns nil.

@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
@@ -14,14 +15,15 @@ type Reason = eligibility.Reason
 
 // Reasons that depend on the time, or on other volumes.
 const (
-	NodeSilent       Reason = "storage node without heartbeat"
-	ClockAhead       Reason = "storage node's clock ahead"
-	OutsideTopology  Reason = "outside the requested network domains"
-	NotTheSource     Reason = "not the drive of the source"
-	NotTheSourcePool Reason = "not the pool of the source"
-	NotTogether      Reason = "apart from its keep-together group"
-	HasSibling       Reason = "in the failure domain of a sibling (spread is required)"
-	HasReplica       Reason = "in the failure domain of another replica"
+	NodeSilent        Reason = "storage node without heartbeat"
+	ClockAhead        Reason = "storage node's clock ahead"
+	OutsideTopology   Reason = "outside the requested network domains"
+	NotTheSource      Reason = "not the drive of the source"
+	NotTheSourcePool  Reason = "not the pool of the source"
+	NotTogether       Reason = "apart from its keep-together group"
+	HasSibling        Reason = "in the failure domain of a sibling (spread is required)"
+	HasReplica        Reason = "in the failure domain of another replica"
+	NotTheDestination Reason = "not the destination of the migration"
 )
 
 // filters are in the order in which a refusal is explained.
@@ -39,6 +41,7 @@ var filters = [...]struct {
 	{perCandidate, withSource},
 	{perNode, onNodeOfGroup},
 	{perCandidate, withGroup},
+	{perCandidate, atDestination},
 	{perNode, apartFromReplicas},
 	{perNode, apartFromSiblings},
 	{perCandidate, fits},
@@ -108,6 +111,11 @@ func onNodeOfGroup(r *Request, n *Node, _ *Candidate) Reason {
 
 func withGroup(r *Request, _ *Node, c *Candidate) Reason {
 	return unless(r.Together == nil || *r.Together == c.Location, NotTogether)
+}
+
+func atDestination(r *Request, _ *Node, c *Candidate) Reason {
+	name, avoid := strings.CutPrefix(r.Destination, "!")
+	return unless(name == "" || c.Is(name) != avoid, NotTheDestination)
 }
 
 func apartFromReplicas(r *Request, n *Node, _ *Candidate) Reason {

@@ -66,6 +66,8 @@ type Request struct {
 	Together *Location
 	// ReplacedNode, if set, has the replica whose place the volume takes.
 	ReplacedNode string
+	// Destination is as v1alpha1.DestinationAnnotation; empty means any.
+	Destination string
 
 	// replicaDomains are the failure domains of the other replicas of its volume.
 	replicaDomains []string

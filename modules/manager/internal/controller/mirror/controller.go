@@ -6,11 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -44,7 +40,9 @@ type Reconciler struct {
 // was created for an outdated status would admit a node that has been fenced.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	p, base, err := r.decide(ctx, r.Client, request.Name)
-	if err == nil && p != nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
+	if err == nil && p == nil {
+		err = r.evacuate(ctx, request.Name)
+	} else if err == nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
 		if p, base, err = r.decide(ctx, r.Live, request.Name); err == nil && p != nil {
 			err = r.carryOut(telemetry.Log(ctx, base), p, base)
 		}
@@ -78,39 +76,12 @@ func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.Volum
 		if err := write.Status(ctx, r.Client, p.VolumeMirror, base); err != nil {
 			return fmt.Errorf("write the status of VolumeMirror %s: %w", p.Name, err)
 		}
-		r.report(ctx, p, base)
+		r.reportReplication(ctx, p, base)
+		r.reportMigration(ctx, p, base)
 	}
 	var failures []error
 	for _, do := range p.effects(r.Namespace) {
 		failures = append(failures, write.IgnoreLost(do(ctx, r.Client)))
 	}
 	return errors.Join(failures...)
-}
-
-// maxNote is the API server's limit for the message of an event, in bytes.
-const maxNote = 1024
-
-// report records an event on the mirror and on its claim when the condition Replicated has changed,
-// and a span for the time in which the volume was degraded.
-func (r *Reconciler) report(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) {
-	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionReplicated)
-	now := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionReplicated)
-	if now == nil || before == nil && now.Status == metav1.ConditionTrue || before != nil && before.Message == now.Message {
-		return
-	}
-	kind := corev1.EventTypeWarning
-	if now.Reason == v1alpha1.ReasonReplicated || now.Reason == v1alpha1.ReasonRebuilding {
-		kind = corev1.EventTypeNormal
-	}
-	if now.Status == metav1.ConditionTrue {
-		r.Tracer.Did(telemetry.Work{Name: "heal", Object: p.VolumeMirror, Late: true, Began: before.LastTransitionTime.Time, Changes: []string{before.Message}})
-	}
-	regarding := []runtime.Object{p.VolumeMirror}
-	claims, _ := r.Bindings.Claims(ctx, p.VolumeMirror) // fails only before the cache has started
-	for _, claim := range claims {
-		regarding = append(regarding, claim)
-	}
-	for _, o := range regarding {
-		r.Recorder.Eventf(o, nil, kind, now.Reason, "Replicate", "%s", now.Message[:min(len(now.Message), maxNote)])
-	}
 }

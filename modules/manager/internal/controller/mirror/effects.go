@@ -6,9 +6,11 @@ import (
 	"maps"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -20,6 +22,9 @@ type effect func(context.Context, client.Client) error
 
 // effects lists what makes the objects follow the status.
 func (p *plan) effects(namespace string) (all []effect) {
+	if p.superfluous() && !v1alpha1.Deleting(p) {
+		return []effect{destroy(p.VolumeMirror)}
+	}
 	for i := range p.Status.Replicas {
 		r := &p.Status.Replicas[i]
 		f := p.facts[r.Name]
@@ -58,7 +63,7 @@ func create(o client.Object) effect {
 	}
 }
 
-// destroy confirms the deletion of a replica or an attachment, and begins it.
+// destroy confirms the deletion of an object, and begins it.
 func destroy(base client.Object) effect {
 	return func(ctx context.Context, c client.Client) error {
 		o := base.DeepCopyObject().(client.Object)
@@ -79,7 +84,7 @@ func destroy(base client.Object) effect {
 
 // own gives a new object what all objects of the mirror have.
 func (p *plan) own(o client.Object, finalizer string) {
-	annotations := map[string]string{v1alpha1.ReplicaOfAnnotation: v1alpha1.HandleOf(p.VolumeMirror).String(), v1alpha1.DeletionProtectionAnnotation: "true"}
+	annotations := map[string]string{v1alpha1.ReplicaOfAnnotation: p.VolumeHandle().String(), v1alpha1.DeletionProtectionAnnotation: "true"}
 	maps.Copy(annotations, o.GetAnnotations())
 	o.SetAnnotations(annotations)
 	o.SetFinalizers([]string{finalizer})
@@ -101,7 +106,10 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 	if v.GetReference().Kind == v1alpha1.KindNVMePartition {
 		v.SetNamespace(namespace)
 	}
-	annotations := map[string]string{v1alpha1.RequestedByAnnotation: p.Annotations[v1alpha1.RequestedByAnnotation], v1alpha1.ReplacesAnnotation: r.Replaces}
+	annotations := map[string]string{
+		v1alpha1.RequestedByAnnotation: p.Annotations[v1alpha1.RequestedByAnnotation],
+		v1alpha1.ReplacesAnnotation:    r.Replaces, v1alpha1.DestinationAnnotation: p.destination(r.Replaces),
+	}
 	if !p.IsCarved() {
 		annotations[tracing.TraceparentAnnotation] = tracing.Traceparent(p.VolumeMirror)
 	}
@@ -125,14 +133,20 @@ func (p *plan) newAttachment(r *v1alpha1.Replica, namespace string) *v1alpha1.NV
 	return a
 }
 
-// follow gives a replica the mirror's size, attributes and format record.
+// follow gives a replica the mirror's annotation, size, attributes and format record.
 func (p *plan) follow(base v1alpha1.Slice) (all []effect) {
 	v := base.DeepCopyObject().(v1alpha1.Slice)
 	// An expansion that was withdrawn goes back no further than the replica has got.
 	if size := max(p.GetSize(), p.Status.Size); v.GetSize() < size || v.IsCarved() && v.GetSize() > max(size, v.GetActualSize()) {
 		v.SetSize(max(size, v.GetActualSize()))
 	}
-	if v.SetAttributes(p.GetAttributes()); v.GetSize() != base.GetSize() || v.GetAttributes() != base.GetAttributes() {
+	if backend.Of(v) == backend.Of(p.VolumeMirror) {
+		v.SetAttributes(p.GetAttributes())
+	}
+	if !isOwned(v) && v1alpha1.HasHandle(p.VolumeMirror) {
+		v.SetAnnotations(labels.Merge(v.GetAnnotations(), labels.Set{v1alpha1.ReplicaOfAnnotation: p.VolumeHandle().String()}))
+	}
+	if isOwned(v) != isOwned(base) || v.GetSize() != base.GetSize() || v.GetAttributes() != base.GetAttributes() {
 		return []effect{func(ctx context.Context, c client.Client) error { return write.Patch(ctx, c, v, base) }}
 	}
 	if record := p.Status.Filesystem; record != nil && record.FormattedAt != nil && v.IsCarved() && v.GetFilesystemStatus() == nil {

@@ -120,7 +120,7 @@ func granted(a *v1alpha1.NVMeVolumeAttachment) bool {
 // startRebuild asks the holder for one rebuild at a time.
 func (p *plan) startRebuild() {
 	h := p.Status.Holder
-	if h == nil || h.Releasing || h.Published && !p.Status.Open || len(p.Status.In(v1alpha1.ReplicaSyncing)) > 0 || len(p.sources()) == 0 {
+	if h == nil || h.Releasing || p.unopened() || len(p.Status.In(v1alpha1.ReplicaSyncing)) > 0 || len(p.sources()) == 0 {
 		return
 	}
 	waiting := p.rebuildable()
@@ -128,7 +128,7 @@ func (p *plan) startRebuild() {
 	for _, r := range waiting {
 		switch {
 		case !r.Granted:
-		case p.hasSlot(h.NodeID, r.Node):
+		case p.hasSlot(involved(p.VolumeMirror, r)...):
 			r.Set(v1alpha1.ReplicaSyncing, r.Message, p.now)
 			return
 		default:

@@ -81,37 +81,7 @@ func (p *plan) replacementOf(r *v1alpha1.Replica) *v1alpha1.Replica {
 	return nil
 }
 
-// retire removes the replicas that are not needed. A replica and its replacement both stay until one of
-// them is current and available.
-func (p *plan) retire() {
-	sources := p.sources()
-	if len(sources) == 0 {
-		return
-	}
-	for _, r := range p.members() {
-		old := p.Status.Replica(r.Replaces)
-		switch {
-		case old == nil || old.State == v1alpha1.ReplicaRemoving:
-			r.Replaces = ""
-		case slices.Contains(sources, r):
-			p.remove(old, "replica "+r.Name+" has replaced it")
-			r.Replaces = ""
-		case slices.Contains(sources, old):
-			p.remove(r, "replica "+old.Name+" is back")
-		case p.expired(r):
-			p.remove(r, "it was away for too long")
-		}
-	}
-	if len(p.sources()) >= int(p.Spec.Replicas) {
-		for _, r := range p.members() {
-			if !slices.Contains(sources, r) {
-				p.remove(r, "enough other replicas are current")
-			}
-		}
-	}
-}
-
-// supply adds the replicas that are missing, and a replacement for each that has expired.
+// supply adds the replicas that are missing, and a replacement for each that has expired or is misplaced.
 func (p *plan) supply() {
 	add := func(replaces string, state v1alpha1.ReplicaState, message string) {
 		p.add(v1alpha1.Replica{Name: identity.ReplicaName(p.Name, p.newID()), Replaces: replaces}, state, message)
@@ -125,23 +95,24 @@ func (p *plan) supply() {
 		return // the first one decides where the others may go
 	case creating && p.IsZeroed():
 		state, message = v1alpha1.ReplicaCurrent, ""
-	case !creating && len(p.sources()) == 0:
+	case !creating && len(p.sources()) == 0, p.takingOver():
 		return
 	}
-	var expired []string
+	var replaced []string
 	missing := int(p.Spec.Replicas)
 	for _, r := range p.members() {
 		if r.Replaces == "" {
 			missing--
 		}
-		if p.expired(r) && p.replacementOf(r) == nil {
-			expired = append(expired, r.Name)
+		migrates := p.misplaced(r) != "" && r.Replaces == "" && !r.Leaving && !p.unopened() && !p.facts[r.Name].beingCopied
+		if (p.expired(r) || migrates) && p.replacementOf(r) == nil {
+			replaced = append(replaced, r.Name)
 		}
 	}
 	for range missing {
 		add("", state, message)
 	}
-	for _, name := range expired {
+	for _, name := range replaced {
 		add(name, v1alpha1.ReplicaStale, "it is new")
 	}
 }

@@ -20,6 +20,8 @@ type facts struct {
 	domain v1alpha1.DomainName
 	// beingCopied: a snapshot or a clone of it was asked for, and is not taken yet.
 	beingCopied bool
+	// evacuated is why it must leave its drive or pool; empty if it may stay.
+	evacuated string
 }
 
 // plan is a mirror while it is decided on.
@@ -40,8 +42,16 @@ type plan struct {
 
 // decide brings the status up to date.
 func (p *plan) decide() {
+	if p.AwaitsOrigin() {
+		if obstacle := p.takeOver(); obstacle != "" {
+			p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonMigrationWaiting, obstacle)
+			p.set(v1alpha1.ConditionMigrating, true, v1alpha1.ReasonMigrationWaiting, obstacle)
+			return
+		}
+	}
 	p.adopt()
 	p.observe()
+	p.followOrigin()
 	if v1alpha1.Deleting(p) && !p.published() {
 		p.SetHolder(nil, p.now)
 		for _, r := range p.members() {

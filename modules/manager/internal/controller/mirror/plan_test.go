@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"testing"
@@ -41,6 +42,7 @@ func given(states ...v1alpha1.ReplicaState) *plan {
 
 func (p *plan) export(name, node string) {
 	v := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("uid-" + name)}, Spec: v1alpha1.NVMePartitionSpec{Size: size, NodeName: node}}
+	v.Annotations = p.newReplica(cmp.Or(p.Status.Replica(name), &v1alpha1.Replica{}), "ns").GetAnnotations()
 	v.Status.AllocatedCapacity, v.Status.Conditions = size, []metav1.Condition{{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue}}
 	p.facts[name] = facts{volume: v, domain: "default"}
 }

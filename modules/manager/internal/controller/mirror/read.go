@@ -3,6 +3,7 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 // read returns the plan of a mirror, or nil if there is none. Mirror, replicas and attachments come from the reader.
@@ -48,30 +50,41 @@ func (r *Reconciler) replicasOf(ctx context.Context, m *v1alpha1.VolumeMirror) (
 	for _, replica := range m.Status.Replicas {
 		names = append(names, replica.Name)
 	}
-	var list client.ObjectList = &v1alpha1.NVMePartitionList{}
-	if m.Spec.Volume != nil {
-		list = &v1alpha1.VolumeList{}
+	if m.Spec.Origin != "" {
+		names = append(names, m.Name)
 	}
-	if err := r.Client.List(ctx, list, client.MatchingFields{byMirror: v1alpha1.HandleOf(m).String()}, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list the replicas of VolumeMirror %s: %w", m.Name, err)
+	for _, list := range []client.ObjectList{&v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}} {
+		if err := r.Client.List(ctx, list, client.MatchingFields{byMirror: m.VolumeHandle().String()}, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, fmt.Errorf("list the replicas of VolumeMirror %s: %w", m.Name, err)
+		}
+		err = errors.Join(err, meta.EachListItem(list, func(o runtime.Object) error {
+			names = append(names, o.(client.Object).GetName())
+			return nil
+		}))
 	}
-	err = meta.EachListItem(list, func(o runtime.Object) error {
-		names = append(names, o.(client.Object).GetName())
-		return nil
-	})
 	return slices.Compact(slices.Sorted(slices.Values(names))), err
 }
 
-func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v1alpha1.VolumeMirror, name string) (f facts, err error) {
-	kind, key := m.Template().GetReference().Kind, client.ObjectKey{Name: name}
-	if kind == v1alpha1.KindNVMePartition {
-		key.Namespace = r.Namespace
+// stored returns the NVMePartition or Volume of this name that is wanted, or nil.
+func (r *Reconciler) stored(ctx context.Context, reader client.Reader, name string, wanted func(v1alpha1.Slice) bool) (v1alpha1.Slice, error) {
+	for _, v := range []v1alpha1.Slice{&v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace}}, &v1alpha1.Volume{}} {
+		if err := reader.Get(ctx, client.ObjectKey{Namespace: v.GetNamespace(), Name: name}, v); client.IgnoreNotFound(err) != nil {
+			return nil, err
+		} else if err == nil && wanted(v) {
+			return v, nil
+		}
 	}
-	listed := cmp.Or(m.Status.Replica(name), &v1alpha1.Replica{})
-	uid, v := listed.UID, v1alpha1.NewSlice(kind)
-	if err := reader.Get(ctx, key, v); client.IgnoreNotFound(err) != nil {
+	return nil, nil
+}
+
+func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v1alpha1.VolumeMirror, name string) (f facts, err error) {
+	uid := cmp.Or(m.Status.Replica(name), &v1alpha1.Replica{}).UID
+	v, err := r.stored(ctx, reader, name, func(v v1alpha1.Slice) bool {
+		return gather.FrontHandle(v) == m.VolumeHandle() && (uid == "" || uid == v1alpha1.OriginalUID(v))
+	})
+	if err != nil {
 		return f, err
-	} else if parent, _ := v1alpha1.ReplicaOf(v); err == nil && parent == v1alpha1.HandleOf(m) && (uid == "" || uid == v1alpha1.OriginalUID(v)) {
+	} else if v != nil {
 		f.volume, uid = v, v1alpha1.OriginalUID(v)
 	}
 	if uid == "" {
@@ -93,7 +106,8 @@ func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v
 		}
 	}
 	f.silent, f.domain = node.Name == "" || silent(node), cmp.Or(owner.Spec.NetworkDomain, r.DefaultDomain)
-	return f, nil
+	f.evacuated, err = r.evacuated(ctx, v)
+	return f, err
 }
 
 func silent(node *v1alpha1.RDMAStorageNode) bool {
@@ -123,7 +137,8 @@ func (r *Reconciler) rebuilder(ctx context.Context, m *v1alpha1.VolumeMirror, no
 	if key := plugin.Annotations[v1alpha1.PublicKeyAnnotation]; h.Authentication != v1alpha1.AuthenticationOff && nodekey.CheckPublic(key) == nil {
 		h.HostPublicKey = v1alpha1.PublicKey(key)
 	}
-	if !slices.Contains(strings.Split(plugin.Annotations[v1alpha1.NodeFeaturesAnnotation], ","), v1alpha1.FeatureMirror) ||
+	features := strings.Split(plugin.Annotations[v1alpha1.NodeFeaturesAnnotation], ",")
+	if !slices.Contains(features, v1alpha1.FeatureMirror) || m.Spec.Origin != "" && !slices.Contains(features, v1alpha1.FeatureMigration) ||
 		h.Authentication == v1alpha1.AuthenticationRequired && h.HostPublicKey == "" {
 		return nil
 	}

@@ -81,6 +81,9 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	for _, kind := range []client.Object{partition, volume, mirror, snapshot, &v1alpha1.NVMeVolumeAttachment{}} {
 		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.concerned))
 	}
+	for _, kind := range []client.Object{&v1alpha1.StorageNode{}, &v1alpha1.NVMeDeviceClaim{}, &v1alpha1.NVMeDevice{}} {
+		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.evacuees), builder.WithPredicates(predicate.Funcs{UpdateFunc: evacuationChanged}))
+	}
 	return b.Watches(&v1alpha1.RDMAStorageNode{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, node client.Object) []ctrl.Request {
 		return r.related(ctx, node.GetName())
 	}), builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
@@ -88,10 +91,18 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	}})).Complete(r)
 }
 
-// concerned are the mirror that an object belongs to, and the one that it waits to copy.
+func requestFor(name string) ctrl.Request {
+	return ctrl.Request{NamespacedName: client.ObjectKey{Name: name}}
+}
+
+// concerned are the mirror that an object belongs to or may get, and the one that it waits to copy.
 func (r *Reconciler) concerned(ctx context.Context, o client.Object) (requests []ctrl.Request) {
 	if h, ok := v1alpha1.ReplicaOf(o); ok {
-		requests = append(requests, ctrl.Request{NamespacedName: client.ObjectKey{Name: h.Name}})
+		requests = append(requests, requestFor(h.Name))
+	} else if a, ok := o.(*v1alpha1.NVMeVolumeAttachment); ok {
+		requests = append(requests, requestFor(a.Spec.VolumeRef.Name))
+	} else if v, ok := o.(v1alpha1.Slice); ok && v.IsCarved() {
+		requests = append(requests, requestFor(v.GetName()))
 	}
 	for _, source := range awaitedSource(o) {
 		requests = append(requests, r.related(ctx, source)...)

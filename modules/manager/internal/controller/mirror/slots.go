@@ -10,12 +10,22 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// rebuildingNodes are those that a mirror's rebuild involves: the holder, which copies, and the node that is written.
+// involved are the nodes of a replica's rebuild: its own, the holder, which copies, and the one that it migrates from.
+func involved(m *v1alpha1.VolumeMirror, r *v1alpha1.Replica) []string {
+	nodes := []string{r.Node}
+	if h := m.Status.Holder; h != nil {
+		nodes = append(nodes, h.NodeID)
+	}
+	if old := m.Status.Replica(r.Replaces); old != nil && old.State == v1alpha1.ReplicaCurrent && old.AwaySince == nil {
+		nodes = append(nodes, old.Node)
+	}
+	return nodes
+}
+
+// rebuildingNodes are those involved in the rebuild that a mirror has now.
 func rebuildingNodes(m *v1alpha1.VolumeMirror) (nodes []string) {
 	for _, r := range m.Status.In(v1alpha1.ReplicaSyncing) {
-		if nodes = append(nodes, r.Node); m.Status.Holder != nil && m.Status.Holder.NodeID != r.Node {
-			nodes = append(nodes, m.Status.Holder.NodeID)
-		}
+		nodes = append(nodes, involved(m, r)...)
 	}
 	return nodes
 }

@@ -28,12 +28,16 @@ func (p *plan) setConditions() {
 		p.repeat(kind, func(v1alpha1.Slice, *metav1.Condition) bool { return creating })
 	}
 	p.repeat(v1alpha1.ConditionResized, func(v v1alpha1.Slice, c *metav1.Condition) bool {
+		if p.cramped(v) && p.unplaced(p.replacementOf(p.Status.Replica(v.GetName()))) == nil {
+			return false // it is on its way to where it fits
+		}
 		return p.GetSize() > p.Status.Size && v.GetSize() == p.GetSize() && c.ObservedGeneration == v.GetGeneration()
 	})
 	p.repeat(v1alpha1.ConditionModified, func(v v1alpha1.Slice, c *metav1.Condition) bool {
 		return v.GetAttributes() == p.GetAttributes() && c.ObservedGeneration == v.GetGeneration()
 	})
 	p.setAccessReady()
+	p.setMigrating()
 	switch troubles := p.troubles(); {
 	case v1alpha1.Deleting(p):
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonDeleting, "the volume is being deleted")
@@ -112,12 +116,15 @@ func (p *plan) troubles() string {
 			all = append(all, name+" is unavailable: "+why)
 		}
 	}
+	if p.unopened() && p.Status.NeedsRestart {
+		all = append(all, restartAdvice)
+	}
 	return strings.Join(all, "; ")
 }
 
 func (p *plan) setReplicated(troubles string) {
 	current, reason := len(p.Status.In(v1alpha1.ReplicaCurrent)), v1alpha1.ReasonDegraded
-	message := fmt.Sprintf("%d of %d replicas are current", current, p.Spec.Replicas)
+	message := fmt.Sprintf("%d of %d replicas are current", min(current, int(p.Spec.Replicas)), p.Spec.Replicas)
 	switch {
 	case len(p.sources()) >= int(p.Spec.Replicas):
 		p.set(v1alpha1.ConditionReplicated, true, v1alpha1.ReasonReplicated, message)

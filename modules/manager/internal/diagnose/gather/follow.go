@@ -49,11 +49,19 @@ func (v *visit) readVolumeObject(ctx context.Context) {
 			return
 		}
 	}
-	if h.Kind == handle.VolumeMirror || h.Kind == "" && v.s.Claim.Spec.VolumeName == "" {
-		if v.s.Mirror = read(ctx, v, explain.KindMirror, client.ObjectKey{Name: h.Name}, &v1alpha1.VolumeMirror{}); v.s.Mirror != nil {
-			h = handle.Handle{Namespace: v.g.Namespace, Name: explain.Representative(v.s.Mirror)}
+	if h.Kind != handle.VolumeMirror {
+		if v.readStored(ctx, h); v.s.Slice() != nil && v.s.Slice().GetAnnotations()[v1alpha1.ReplicaOfAnnotation] == "" {
+			return
 		}
 	}
+	if v.s.Mirror = read(ctx, v, explain.KindMirror, client.ObjectKey{Name: h.Name}, &v1alpha1.VolumeMirror{}); v.s.Mirror != nil {
+		v.readStored(ctx, handle.Handle{Namespace: v.g.Namespace, Name: explain.Representative(v.s.Mirror)})
+	}
+}
+
+// readStored reads an NVMePartition or a Volume; either of them if the handle has no kind.
+func (v *visit) readStored(ctx context.Context, h handle.Handle) {
+	v.s.Partition, v.s.Pooled = nil, nil
 	if h.Kind != handle.Volume {
 		v.s.Partition = read(ctx, v, explain.KindPartition, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, &v1alpha1.NVMePartition{})
 	}

@@ -106,7 +106,7 @@ func (i *Inventory) Slices() []v1alpha1.Slice {
 func (i *Inventory) MirrorOf(s v1alpha1.Slice) *v1alpha1.VolumeMirror {
 	parent, replica := v1alpha1.ReplicaOf(s)
 	for j := 0; replica && j < len(i.Mirrors); j++ {
-		if m := &i.Mirrors[j]; m.Name == parent.Name && v1alpha1.HandleOf(m) == parent {
+		if m := &i.Mirrors[j]; m.Name == parent.Name && m.VolumeHandle() == parent {
 			return m
 		}
 	}
@@ -118,18 +118,20 @@ func (i *Inventory) Claimable() []v1alpha1.Slice {
 	var mirrors []v1alpha1.Slice
 	known := map[handle.Handle]bool{}
 	for j := range i.Mirrors {
-		mirrors, known[v1alpha1.HandleOf(&i.Mirrors[j])] = append(mirrors, &i.Mirrors[j]), true
+		if m := &i.Mirrors[j]; !m.AwaitsOrigin() {
+			mirrors, known[m.VolumeHandle()] = append(mirrors, m), true
+		}
 	}
-	return append(slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool {
-		parent, _ := v1alpha1.ReplicaOf(s)
-		return known[parent]
-	}), mirrors...)
+	return append(slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool { return known[FrontHandle(s)] }), mirrors...)
 }
 
 // FrontHandle is the one that the PersistentVolume of a volume has. For a replica that is its mirror's.
 func FrontHandle(s v1alpha1.Slice) handle.Handle {
 	if parent, replica := v1alpha1.ReplicaOf(s); replica {
 		return parent
+	}
+	if m, ok := s.(*v1alpha1.VolumeMirror); ok {
+		return m.VolumeHandle()
 	}
 	return v1alpha1.HandleOf(s)
 }

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/drain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
@@ -28,6 +29,9 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 	p := plan(i, "drain-node", node)
 	for _, v := range stored(i, node, "") {
 		p.affect(i, v, Stored, i.PodsOf(v), withoutReplica(i, v, whileDown(i, v)))
+		if m := i.MirrorOf(v); m != nil && drain.Needs(m, node, func(string) bool { return true }) {
+			p.refuse("VolumeMirror "+m.Name, "needs its replica on this node: kubectl drain waits until another one is current")
+		}
 	}
 	moved := map[*corev1.Pod]bool{}
 	for j := range i.Attachments {

@@ -67,7 +67,7 @@ no answer from the API server.`,
 	}
 	o.bind(root.PersistentFlags())
 	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o),
-		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newUseReplica(o), newVersion())
+		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newUseReplica(o), newMigrate(o), newEvacuate(o), newVersion())
 	return root
 }
 

@@ -120,6 +120,7 @@ func (l *Ledger) request(s v1alpha1.Slice, h *hold) (*scheduler.Request, error) 
 	}
 	return &scheduler.Request{
 		Class: class, Now: l.options.Clock(), Size: h.Size, Topology: ptr.Deref(topology, v1alpha1.TopologyRequirement{}), PreferredNode: rules.PreferredNode,
+		Destination: s.GetAnnotations()[v1alpha1.DestinationAnnotation],
 	}, nil
 }
 

@@ -119,6 +119,7 @@ func Find(ctx context.Context, reader client.Reader, o Options) (*Plan, error) {
 	for _, n := range p.Owners {
 		add(n.Status.Orphans, n.Name, "", nil)
 	}
+	p.findOrigins(plan.Items)
 	// Of two volumes for one claim the younger gets it.
 	slices.SortStableFunc(plan.Items, func(a, b *Item) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.label.Created, a.label.Created), cmp.Compare(a.Name, b.Name))

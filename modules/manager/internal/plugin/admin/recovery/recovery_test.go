@@ -231,3 +231,20 @@ func TestOnlyWhatIsNamedIsErased(t *testing.T) {
 		t.Errorf("there are %q and %v", got, s.PersistentVolumes)
 	}
 }
+
+// Its label is older than its mirror, and it may be stale.
+func TestTheSourceOfAMigrationIsRecoveredAsAReplica(t *testing.T) {
+	later := thin("later", "db", 2)
+	label, _ := medium.ParseLabel(later.Label, later.Name)
+	label.ParentUID, label.ParentName = uid("first"), "first"
+	later.Label = label.String()
+	plan := find(t, newAPI(t, drive("a", thin("first", "db", 1)), drive("b", later)), recovery.Options{})
+	if len(plan.Items) != 2 {
+		t.Fatalf("there are %d items", len(plan.Items))
+	}
+	for _, i := range plan.Items {
+		if i.Refusal != "" || i.ReservedFor != "shop/db" || !strings.HasSuffix(i.Note, "use-replica first") {
+			t.Errorf("%s is reserved for %s, with the refusal %q and the note %q", i.Name, i.ReservedFor, i.Refusal, i.Note)
+		}
+	}
+}

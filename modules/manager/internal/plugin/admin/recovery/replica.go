@@ -1,14 +1,44 @@
 package recovery
 
 import (
+	"cmp"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // The limits of spec.replicas of a VolumeMirror.
 const minReplicas, maxReplicas = 2, 3
+
+// findOrigins finds the handles of volumes that got their mirror after their creation. The label of such a first
+// replica may not name its mirror, and it must not be taken for the volume, since it may be stale.
+func (p *planner) findOrigins(items []*Item) {
+	parents := map[types.UID]bool{}
+	for n := range p.Mirrors {
+		if m := &p.Mirrors[n]; m.Spec.Origin != "" && !m.AwaitsOrigin() {
+			h := m.VolumeHandle()
+			p.handles[identity.ExternalID(h.UID)], parents[types.UID(h.UID)] = h, true
+		}
+	}
+	for _, v := range p.Volumes {
+		if h, replica := v1alpha1.ReplicaOf(v); replica {
+			p.handles[identity.ExternalID(h.UID)], parents[types.UID(h.UID)] = h, true
+		}
+	}
+	for _, i := range items {
+		parents[i.label.ParentUID] = true
+	}
+	for _, i := range items {
+		if i.Kind != handle.Snapshot && parents[i.label.UID] {
+			i.label.ParentUID, i.label.ParentName = i.label.UID, i.Name
+			p.handles[i.Orphan.Name] = cmp.Or(p.handles[i.Orphan.Name], p.handleOf(i))
+		}
+	}
+}
 
 // frontHandle is the handle by which Kubernetes knows an item: that of its parent, if it is a replica or one
 // copy of a snapshot.
@@ -20,7 +50,7 @@ func (p *planner) frontHandle(i *Item) handle.Handle {
 	if i.Kind == handle.Snapshot {
 		h.Kind = handle.MirrorSnapshot
 	}
-	return h
+	return cmp.Or(p.handles[identity.ExternalID(h.UID)], h)
 }
 
 // mirror returns the VolumeMirror of a replica. It plans one if there is none, which all its replicas share.
@@ -28,7 +58,7 @@ func (p *planner) frontHandle(i *Item) handle.Handle {
 func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror {
 	h := p.frontHandle(i)
 	for n := range p.Mirrors {
-		if v1alpha1.HandleOf(&p.Mirrors[n]) == h {
+		if p.Mirrors[n].VolumeHandle() == h {
 			i.Note = "it is a replica of " + h.Name + ", and is rebuilt or removed"
 			return &p.Mirrors[n]
 		}
@@ -42,6 +72,10 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 	m := &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: h.Name, Finalizers: []string{v1alpha1.SliceFinalizer}, Annotations: map[string]string{
 		v1alpha1.HandleAnnotation: h.String(), v1alpha1.DeletionProtectionAnnotation: "true",
 	}}, Spec: v1alpha1.VolumeMirrorSpec{Replicas: minReplicas}}
+	if h.Kind != handle.VolumeMirror {
+		m.Spec.Origin, m.Spec.Replicas = h.String(), 1
+		v1alpha1.SetHandle(m, handle.Handle{Kind: handle.VolumeMirror, Name: h.Name, UID: h.UID})
+	}
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 const raw, nfs = "raw", "nfs"
@@ -135,8 +136,8 @@ func (p *planner) metaOf(i *Item) metav1.ObjectMeta {
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
 	}
-	if parent := p.frontHandle(i); parent != h {
-		m.Annotations[v1alpha1.ReplicaOfAnnotation] = parent.String()
+	if i.label.ParentUID != "" {
+		m.Annotations[v1alpha1.ReplicaOfAnnotation] = p.frontHandle(i).String()
 	}
 	return m
 }
@@ -188,7 +189,7 @@ func (p *planner) newPersistentVolume(v v1alpha1.Slice, node string, claim *core
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.PersistentVolumeAccessMode(v.GetAccessMode())},
 			VolumeMode:  new(volumeModeOf(v)), ClaimRef: claim, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
-				Driver: v1alpha1.DriverName, VolumeHandle: v1alpha1.HandleOf(v).String(), FSType: string(v.GetFilesystem()),
+				Driver: v1alpha1.DriverName, VolumeHandle: gather.FrontHandle(v).String(), FSType: string(v.GetFilesystem()),
 			}},
 			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
 				NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{domain}}},

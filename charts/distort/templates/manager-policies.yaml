@@ -1,0 +1,78 @@
+{{- /* RBAC alone would let the manager create a privileged pod, or change any field of a node. */ -}}
+{{- $args := dict "root" . "component" "manager" }}
+{{- $name := "" }}
+---
+{{- $name = printf "%s-nodes" (include "distort.name" "manager") }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "distort.labels" $args | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes]}
+  matchConditions:
+    - name: manager
+      expression: {{ printf "request.userInfo.username == '%s'" (include "distort.user" $args) | quote }}
+  validations:
+    - expression: >-
+        object.?spec == oldObject.?spec && object.metadata.?labels == oldObject.metadata.?labels &&
+        object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers &&
+        [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(a,
+        a in ['cluster-autoscaler.kubernetes.io/scale-down-disabled', 'karpenter.sh/do-not-disrupt', 'storage.distort.io/autoscaler-annotations'] ||
+        object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a]))
+      message: the manager changes nothing of a node but the annotations for autoscalers
+      reason: Forbidden
+{{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}
+---
+{{- $name = printf "%s-guards" (include "distort.name" "manager") }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "distort.labels" $args | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, DELETE], resources: [pods]}
+      - {apiGroups: [policy], apiVersions: [v1], operations: [CREATE, DELETE], resources: [poddisruptionbudgets]}
+  matchConditions:
+    - name: manager
+      expression: {{ printf "request.userInfo.username == '%s'" (include "distort.user" $args) | quote }}
+  validations:
+    - expression: request.name.startsWith('distort-last-replica-guard-')
+      message: the manager creates and deletes only drain guards
+      reason: Forbidden
+{{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}
+---
+{{- $name = printf "%s-guard-pods" (include "distort.name" "manager") }}
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "distort.labels" $args | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
+  matchConditions:
+    - name: manager
+      expression: {{ printf "request.userInfo.username == '%s'" (include "distort.user" $args) | quote }}
+  validations:
+    - expression: >-
+        !has(object.spec.volumes) && !has(object.spec.initContainers) && !has(object.spec.resourceClaims) &&
+        object.spec.?serviceAccountName.orValue('default') == 'default' &&
+        !object.spec.?hostNetwork.orValue(false) && !object.spec.?hostPID.orValue(false) && !object.spec.?hostIPC.orValue(false) &&
+        object.spec.containers.all(c, !has(c.ports) && !has(c.envFrom) && (!has(c.env) || c.env.all(e, !has(e.valueFrom))) &&
+        !c.?securityContext.?allowPrivilegeEscalation.orValue(true) && c.?securityContext.?runAsNonRoot.orValue(false) &&
+        !c.?securityContext.?capabilities.?add.hasValue())
+      message: a drain guard has no privileges, volumes or secrets
+      reason: Forbidden
+{{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}

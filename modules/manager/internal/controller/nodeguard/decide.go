@@ -1,0 +1,44 @@
+package nodeguard
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/drain"
+)
+
+// decide returns the nodes that need a guard, each with the volumes for which its drain waits. draining has every
+// node, and guarded those that have a guard now.
+//
+// A guard is there before any drain begins, and is removed for one node at a time. So two drains that begin at the
+// same moment cannot each rely on the other's node.
+func decide(mirrors []v1alpha1.VolumeMirror, draining, guarded map[string]bool) map[string][]string {
+	stored := map[string][]*v1alpha1.VolumeMirror{}
+	for i := range mirrors {
+		for _, r := range mirrors[i].Status.Replicas {
+			if _, exists := draining[r.Node]; exists && drain.Concerns(&mirrors[i]) {
+				stored[r.Node] = append(stored[r.Node], &mirrors[i])
+			}
+		}
+	}
+	stays, wanted := map[string]bool{}, map[string][]string{}
+	for node := range stored {
+		stays[node] = !draining[node] || guarded[node]
+	}
+	for _, node := range slices.Sorted(maps.Keys(stored)) {
+		var waiting []string
+		for _, m := range stored[node] {
+			if draining[node] && drain.Needs(m, node, func(other string) bool { return stays[other] }) {
+				waiting = append(waiting, cmp.Or(m.Annotations[v1alpha1.RequestedByAnnotation], m.Name))
+			}
+		}
+		if draining[node] && len(waiting) == 0 {
+			stays[node] = false
+		} else {
+			wanted[node] = slices.Compact(slices.Sorted(slices.Values(waiting)))
+		}
+	}
+	return wanted
+}

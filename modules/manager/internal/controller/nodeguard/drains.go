@@ -1,0 +1,139 @@
+package nodeguard
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/write"
+)
+
+// Drains keeps a guard on each node that stores a replica, and removes it from a cordoned node that no volume needs.
+type Drains struct {
+	// Client reads from the cache, and Live from the API server.
+	Client   client.Client
+	Live     client.Reader
+	Recorder events.EventRecorder
+	// Template is the PodTemplate of the guards.
+	Template client.ObjectKey
+
+	// reported has the volumes that the last event of each node named.
+	reported map[string][]string
+}
+
+// SetupWithManager registers the reconciler. It has one request, for all nodes.
+func (r *Drains) SetupWithManager(mgr ctrl.Manager) error {
+	b := ctrl.NewControllerManagedBy(mgr).Named("drain-guards")
+	all := handler.EnqueueRequestsFromMapFunc(func(context.Context, client.Object) []ctrl.Request {
+		return []ctrl.Request{{NamespacedName: r.Template}}
+	})
+	for _, kind := range []client.Object{&v1alpha1.VolumeMirror{}, &corev1.Node{}, &corev1.Pod{}, &corev1.PodTemplate{}, &policyv1.PodDisruptionBudget{}} {
+		b = b.Watches(kind, all)
+	}
+	return b.Complete(r)
+}
+
+// changes are the objects of guards that are missing, and those that must go.
+type changes struct{ missing, surplus []client.Object }
+
+// Reconcile implements reconcile.Reconciler. Before a change the guards are read from the API server, since the
+// cache may still show one that was just removed.
+func (r *Drains) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result, error) {
+	c, err := r.plan(ctx, r.Client)
+	if err == nil && len(c.missing)+len(c.surplus) > 0 {
+		c, err = r.plan(ctx, r.Live)
+	}
+	for _, o := range c.missing {
+		err = errors.Join(err, client.IgnoreAlreadyExists(write.Create(ctx, r.Client, o)))
+	}
+	for _, o := range c.surplus {
+		err = errors.Join(err, write.IgnoreLost(write.Delete(ctx, r.Client, o)))
+	}
+	return ctrl.Result{}, err
+}
+
+func (r *Drains) plan(ctx context.Context, guards client.Reader) (c changes, err error) {
+	var (
+		template corev1.PodTemplate
+		mirrors  v1alpha1.VolumeMirrorList
+		nodes    corev1.NodeList
+	)
+	if err := r.Client.Get(ctx, r.Template, &template); err != nil {
+		return c, client.IgnoreNotFound(err)
+	}
+	parts, err := r.existing(ctx, guards)
+	if err := errors.Join(err, r.Client.List(ctx, &mirrors, client.UnsafeDisableDeepCopy), r.Client.List(ctx, &nodes, client.UnsafeDisableDeepCopy)); err != nil {
+		return c, fmt.Errorf("read the drain guards and what they depend on: %w", err)
+	}
+	draining, guarded := map[string]bool{}, map[string]bool{}
+	for i := range nodes.Items {
+		const podAndBudget = 2
+		n := &nodes.Items[i]
+		draining[n.Name], guarded[n.Name] = n.Spec.Unschedulable, len(parts[n.Name]) == podAndBudget
+	}
+	wanted := decide(mirrors.Items, draining, guarded)
+	for node := range wanted {
+		if !guarded[node] {
+			c.missing = append(c.missing, newGuard(&template, node)...)
+		}
+	}
+	for node, objects := range parts {
+		for _, o := range objects {
+			if _, keep := wanted[node]; !keep || ended(o) {
+				c.surplus = append(c.surplus, o)
+			}
+		}
+	}
+	r.report(nodes.Items, wanted)
+	return c, nil
+}
+
+// ended reports whether the object is a pod that kubelet will not start again, as after a shutdown of its node.
+func ended(o client.Object) bool {
+	pod, ok := o.(*corev1.Pod)
+	return ok && (pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded)
+}
+
+// existing returns the objects of guards by their node.
+func (r *Drains) existing(ctx context.Context, reader client.Reader) (parts map[string][]client.Object, err error) {
+	parts = map[string][]client.Object{}
+	for _, list := range []client.ObjectList{&policyv1.PodDisruptionBudgetList{}, &corev1.PodList{}} {
+		err = errors.Join(err, reader.List(ctx, list, client.InNamespace(r.Template.Namespace), client.HasLabels{guardLabel}))
+		err = errors.Join(err, meta.EachListItem(list, func(item runtime.Object) error {
+			if o := item.(client.Object); o.GetDeletionTimestamp() == nil {
+				node := o.GetAnnotations()[nodeAnnotation]
+				parts[node] = append(parts[node], o)
+			}
+			return nil
+		}))
+	}
+	return parts, err
+}
+
+// report tells on each node why its drain waits.
+func (r *Drains) report(nodes []corev1.Node, waiting map[string][]string) {
+	const named = 3
+	for i := range nodes {
+		switch node, volumes := &nodes[i], waiting[nodes[i].Name]; {
+		case slices.Equal(volumes, r.reported[node.Name]):
+		case len(volumes) == 0:
+			r.Recorder.Eventf(node, nil, corev1.EventTypeNormal, "DrainAllowed", "Drain", "no drain waits for a replica on this node any more")
+		default:
+			r.Recorder.Eventf(node, nil, corev1.EventTypeWarning, "DrainWaits", "Drain",
+				"a drain waits until these volumes are current on another node: %s (%d in all)", strings.Join(volumes[:min(len(volumes), named)], ", "), len(volumes))
+		}
+	}
+	r.reported = waiting
+}

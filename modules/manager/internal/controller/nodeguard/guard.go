@@ -1,0 +1,46 @@
+package nodeguard
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// guardLabel is on the pod and on the budget of a guard. Its value is the same for both, and differs between nodes.
+const guardLabel = "storage.distort.io/drain-guard"
+
+// nodeAnnotation has the name of a guard's node, which may be too long for a label.
+const nodeAnnotation = "storage.distort.io/node"
+
+// Guards selects the pods and budgets of all guards.
+func Guards() labels.Selector {
+	selector, _ := labels.Parse(guardLabel) // the text is a constant
+	return selector
+}
+
+// newGuard returns an idle pod on the node, and a budget that forbids its eviction. kubectl drain shows the pod's
+// name while it waits. The template owns both, so they go with the chart.
+func newGuard(template *corev1.PodTemplate, node string) []client.Object {
+	const idBytes, nodeLength = 5, 40
+	sum := sha256.Sum256([]byte(node))
+	id := hex.EncodeToString(sum[:idBytes])
+	own := labels.Set{guardLabel: id}
+	m := metav1.ObjectMeta{
+		Namespace: template.Namespace, Name: "distort-last-replica-guard-" + strings.ReplaceAll(node[:min(len(node), nodeLength)], ".", "-") + "-" + id,
+		Labels: labels.Merge(template.Template.Labels, own), Annotations: map[string]string{nodeAnnotation: node},
+		// kubectl drain refuses a node that has a pod without a controller.
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "PodTemplate", Name: template.Name, UID: template.UID, Controller: new(true)}},
+	}
+	pod := &corev1.Pod{ObjectMeta: *m.DeepCopy(), Spec: *template.Template.Spec.DeepCopy()}
+	pod.Spec.NodeName = node
+	return []client.Object{&policyv1.PodDisruptionBudget{ObjectMeta: m, Spec: policyv1.PodDisruptionBudgetSpec{
+		MinAvailable: new(intstr.FromInt32(1)), Selector: &metav1.LabelSelector{MatchLabels: own},
+	}}, pod}
+}

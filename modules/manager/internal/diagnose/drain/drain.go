@@ -1,0 +1,25 @@
+// Package drain decides whether a replicated volume can do without a storage node.
+package drain
+
+import "github.com/distort-io/distort/modules/api/v1alpha1"
+
+// Concerns reports whether a volume can hold up a drain. One with a single replica would do so for ever.
+func Concerns(m *v1alpha1.VolumeMirror) bool {
+	return m.Spec.Replicas > 1 && m.IsCarved() && !v1alpha1.Deleting(m)
+}
+
+// Needs reports whether the volume's I/O would stop without the node. Other replicas count if their node stays.
+// A volume that needs all its replicas for writing is taken to need one less, or no node could ever be drained.
+func Needs(m *v1alpha1.VolumeMirror, node string, stays func(node string) bool) bool {
+	here, elsewhere := false, int32(0)
+	for _, r := range m.Status.In(v1alpha1.ReplicaCurrent) {
+		switch {
+		case r.AwaySince != nil:
+		case r.Node == node:
+			here = true
+		case !r.Leaving && stays(r.Node):
+			elsewhere++
+		}
+	}
+	return here && Concerns(m) && elsewhere < max(1, min(m.Spec.MinCurrentReplicas, m.Spec.Replicas-1))
+}
