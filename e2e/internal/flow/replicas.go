@@ -29,7 +29,9 @@ func (f *Flow) MirrorOf(ctx context.Context, claim *corev1.PersistentVolumeClaim
 func (f *Flow) WaitMirror(ctx context.Context, name, what string, done func(*v1alpha1.VolumeMirror) bool) (m *v1alpha1.VolumeMirror, err error) {
 	err = f.Eventually(ctx, "volume "+name+" "+what, func(ctx context.Context) (string, error) {
 		m = &v1alpha1.VolumeMirror{}
-		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, m); err != nil || done(m) {
+		if err := f.client.Get(ctx, client.ObjectKey{Name: name}, m); apierrors.IsNotFound(err) {
+			return "it has no VolumeMirror", nil
+		} else if err != nil || done(m) {
 			return "", err
 		}
 		return Replicas(m), nil
@@ -43,6 +45,12 @@ func Replicated(m *v1alpha1.VolumeMirror) bool {
 		len(m.Status.In(v1alpha1.ReplicaCurrent)) == len(m.Status.Replicas)
 }
 
+// Settled reports whether a migration has ended, and has left nothing in the mirror.
+func Settled(m *v1alpha1.VolumeMirror) bool {
+	c := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.ConditionMigrating)
+	return c != nil && c.ObservedGeneration == m.Generation && c.Reason == v1alpha1.ReasonSettled && Replicated(m)
+}
+
 // Replicas describes those of a volume in one line.
 func Replicas(m *v1alpha1.VolumeMirror) string {
 	all := []string{m.Status.Current + " current"}
@@ -54,6 +62,9 @@ func Replicas(m *v1alpha1.VolumeMirror) string {
 			text += " (" + r.Message + ")"
 		}
 		all = append(all, text)
+	}
+	if c := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.ConditionMigrating); c != nil && c.Reason != v1alpha1.ReasonSettled {
+		all = append(all, c.Message)
 	}
 	return strings.Join(all, "; ")
 }

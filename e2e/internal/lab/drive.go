@@ -21,6 +21,13 @@ func (l *Lab) Plug(name, serial string) error {
 	return l.driveCommand(name, serial, "device_add", func(d guest.Drive) any { return d })
 }
 
+// Warn sets the bit field Critical Warning in the health log of a drive.
+func (l *Lab) Warn(name, serial string, bits uint8) error {
+	return l.driveCommand(name, serial, "qom-set", func(d guest.Drive) any {
+		return map[string]any{"path": "/machine/peripheral/" + d.ID, "property": "smart_critical_warning", "value": bits}
+	})
+}
+
 // Lend pulls a drive out of its guest and puts it into the spare slot of another. The first guest must
 // not boot until TakeBack.
 func (l *Lab) Lend(ctx context.Context, name, serial, to string) error {

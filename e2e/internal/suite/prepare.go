@@ -12,6 +12,7 @@ import (
 
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
+	"maintenance": {prepare.StepReleased},
 	"outage":      {prepare.StepSystemd},
 	"pools":       {prepare.StepZFS},
 	"replication": {prepare.StepPostgres},
@@ -21,7 +22,7 @@ var steps = map[string][]string{
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
-var ofScenarios = []string{"outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication"}
+var ofScenarios = []string{"outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication", "maintenance"}
 
 // Prepare makes what the tests need. It is done before the lab runs, whose guests it would starve.
 func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {
@@ -35,7 +36,7 @@ func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {
 // ImageDisk returns the disk that the full lab boots from for the tests.
 // Emulated guests take minutes to import the released images, so they boot with them.
 func ImageDisk(tests []Test) string {
-	if slices.ContainsFunc(tests, func(t Test) bool { return slices.Contains(steps[t.Suite], prepare.StepReleased) }) {
+	if slices.ContainsFunc(tests, func(t Test) bool { return !t.Fast() && slices.Contains(steps[t.Suite], prepare.StepReleased) }) {
 		return prepare.StepUpgradeDisk
 	}
 	return prepare.StepImageDisk

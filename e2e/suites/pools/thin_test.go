@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -165,8 +164,7 @@ func filled(t *testing.T, w *world) {
 	// Somebody else's reservation leaves little to fill.
 	w.sh(t, w.node, `zfs create -o refreservation=$(($(zfs get -Hp -o value available "$1") - (256 << 20))) "$1/other"`, pool)
 	refused(flow.Claim{Name: "huge", Class: thinClass, Size: "10Gi", Block: true}, eligibility.NoSpace)
-	owner := &v1alpha1.StorageNode{ObjectMeta: metav1.ObjectMeta{Name: w.node}}
-	suite.Must(t, w.Client().Patch(ctx, owner, client.RawPatch(client.Merge.Type(), []byte(`{"spec":{"overcommitRatio":100}}`))))
+	suite.Must(t, w.OvercommitPools(ctx, w.node, 100))
 	huge, err := w.WaitPoolBound(ctx, "huge")
 	suite.Must(t, err)
 	_, err = w.StartPod(ctx, flow.Pod{Name: "huge", Image: prepare.WorkloadImage, Claim: "huge", Node: first, Block: true})

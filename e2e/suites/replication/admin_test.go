@@ -34,10 +34,10 @@ func TestStaleReplicaNeedsAnAdministrator(t *testing.T) {
 	if on(v.Mirror, second).State != v1alpha1.ReplicaStale || on(v.Mirror, first).State != v1alpha1.ReplicaCurrent {
 		t.Fatalf("the replica that has missed a write is trusted: %s", flow.Replicas(v.Mirror))
 	}
-	if list := distort(w, "use-replica", v.Volume); !strings.Contains(list, "it may lack writes") {
+	if list := w.Distort("use-replica", v.Volume); !strings.Contains(list, "it may lack writes") {
 		t.Errorf("the administrator is not told what is lost:\n%s", list)
 	}
-	distort(w, "use-replica", v.Volume, "--apply", on(v.Mirror, second).Name)
+	w.Distort("use-replica", v.Volume, "--apply", on(v.Mirror, second).Name)
 	w.Start(world.NodeB, v)
 	w.MustHave(v, older)
 	w.PowerOn(first)
@@ -52,7 +52,7 @@ func TestAbandonAndRecover(t *testing.T) {
 	w.Provide(b)
 	ctx, anywhere := t.Context(), class(b, map[string]string{"node-selector": ""})
 	v := create(w, "data", anywhere)
-	if list := distort(w, "prune"); strings.Contains(list, v.Volume) {
+	if list := w.Distort("prune"); strings.Contains(list, v.Volume) {
 		t.Errorf("a replica counts as a volume that nobody uses:\n%s", list)
 	}
 	w.Start(world.NodeA, v)
@@ -61,27 +61,28 @@ func TestAbandonAndRecover(t *testing.T) {
 	w.Must(w.Lab.PowerOff(ctx, lost))
 	newest := w.Write(v)
 	w.Await(v, "misses a replica", func(m *v1alpha1.VolumeMirror) bool { return on(m, lost).AwaySince != nil })
-	distort(w, "abandon", lost, "--apply", "--powered-off")
+	w.Distort("abandon", lost, "--apply", "--powered-off")
 	w.Await(v, "has a new replica", func(m *v1alpha1.VolumeMirror) bool { return flow.Replicated(m) && on(m, lost).Name == "" })
 	w.Stop(v)
+	w.PowerOn(lost)
 
 	w.Must(w.Lab.Rebuild(ctx))
 	w.Must(w.EnsureNamespace(ctx))
 	suite.Upgrade(t, w.Lab, install.Chart{})
-	w.Must(w.ClaimDrives(ctx, []string{driveOf(w, first), driveOf(w, second), driveOf(w, third)}))
+	w.Must(w.ClaimDrives(ctx, []string{w.DriveOf(first), w.DriveOf(second), w.DriveOf(third)}))
 	w.Must(w.Eventually(ctx, "recover lists three replicas", func(context.Context) (string, error) {
-		if list := distort(w, "recover", "--output=json"); strings.Count(list, "it is a replica") != 3 {
+		if list := w.Distort("recover", "--output=json"); strings.Count(list, "it is a replica") != 3 {
 			return list, nil
 		}
 		return "", nil
 	}))
-	distort(w, "recover", "--apply")
+	w.Distort("recover", "--apply")
 	w.Await(v, "lists its replicas", func(m *v1alpha1.VolumeMirror) bool { return len(m.Status.Replicas) == 3 && on(m, kept).Name != "" })
 	var volumes corev1.PersistentVolumeList
 	if w.Must(w.Client().List(ctx, &volumes)); len(volumes.Items) != 1 || len(v.Mirror.Status.In(v1alpha1.ReplicaCurrent)) > 0 {
 		t.Fatalf("there are %d PersistentVolumes, and the replicas are: %s", len(volumes.Items), flow.Replicas(v.Mirror))
 	}
-	distort(w, "use-replica", v.Volume, "--apply", on(v.Mirror, kept).Name)
+	w.Distort("use-replica", v.Volume, "--apply", on(v.Mirror, kept).Name)
 	w.Request(flow.Claim{Name: v.Claim, Size: "32Mi"}, anywhere)
 	w.Start(world.NodeB, v)
 	w.MustHave(v, newest)

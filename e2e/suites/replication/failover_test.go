@@ -104,14 +104,14 @@ func TestADriveFailsOrFills(t *testing.T) {
 	w.Start(world.NodeA, v)
 	w.KeepWriting(v)
 	w.Part("a drive is pulled", func(w *world.World) {
-		w.Must(w.Lab.Unplug(first, driveOf(w, first)))
+		w.Must(w.Lab.Unplug(first, w.DriveOf(first)))
 		w.Await(v, "gives a replica up", func(m *v1alpha1.VolumeMirror) bool { return on(m, first).State != v1alpha1.ReplicaCurrent })
 		w.MustWriteOn(v)
-		w.Must(w.Lab.Plug(first, driveOf(w, first)))
+		w.Must(w.Lab.Plug(first, w.DriveOf(first)))
 		w.MustHeal(v)
 	})
 	w.Part("a thin pool fills", func(w *world.World) {
-		w.Must(w.Overcommit(ctx, driveOf(w, second), 10))
+		w.Must(w.Overcommit(ctx, w.DriveOf(second), 10))
 		filler := raw(w, flow.Claim{Name: "filler", Size: "8Gi"}, class(b, map[string]string{"replicas": "", "node-selector": "kubernetes.io/hostname=" + second}))
 		w.On(second, "! blkdiscard --zeroout "+filler.Device()+" 2>/dev/null")
 		sum := w.Write(v)

@@ -62,9 +62,9 @@ dd if=/dev/urandom of=/dev/${d##*/} bs=4k seek=77 count=2 oflag=direct conv=notr
 	})
 	w.Part("a node stays away", func(w *world.World) {
 		anywhere := class(b, map[string]string{"node-selector": "", "replace-replica-after": "10s"})
-		w.Must(w.Cordon(ctx, driveOf(w, third), true))
+		w.Must(w.Cordon(ctx, w.DriveOf(third), true))
 		attached, detached, deleted := create(w, "attached", anywhere), create(w, "detached", anywhere), create(w, "deleted", anywhere)
-		w.Must(w.Cordon(ctx, driveOf(w, third), false))
+		w.Must(w.Cordon(ctx, w.DriveOf(third), false))
 		w.Start(world.NodeA, attached, detached)
 		sum := w.Write(detached)
 		w.Stop(detached)
@@ -102,7 +102,7 @@ func TestANewThinReplicaGetsOnlyTheData(t *testing.T) {
 					thin["thin-provision"] = "true"
 					w.Must(w.OvercommitPools(ctx, node, 100))
 				} else {
-					w.Must(w.Overcommit(ctx, driveOf(w, node), 100))
+					w.Must(w.Overcommit(ctx, w.DriveOf(node), 100))
 				}
 			}
 			v := raw(w, flow.Claim{Name: b.Name, Size: strconv.Itoa(size)}, thin)

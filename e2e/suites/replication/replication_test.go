@@ -5,11 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -80,23 +78,6 @@ func resume(w *world.World, node string, written map[*world.Volume]int) {
 		}
 		w.KeepWriting(v)
 	}
-}
-
-// distort runs the plugin.
-func distort(w *world.World, args ...string) string {
-	w.T.Helper()
-	var out strings.Builder
-	if err := w.Lab.Plugin(w.T.Context(), &out, args...); err != nil {
-		w.T.Fatalf("kubectl distort %v: %v: %s", args, err, out.String())
-	}
-	return out.String()
-}
-
-// driveOf is the first drive of a storage node.
-func driveOf(w *world.World, name string) string {
-	node, err := layout.FindIn(w.Lab.Nodes(), name)
-	w.Must(err)
-	return node.Drives[0]
 }
 
 // raw creates a raw volume.

@@ -19,6 +19,8 @@ func TestAuthentication(t *testing.T) {
 	w.Must(w.Evacuate(ctx, nodeA))
 	w.Claim(layout.Drives()[0])
 	request := func(name string, parameters map[string]string) *world.Volume {
+		// Each step of an authentication gets this long, and an emulated guest that has just booted needs it.
+		parameters["keep-alive-tmo"] = "30"
 		return w.Request(flow.Claim{Name: name, Size: "64Mi"}, parameters)
 	}
 	tcp := request("tcp", map[string]string{"transport": "tcp"})

@@ -6,16 +6,20 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/controlplane"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 type soak struct {
@@ -90,6 +94,9 @@ func (s *soak) draw(random *rand.Rand) fault {
 			return nil
 		}}
 	}
+	if len(s.stores) > int(s.replicas) && random.IntN(5) == 0 && w.backend.Block {
+		return on(w.Claim, "migrate "+w.Claim, func(ctx context.Context) error { return s.migrate(ctx, w) })
+	}
 	switch kind := random.IntN(16); {
 	case kind < 3:
 		return on(consumer, fmt.Sprintf("cut %s off %s for %s", consumer, store, long), func(ctx context.Context) error {
@@ -151,6 +158,25 @@ func (s *soak) draw(random *rand.Rand) fault {
 		})
 	}
 	return on(w.Claim, "move the pod of "+w.Claim, func(ctx context.Context) error { return w.order(ctx, move) })
+}
+
+// migrate moves the oldest replica of a volume, and waits for that while other faults go on.
+func (s *soak) migrate(ctx context.Context, w *writer) error {
+	err := s.Eventually(ctx, "the migration of "+w.Claim+" is requested", func(ctx context.Context) (string, error) {
+		m, args := &v1alpha1.VolumeMirror{}, []string{"migrate", w.Bound.Volume, "--apply", "--wait=false"}
+		if s.Client().Get(ctx, client.ObjectKey{Name: w.Bound.Volume}, m) == nil && len(m.Status.Replicas) > 1 {
+			args = append(args, "--from", m.Status.Replicas[0].Node)
+		}
+		var out strings.Builder
+		if refusal := s.Lab.Plugin(ctx, &out, args...); refusal != nil {
+			return fmt.Sprint(refusal, out.String()), nil // the API server may be stopped
+		}
+		return "", nil
+	})
+	if err == nil {
+		_, err = s.WaitMirror(ctx, w.Bound.Volume, "has migrated", flow.Settled)
+	}
+	return err
 }
 
 func (s *soak) shell(ctx context.Context, node, script string) error {

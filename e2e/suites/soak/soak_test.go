@@ -35,10 +35,8 @@ func number(t *testing.T, name, fallback string) uint64 {
 
 func TestSoak(t *testing.T) {
 	seed, count := number(t, envSeed, "1"), number(t, envFaults, "8")
-	s := &soak{World: world.Open(t, "e2e-soak"), stores: []string{world.Storage}, replicas: number(t, suite.EnvSoakReplicas, "1")}
-	if s.replicas > 1 {
-		s.stores = s.UseAllStorageNodes()
-	}
+	s := &soak{World: world.Open(t, "e2e-soak"), replicas: number(t, suite.EnvSoakReplicas, "1")}
+	s.stores = s.UseAllStorageNodes()
 	var volumes []*world.Volume
 	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 }) {
 		s.Provide(b)

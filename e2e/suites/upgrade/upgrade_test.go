@@ -3,11 +3,9 @@
 package upgrade
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -59,8 +57,6 @@ type world struct {
 func TestUpgrade(t *testing.T) {
 	l := suite.Open(t)
 	released := suite.Prepared(t, prepare.StepReleased)
-	_, err := l.Push(t.Context(), prepare.StepReleased, prepare.Artifacts{prepare.StepReleased: released})
-	suite.Must(t, err)
 	state, err := l.State()
 	suite.Must(t, err)
 	root, err := repo.Root()
@@ -84,7 +80,8 @@ func TestUpgrade(t *testing.T) {
 		run  func(*testing.T)
 	}{
 		{"the released version is installed", func(t *testing.T) {
-			w.installReleased(t)
+			suite.InstallReleased(t, l, w.Flow, w.values)
+			w.mustRun(t, w.released, w.released)
 			w.provideStorage(t, suite.Prepared(t, prepare.StepZFS))
 		}},
 		{"it creates volumes, and pods write them", func(t *testing.T) {
@@ -117,30 +114,6 @@ func TestUpgrade(t *testing.T) {
 			return // what is left helps to see why
 		}
 	}
-}
-
-// installReleased starts from a cluster that has never seen the checkout's kinds.
-func (w *world) installReleased(t *testing.T) {
-	ctx := t.Context()
-	suite.Must(t, w.lab.Uninstall(ctx))
-	suite.Must(t, w.DeleteKinds(ctx))
-	suite.Must(t, w.lab.ServeSnapshots(ctx))
-	suite.Upgrade(t, w.lab, install.Chart{
-		Dir: w.patientChart(t), Images: filepath.Join(w.released, prepare.ImageValues), Values: w.values,
-	})
-	w.mustRun(t, w.released, w.released)
-}
-
-// patientChart is the released chart with a later first liveness probe. The chart of 0.0.1 has no startup
-// probes, so on a slow host kubelet restarts the sidecars again and again before they have started.
-func (w *world) patientChart(t *testing.T) string {
-	dir := t.TempDir()
-	suite.Must(t, os.CopyFS(dir, os.DirFS(filepath.Join(w.released, prepare.ReleasedChart))))
-	path := filepath.Join(dir, "templates", "_helpers.tpl")
-	text, err := os.ReadFile(path)
-	suite.Must(t, err)
-	suite.Must(t, os.WriteFile(path, bytes.ReplaceAll(text, []byte("initialDelaySeconds: 10\n"), []byte("initialDelaySeconds: 600\n")), 0o644))
-	return dir
 }
 
 func (w *world) provideStorage(t *testing.T, modules string) {

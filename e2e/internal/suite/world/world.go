@@ -227,3 +227,20 @@ func (w *World) MustHaveEveryWrite(v *Volume) {
 func DrivePath(serial string) string {
 	return "/dev/$(lsblk -dno NAME,SERIAL | awk '$2 == \"" + serial + "\" {print $1}')"
 }
+
+// Distort runs the plugin.
+func (w *World) Distort(args ...string) string {
+	w.T.Helper()
+	var out strings.Builder
+	if err := w.Lab.Plugin(w.T.Context(), &out, args...); err != nil {
+		w.T.Fatalf("kubectl distort %v: %v: %s", args, err, out.String())
+	}
+	return out.String()
+}
+
+// DriveOf is the first drive of a storage node.
+func (w *World) DriveOf(name string) string {
+	node, err := layout.FindIn(w.Lab.Nodes(), name)
+	w.Must(err)
+	return node.Drives[0]
+}

@@ -1,0 +1,94 @@
+package maintenance
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// drain runs kubectl drain. Its result comes on the channel.
+func drain(w *world.World, node string) <-chan error {
+	state, err := w.Lab.State()
+	w.Must(err)
+	kubectl, done := filepath.Join(state.Artifacts[prepare.StepKubernetes], "kubectl"), make(chan error, 1)
+	go func() {
+		out, err := exec.CommandContext(w.T.Context(), kubectl, "--kubeconfig", w.Lab.Kubeconfig(), "drain", node, "--ignore-daemonsets").CombinedOutput()
+		if err != nil {
+			err = fmt.Errorf("kubectl drain %s: %w: %s", node, err, out)
+		}
+		done <- err
+	}()
+	return done
+}
+
+// awaitGuards waits until so many nodes have a running guard, a budget, and the annotation for autoscalers.
+func awaitGuards(w *world.World, want int) {
+	w.T.Helper()
+	w.Must(w.Eventually(w.T.Context(), fmt.Sprint(want, " nodes are guarded"), func(ctx context.Context) (string, error) {
+		pods, budgets, nodes := &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &corev1.NodeList{}
+		guards := client.HasLabels{"storage.distort.io/drain-guard"}
+		err := errors.Join(w.Client().List(ctx, pods, guards), w.Client().List(ctx, budgets, guards), w.Client().List(ctx, nodes))
+		marked := slices.DeleteFunc(nodes.Items, func(n corev1.Node) bool { return n.Annotations["karpenter.sh/do-not-disrupt"] != "true" })
+		starting := slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return !flow.PodReady(&p) })
+		if starting || len(pods.Items) != want || len(budgets.Items) != want || len(marked) != want {
+			return fmt.Sprintf("%d pods (starting: %t), %d budgets, %d annotations", len(pods.Items), starting, len(budgets.Items), len(marked)), err
+		}
+		return "", err
+	}))
+}
+
+// Each drain begins while the node before is still cordoned, as an impatient upgrade would have it.
+func TestStorageNodesAreDrainedAndRebootedInTurn(t *testing.T) {
+	w := open(t, "e2e-drain")
+	w.Provide(suite.Partition)
+	ctx, nodes := t.Context(), []string{first, second, third}
+	var volumes []*world.Volume
+	for _, without := range []string{third, first} {
+		parameters := class(map[string]string{"replicas": "2", "node-selector": "kubernetes.io/hostname!=" + without})
+		volumes = append(volumes, w.Bound(w.Request(flow.Claim{Name: "without-" + without, Size: "32Mi"}, parameters)))
+	}
+	w.Start(world.NodeA, volumes...)
+	checks := []func(*world.World){write(w, volumes[0]), write(w, volumes[1])}
+	awaitGuards(w, len(nodes))
+
+	drained := drain(w, first)
+	for i, node := range nodes {
+		w.Must(w.Eventually(ctx, node+" is drained", func(context.Context) (string, error) {
+			if len(drained) == 0 {
+				return "kubectl waits", nil
+			}
+			return "", nil
+		}))
+		if w.Must(<-drained); i+1 < len(nodes) {
+			drained = drain(w, nodes[i+1])
+			_, err := w.WaitEvent(ctx, "Node", nodes[i+1], "DrainWaits", volumes[i].Claim)
+			w.Must(err)
+		}
+		w.Must(w.Lab.PowerOff(ctx, node))
+		for _, check := range checks {
+			check(w)
+		}
+		if len(drained) > 0 {
+			t.Fatalf("the next drain has ended while %s is off: %v", node, <-drained)
+		}
+		w.PowerOn(node)
+		w.Must(w.CordonNode(ctx, node, false))
+	}
+	w.MustHeal(volumes...)
+	awaitGuards(w, len(nodes))
+	w.Finish(volumes...)
+	awaitGuards(w, 0)
+}

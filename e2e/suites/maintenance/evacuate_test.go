@@ -1,0 +1,57 @@
+package maintenance
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+func TestADriveThatWarnsIsEmptiedAndPulled(t *testing.T) {
+	w := open(t, "e2e-evacuate")
+	w.Provide(suite.Partition)
+	ctx, serial := t.Context(), w.DriveOf(first)
+	v := onFirst(w, w.Encrypted(class(nil)), flow.Claim{Name: "luks"})[0]
+	others := onFirst(w, class(nil), flow.Claim{Name: "unused"}, flow.Claim{Name: "shared", Block: true, AccessMode: corev1.ReadOnlyMany})
+	unused, shared := others[0], others[1]
+	w.Start(world.NodeA, v)
+	check := write(w, v)
+	if said := w.Distort("evacuate", serial); strings.Count(said, "leaves") != 2 || strings.Count(said, "stays: several nodes") != 1 {
+		t.Errorf("the preview says:\n%s", said)
+	}
+	device, err := w.DeviceName(ctx, serial)
+	w.Must(err)
+	_, err = w.WaitDevice(ctx, device, v1alpha1.ConditionHealthy, v1alpha1.ReasonNoWarning)
+	w.Must(err)
+
+	ref := v.Partition.Spec.ClaimRef
+	claim := &v1alpha1.NVMeDeviceClaim{ObjectMeta: metav1.ObjectMeta{Namespace: ref.Namespace, Name: ref.Name}}
+	w.Must(w.Client().Patch(ctx, claim, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"evacuateWhenFailing":true}}`))))
+	const reliabilityDegraded = 1 << 2
+	w.Must(w.Lab.Warn(first, serial, reliabilityDegraded))
+	mustSettleOn(w, v, second, third)
+	mustSettleOn(w, unused, second, third)
+	_, err = w.WaitEvent(ctx, "PersistentVolumeClaim", shared.Claim, "Immovable", "its drive is failing")
+	w.Must(err)
+	w.Remove(shared)
+	w.Until("the drive has no partition", first, "lsblk -no NAME "+world.DrivePath(serial)+" | wc -l", "1")
+
+	w.Must(w.Lab.Unplug(first, serial))
+	_, err = w.WaitDevice(ctx, device, v1alpha1.ConditionHardwareAvailable, v1alpha1.ReasonNotFound)
+	w.Must(err)
+	check(w)
+	w.Start(world.NodeB, unused)
+	w.MustHave(unused, w.Write(unused))
+	w.Must(w.Lab.Plug(first, serial))
+	_, err = w.WaitDevice(ctx, device, v1alpha1.ConditionHealthy, v1alpha1.ReasonNoWarning)
+	w.Must(err)
+	w.Finish(v, unused)
+}
