@@ -93,6 +93,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		"targetPublicKey":       publicKey,
 		"observedHostPublicKey": publicKey,
 		"subsystemNQN":          "nqn.2026-02.io.distort:volume-other",
+		"holes":                 v1alpha1.Holes{Request: "1"},
 		"writeCache":            "epoch/boot/1.",
 		"portals":               []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
 	}
@@ -101,7 +102,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	status := reflect.TypeFor[v1alpha1.NVMeVolumeAttachmentStatus]()
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
-		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure"}, name) {
+		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest"}, name) {
 			continue
 		}
 		value, known := values[name]

@@ -125,7 +125,8 @@ func TestRights(t *testing.T) {
 		{"manager", "create", ours, "nvmevolumeattachments", namespace, "", true}, // of a replica
 		{"manager", "create", ours, "nvmepartitions", namespace, "", true},
 		{"manager", "delete", ours, "nvmepartitions", "default", "", false},
-		{"manager", "delete", ours, "volumemirrors", "", "", false},
+		{"manager", "delete", ours, "volumemirrors", "", "", true}, // one whose origin is gone
+		{"manager", "create", "", "pods", "default", "", false},
 		{"csi-node", "update", ours, "volumemirrors", "", "", false},
 		{"agent", "list", ours, "volumemirrors", "", "", false},
 		{"agent", "create", ours, "nvmedevices", "", "", true},
@@ -177,9 +178,11 @@ func TestRights(t *testing.T) {
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Group: "admissionregistration.k8s.io", Resource: "validatingadmissionpolicies"}, false)
 		}
 		for _, verb := range []string{"create", "update", "patch", "delete"} {
-			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "nodes"}, false)
+			// The manager guards nodes, as far as its policies let it.
+			manager := component == "manager"
+			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "nodes"}, manager && verb == "patch")
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "nodes", Subresource: "status"}, false)
-			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "pods", Namespace: namespace}, false)
+			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "pods", Namespace: namespace}, manager && (verb == "create" || verb == "delete"))
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "serviceaccounts", Subresource: "token", Namespace: namespace}, false)
 		}
 	}

@@ -59,7 +59,7 @@ is checked too, so that none can be taken over. What must hold besides is in
       (dict "expression" "object.?status.?conditions == oldObject.?status.?conditions" "message" "status.conditions are the agent's")
       (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")
       (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")
-      (dict "expression" "object.?status.?writeCache == oldObject.?status.?writeCache && object.?status.?portals == oldObject.?status.?portals" "message" "status.writeCache and status.portals are the agent's")
+      (dict "expression" "object.?status.?writeCache == oldObject.?status.?writeCache && object.?status.?portals == oldObject.?status.?portals && (!object.?status.?holes.hasValue() || object.?status.?holes == oldObject.?status.?holes)" "message" "status.writeCache, status.portals and status.holes are the agent's")
       (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey && object.?status.?observedHostPublicKey == oldObject.?status.?observedHostPublicKey" "message" "status.targetPublicKey and status.observedHostPublicKey are the agent's")))
   (dict "name" "mirrors" "component" "csi-node" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "volumemirrors" "volumemirrors/status")

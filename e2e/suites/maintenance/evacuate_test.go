@@ -20,7 +20,7 @@ func TestADriveThatWarnsIsEmptiedAndPulled(t *testing.T) {
 	w.Provide(suite.Partition)
 	ctx, serial := t.Context(), w.DriveOf(first)
 	v := onFirst(w, w.Encrypted(class(nil)), flow.Claim{Name: "luks"})[0]
-	others := onFirst(w, class(nil), flow.Claim{Name: "unused"}, flow.Claim{Name: "shared", Block: true, AccessMode: corev1.ReadOnlyMany})
+	others := onFirst(w, class(map[string]string{"allow-multi-writer": "true"}), flow.Claim{Name: "unused"}, flow.Claim{Name: "shared", Block: true, AccessMode: corev1.ReadWriteMany})
 	unused, shared := others[0], others[1]
 	w.Start(world.NodeA, v)
 	check := write(w, v)

@@ -103,6 +103,7 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 		},
 		{
 			"node-selector": "Zone in (A)", "drive-selector": "tier=fast", "spread": "required", "spread-by-label": "App", "failure-domain": "Rack",
+			"move-to-expand":         "true",
 			"keep-together-by-label": "a,b", "prefer-pod-node": "true",
 		},
 		{"replicas": "3", "min-current-replicas": "2", "replace-replica-after": "120"},

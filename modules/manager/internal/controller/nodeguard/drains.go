@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -46,7 +47,14 @@ func (r *Drains) SetupWithManager(mgr ctrl.Manager) error {
 }
 
 // changes are the objects of guards that are missing, and those that must go.
-type changes struct{ missing, surplus []client.Object }
+type changes struct {
+	missing, surplus []client.Object
+	// retry is when to look again; zero if events suffice.
+	retry time.Duration
+}
+
+// leastLife is how old a pod that has ended must be before it is replaced. A full node refuses each new one at once.
+const leastLife = time.Minute
 
 // Reconcile implements reconcile.Reconciler. Before a change the guards are read from the API server, since the
 // cache may still show one that was just removed.
@@ -61,7 +69,10 @@ func (r *Drains) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result, er
 	for _, o := range c.surplus {
 		err = errors.Join(err, write.IgnoreLost(write.Delete(ctx, r.Client, o)))
 	}
-	return ctrl.Result{}, err
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	return ctrl.Result{RequeueAfter: c.retry}, nil
 }
 
 func (r *Drains) plan(ctx context.Context, guards client.Reader) (c changes, err error) {
@@ -91,8 +102,10 @@ func (r *Drains) plan(ctx context.Context, guards client.Reader) (c changes, err
 	}
 	for node, objects := range parts {
 		for _, o := range objects {
-			if _, keep := wanted[node]; !keep || ended(o) {
+			if _, keep := wanted[node]; !keep || ended(o) && time.Since(o.GetCreationTimestamp().Time) >= leastLife {
 				c.surplus = append(c.surplus, o)
+			} else if ended(o) {
+				c.retry = leastLife
 			}
 		}
 	}
