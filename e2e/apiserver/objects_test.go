@@ -157,7 +157,8 @@ func completeObjects() []client.Object {
 	d := device()
 	d.Status = v1alpha1.NVMeDeviceStatus{
 		State: v1alpha1.DeviceClaimed, ClaimRef: &v1alpha1.ObjectReference{Namespace: "default", Name: "claim", UID: uidA},
-		FreeCapacity: ptr.To(64 * mib), ActiveBackend: v1alpha1.ActiveBackendKernel, Conditions: condition(v1alpha1.ConditionMediaUsable),
+		FreeCapacity: ptr.To(64 * mib), ActiveBackend: v1alpha1.ActiveBackendKernel,
+		Conditions:  append(condition(v1alpha1.ConditionMediaUsable), condition(v1alpha1.ConditionHealthy)...),
 		VolumeGroup: &v1alpha1.VolumeGroupStatus{VolumeManager: v1alpha1.VolumeManagerLVMThin, ThinPool: &v1alpha1.ThinPoolUsage{DataPercent: 12}},
 	}
 	c := claim()
@@ -181,7 +182,8 @@ func completeObjects() []client.Object {
 	m := mirror()
 	m.Annotations = map[string]string{v1alpha1.RequestedByAnnotation: "default/data"}
 	m.Status = v1alpha1.VolumeMirrorStatus{
-		Current: "1/2", Rebuild: "40%", Holder: &v1alpha1.MirrorHolder{NodeID: "consumer-a", ID: uidA}, Conditions: condition(v1alpha1.ConditionReplicated),
+		Current: "1/2", Rebuild: "40%", Holder: &v1alpha1.MirrorHolder{NodeID: "consumer-a", ID: uidA},
+		Conditions: append(condition(v1alpha1.ConditionReplicated), condition(v1alpha1.ConditionMigrating)...),
 	}
 	m.Status.Conditions[0].Message = "1 of 2 replicas are current"
 	return []client.Object{d, c, p, a, r, n, v, s, i, m}

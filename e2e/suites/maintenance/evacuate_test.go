@@ -1,6 +1,7 @@
 package maintenance
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +15,36 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
+
+func TestAnEvacuatedNodeKeepsItsSnapshots(t *testing.T) {
+	w := open(t, "e2e-evacuate-node")
+	for _, b := range w.Backends(func(b suite.Backend) bool { return b.Block && b.Snapshots }) {
+		w.Part(b.Name, func(w *world.World) {
+			w.Provide(b)
+			parameters := class(b.Class("tcp", "ext4"))
+			v := w.Bound(w.Request(flow.Claim{Name: b.Name, Size: "32Mi"}, parameters))
+			w.Start(world.NodeA, v)
+			w.EnableSnapshots()
+			earlier := w.Write(v)
+			snapshot, err := w.TakeSnapshot(w.T.Context(), b.Name, "distort", v.Claim)
+			w.Must(err)
+			check, node := write(w, v), snapshot.Spec.NodeName
+			if said := w.Distort("evacuate", node, "--apply"); !strings.Contains(said, "its only copy") {
+				w.T.Errorf("the snapshot is not named:\n%s", said)
+			}
+			mustSettleOn(w, v, slices.DeleteFunc([]string{first, second, third}, func(n string) bool { return n == node })...)
+			check(w)
+
+			w.Distort("evacuate", node, "--cancel", "--apply")
+			restored := w.Bound(w.Request(flow.Claim{Name: b.Name + "-restored", Size: "32Mi", From: flow.FromSnapshot(b.Name)}, parameters))
+			w.Start(world.NodeB, restored)
+			w.MustHave(restored, earlier)
+			w.Must(w.DeleteSnapshot(w.T.Context(), b.Name))
+			w.Remove(v, restored)
+		})
+	}
+	w.Finish()
+}
 
 func TestADriveThatWarnsIsEmptiedAndPulled(t *testing.T) {
 	w := open(t, "e2e-evacuate")

@@ -3,7 +3,6 @@ package speed
 import (
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
@@ -28,7 +27,7 @@ func TestReplicatedMigration(t *testing.T) {
 	r.Start(consumerNode, v)
 	var idle, migrating []float64
 	for range 3 {
-		idle = append(idle, r.longestGap(v, func() { time.Sleep(5 * time.Second) }))
+		idle = append(idle, r.longestGap(v, func() { r.In(v.Name, "sleep 5") }))
 		migrating = append(migrating, r.longestGap(v, func() { r.Distort("migrate", v.Volume, "--apply") }))
 	}
 	r.Finish(v)
