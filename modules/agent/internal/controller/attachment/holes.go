@@ -51,7 +51,7 @@ func (r *Reconciler) ReconcileHoles(ctx context.Context, req ctrl.Request) (ctrl
 	}
 	ranges, err := r.findHoles(search, a)
 	if search.Err() != nil {
-		return ctrl.Result{}, nil //nolint:nilerr // the change that ended it triggers the next reconcile
+		return ctrl.Result{}, nil // the change that ended it triggers the next reconcile
 	} else if err != nil {
 		log.FromContext(ctx).Error(err, "the holes of a volume are not known, so all of it is compared", "volume", a.Spec.VolumeRef.Name)
 	}

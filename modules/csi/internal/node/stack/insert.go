@@ -18,7 +18,7 @@ import (
 // insertMirror does that for a stack that works. It is called with the lock of the link.
 func (s *Stack) insertMirror(ctx context.Context, st *State) error {
 	if s.replicated || s.dataset || !s.staged() || st.Away != nil || st.Failure != "" {
-		return nil
+		return nil //nolint:nilerr // a connection that is away is repaired first
 	}
 	err := s.mirrors.Insert(ctx, s.handle(), s.record.AttachmentID, patient(s.record.Params), st.queue.Name)
 	if s.underMirror(s.record).Mirrored {
