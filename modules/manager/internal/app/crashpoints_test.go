@@ -31,7 +31,9 @@ type crash struct {
 	// beyond them. The order of writes would not do: controllers run side by side.
 	tried map[string]int
 	after bool
-	dead  chan struct{}
+	// within begins the places at which it may die.
+	within string
+	dead   chan struct{}
 
 	mu     sync.Mutex
 	writes map[string]int
@@ -54,7 +56,7 @@ func (c *crash) wrap(next http.RoundTripper) http.RoundTripper {
 			effect = caller()
 			c.writes[effect]++
 		}
-		if c.writes[effect] <= c.tried[effect] {
+		if c.writes[effect] <= c.tried[effect] || !strings.HasPrefix(effect, c.within) {
 			c.mu.Unlock()
 			return next.RoundTrip(request)
 		}
@@ -81,6 +83,15 @@ type flow struct {
 	done func(context.Context) error
 	// guards is true if the manager guards nodes.
 	guards bool
+	// within limits the crash points to one controller, where other flows have those of the rest.
+	within string
+}
+
+func within(controller string, flows ...flow) []flow {
+	for i := range flows {
+		flows[i].within = "controller/" + controller + "/"
+	}
+	return flows
 }
 
 func (f flow) configure(o *app.Options) {
@@ -350,13 +361,13 @@ func sorted(reservations ...v1alpha1.Reservation) []v1alpha1.Reservation {
 // code has a write at which no manager died.
 func TestCrashPoints(t *testing.T) {
 	reached := map[string]bool{}
-	for _, f := range slices.Concat(flows(), mirrorFlows(), maintenanceFlows()) {
+	for _, f := range slices.Concat(flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow)) {
 		t.Run(f.name, func(t *testing.T) {
 			points, leaks, doubleUses := 0, 0, 0
 			for _, after := range []bool{false, true} {
 				tried := map[string]int{}
 				for at := 1; ; at++ {
-					c := &crash{tried: maps.Clone(tried), writes: map[string]int{}, after: after, dead: make(chan struct{})}
+					c := &crash{tried: maps.Clone(tried), writes: map[string]int{}, after: after, within: f.within, dead: make(chan struct{})}
 					var found findings
 					if !t.Run(fmt.Sprintf("write %d, after it %v", at, after), func(t *testing.T) { f.dies(t, c, &found) }) {
 						t.Logf("died at %s", c.effect)

@@ -53,7 +53,9 @@ func nodeIsGuarded(ctx context.Context) error {
 	return err
 }
 
-func maintenanceFlows() []flow {
+var guardFlow = flow{name: "guard", guards: true, found: nodeToGuard, done: nodeIsGuarded}
+
+func migrationFlows() []flow {
 	return []flow{
 		{
 			name:  "evacuate",
@@ -77,6 +79,5 @@ func maintenanceFlows() []flow {
 				return nil
 			})),
 		},
-		{name: "guard", guards: true, found: nodeToGuard, done: nodeIsGuarded},
 	}
 }
