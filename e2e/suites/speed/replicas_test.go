@@ -26,7 +26,6 @@ type replicated struct {
 
 func openReplicated(t *testing.T) replicated {
 	r := replicated{bench: open(t), World: scenario.Open(t, name), stores: [2]layout.Node{layout.Nodes()[0], layout.SecondStorage()}}
-	r.Configure("agent.keepWriteCaches=true") // as the drives do that are exported by hand
 	r.Claim(r.stores[0].Drives[0], r.stores[1].Drives[0])
 	return r
 }
@@ -97,6 +96,7 @@ func (r replicated) versions() map[types.UID]string {
 
 func TestReplicatedBesideRAID(t *testing.T) {
 	r := openReplicated(t)
+	r.Configure("agent.keepWriteCaches=true") // as the drives do that are exported by hand
 	r.bench.installFio()
 	volumes := r.start("partition", "128Mi", name)
 	rows := [][]string{{"job", "IOPS of md", "ratio of IOPS", "least and most", "ratio of latency"}}
