@@ -62,9 +62,14 @@ func Find(s *admin.State, namespace, name string) (*Volume, error) {
 	return v, nil
 }
 
+// kinds may stand before a name, as in pvc/data. Anything else may be meant as a namespace, and is refused.
+var kinds = []string{"pvc", "persistentvolumeclaim", "persistentvolumeclaims", "pv", "persistentvolume", "persistentvolumes", "volumemirror"}
+
 // objectName follows a claim or a PersistentVolume to the name in its handle.
 func objectName(s *admin.State, namespace, name string) string {
-	name = name[strings.LastIndex(name, "/")+1:] // as in pvc/data
+	if kind, rest, found := strings.Cut(name, "/"); found && slices.Contains(kinds, strings.ToLower(kind)) {
+		name = rest
+	}
 	for i := range s.PersistentVolumeClaims {
 		if c := &s.PersistentVolumeClaims[i]; c.Namespace == namespace && c.Name == name {
 			name = c.Spec.VolumeName

@@ -62,6 +62,7 @@ func TestPlan(t *testing.T) {
 		{"data", Wish{Thin: true}, "--thin: needs"},
 		{"shared", Wish{}, "several nodes"},
 		{"other", Wish{}, `volume "other": must be`},
+		{"shop/data", Wish{}, `volume "shop/data": must be`},
 	} {
 		if got := plan(c.volume, c.wish); !strings.Contains(got, c.want) {
 			t.Errorf("%s %+v: got %q, want %q", c.volume, c.wish, got, c.want)
