@@ -52,7 +52,7 @@ func awaitGuards(w *world.World, want int) {
 
 // Each drain begins while the node before is still cordoned, as an impatient upgrade would have it.
 func TestStorageNodesAreDrainedAndRebootedInTurn(t *testing.T) {
-	w := open(t, "e2e-drain")
+	w := world.OpenForReplicas(t, "e2e-drain")
 	w.Provide(suite.Partition)
 	ctx, nodes := t.Context(), []string{first, second, third}
 	var volumes []*world.Volume

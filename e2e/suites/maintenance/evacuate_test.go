@@ -17,7 +17,7 @@ import (
 )
 
 func TestAnEvacuatedNodeKeepsItsSnapshots(t *testing.T) {
-	w := open(t, "e2e-evacuate-node")
+	w := world.OpenForReplicas(t, "e2e-evacuate-node")
 	for _, b := range w.Backends(func(b suite.Backend) bool { return b.Block && b.Snapshots }) {
 		w.Part(b.Name, func(w *world.World) {
 			w.Provide(b)
@@ -47,7 +47,7 @@ func TestAnEvacuatedNodeKeepsItsSnapshots(t *testing.T) {
 }
 
 func TestADriveThatWarnsIsEmptiedAndPulled(t *testing.T) {
-	w := open(t, "e2e-evacuate")
+	w := world.OpenForReplicas(t, "e2e-evacuate")
 	w.Provide(suite.Partition)
 	ctx, serial := t.Context(), w.DriveOf(first)
 	v := onFirst(w, w.Encrypted(class(nil)), flow.Claim{Name: "luks"})[0]

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
@@ -18,20 +17,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const first, second, third = world.Storage, "storage-2", "storage-3"
-
-func open(t *testing.T, namespace string) *world.World {
-	w := world.Open(t, namespace)
-	if nodes := w.UseAllStorageNodes(); len(nodes) < suite.ReplicaNodes {
-		t.Fatalf("the lab has the storage nodes %v, and needs %d", nodes, suite.ReplicaNodes)
-	}
-	return w
-}
 
 // class is that of partitions. Its keep-alive leaves an emulated guest time to authenticate.
 func class(more map[string]string) map[string]string {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestAVolumeMigratesUnderItsPod(t *testing.T) {
-	w := open(t, "e2e-migrate")
+	w := world.OpenForReplicas(t, "e2e-migrate")
 	w.Provide(suite.Partition)
 	v := onFirst(w, class(nil), flow.Claim{Name: "data"})[0]
 	w.Start(world.NodeA, v)
@@ -64,7 +64,7 @@ func TestAVolumeMigratesUnderItsPod(t *testing.T) {
 }
 
 func TestAMigrationIsInterrupted(t *testing.T) {
-	w := open(t, "e2e-interrupted")
+	w := world.OpenForReplicas(t, "e2e-interrupted")
 	w.Provide(suite.Partition)
 	v := onFirst(w, class(nil), flow.Claim{Name: "data", Size: "256Mi"})[0]
 	w.Start(world.NodeA, v)
@@ -104,7 +104,7 @@ func TestAMigrationIsInterrupted(t *testing.T) {
 }
 
 func TestPartitionsMoveToExpand(t *testing.T) {
-	w := open(t, "e2e-move-to-expand")
+	w := world.OpenForReplicas(t, "e2e-move-to-expand")
 	w.Provide(suite.Partition)
 	all := onFirst(w, class(map[string]string{"move-to-expand": "true"}), flow.Claim{Name: "attached"}, flow.Claim{Name: "detached"}, flow.Claim{Name: "last"})
 	attached, detached := all[0], all[1]
@@ -127,7 +127,7 @@ func TestPartitionsMoveToExpand(t *testing.T) {
 }
 
 func TestAReleasedPartitionBecomesAReplicatedThinVolume(t *testing.T) {
-	w := open(t, "e2e-convert")
+	w := world.OpenForReplicas(t, "e2e-convert")
 	suite.InstallReleased(t, w.Lab, w.Flow, nil)
 	w.Provide(suite.Partition)
 	v := onFirst(w, class(nil), flow.Claim{Name: "old"})[0]

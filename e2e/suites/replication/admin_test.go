@@ -17,7 +17,7 @@ import (
 )
 
 func TestStaleReplicaNeedsAnAdministrator(t *testing.T) {
-	w := open(t, "e2e-use-replica")
+	w := world.OpenForReplicas(t, "e2e-use-replica")
 	b := w.Backends(world.OnDrive)[0]
 	w.Provide(b)
 	ctx, v := t.Context(), create(w, "data", class(b, nil))
@@ -47,7 +47,7 @@ func TestStaleReplicaNeedsAnAdministrator(t *testing.T) {
 
 // The node of a replica is given up, and returns with its outdated data after etcd was wiped.
 func TestAbandonAndRecover(t *testing.T) {
-	w := open(t, "e2e-replica-recover")
+	w := world.OpenForReplicas(t, "e2e-replica-recover")
 	b := w.Backends(world.OnDrive)[0]
 	w.Provide(b)
 	ctx, anywhere := t.Context(), class(b, map[string]string{"node-selector": ""})

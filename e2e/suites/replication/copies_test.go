@@ -10,7 +10,7 @@ import (
 )
 
 func TestSnapshotSurvivesANode(t *testing.T) {
-	w := open(t, "e2e-replicated-copies")
+	w := world.OpenForReplicas(t, "e2e-replicated-copies")
 	b := w.Backends(func(b suite.Backend) bool { return b.Block && b.Snapshots })[0]
 	w.Provide(b)
 	w.EnableSnapshots()

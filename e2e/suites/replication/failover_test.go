@@ -16,7 +16,7 @@ import (
 )
 
 func TestFailover(t *testing.T) {
-	w := open(t, "e2e-failover")
+	w := world.OpenForReplicas(t, "e2e-failover")
 	var volumes []*world.Volume
 	for i, b := range w.Backends(world.Block) {
 		w.Provide(b)
@@ -97,7 +97,7 @@ func TestFailover(t *testing.T) {
 }
 
 func TestADriveFailsOrFills(t *testing.T) {
-	w, ctx := open(t, "e2e-replica-drive"), t.Context()
+	w, ctx := world.OpenForReplicas(t, "e2e-replica-drive"), t.Context()
 	b := w.Backends(suite.Thin.Is)[0]
 	w.Provide(b)
 	v := create(w, "data", class(b, nil))
@@ -127,7 +127,7 @@ func TestADriveFailsOrFills(t *testing.T) {
 
 // Each of the three nodes stores replicas and runs a pod.
 func TestANodeDiesWithAPodAReplicaAndTheManager(t *testing.T) {
-	w, ctx := open(t, "e2e-converged"), t.Context()
+	w, ctx := world.OpenForReplicas(t, "e2e-converged"), t.Context()
 	b := w.Backends(world.OnDrive)[0]
 	w.Provide(b)
 	nodes, volumes := []string{first, second, third}, []*world.Volume{}

@@ -14,7 +14,7 @@ import (
 )
 
 func TestHealing(t *testing.T) {
-	w := open(t, "e2e-healing")
+	w := world.OpenForReplicas(t, "e2e-healing")
 	b := w.Backends(world.OnDrive)[0]
 	w.Provide(b)
 	ctx := t.Context()
@@ -91,7 +91,7 @@ dd if=/dev/urandom of=/dev/${d##*/} bs=4k seek=77 count=2 oflag=direct conv=notr
 }
 
 func TestANewThinReplicaGetsOnlyTheData(t *testing.T) {
-	w := open(t, "e2e-thin-replica")
+	w := world.OpenForReplicas(t, "e2e-thin-replica")
 	const size, pieces = 64 << 30, "0 1001 500000 1048575" // of 64 KiB
 	for _, b := range w.Backends(func(b suite.Backend) bool { return b.Block && b.Snapshots }) {
 		w.Part(b.Name, func(w *world.World) {

@@ -61,7 +61,7 @@ func mustCommit(w *world.World) {
 }
 
 func TestPostgreSQLOutlivesEachStorageNode(t *testing.T) {
-	w, ctx := open(t, "e2e-postgres"), t.Context()
+	w, ctx := world.OpenForReplicas(t, "e2e-postgres"), t.Context()
 	files, err := exec.CommandContext(ctx, "tar", "-c", "-C", suite.Prepared(t, prepare.StepPostgres), ".").Output()
 	w.Must(err)
 	_, err = suite.Guest(t, w.Lab, world.NodeA).Pipe(ctx, bytes.NewReader(files), "sh", "-ec", "mkdir -p "+home+"; tar -x -C "+home)

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -15,14 +14,6 @@ import (
 
 // The storage nodes. Volumes with two replicas are on the first two, unless a test says otherwise.
 const first, second, third = world.Storage, "storage-2", "storage-3"
-
-func open(t *testing.T, namespace string) *world.World {
-	w := world.Open(t, namespace)
-	if nodes := w.UseAllStorageNodes(); len(nodes) < suite.ReplicaNodes {
-		t.Fatalf("the lab has the storage nodes %v, and needs %d", nodes, suite.ReplicaNodes)
-	}
-	return w
-}
 
 // class is that of an ext4 with two replicas over TCP. Its keep-alive leaves an emulated guest time to authenticate.
 func class(b suite.Backend, more map[string]string) map[string]string {

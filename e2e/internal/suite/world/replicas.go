@@ -4,13 +4,24 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"testing"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
+
+// OpenForReplicas is Open with all storage nodes in use. It ends the test if the lab has too few.
+func OpenForReplicas(t *testing.T, namespace string) *World {
+	w := Open(t, namespace)
+	if nodes := w.UseAllStorageNodes(); len(nodes) < suite.ReplicaNodes {
+		t.Fatalf("the lab has the storage nodes %v, and needs %d", nodes, suite.ReplicaNodes)
+	}
+	return w
+}
 
 // UseAllStorageNodes makes Provide give each storage node of the lab a drive or a pool, and returns their names.
 func (w *World) UseAllStorageNodes() (names []string) {
