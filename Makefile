@@ -30,6 +30,10 @@ GO_TEST := $(RACE) go test -vet=off $(GO_TEST_FLAGS)
 # Begins a command that needs kube-apiserver and etcd.
 WITH_API_SERVER = KUBEBUILDER_ASSETS=$$($(BIN)/lab prepare --only envtest --print); export KUBEBUILDER_ASSETS;
 
+# golangci-lint caches its findings with their absolute paths, and opens those files to apply its exclusions.
+# So checkouts cannot share a cache.
+export GOLANGCI_LINT_CACHE := $(BIN)/.golangci-lint-cache
+
 # The version of Kubernetes in the lab and in the tests with an API server.
 ifdef KUBERNETES
 export DISTORT_KUBERNETES := $(KUBERNETES)

@@ -19,7 +19,7 @@ runs:
         path: |
           ~/go/pkg/mod
           ~/.cache/go-build
-          ~/.cache/golangci-lint
+          bin/.golangci-lint-cache
           ~/.cache/distort/*
           !~/.cache/distort/lab
         key: distort-${{ inputs.cache }}-${{ hashFiles('**/go.sum', 'e2e/internal/lab/prepare/**') }}
