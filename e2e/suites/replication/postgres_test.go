@@ -22,7 +22,8 @@ const (
 	mountVolume = "mkdir -p " + home + "/volume; mount --bind /var/lib/kubelet/pods/*/volumes/kubernetes.io~csi/*/mount " + home + "/volume; chown nobody " + home + " " + home + "/volume"
 	startServer = "pg_ctl start -t 3600 -l server.log -o '-k " + home + " -c listen_addresses= -c jit=off -c max_wal_size=32MB -c min_wal_size=8MB -c shared_buffers=8MB' >/dev/null 2>&1"
 	// load repeats short runs, each of which reports the commits that it was told of. It ends at the first error.
-	load = `: >runs; (until [ -e stop ]; do pgbench -n -c 2 -T 5 >>runs 2>&1 || { touch failed; break; }; done; touch stopped) >/dev/null 2>&1 &`
+	// It needs a session of its own to outlive its command.
+	load = `: >runs; setsid -w sh -c '(until [ -e stop ]; do pgbench -n -c 2 -T 5 >>runs 2>&1 || { touch failed; break; }; done; touch stopped) >/dev/null 2>&1 &'`
 	// committed prints the number of runs and of their commits.
 	committed = `if [ -e failed ]; then tail runs server.log; else awk '/actually processed/ {runs++; sum += $NF} END {print runs+0, sum+0}' runs; fi`
 	// balances prints the number of transactions, and whether each table has them all.
