@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/distort-io/distort/modules/api/capacity"
 )
 
 // Clone makes sure that the volume exists as a clone of the snapshot, and returns it. It
@@ -49,6 +51,12 @@ func (m *Manager) clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (V
 	}
 	if err := m.unlock(ctx, v, s.Key); err != nil {
 		return Volume{}, err
+	}
+	// A full filesystem holds a little more than its quota, and ZFS sets no quota below what it holds.
+	if v.SizeBytes < s.SizeBytes && v.ReferencedBytes > s.SizeBytes {
+		if s.SizeBytes, err = capacity.RoundUp(v.ReferencedBytes); err != nil {
+			return Volume{}, err
+		}
 	}
 	// A clone begins without a reservation: a zvol with the snapshot's size, a filesystem
 	// with none.

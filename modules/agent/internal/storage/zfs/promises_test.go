@@ -94,3 +94,19 @@ func TestAnInterruptedCloneDoesNotReserveWhatWasPromisedSince(t *testing.T) {
 		t.Errorf("the second call: %v, want no space", err)
 	}
 }
+
+// ZFS 2.3.2 lets a dataset with a quota of 8 MiB refer to 8421376 bytes.
+func TestAFullDatasetIsRestoredAtItsOwnSize(t *testing.T) {
+	h, m, p := world(t)
+	full, restored := zfs.Spec{ID: spec.ID, UID: spec.UID, SizeBytes: 8 * mib, Filesystem: true}, zfs.Spec{ID: clone.ID, UID: clone.UID, SizeBytes: 8 * mib, Filesystem: true}
+	source := create(t, m, p, full)
+	h.Fill(source.Dataset, 8421376)
+	if _, err := m.Snapshot(t.Context(), p, full, source.GUID, snap); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if v, err := m.Clone(t.Context(), p, snap, restored); err != nil || v.SizeBytes != 12*mib {
+			t.Errorf("the clone has %d bytes: %v", v.SizeBytes, err)
+		}
+	}
+}

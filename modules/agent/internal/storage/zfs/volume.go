@@ -87,6 +87,8 @@ type Volume struct {
 	Thin bool
 	// UsedBytes is what it takes with its snapshots, and WrittenBytes the part that no snapshot shares.
 	UsedBytes, WrittenBytes int64
+	// ReferencedBytes is what a filesystem holds, whether it shares that or not.
+	ReferencedBytes int64
 	// EncryptionRoot is the dataset whose key opens it, "" when it is not encrypted;
 	// Locked is true if this key is not loaded.
 	EncryptionRoot string
@@ -146,6 +148,9 @@ func (d dataset) volume() (Volume, error) {
 		return v, err
 	}
 	if v.Filesystem {
+		if v.ReferencedBytes, err = d.number("referenced"); err != nil {
+			return v, err
+		}
 		quota, reserved, err := d.numbers("refquota", "refreservation")
 		if v.SizeBytes = quota; !v.Thin {
 			v.SizeBytes = min(quota, reserved)

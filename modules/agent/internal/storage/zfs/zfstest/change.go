@@ -255,7 +255,7 @@ func (d *dataset) limit(property, value string, refuse func(string, ...any) erro
 		return refuse("%v", err)
 	case n == 0:
 		return refuse("use 'none' to disable quota/refquota")
-	case n < d.used:
+	case n < max(d.used, d.inherited):
 		return refuse("size is less than current used or reserved space")
 	}
 	d.props[property] = strconv.FormatInt(n, 10)

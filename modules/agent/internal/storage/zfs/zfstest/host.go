@@ -54,6 +54,7 @@ type dataset struct {
 	props            map[string]string // local
 	volsize, block   int64
 	reserved, used   int64 // refreservation, referenced
+	inherited        int64 // what a snapshot, or the origin of a clone, refers to
 	shared           int64 // what the latest snapshot has of used
 	origin           string
 	key              *key // nil unless it is encrypted

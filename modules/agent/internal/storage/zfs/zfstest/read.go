@@ -265,7 +265,7 @@ func (h *Host) property(d *dataset, name string) (value, source string) {
 	case "available", "avail":
 		return number(p.available()+max(0, d.reserved-d.used), "-")
 	case "referenced", "refer":
-		return number(d.used, "-")
+		return number(max(d.used, d.inherited), "-")
 	case "written":
 		return number(max(0, d.used-d.shared), "-")
 	case "logicalused":

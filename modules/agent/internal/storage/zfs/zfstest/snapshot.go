@@ -39,7 +39,7 @@ func (h *Host) snapshot(args []string) error {
 			}
 			return fail(1, "%s", text)
 		}
-		s := &dataset{name: name, kind: "snapshot", props: map[string]string{}, volsize: of.volsize, block: of.block}
+		s := &dataset{name: name, kind: "snapshot", props: map[string]string{}, volsize: of.volsize, block: of.block, inherited: max(of.used, of.inherited)}
 		for _, o := range l.values['o'] {
 			key, value, _ := strings.Cut(o, "=")
 			s.props[key] = value
@@ -79,6 +79,7 @@ func (h *Host) clone(args []string) error {
 	}
 	head, _, _ := strings.Cut(source, "@")
 	d := &dataset{name: name, kind: p.sets[head].kind, props: map[string]string{}, volsize: snap.volsize, block: snap.block, origin: source, key: p.sets[head].key}
+	d.inherited = snap.inherited
 	for _, o := range l.values['o'] {
 		if err := d.take(o, refuse); err != nil {
 			return err
