@@ -13,6 +13,8 @@ type ClassCheck struct {
 	ParameterError string `json:"parameterError,omitempty"`
 	// MountOptionError is why claims for a new filesystem are refused.
 	MountOptionError string `json:"mountOptionError,omitempty"`
+	// SecretError names the parameters whose Secrets the sidecars may not read.
+	SecretError string `json:"secretError,omitempty"`
 	// Kind, Backend and Transport are those of its volumes; absent with a ParameterError.
 	Kind      VolumeKind    `json:"kind,omitempty"`
 	Backend   TargetBackend `json:"backend,omitempty"`

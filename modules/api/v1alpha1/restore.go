@@ -29,6 +29,9 @@ const (
 	// RecoveredAnnotation on such an object is the Orphan that it was created for, as "name/ID". It
 	// counts only beside a HandleAnnotation that counts. Written by `kubectl distort recover`.
 	RecoveredAnnotation = "storage.distort.io/recovered"
+	// BoundAnnotation on a restored NVMePartition, Volume or VolumeMirror has the object's UID once its
+	// PersistentVolume has been bound to a claim. Written by distort-manager.
+	BoundAnnotation = "storage.distort.io/bound"
 )
 
 // AnyFilesystemUUID in a format record stands for a UUID that is not known any more.
@@ -50,6 +53,12 @@ func OriginalUID(o metav1.Object) types.UID {
 // Restored reports whether the object was created again from a backup. Its data is then looked
 // for, and is never created or formatted.
 func Restored(o metav1.Object) bool { return OriginalUID(o) != o.GetUID() }
+
+// AwaitsClaim reports whether the volume was restored, and no claim has been bound to it since.
+func AwaitsClaim(s Slice) bool {
+	_, replica := ReplicaOf(s)
+	return Restored(s) && !replica && s.GetAnnotations()[BoundAnnotation] != string(s.GetUID())
+}
 
 // HandleOf is the CSI handle of an NVMePartition, Volume, VolumeMirror or Snapshot.
 func HandleOf(o metav1.Object) handle.Handle { return handleWith(o, string(OriginalUID(o))) }
