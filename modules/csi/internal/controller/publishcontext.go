@@ -43,6 +43,7 @@ func encode(c publishcontext.Context, p v1alpha1.Slice, use request.Access) (map
 	if use.Filesystem == "" && p.GetFilesystem() == v1alpha1.XFS && !c.Recorded.Finished() {
 		c.Filesystem = filesystem.XFS
 	}
+	c.Adopt = use.Adopts(p)
 	encoded, err := c.Encode()
 	if err != nil {
 		return nil, refusef(errNotYet, "%s %s: %v", p.GetReference().Kind, p.GetName(), err)

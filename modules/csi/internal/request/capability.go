@@ -146,6 +146,7 @@ func (a Access) Suits(volume v1alpha1.Slice) error {
 	switch a, err := a.Over(volume.GetTransport() == v1alpha1.TransportNFS); {
 	case err != nil:
 		return err
+	case a.Adopts(volume):
 	case a.Type != made.Type:
 		return invalidf("access type %s: the volume was created for %s", a.Type, made.Type)
 	case a.Filesystem != "" && a.Filesystem != made.Filesystem:
@@ -154,4 +155,9 @@ func (a Access) Suits(volume v1alpha1.Slice) error {
 		return invalidf("access mode %s: the volume was created for %s", a.Mode, made.Mode)
 	}
 	return nil
+}
+
+// Adopts reports whether one node mounts a volume that was created raw. Backup tools restore a filesystem so.
+func (a Access) Adopts(volume v1alpha1.Slice) bool {
+	return a.Type == v1alpha1.AccessMount && volume.GetAccessType() == v1alpha1.AccessBlock && SingleNode(a.Mode) && SingleNode(volume.GetAccessMode())
 }

@@ -159,6 +159,11 @@ func (c *CreateVolume) Inherit(source v1alpha1.FilesystemType) error {
 	return nil
 }
 
+// PadTo makes a copy as large as its source, which the fingerprint does not notice.
+func (c *CreateVolume) PadTo(size int64) {
+	c.Size, c.Padding = max(size, c.Size), c.Padding+max(0, size-c.Size)
+}
+
 // checkMountFlags takes an empty filesystem for NFS.
 func checkMountFlags(f v1alpha1.FilesystemType, all [][]string) error {
 	for _, flags := range all {
@@ -189,12 +194,8 @@ func (p parameters) complete(a Access) (Access, error) {
 		return Access{}, invalidf("access mode %s: several nodes may write a raw block volume only if parameter %s is \"true\"", a.Mode, ParameterAllowMultiWriter)
 	case a.Mode == v1alpha1.ReadWriteMany && p.security.Encrypted:
 		return Access{}, invalidf("access mode %s and parameter %s: only one node may write the header of an encrypted volume", a.Mode, ParameterEncrypted)
-	case a.Type == v1alpha1.AccessBlock && p.context.MkfsOptions != "":
-		return Access{}, invalidf("parameter %s: a raw block volume has no filesystem", volumecontext.KeyMkfsOptions)
-	case a.Type == v1alpha1.AccessBlock && p.context.CheckFilesystem:
-		return Access{}, invalidf("parameter %s: a raw block volume has no filesystem", volumecontext.KeyCheckFilesystem)
 	case a.Type == v1alpha1.AccessBlock:
-		return a, nil
+		return a, nil // the options of the class for filesystems do not apply
 	case wanted != "" && a.Filesystem != "" && wanted != a.Filesystem:
 		return Access{}, invalidf("parameter %s %q: volume_capabilities ask for %q", ParameterFilesystem, wanted, a.Filesystem)
 	case a.Filesystem == "" && wanted != "":

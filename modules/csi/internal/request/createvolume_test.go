@@ -207,14 +207,6 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 			r.VolumeCapabilities = []*capability{mount(writer, "ext4")}
 			r.Parameters["csi.storage.k8s.io/fstype"] = "xfs"
 		}, []string{`"xfs"`, `"ext4"`}},
-		"mkfs for a raw volume": {func(r *create) {
-			r.VolumeCapabilities = []*capability{block(writer)}
-			r.Parameters["mkfs-options"] = "-m 0"
-		}, []string{"raw block volume has no filesystem"}},
-		"a check of a raw volume": {func(r *create) {
-			r.VolumeCapabilities = []*capability{block(writer)}
-			r.Parameters["check-filesystem"] = "true"
-		}, []string{"check-filesystem", "raw block volume has no filesystem"}},
 
 		"a negative size":      {func(r *create) { r.CapacityRange = &csi.CapacityRange{RequiredBytes: -1} }, []string{"required_bytes -1"}},
 		"a contradicting size": {func(r *create) { r.CapacityRange = &csi.CapacityRange{RequiredBytes: 9 << 20, LimitBytes: 8 << 20} }, []string{"above limit_bytes"}},

@@ -90,7 +90,7 @@ func onTheRunningHost(t *testing.T, fs filesystem.Type, life life) {
 	if c, err = h.Probe(t.Context(), device); err != nil || !c.Is(fs, uuid) {
 		t.Fatalf("after mkfs: %+v, %v", c, err)
 	}
-	if c, err = h.Superblock(t.Context(), device); err != nil || !c.Is(fs, uuid) {
+	if c, err = h.Superblock(t.Context(), device); err != nil || !c.Is(fs, uuid) || c.MayHaveFiles != (fs == filesystem.XFS) {
 		t.Fatalf("superblock after mkfs: %+v, %v", c, err)
 	}
 
@@ -107,6 +107,9 @@ func onTheRunningHost(t *testing.T, fs filesystem.Type, life life) {
 		must(t, h.Bind(t.Context(), staging, target, true))
 		must(t, h.MakeFile(node))
 		must(t, h.BindDevice(t.Context(), device, is, node))
+	}
+	if c, err = h.Superblock(t.Context(), device); err != nil || !c.MayHaveFiles {
+		t.Errorf("superblock after a mount: %+v, %v", c, err)
 	}
 	for _, path := range []string{staging, target, node} {
 		if m, err := h.MountsAt(path); err != nil || len(m) != 1 {

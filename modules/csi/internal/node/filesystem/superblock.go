@@ -15,6 +15,7 @@ import (
 // Offsets in the superblocks of ext4 (Linux, Documentation/filesystems/ext4/super.rst) and
 // of xfs, whose superblock is at byte 0 (fs/xfs/libxfs/xfs_format.h).
 const (
+	ext4MountTimeAt = 0x2c
 	ext4MagicAt     = 0x38
 	ext4UUIDAt      = 0x68
 	xfsUUIDAt       = 32
@@ -50,15 +51,15 @@ func (h *Host) head(ctx context.Context, device string) ([]byte, error) {
 }
 
 func parseSuperblock(head [alignment]byte) Content {
-	found := func(t Type, id []byte) Content {
+	found := func(t Type, id []byte, mayHaveFiles bool) Content {
 		uuid := fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:16])
-		return Content{Recognised: true, Type: string(t), UUID: uuid, Description: fmt.Sprintf("%s %s", t, uuid)}
+		return Content{Recognised: true, Type: string(t), UUID: uuid, MayHaveFiles: mayHaveFiles, Description: fmt.Sprintf("%s %s", t, uuid)}
 	}
 	switch ext4 := head[superblockOffset:]; {
 	case bytes.HasPrefix(head[:], []byte("XFSB")) && head[xfsInProgressAt] == 0:
-		return found(XFS, head[xfsUUIDAt:])
+		return found(XFS, head[xfsUUIDAt:], true)
 	case binary.LittleEndian.Uint16(ext4[ext4MagicAt:]) == ext4Magic:
-		return found(Ext4, ext4[ext4UUIDAt:])
+		return found(Ext4, ext4[ext4UUIDAt:], binary.LittleEndian.Uint32(ext4[ext4MountTimeAt:]) != 0)
 	}
 	return Content{Description: "no finished superblock of ext4 or xfs"}
 }

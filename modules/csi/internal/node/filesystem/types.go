@@ -51,6 +51,9 @@ type Content struct {
 	// Type and UUID are those of a filesystem, as blkid names them; empty when
 	// the device holds something else.
 	Type, UUID string
+	// MayHaveFiles: an ext4 was mounted for writing, or mkfs has finished an xfs, which does not count its mounts.
+	// Only Superblock reads that.
+	MayHaveFiles bool
 	// Description names what was found, for messages.
 	Description string
 }

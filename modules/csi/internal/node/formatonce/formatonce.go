@@ -7,12 +7,16 @@
 //	started    mkfs did not finish, and nothing was ever mounted: again, by force
 //	none       the device must be blank, else refuse, naming what is there
 //
+// A record from an older snapshot of etcd may lack steps. So a filesystem that has the
+// volume's UUID and may have files counts as finished, whatever the record says.
+//
 // The order on a blank device is: record "started", mkfs, read the result back,
 // record "finished", and only then may the caller mount. A kill between any two
 // steps leaves a state of the table above.
 package formatonce
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,7 +113,9 @@ type Request struct {
 	// that is.
 	Unwritten func(context.Context) (bool, error)
 	// Imported: somebody else made the filesystem, and there is no record of it.
-	Imported   bool
+	Imported bool
+	// Adopt: the volume was created raw, and a pod has written the filesystem.
+	Adopt      bool
 	Attachment AttachmentRef
 	// Recorded is the record that came with the publish context; only a
 	// finished one counts, since the context may be older than the record.
@@ -119,7 +125,7 @@ type Request struct {
 // Ensure returns the type of the filesystem that the device holds and that may
 // be mounted.
 func (f *Formatter) Ensure(ctx context.Context, r Request) (filesystem.Type, error) {
-	if r.Imported {
+	if r.Imported || r.Adopt {
 		return f.adopt(ctx, r)
 	}
 	record := r.Recorded
@@ -142,6 +148,13 @@ func (f *Formatter) Ensure(ctx context.Context, r Request) (filesystem.Type, err
 			return "", err
 		} else if blank {
 			content = filesystem.Content{Blank: true, Description: "nothing"}
+		}
+	}
+	if !record.Finished() && content.Is(want, r.UUID) {
+		if super, err := f.filesystems.Superblock(ctx, r.Device); err != nil {
+			return "", err
+		} else if super.MayHaveFiles {
+			return want, f.save(ctx, r.Attachment, Record{Type: want, UUID: r.UUID, StartedAt: cmp.Or(record.StartedAt, f.now()), FormattedAt: f.now()})
 		}
 	}
 	switch {
@@ -174,9 +187,13 @@ func (f *Formatter) adopt(ctx context.Context, r Request) (filesystem.Type, erro
 	}
 	found, err := filesystem.ParseType(content.Type)
 	if err != nil || r.Type != "" && found != r.Type {
-		return "", fmt.Errorf("%w: an imported volume is never formatted; asked for %q, %s holds %s", ErrRefused, r.Type, r.Device, content.Description)
+		return "", fmt.Errorf("%w: a raw or an imported volume is never formatted; asked for %q, %s holds %s", ErrRefused, r.Type, r.Device, content.Description)
 	}
-	return found, nil
+	if r.Imported || r.Recorded.Finished() {
+		return found, nil
+	}
+	// Snapshots and clones need the record. It has no UUID, since a pod may fill the raw volume again.
+	return found, f.save(ctx, r.Attachment, Record{Type: found, UUID: v1alpha1.AnyFilesystemUUID, FormattedAt: f.now()})
 }
 
 // wanted is the type to use; a request that contradicts the record is refused.

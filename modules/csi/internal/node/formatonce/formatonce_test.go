@@ -58,6 +58,7 @@ func request() formatonce.Request {
 func TestEnsure(t *testing.T) {
 	ours := filesystemtest.Medium{Type: "ext4", UUID: uuid}
 	foreign := filesystemtest.Medium{Type: "xfs", UUID: other}
+	used := filesystemtest.Medium{Type: "ext4", UUID: uuid, WasMounted: true}
 	junk := filesystemtest.Medium{Data: map[int64]byte{5: 1}}
 	unreadable := filesystemtest.Medium{Type: "ext4", UUID: uuid, ReadError: unix.EIO}
 	for name, test := range map[string]struct {
@@ -74,6 +75,9 @@ func TestEnsure(t *testing.T) {
 		"no record, unknown data: refused":              {medium: junk, err: formatonce.ErrRefused, says: []string{"data at byte 5"}},
 		"no record, unreadable: refused":                {medium: unreadable, err: unix.EIO},
 		"no record, mounted: refused":                   {change: func(r *formatonce.Request) { r.NeverFormat = "it is mounted" }, err: formatonce.ErrRefused},
+		"no record, ours was mounted: used":             {medium: used},
+		"no record, another was mounted: refused":       {medium: filesystemtest.Medium{Type: "ext4", UUID: other, WasMounted: true}, err: formatonce.ErrRefused},
+		"started, ours was mounted: used":               {record: started, medium: used},
 		"started, blank: formatted again":               {record: started, formats: 1},
 		"started, finished by mkfs: formatted again":    {record: started, medium: ours, formats: 1},
 		"started, half written: formatted again":        {record: started, medium: junk, formats: 1},
@@ -244,5 +248,24 @@ func TestAnUnreadableRecordRefuses(t *testing.T) {
 	}
 	if w.host.Medium("m").Formats != 0 {
 		t.Error("formatted without knowing the record")
+	}
+}
+
+func TestTheFilesystemOfARawVolumeIsAdoptedAndNeverCreated(t *testing.T) {
+	for name, test := range map[string]struct {
+		medium filesystemtest.Medium
+		record formatonce.Record
+		err    error
+	}{
+		"filled":       {medium: filesystemtest.Medium{Type: "ext4", UUID: other}, record: restored},
+		"another type": {medium: filesystemtest.Medium{Type: "xfs", UUID: other}, err: formatonce.ErrRefused},
+		"blank":        {err: formatonce.ErrRefused},
+	} {
+		w, r := newWorld(test.medium, formatonce.Record{}), request()
+		r.Adopt = true
+		_, err := w.formatter.Ensure(t.Context(), r)
+		if record, formats := w.recorder.Get(ref), w.host.Medium("m").Formats; !errors.Is(err, test.err) || record != test.record || formats > 0 {
+			t.Errorf("%s: error %v, record %+v, %d runs of mkfs", name, err, record, formats)
+		}
 	}
 }

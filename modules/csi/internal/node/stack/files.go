@@ -62,7 +62,7 @@ func (f files) mountsOf(device initiator.Device) (found []filesystem.Mount, err 
 func (f files) format(ctx context.Context, st *State, mounts []filesystem.Mount) (filesystem.Type, error) {
 	r, p := f.request, f.request.Publish
 	request := formatonce.Request{
-		Device: st.Device.Path, Type: r.FSType, UUID: p.FilesystemUUID, Zeroed: p.Zeroed, Imported: p.Imported, Attachment: p.Attachment, Recorded: p.Recorded,
+		Device: st.Device.Path, Type: r.FSType, UUID: p.FilesystemUUID, Zeroed: p.Zeroed, Imported: p.Imported, Adopt: p.Adopt, Attachment: p.Attachment, Recorded: p.Recorded,
 		Options: func(t filesystem.Type) ([]string, error) { return r.Context.MkfsArguments(string(t)) },
 	}
 	if r.ReadOnly {

@@ -45,6 +45,7 @@ const (
 	keyFilesystem          = "filesystem-type"
 	keyZeroed              = "zeroed"
 	keyImported            = "imported"
+	keyAdopt               = "adopt"
 	keyNFSServer           = "nfs-server"
 	keyRecordedType        = "recorded-filesystem-type"
 	keyRecordedUUID        = "recorded-filesystem-uuid"
@@ -88,6 +89,8 @@ type Context struct {
 	Zeroed bool
 	// Imported: somebody else made the filesystem, and the device is never formatted.
 	Imported bool
+	// Adopt: the volume was created raw. The node mounts the filesystem that it finds, and never formats it.
+	Adopt bool
 	// Recorded is the finished format record; the zero Record when none was
 	// finished at the time of the publish. Unfinished ones do not travel.
 	Recorded formatonce.Record
@@ -230,7 +233,7 @@ func (c Context) Encode() (map[string]string, error) {
 
 // flags are the keys that are "true" or absent.
 func (c *Context) flags() map[string]*bool {
-	return map[string]*bool{keyImported: &c.Imported, keyTLS: &c.TLS, keyEncrypted: &c.Encrypted, keyMirror: &c.Attachment.Mirror}
+	return map[string]*bool{keyImported: &c.Imported, keyAdopt: &c.Adopt, keyTLS: &c.TLS, keyEncrypted: &c.Encrypted, keyMirror: &c.Attachment.Mirror}
 }
 
 // keysOf says which keys a map must have, and which it may.
@@ -240,7 +243,7 @@ func keysOf(m map[string]string) (required, optional []string) {
 	if m[keyNFSServer] != "" {
 		return append(required, keyNFSServer), optional
 	}
-	optional = append(optional, keyFilesystem, keyEncrypted, keyRecordedType, keyRecordedUUID, keyRecordedAt)
+	optional = append(optional, keyFilesystem, keyAdopt, keyEncrypted, keyRecordedType, keyRecordedUUID, keyRecordedAt)
 	if m[keyMirror] != "" {
 		return append(required, keyMirror, keyFilesystemUUID, keyZeroed), optional
 	}

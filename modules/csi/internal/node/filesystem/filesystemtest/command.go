@@ -56,6 +56,7 @@ func (h *Host) Run(ctx context.Context, name string, args ...string) ([]byte, er
 				return exit(1, "Input/output error")
 			}
 			m.Type, m.UUID, m.Size, m.Data = name[len("mkfs."):], uuidOf(args), device.Size, nil
+			m.WasMounted = false
 			m.Formats++
 			return nil
 		})
@@ -126,6 +127,9 @@ func (r *reader) ReadAt(p []byte, off int64) (int, error) {
 		put(1080, 0x53, 0xef)
 		put(1082, byte(1+2*min(m.Errors, 1))) // clean, or with errors
 		put(1128, uuid...)
+		if m.WasMounted {
+			put(1068, 1)
+		}
 	case filesystem.XFS:
 		put(0, []byte("XFSB")...)
 		put(32, uuid...)

@@ -38,6 +38,8 @@ type Medium struct {
 	Data map[int64]byte
 	// ReadError is the answer to every read.
 	ReadError error
+	// WasMounted is true if the filesystem was ever mounted for writing.
+	WasMounted bool
 	// Formats counts finished runs of mkfs.
 	Formats int
 	// Flushes and Shutdowns count those of the device and of its filesystem.

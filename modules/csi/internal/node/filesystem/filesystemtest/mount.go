@@ -55,6 +55,7 @@ func (h *Host) Mount(source, target, fsType string, flags uintptr, data string) 
 		if err := h.replay(m, device.Number, flags); err != nil {
 			return err
 		}
+		m.WasMounted = m.WasMounted || flags&unix.MS_RDONLY == 0
 		h.add(target, filesystem.Mount{Number: device.Number, Root: "/", FSType: fsType, Source: source}, flags, blockdev.Number{})
 		return nil
 	})
