@@ -170,6 +170,9 @@ csiController:
   # needs Kubernetes 1.34, csi-provisioner 6 and csi-resizer 2; auto goes by the sidecars' tags,
   # and is false where a digest names them.
   volumeAttributesClasses: auto
+  # Names of Secrets that the sidecars may read in any namespace; ["*"] for all. Only a class
+  # with provisioner-secret-name or controller-*-secret-name needs that.
+  secrets: []
   # The pods' priority class.
   priorityClassName: system-cluster-critical
   # Calls that each sidecar makes at a time. The sidecars' own defaults for this and the

@@ -1,6 +1,6 @@
 {{- /* What each program may do, and no more. Reads are cluster-wide where RBAC
        knows nothing narrower; node-policies.yaml narrows what agents and nodes
-       write. No component lists secrets or writes nodes. */ -}}
+       write. No component lists secrets. */ -}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -216,6 +216,15 @@ rules:
   - apiGroups: [""]
     resources: [events]
     verbs: [create, update, patch]
+  {{- with .Values.csiController.secrets }}
+  # The sidecars read each Secret that a class names for their calls.
+  - apiGroups: [""]
+    resources: [secrets]
+    {{- if not (has "*" .) }}
+    resourceNames: {{ toJson . }}
+    {{- end }}
+    verbs: [get]
+  {{- end }}
   # csi-attacher
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

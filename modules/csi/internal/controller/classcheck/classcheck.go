@@ -59,7 +59,7 @@ func (p Publisher) Run(ctx context.Context, informers cache.Informers) error {
 		if ended {
 			return nil
 		}
-		if err := p.publish(ctx, name); err != nil && ctx.Err() == nil {
+		if err := p.publish(ctx, name, func() { queue.AddAfter(name, time.Minute) }); err != nil && ctx.Err() == nil {
 			log.FromContext(ctx).Error(err, "the check of a StorageClass is not published", "storageClass", name)
 			queue.AddRateLimited(name)
 		} else {
@@ -69,7 +69,8 @@ func (p Publisher) Run(ctx context.Context, informers cache.Informers) error {
 	}
 }
 
-func (p Publisher) publish(ctx context.Context, name string) error {
+// publish calls again if the result can change while the class does not.
+func (p Publisher) publish(ctx context.Context, name string, again func()) error {
 	var entry *string // null removes it
 	class := &storagev1.StorageClass{}
 	switch err := p.Client.Get(ctx, client.ObjectKey{Name: name}, class); {
@@ -78,6 +79,12 @@ func (p Publisher) publish(ctx context.Context, name string) error {
 	case err == nil && class.Provisioner == v1alpha1.DriverName:
 		check := request.CheckClass(class.Parameters, class.MountOptions, p.Defaults)
 		check.ResourceVersion = class.ResourceVersion
+		if check.SecretError, err = p.checkSecrets(ctx, class.Parameters); err != nil {
+			return err
+		}
+		if check.SecretError != "" {
+			again()
+		}
 		text, err := json.Marshal(check)
 		if err != nil {
 			return err

@@ -48,6 +48,9 @@ var createSigns = []sign{
 	{"code = AlreadyExists", Claim, User},
 }
 
+// sidecarLacksSecret is in the refusal that a sidecar gets when it reads a Secret of a class.
+const sidecarLacksSecret = `csi-controller" cannot get resource "secrets"`
+
 // classify returns the first sign that the message contains, or the fallback.
 func classify(message string, signs []sign, fallback sign) sign {
 	for _, s := range signs {

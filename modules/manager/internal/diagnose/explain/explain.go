@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -66,6 +67,10 @@ func Explain(s Snapshot) Verdict {
 func (s *Snapshot) complete(f *Finding) {
 	if f.Owner == nil {
 		return
+	}
+	if strings.Contains(f.Message, sidecarLacksSecret) {
+		f.Owner, f.Next = &Owner{Component: User}, "kubectl distort preflight"
+		f.Message += "; remove the lines provisioner-secret-* and controller-*-secret-* from the StorageClass, or set the chart's csiController.secrets"
 	}
 	if pod := s.podOf(*f.Owner); pod != nil {
 		f.Owner.Pod = pod.Name

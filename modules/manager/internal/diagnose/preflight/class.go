@@ -28,6 +28,9 @@ func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
 		what = fmt.Sprintf("%s with %s", what, check.VolumeManager)
 	}
 	s.pass("parameters", what)
+	if check.SecretError != "" {
+		s.add(Failed, "secrets", check.SecretError, "create the class again without them, or name the Secrets in the chart's csiController.secrets")
+	}
 	if check.MountOptionError != "" {
 		s.add(Failed, "mount options", check.MountOptionError, "kubectl edit storageclass "+class.Name)
 	}

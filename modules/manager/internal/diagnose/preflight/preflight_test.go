@@ -105,6 +105,10 @@ func TestEachFaultIsNamedOnceWithWhatToDo(t *testing.T) {
 			class(v1alpha1.ClassCheck{Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP, MountOptionError: "soft"}),
 			"failed storageclass/fast mount options: soft", "kubectl edit",
 		},
+		"secrets": {
+			class(v1alpha1.ClassCheck{Backend: v1alpha1.BackendKernel, Transport: v1alpha1.TransportTCP, SecretError: "provisioner-secret-name"}),
+			"failed storageclass/fast secrets: provisioner-secret-name", "csiController.secrets",
+		},
 		"no pool": {
 			class(v1alpha1.ClassCheck{Kind: v1alpha1.KindVolume, Transport: v1alpha1.TransportTCP}),
 			"warning storageclass/fast storage: no storage node serves zfs over tcp", "declare a pool",
