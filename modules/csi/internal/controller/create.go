@@ -27,7 +27,7 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 		return nil, toStatus(err)
 	}
 	defer release()
-	p, err := s.provision(ctx, want)
+	p, err := s.provision(ctx, want, r.GetCapacityRange().GetLimitBytes())
 	if err != nil {
 		return nil, toStatus(fmt.Errorf("create volume %q: %w", want.Name, err))
 	}
@@ -46,12 +46,12 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 	return &csi.CreateVolumeResponse{Volume: volume}, nil
 }
 
-func (s *Server) provision(ctx context.Context, want request.CreateVolume) (v1alpha1.Slice, error) {
+func (s *Server) provision(ctx context.Context, want request.CreateVolume, limit int64) (v1alpha1.Slice, error) {
 	f := s.family(want.ObjectKind())
 	if err := s.nameIsFree(ctx, f, want.ObjectName); err != nil {
 		return nil, err
 	}
-	if err := s.resolveSource(ctx, f, &want); err != nil {
+	if err := s.resolveSource(ctx, f, &want, limit); err != nil {
 		return nil, err
 	}
 	if err := s.resolvePlacement(ctx, &want); err != nil {

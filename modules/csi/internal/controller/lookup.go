@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -98,6 +99,31 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 		return nil, refusef(errNotFound, "volume %s does not exist", h)
 	}
 	return p, nil
+}
+
+// persistentVolume returns the one with this handle, or nil. It usually has the volume's name.
+func (s *Server) persistentVolume(ctx context.Context, h handle.Handle) (*corev1.PersistentVolume, error) {
+	matches := func(pv corev1.PersistentVolume) bool {
+		return pv.Spec.CSI != nil && pv.Spec.CSI.VolumeHandle == h.String()
+	}
+	var named corev1.PersistentVolume
+	if err := s.live.Get(ctx, client.ObjectKey{Name: h.Name}, &named); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read PersistentVolume %s: %w", h.Name, err)
+	} else if matches(named) {
+		return &named, nil
+	}
+	for next := ""; ; {
+		var page corev1.PersistentVolumeList
+		if err := s.live.List(ctx, &page, client.Limit(maxPage), client.Continue(next)); err != nil {
+			return nil, fmt.Errorf("list PersistentVolumes: %w", err)
+		}
+		if i := slices.IndexFunc(page.Items, matches); i >= 0 {
+			return &page.Items[i], nil
+		}
+		if next = page.Continue; next == "" {
+			return nil, nil
+		}
+	}
 }
 
 // registeredNode is what a CSINode says of this driver.

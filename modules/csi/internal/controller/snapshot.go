@@ -68,9 +68,8 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 			return err
 		}
 		o.Annotations = request.Requested(want.RequestedBy)
-		describeSource(o, source)
 		o.Spec.RequestFingerprint = fingerprint
-		return nil
+		return s.describeSource(ctx, o, source)
 	})
 	if err != nil {
 		return nil, err
@@ -120,10 +119,11 @@ func checkSnapshotSource(field string, source v1alpha1.Slice) error {
 	return nil
 }
 
-func describeSource(o *v1alpha1.Snapshot, source v1alpha1.Slice) {
+func (s *Server) describeSource(ctx context.Context, o *v1alpha1.Snapshot, source v1alpha1.Slice) error {
 	o.Spec.Source, o.Spec.NodeName = source.GetReference(), source.GetTargetNode()
 	o.Spec.Encrypted = v1alpha1.SecurityOf(source).Encrypted
 	v1alpha1.CreateFor(o, source)
+	return s.saveRestoreSize(ctx, o, source)
 }
 
 // intendSnapshot returns the object of this name. It calls specify only if there is none yet.
@@ -275,7 +275,7 @@ func describeSnapshot(o *v1alpha1.Snapshot) *csi.Snapshot {
 	d := &csi.Snapshot{
 		SnapshotId:     snapshotHandle(o).String(),
 		SourceVolumeId: sourceHandle(o).String(),
-		SizeBytes:      max(0, o.Status.Size-v1alpha1.Security{Encrypted: o.Spec.Encrypted}.Overhead()),
+		SizeBytes:      restoreSize(o),
 		ReadyToUse:     o.Status.ReadyToUse,
 	}
 	if o.Spec.Group != nil {

@@ -71,9 +71,8 @@ func (s *Server) intendGroup(ctx context.Context, want request.CreateGroupSnapsh
 			if err != nil {
 				return err
 			}
-			describeSource(o, all[i])
 			o.Spec.RequestFingerprint, o.Spec.Group = want.Fingerprint, group
-			return nil
+			return s.describeSource(ctx, o, all[i])
 		})
 		sub.Close()
 		switch {

@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
@@ -131,9 +132,8 @@ func (s *Server) addCopies(ctx context.Context, want request.CreateSnapshot, fin
 			if want.RequestedBy != "" {
 				o.Annotations[v1alpha1.RequestedByAnnotation] = want.RequestedBy
 			}
-			describeSource(o, replica)
 			o.Spec.RequestFingerprint = fingerprint
-			return nil
+			return s.describeSource(ctx, o, replica)
 		})
 		if sub.Close(); err != nil {
 			return nil, err
@@ -169,10 +169,16 @@ func (s *Server) awaitCopies(ctx context.Context, copies []*v1alpha1.Snapshot) [
 	return failures
 }
 
-// removeCopies does not wait for the agents, since one of them may be away for long.
+// removeCopies does not wait for the agents, since one of them may be away for long. It waits for the cache, so that
+// no later call lists or restores a deleted copy.
 func (s *Server) removeCopies(ctx context.Context, copies []*v1alpha1.Snapshot) (err error) {
 	for _, o := range copies {
 		err = errors.Join(err, s.remove(ctx, o))
+	}
+	for i := 0; i < len(copies) && err == nil; i++ {
+		_, err = s.snapshots.WaitFor(ctx, client.ObjectKeyFromObject(copies[i]), func(seen await.Observation[*v1alpha1.Snapshot]) (bool, error) {
+			return !seen.Found || seen.Object.UID != copies[i].UID || v1alpha1.Deleting(seen.Object), nil
+		})
 	}
 	return err
 }

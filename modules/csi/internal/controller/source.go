@@ -15,7 +15,7 @@ import (
 // resolveSource gives a copy the filesystem of its source. It refuses a source that does not
 // exist, is larger, or has another backend, filesystem or block size, before anything is
 // created. A volume that an earlier call asked for has its source already.
-func (s *Server) resolveSource(ctx context.Context, f *family, want *request.CreateVolume) error {
+func (s *Server) resolveSource(ctx context.Context, f *family, want *request.CreateVolume, limit int64) error {
 	if want.Source == nil {
 		return nil
 	}
@@ -28,6 +28,9 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	var err error
 	if want.Source.Stored, err = s.storedSource(ctx, want.Source.Handle); err == nil {
 		c, err = s.contentOf(ctx, want.Source.Stored)
+	}
+	if err == nil && want.Size < c.size {
+		err = s.padToSource(ctx, want, c, limit)
 	}
 	switch wanted := backend.For(want.Kind, want.Backend, want.VolumeManager); {
 	case err != nil:
@@ -71,6 +74,8 @@ type content struct {
 	backend backend.Backend
 	// size in bytes.
 	size int64
+	// restoreSize is the least that a claim may ask for, if it is a snapshot.
+	restoreSize int64
 	// encrypted with LUKS.
 	encrypted bool
 	// filesystem is its format record, nil when there is none.
@@ -95,7 +100,7 @@ func (s *Server) contentOf(ctx context.Context, h handle.Handle) (content, error
 		if err := s.client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, of); client.IgnoreNotFound(err) != nil {
 			return content{}, fmt.Errorf("read %s %s: %w", ref.Kind, ref.Name, err)
 		}
-		c := content{backend: backend.Of(of), size: snapshot.Status.Size, filesystem: snapshot.Status.Filesystem, encrypted: snapshot.Spec.Encrypted}
+		c := content{backend: backend.Of(of), size: snapshot.Status.Size, restoreSize: restoreSize(snapshot), filesystem: snapshot.Status.Filesystem, encrypted: snapshot.Spec.Encrypted}
 		if v1alpha1.OriginalUID(of) == ref.UID {
 			c.pooled, _ = of.(*v1alpha1.Volume)
 		} else if ref.Kind == v1alpha1.KindNVMePartition {
