@@ -64,6 +64,9 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	if m, replicated := p.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
 		return refusef(errState, "published to node %s", m.Status.Holder.NodeID)
 	}
+	if err := s.checkReleased(ctx, h, p); err != nil {
+		return err
+	}
 	if err := s.remove(ctx, p); err != nil {
 		return err
 	}
@@ -86,6 +89,20 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 		return fmt.Errorf("%s: %w", progress(latest), err)
 	}
 	return err
+}
+
+// checkReleased refuses a deletion that only a restore has caused. A PersistentVolume that comes back with
+// the UID of its former claim looks to Kubernetes as if that claim had been deleted.
+func (s *Server) checkReleased(ctx context.Context, h handle.Handle, p v1alpha1.Slice) error {
+	if !v1alpha1.AwaitsClaim(p) || p.GetAnnotations()[v1alpha1.ConfirmDeleteAnnotation] == string(p.GetUID()) {
+		return nil
+	}
+	pv, err := s.persistentVolume(ctx, h)
+	if pv == nil {
+		return err
+	}
+	return refusef(errState, "the volume was restored, and no claim has been bound to it since. To use it, remove spec.claimRef.uid from PersistentVolume %s. "+
+		"To delete it, annotate %s %s with %s=%s", pv.Name, p.GetReference().Kind, p.GetName(), v1alpha1.ConfirmDeleteAnnotation, p.GetUID())
 }
 
 // erasing reports whether all that is left of a deletion is to zero the volume's space. A volume

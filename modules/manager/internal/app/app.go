@@ -228,6 +228,9 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		"handles": func() error {
 			return (&restore.Handles{Client: mgr.GetClient(), Bindings: bindings}).SetupWithManager(mgr)
 		},
+		"restored claims": func() error {
+			return (&restore.Claims{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(ctx, mgr)
+		},
 		"restored attachments": func() error {
 			return (&restore.Attachments{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
 		},

@@ -312,7 +312,7 @@ func flows() []flow {
 			done:  adopted(volumeImport("legacy"), v1alpha1.ReasonAdopting, "waits for distort-agent on a"),
 		},
 		{name: "verdict", found: func(t *testing.T) { unexported(t, time.Minute) }, done: brokenAt(v1alpha1.ReasonExport, "no address")},
-		{name: "restore", found: restoredWithoutHandle, done: all(hasHandle(partition(provisioned, 1), firstUID), gone(attachment("a", "a")), owner("a", "a"))},
+		{name: "restore", found: restoredWithoutHandle, done: all(hasHadItsClaim, gone(attachment("a", "a")), owner("a", "a"))},
 		{name: "unimport", found: retainedAtTheLastMoment, done: leavesItsData},
 		{
 			name: "expire",

@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -54,7 +55,40 @@ func backupOfARelease() []client.Object {
 
 func restoredWithoutHandle(t *testing.T) {
 	create(t, lease("a", time.Now()), storageNode("a"), device("a", "a", "a", 8))
-	create(t, backupOfARelease()...)
+	backup := backupOfARelease()
+	create(t, backup...)
+	bindTo(t, backup[3], "data")
+}
+
+// bindTo does what Kubernetes does to a PersistentVolume that gets a claim.
+func bindTo(t *testing.T, pv client.Object, claim string) {
+	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil,
+		`{"spec":{"claimRef":{"apiVersion":"v1","kind":"PersistentVolumeClaim","namespace":"default","name":%q}},"status":{"phase":"Bound"}}`, claim))
+	if err := errors.Join(server.client.Patch(t.Context(), pv, patch), server.client.Status().Patch(t.Context(), pv, patch)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestARestoredVolumeAwaitsItsClaim(t *testing.T) {
+	start(t)
+	backup, p := backupOfARelease(), partition(provisioned, 1)
+	create(t, backup...)
+	eventually(t, "restore", hasHandle(p, firstUID))
+	waitIdle(t)
+	if get(t, p); !v1alpha1.AwaitsClaim(p) {
+		t.Fatalf("it has no claim, and the annotations %v", p.Annotations)
+	}
+	bindTo(t, backup[3], "data")
+	eventually(t, "bind", hasHadItsClaim)
+}
+
+func hasHadItsClaim(ctx context.Context) error {
+	p := partition(provisioned, 1)
+	err := hasHandle(p, firstUID)(ctx)
+	if err == nil && v1alpha1.AwaitsClaim(p) {
+		return fmt.Errorf("%s awaits its claim, with the annotations %v", p.Name, p.Annotations)
+	}
+	return err
 }
 
 func TestABackupIsRestoredInAnyOrder(t *testing.T) {

@@ -29,9 +29,7 @@ type Handles struct {
 func (r *Handles) SetupWithManager(mgr ctrl.Manager) error {
 	b := builder.TypedControllerManagedBy[handle.Handle](mgr).Named("handles")
 	for _, kind := range []client.Object{&v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.VolumeMirror{}, &v1alpha1.Snapshot{}} {
-		b = b.Watches(kind, handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []handle.Handle {
-			return request(v1alpha1.HandleOf(o))
-		}), builder.WithPredicates(predicate.NewPredicateFuncs(lacksHandle)))
+		b = b.Watches(kind, itself, builder.WithPredicates(predicate.NewPredicateFuncs(lacksHandle)))
 	}
 	return b.Watches(&corev1.PersistentVolume{}, handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []handle.Handle {
 		if h := o.(*binding.Record).Handle; h != (handle.Handle{}) {
@@ -40,6 +38,11 @@ func (r *Handles) SetupWithManager(mgr ctrl.Manager) error {
 		return nil
 	})).Complete(r)
 }
+
+// itself enqueues the object of an event.
+var itself = handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []handle.Handle {
+	return request(v1alpha1.HandleOf(o))
+})
 
 func request(h handle.Handle) []handle.Handle {
 	h.UID = ""

@@ -25,9 +25,13 @@ func (r *Reconciler) unbound(ctx context.Context, s v1alpha1.Slice) (*metav1.Con
 	if all, err := r.Bindings.Handles(ctx, s); err != nil || binding.Matches(all, s) || !binding.Expected(s, due) {
 		return nil, err
 	}
+	next := "to delete it with its data: kubectl distort prune"
+	if binding.Recoverable(s) {
+		next = "it was restored from a backup; to use it: kubectl distort recover"
+	}
 	return &metav1.Condition{
 		Type: v1alpha1.ConditionBroken, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonNoPersistentVolume,
-		Message:            fmt.Sprintf("no PersistentVolume names this volume; to delete it with its data: kubectl distort prune --apply %s", s.GetName()),
+		Message:            fmt.Sprintf("no PersistentVolume names this volume; %s --apply %s", next, s.GetName()),
 		LastTransitionTime: metav1.NewTime(due),
 	}, nil
 }

@@ -87,3 +87,10 @@ func Missing(ctx context.Context, reader client.Reader, find Finder, now time.Ti
 	}
 	return missing, nil
 }
+
+// Recoverable reports whether a volume comes from a backup, has its data, and has not had a claim since. If it lacks
+// a PersistentVolume, the backup tool has left that out.
+func Recoverable(s v1alpha1.Slice) bool {
+	_, mirror := s.(*v1alpha1.VolumeMirror)
+	return v1alpha1.AwaitsClaim(s) && (mirror || s.IsCarved()) && !s.IsImported() && !v1alpha1.Deleting(s)
+}

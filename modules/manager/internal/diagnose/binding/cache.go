@@ -3,6 +3,7 @@ package binding
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -23,11 +24,21 @@ type Record struct {
 	// Handle is zero for a volume of another driver.
 	Handle handle.Handle
 	Claim  *corev1.ObjectReference
+	// Bound is true while that claim has the volume.
+	Bound bool
 }
 
 // DeepCopyObject implements runtime.Object.
 func (r *Record) DeepCopyObject() runtime.Object {
-	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy()}
+	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy(), r.Bound}
+}
+
+// BoundTo is the claim that has the volume, as "namespace/name", or "".
+func (r *Record) BoundTo() string {
+	if !r.Bound {
+		return ""
+	}
+	return r.Claim.Namespace + "/" + r.Claim.Name
 }
 
 // Transform is the cache's transform for PersistentVolumes.
@@ -39,13 +50,16 @@ func Transform(o any) (any, error) {
 	r := &Record{}
 	r.Name, r.UID, r.ResourceVersion = pv.Name, pv.UID, pv.ResourceVersion
 	if h, ours := HandleOf(pv); ours {
-		r.Handle, r.Claim = h, pv.Spec.ClaimRef
+		r.Handle, r.Claim, r.Bound = h, pv.Spec.ClaimRef, pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound
 	}
 	return r, nil
 }
 
 // byName indexes Records by the object that their handle names, whatever its UID.
 const byName = "spec.csi.volumeHandle.name"
+
+// byClaim indexes them by BoundTo.
+const byClaim = "spec.claimRef"
 
 // Cache finds the PersistentVolumes of volumes.
 type Cache struct {
@@ -61,7 +75,7 @@ func NewCache(ctx context.Context, informers cache.Informers) (*Cache, error) {
 				return []string{nameIn(h)}, nil
 			}
 			return nil, nil
-		}})
+		}, byClaim: func(o any) ([]string, error) { return []string{o.(*Record).BoundTo()}, nil }})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("watch PersistentVolumes: %w", err)
@@ -69,16 +83,32 @@ func NewCache(ctx context.Context, informers cache.Informers) (*Cache, error) {
 	return &Cache{informers}, nil
 }
 
-// naming returns the records that name the volume's object. It waits until the cache is filled.
-func (c *Cache) naming(ctx context.Context, s v1alpha1.Slice) (records []*Record, err error) {
+// naming returns the records that name the volume's object.
+func (c *Cache) naming(ctx context.Context, s v1alpha1.Slice) ([]*Record, error) {
+	return c.find(ctx, byName, nameIn(gather.FrontHandle(s)))
+}
+
+// OfClaim returns the records that are bound to a claim, which is given as "namespace/name". Callers must not modify them.
+func (c *Cache) OfClaim(ctx context.Context, claim string) ([]*Record, error) {
+	return c.find(ctx, byClaim, claim)
+}
+
+// IsBound reports whether a claim has the volume now.
+func (c *Cache) IsBound(ctx context.Context, s v1alpha1.Slice) (bool, error) {
+	records, err := c.naming(ctx, s)
+	return slices.ContainsFunc(records, func(r *Record) bool { return r.Bound && r.Handle == gather.FrontHandle(s) }), err
+}
+
+// find waits until the cache is filled.
+func (c *Cache) find(ctx context.Context, index, key string) (records []*Record, err error) {
 	informer, err := c.informers.GetInformer(ctx, &corev1.PersistentVolume{})
 	if err == nil && !informer.HasSynced() {
 		err = &cache.ErrCacheNotStarted{}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("find the PersistentVolumes of %s: %w", s.GetName(), err)
+		return nil, fmt.Errorf("find the PersistentVolumes of %s: %w", key, err)
 	}
-	found, err := informer.(toolscache.SharedIndexInformer).GetIndexer().ByIndex(byName, nameIn(gather.FrontHandle(s)))
+	found, err := informer.(toolscache.SharedIndexInformer).GetIndexer().ByIndex(index, key)
 	for _, o := range found {
 		records = append(records, o.(*Record))
 	}

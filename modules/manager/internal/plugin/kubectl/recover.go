@@ -20,7 +20,8 @@ func newRecover(o *options) *cobra.Command {
 		Use:   "recover [--apply [--erase]] [NAME...]",
 		Short: "List the volumes and snapshots that no object owns, or give them objects again",
 		Long: `List the orphans on claimed drives and declared pools: volumes and snapshots that no
-object owns. Exit code 1 when there are any.
+object owns. Also list the volumes that were restored from a backup without their
+PersistentVolume. Exit code 1 when there are any.
 
 With --apply, create their objects, and for each a PersistentVolume or a
 VolumeSnapshotContent that is retained and reserved for its former claim. Names choose

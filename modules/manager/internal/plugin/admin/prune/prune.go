@@ -45,8 +45,9 @@ func Find(ctx context.Context, reader client.Reader, now time.Time) ([]Volume, e
 			return nil, fmt.Errorf("list claims and attachments: %w", err)
 		}
 	}
-	users := map[string]string{}
+	users, claimExists := map[string]string{}, map[string]bool{}
 	for _, c := range claims.Items {
+		claimExists[c.Namespace+"/"+c.Name] = true
 		// Its provisioner still tries, or its PersistentVolume is yet to be restored.
 		for _, name := range []string{identity.VolumeName("pvc-" + string(c.UID)), c.Spec.VolumeName} {
 			users[name] = fmt.Sprintf("PersistentVolumeClaim %s/%s waits for it", c.Namespace, c.Name)
@@ -60,6 +61,9 @@ func Find(ctx context.Context, reader client.Reader, now time.Time) ([]Volume, e
 	}
 	found := []Volume{}
 	for _, s := range missing {
+		if claim := s.GetAnnotations()[v1alpha1.RequestedByAnnotation]; claimExists[claim] && binding.Recoverable(s) {
+			users[s.GetName()] = "it has the restored data of PersistentVolumeClaim " + claim + "; see kubectl distort recover"
+		}
 		found = append(found, Volume{
 			Kind: s.GetReference().Kind, Name: s.GetName(), Node: s.GetTargetNode(), Bytes: max(s.GetSize(), s.GetActualSize()),
 			Created: s.GetCreationTimestamp(), Formatted: s.GetFilesystemStatus() != nil, InUse: users[s.GetName()], object: s,

@@ -137,6 +137,9 @@ func Erase(ctx context.Context, c client.Client, items []*Item) error {
 }
 
 func (i *Item) create(ctx context.Context, c client.Client) error {
+	if i.restored {
+		return nil
+	}
 	if i.standIn {
 		// Snapshots of one volume share it.
 		if err := c.Create(ctx, i.source); client.IgnoreAlreadyExists(err) != nil {

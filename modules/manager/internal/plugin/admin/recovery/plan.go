@@ -58,6 +58,8 @@ type Item struct {
 	claim *v1alpha1.ObjectReference
 	// object is nil if it can get none, not even to be erased.
 	object client.Object
+	// restored is true if that object exists, and only its PersistentVolume is missing.
+	restored bool
 	// front is its PersistentVolume or VolumeSnapshotContent; fronted is true if one exists.
 	front   client.Object
 	fronted bool
@@ -120,11 +122,16 @@ func Find(ctx context.Context, reader client.Reader, o Options) (*Plan, error) {
 		add(n.Status.Orphans, n.Name, "", nil)
 	}
 	p.findOrigins(plan.Items)
+	plan.Items = append(plan.Items, p.restoredItems()...)
 	// Of two volumes for one claim the younger gets it.
 	slices.SortStableFunc(plan.Items, func(a, b *Item) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.label.Created, a.label.Created), cmp.Compare(a.Name, b.Name))
 	})
 	for _, i := range plan.Items {
+		if i.restored {
+			p.planPersistentVolume(i, i.object.(v1alpha1.Slice))
+			continue
+		}
 		if i.Refusal = p.conflict(i); i.Refusal != "" {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,14 +14,17 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
+	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/prune"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/recovery"
 )
 
@@ -246,5 +250,36 @@ func TestTheSourceOfAMigrationIsRecoveredAsAReplica(t *testing.T) {
 		if i.Refusal != "" || i.ReservedFor != "shop/db" || !strings.HasSuffix(i.Note, "use-replica first") {
 			t.Errorf("%s is reserved for %s, with the refusal %q and the note %q", i.Name, i.ReservedFor, i.Refusal, i.Note)
 		}
+	}
+}
+
+func TestARestoredVolumeGetsAPersistentVolumeForItsClaim(t *testing.T) {
+	restored := func(name string, found int64) *v1alpha1.Volume {
+		return &v1alpha1.Volume{
+			ObjectMeta: metav1.ObjectMeta{Name: name, UID: uid("new " + name), Annotations: map[string]string{
+				v1alpha1.HandleAnnotation:      handle.Handle{Kind: handle.Volume, Name: name, UID: string(uid(name))}.String(),
+				v1alpha1.RequestedByAnnotation: "shop/" + name,
+			}},
+			Spec: v1alpha1.VolumeSpec{OwnerNode: "a", Capacity: size, AccessMode: v1alpha1.ReadWriteMany}, Status: v1alpha1.VolumeStatus{ActualCapacity: found},
+		}
+	}
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"}, Spec: corev1.PersistentVolumeClaimSpec{
+		VolumeName: "empty", AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteMany, corev1.ReadWriteOnce}, VolumeAttributesClassName: new("tuned"),
+	}}
+	api := newAPI(t, restored("db", size), restored("deleted-since", 0), claim)
+	unused, err := prune.Find(t.Context(), api, time.Now())
+	if _, refusal := prune.Choose(unused, []string{"db"}); err != nil || refusal == nil || !strings.Contains(refusal.Error(), "recover") {
+		t.Errorf("prune: %v, %v", err, refusal)
+	}
+	for _, want := range []int{1, 0} {
+		items, err := find(t, api, recovery.Options{}).Choose(nil)
+		if err = errors.Join(err, recovery.Recover(t.Context(), api, items)); err != nil || len(items) != want {
+			t.Fatalf("%d items, want %d: %v", len(items), want, err)
+		}
+	}
+	s, _ := objects(t, api)
+	pv := s.PersistentVolume(v1alpha1.HandleOf(s.Volumes[0])).Spec
+	if pv.ClaimRef.Name != "db" || !slices.Equal(pv.AccessModes, claim.Spec.AccessModes) || ptr.Deref(pv.VolumeAttributesClassName, "") != "tuned" {
+		t.Errorf("its PersistentVolume has %+v", pv)
 	}
 }

@@ -47,11 +47,18 @@ func (p *planner) volume(i *Item) {
 		}
 		return
 	}
+	p.planPersistentVolume(i, v)
+}
+
+// planPersistentVolume plans one for a volume that has none.
+func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
+	front := gather.FrontHandle(v)
 	if slices.ContainsFunc(p.PersistentVolumes, func(pv corev1.PersistentVolume) bool { return pv.Name == front.Name }) {
 		i.Refusal = "another PersistentVolume has its name"
 	}
 	if p.fronts[front] == nil {
 		p.fronts[front] = p.newPersistentVolume(v, i.Node, p.reserve(i, front.Name))
+		p.fitToClaim(p.fronts[front])
 	}
 	pv := p.fronts[front]
 	i.ReservedFor = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name

@@ -1,0 +1,64 @@
+package recovery
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+)
+
+// restoredItems are the volumes that a backup tool has restored without their PersistentVolume. Velero leaves
+// out each one whose reclaim policy is Delete.
+func (p *planner) restoredItems() (items []*Item) {
+	all := slices.Clone(p.Volumes)
+	for n := range p.Mirrors {
+		if !p.Mirrors[n].AwaitsOrigin() {
+			all = append(all, &p.Mirrors[n])
+		}
+	}
+	for _, v := range all {
+		front := gather.FrontHandle(v)
+		if !binding.Recoverable(v) || p.PersistentVolume(front) != nil {
+			continue
+		}
+		// That is the volume itself, or one of its replicas.
+		at := slices.IndexFunc(p.Volumes, func(s v1alpha1.Slice) bool { return s.IsCarved() && gather.FrontHandle(s) == front })
+		if at < 0 {
+			continue
+		}
+		stored, label := p.Volumes[at], medium.LabelOf(v)
+		label.Created = 0 // an orphan of the same claim is younger than the backup
+		items = append(items, &Item{
+			Kind: v1alpha1.HandleOf(v).Kind, Name: v.GetName(), Node: stored.GetTargetNode(), Location: locationOf(stored), Format: formatOf(v),
+			Orphan: v1alpha1.Orphan{Name: medium.Name(stored), Backend: string(backend.Of(stored).Name), Size: v.GetSize()},
+			Note:   "it was restored without its PersistentVolume", label: label, object: v, restored: true,
+		})
+	}
+	return items
+}
+
+func locationOf(s v1alpha1.Slice) string {
+	if v, onPool := s.(*v1alpha1.Volume); onPool {
+		return string(v.Spec.PoolGUID)
+	}
+	return s.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber
+}
+
+// fitToClaim gives a new PersistentVolume the access modes and the attributes class of its claim, if that exists.
+// Kubernetes would otherwise provision an empty volume for the claim.
+func (p *planner) fitToClaim(pv *corev1.PersistentVolume) {
+	for _, c := range p.PersistentVolumeClaims {
+		if ref := pv.Spec.ClaimRef; c.Namespace == ref.Namespace && c.Name == ref.Name && slices.Contains(c.Spec.AccessModes, pv.Spec.AccessModes[0]) {
+			pv.Spec.AccessModes = c.Spec.AccessModes
+			if ptr.Deref(c.Spec.VolumeAttributesClassName, "") != "" {
+				pv.Spec.VolumeAttributesClassName = c.Spec.VolumeAttributesClassName
+			}
+		}
+	}
+}
