@@ -1,13 +1,12 @@
 package devmapper
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
-	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -33,14 +32,15 @@ func (l Linux) Check() error {
 
 // ioctl makes one request, and returns the header and the data of the answer.
 func (l Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
-	control, err := os.OpenFile(filepath.Join(l.Dev, "mapper", "control"), os.O_RDWR, 0)
+	path := filepath.Join(l.Dev, "mapper", "control")
+	control, err := unix.Open(path, unix.O_RDWR|unix.O_CLOEXEC, 0) // package os would add it to its poller
 	if err != nil {
-		return header, nil, err
+		return header, nil, &fs.PathError{Op: "open", Path: path, Err: err}
 	}
-	defer control.Close()
+	defer unix.Close(control)
 	copy(header.Name[:len(header.Name)-1], name)
 	header.Version, header.Data_start = [3]uint32{unix.DM_VERSION_MAJOR}, unix.SizeofDmIoctl
-	for size := 4096 + len(data); ; size *= 4 {
+	for size := max(4096+len(data), int(header.Data_size)); ; size *= 4 {
 		buffer := make([]byte, size)
 		answer := (*unix.DmIoctl)(unsafe.Pointer(&buffer[0]))
 		*answer = header
@@ -48,7 +48,7 @@ func (l Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []b
 		copy(buffer[unix.SizeofDmIoctl:], data)
 		// A signal would end the wait for I/O that comes before a new table.
 		err := detach.WithoutSignals(func() error {
-			if _, _, errno := unix.Syscall(unix.SYS_IOCTL, control.Fd(), command, uintptr(unsafe.Pointer(answer))); errno != 0 {
+			if _, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(control), command, uintptr(unsafe.Pointer(answer))); errno != 0 {
 				return errno
 			}
 			return nil
@@ -59,9 +59,10 @@ func (l Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []b
 	}
 }
 
-// List implements Mapper.
-func (l Linux) List(prefix string) ([]Device, error) {
-	_, data, err := l.ioctl(unix.DM_LIST_DEVICES, "", unix.DmIoctl{}, nil)
+// Names returns the devices whose names have a prefix, with only name and number. It opens none of them.
+func (l Linux) Names(prefix string) ([]Device, error) {
+	const usualSize = 32 << 10 // enough for 250 of our names
+	_, data, err := l.ioctl(unix.DM_LIST_DEVICES, "", unix.DmIoctl{Data_size: usualSize}, nil)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENODEV) {
 		return nil, nil // the kernel has no device mapper
 	} else if err != nil {
@@ -71,18 +72,28 @@ func (l Linux) List(prefix string) ([]Device, error) {
 	// An entry is a struct dm_name_list: the number, the offset of the next entry, and the name.
 	const nextAt, nameAt = 8, 12
 	for more := len(data) > nameAt && binary.NativeEndian.Uint64(data) != 0; more; {
-		if name := unix.ByteSliceToString(data[nameAt:]); strings.HasPrefix(name, prefix) {
-			switch d, err := l.read(name); {
-			case err == nil:
-				found = append(found, d)
-			case !errors.Is(err, unix.ENXIO): // else it was removed meanwhile
-				return nil, fmt.Errorf("read the table of %s: %w", name, err)
-			}
+		if bytes.HasPrefix(data[nameAt:], []byte(prefix)) {
+			dev := binary.NativeEndian.Uint64(data)
+			found = append(found, Device{Name: unix.ByteSliceToString(data[nameAt:]), Number: blockdev.Number{Major: unix.Major(dev), Minor: unix.Minor(dev)}})
 		}
 		next := binary.NativeEndian.Uint32(data[nextAt:])
 		data, more = data[next:], next != 0
 	}
 	return found, nil
+}
+
+// List implements Mapper.
+func (l Linux) List(prefix string) (found []Device, err error) {
+	all, err := l.Names(prefix)
+	for _, named := range all {
+		switch d, err := l.read(named.Name); {
+		case err == nil:
+			found = append(found, d)
+		case !errors.Is(err, unix.ENXIO): // else it was removed meanwhile
+			return nil, fmt.Errorf("read the table of %s: %w", named.Name, err)
+		}
+	}
+	return found, err
 }
 
 func (l Linux) read(name string) (Device, error) {

@@ -1,8 +1,6 @@
 package initiator
 
 import (
-	"io/fs"
-	"os"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -23,8 +21,8 @@ func init() {
 		}
 		return name
 	}
-	readFile = func(name string) ([]byte, error) { return os.ReadFile(note(name)) }
-	readDir = func(name string) ([]fs.DirEntry, error) { return os.ReadDir(note(name)) }
+	readFile = func(name string) (string, error) { return readAttribute(note(name)) }
+	readDir = func(name string) ([]entry, error) { return readEntries(note(name)) }
 }
 
 // CountOpens counts the files and directories that are opened below root from now on.

@@ -16,8 +16,8 @@ func (i *Initiator) Serves(p Path) bool {
 	dir := filepath.Join(i.sysfs.classDir("nvme"), p.Controller)
 	list, _ := entries(dir) // one that cannot be read is judged by its state alone
 	for _, entry := range list {
-		if pathName.MatchString(entry.Name()) {
-			state, _ := attribute(filepath.Join(dir, entry.Name()), "ana_state")
+		if pathName.MatchString(entry.name) {
+			state, _ := attribute(filepath.Join(dir, entry.name), "ana_state")
 			return state == "" || state == "optimized" || state == "non-optimized"
 		}
 	}

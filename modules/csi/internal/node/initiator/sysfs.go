@@ -10,10 +10,10 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"syscall"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"golang.org/x/sys/unix"
 )
 
 // DefaultSysfs is where sysfs is mounted.
@@ -106,11 +106,8 @@ func vanished(err error) bool {
 
 func (s *sysfs) classDir(class string) string { return filepath.Join(s.root, "class", class) }
 
-// All of sysfs is read through these; a test counts their calls.
-var readFile, readDir = os.ReadFile, os.ReadDir
-
-// entries lists a directory; one that is not there is empty.
-func entries(dir string) ([]fs.DirEntry, error) {
+// entries lists the NVMe objects in a directory; one that is not there is empty.
+func entries(dir string) ([]entry, error) {
 	list, err := readDir(dir)
 	if vanished(err) {
 		return nil, nil
@@ -124,7 +121,7 @@ func attribute(dir, name string) (string, error) {
 	if vanished(err) {
 		return "", nil
 	}
-	return strings.TrimSpace(string(text)), err
+	return strings.TrimSpace(text), err
 }
 
 // covers reports whether a subsystem has this NQN, or this NQN with a colon and a suffix. So a
@@ -143,37 +140,37 @@ func (s *sysfs) subsystems(nqn string) ([]string, error) {
 		return nil, err
 	}
 	var found []string
+	reusesInodes := !isSysfs(class)
 	for _, entry := range list {
-		got, err := s.subsystemNQN(class, entry)
+		got, err := s.subsystemNQN(class, entry, reusesInodes)
 		if err != nil {
 			return nil, err
 		}
 		if got != "" && (nqn == "" || covers(nqn, got)) {
-			found = append(found, filepath.Join(class, entry.Name()))
+			found = append(found, filepath.Join(class, entry.name))
 		}
 	}
 	return found, nil
 }
 
-func (s *sysfs) subsystemNQN(class string, entry fs.DirEntry) (string, error) {
-	info, err := entry.Info()
-	if vanished(err) {
-		return "", nil
-	}
-	if err != nil {
-		return "", err
-	}
-	key := knownSubsystem{changed: info.ModTime().UnixNano()}
-	if st, ok := info.Sys().(*syscall.Stat_t); ok {
-		key.inode = st.Ino
+func (s *sysfs) subsystemNQN(class string, entry entry, reusesInodes bool) (_ string, err error) {
+	key := knownSubsystem{inode: entry.inode}
+	if reusesInodes {
+		info, err := os.Lstat(filepath.Join(class, entry.name))
+		if vanished(err) {
+			return "", nil
+		} else if err != nil {
+			return "", err
+		}
+		key.changed = info.ModTime().UnixNano()
 	}
 	s.mu.Lock()
-	known, found := s.nqns[entry.Name()]
+	known, found := s.nqns[entry.name]
 	s.mu.Unlock()
 	if found && known.inode == key.inode && known.changed == key.changed {
 		return known.nqn, nil
 	}
-	if key.nqn, err = attribute(filepath.Join(class, entry.Name()), "subsysnqn"); err != nil || key.nqn == "" {
+	if key.nqn, err = attribute(filepath.Join(class, entry.name), "subsysnqn"); err != nil || key.nqn == "" {
 		return "", err
 	}
 	s.mu.Lock()
@@ -181,7 +178,7 @@ func (s *sysfs) subsystemNQN(class string, entry fs.DirEntry) (string, error) {
 	if s.nqns == nil {
 		s.nqns = map[string]knownSubsystem{}
 	}
-	s.nqns[entry.Name()] = key
+	s.nqns[entry.name] = key
 	return key.nqn, nil
 }
 
@@ -211,10 +208,10 @@ func controllersIn(subsystem string) ([]controller, error) {
 	}
 	var found []controller
 	for _, entry := range list {
-		if !controllerName.MatchString(entry.Name()) {
+		if !controllerName.MatchString(entry.name) {
 			continue
 		}
-		c, err := readController(entry.Name(), filepath.Join(subsystem, entry.Name()))
+		c, err := readController(entry.name, filepath.Join(subsystem, entry.name))
 		if err != nil {
 			return nil, err
 		}
@@ -269,12 +266,12 @@ func namespacesIn(dir, nqn, controller string) ([]namespace, error) {
 	}
 	var found []namespace
 	for _, entry := range list {
-		if !namespaceName.MatchString(entry.Name()) {
+		if !namespaceName.MatchString(entry.name) {
 			continue
 		}
-		n, ok, err := readNamespace(entry.Name(), filepath.Join(dir, entry.Name()))
+		n, ok, err := readNamespace(entry.name, filepath.Join(dir, entry.name))
 		if err != nil {
-			return nil, fmt.Errorf("namespace %s: %w", entry.Name(), err)
+			return nil, fmt.Errorf("namespace %s: %w", entry.name, err)
 		}
 		if ok {
 			n.identity.NQN, n.controller = nqn, controller

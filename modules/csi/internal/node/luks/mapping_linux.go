@@ -17,14 +17,17 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
+
+const namePrefix = "distort-luks-"
 
 // A mapping is named after its owner and its backing device, whose number is not reused while it lives. So one
 // that outlives its connection is in the way of no other.
-var namePattern = regexp.MustCompile(`^distort-luks-(.+)-([0-9]+:[0-9]+)(-scratch)?$`)
+var namePattern = regexp.MustCompile("^" + namePrefix + `(.+)-([0-9]+:[0-9]+)(-scratch)?$`)
 
 func (m Mapping) mapperName() string {
-	name := "distort-luks-" + m.Owner + "-" + m.Backing.String()
+	name := namePrefix + m.Owner + "-" + m.Backing.String()
 	if m.Scratch {
 		name += "-scratch"
 	}
@@ -33,13 +36,13 @@ func (m Mapping) mapperName() string {
 
 // List implements Host.
 func (l Linux) List() ([]Mapping, error) {
-	dirs, err := filepath.Glob(filepath.Join(l.Sys, "block", "dm-*"))
+	devices, err := devmapper.Linux{Dev: l.Dev}.Names(namePrefix)
 	if err != nil {
 		return nil, err
 	}
 	var found []Mapping
-	for _, dir := range dirs {
-		switch m, ours, err := l.read(dir); {
+	for _, d := range devices {
+		switch m, ours, err := l.read(filepath.Join(l.Sys, "block", fmt.Sprint("dm-", d.Number.Minor))); {
 		case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENODEV), errors.Is(err, unix.EINVAL), errors.Is(err, unix.ENXIO): // it is being removed
 		case err != nil:
 			return nil, fmt.Errorf("list encrypted devices: %w", err)

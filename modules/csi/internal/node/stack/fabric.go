@@ -39,6 +39,11 @@ func (f fabric) observe(st *State) (err error) {
 	} else if down := f.pathsDown(st.paths); down != "" {
 		st.find(false, "PathDown", "%s", down)
 	}
+	if f.leg && missing == nil && len(st.namespace.Alternates) == 0 {
+		// Nothing is ever mounted from a leg, so its other devices do not matter.
+		st.blocks = []initiator.Block{{Name: st.namespace.Name, Number: st.namespace.Number}}
+		return nil
+	}
 	st.blocks, err = f.Initiator.Blocks(f.NQN())
 	return err
 }

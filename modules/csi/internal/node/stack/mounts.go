@@ -109,7 +109,9 @@ func (h *Host) MarkMounts() {
 	if err == nil {
 		paths := map[string]bool{}
 		for _, r := range records {
-			paths[filesystem.Resolved(r.StagingPath)] = true
+			if !r.Block {
+				paths[filesystem.Resolved(r.StagingPath)] = true
+			}
 		}
 		for _, m := range mounts {
 			staged[m.Number] = staged[m.Number] || paths[m.Path] && m.Export() == "" // the host knows that of NFS
