@@ -38,7 +38,7 @@ func filledRaw(w *world.World, b suite.Backend) {
 	class["mkfs-options"] = "-m 1"
 	v := w.Bound(w.Request(flow.Claim{Name: "filled", Size: "32Mi", Block: true}, class))
 	w.Start(world.NodeA, v)
-	w.On(world.NodeA, "d=$(mktemp -d); echo restored >$d/file; mkfs.ext4 -q -F -d $d $(find /var/lib/kubelet -type b -path '*publish/"+v.Volume+"/*'); rm -r $d")
+	w.On(world.NodeA, "d=$(mktemp -d); echo restored >$d/file; mkfs.ext4 -q -F -d $d /var/lib/kubelet/plugins/kubernetes.io/csi/volumeDevices/publish/"+v.Volume+"/*; rm -r $d")
 	w.Stop(v)
 
 	mode := new(corev1.PersistentVolumeFilesystem)
