@@ -26,13 +26,20 @@ func newDemo() *cobra.Command {
 		Short: "From nothing to data on NVMe-oF and back to nothing; KEEP=1 keeps the lab",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			p := plan{storageNodes: 2, snapshots: true, chart: install.Chart{Set: traced(), Values: []string{snapshotsEnabled}}}
+			p := plan{storageNodes: 2, snapshots: true, chart: install.Chart{Set: append(traced(), controllerNodes()...), Values: []string{snapshotsEnabled}}}
 			if err := p.check(); err != nil {
 				return err
 			}
 			return withLab(cmd, p, func(ctx context.Context, l *lab.Lab) error { return showDemo(ctx, cmd.OutOrStdout(), l) })
 		},
 	})
+}
+
+// controllerNodes keep the controllers off the node that loses its power. If an emulated node starts them beside
+// its agent, the sidecars keep failing, and their restarts starve the agent.
+func controllerNodes() []string {
+	const on = `.nodeSelector.kubernetes\.io/hostname=`
+	return []string{"manager" + on + layout.Nodes()[0].Name, "csiController" + on + layout.Consumers()[1]}
 }
 
 // withLab starts a lab, installs DISTORT, does something and stops the lab,
