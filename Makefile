@@ -318,10 +318,9 @@ compat-test: ## Fail when Go API, fields, flags, parameters, metrics, chart valu
 chart-test: $(BIN)/helm $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server, and fire its alerts
 	$(WITH_API_SERVER) \
 	DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
-# What RBAC and the policies allow does not depend on the version of Helm.
 chart-test-helm4: $(BIN)/helm4 ## The chart's tests with Helm 4 (part of make release-test)
 	$(WITH_API_SERVER) \
-	DISTORT_HELM=$(BIN)/helm4 $(GO_TEST) -count=1 -timeout 20m -skip '^Test(Agent|AnAgent|Drives|Others|Manager|Node|Rights)' ./e2e/chart
+	DISTORT_HELM=$(BIN)/helm4 $(GO_TEST) -count=1 -timeout 20m ./e2e/chart
 
 ##@ Release
 
