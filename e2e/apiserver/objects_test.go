@@ -131,7 +131,10 @@ func placeVolume(v *v1alpha1.Volume) {
 }
 
 func snapshot() *v1alpha1.Snapshot {
-	return &v1alpha1.Snapshot{Spec: v1alpha1.SnapshotSpec{Source: volumeRef(), NodeName: "storage-a", RequestFingerprint: fingerprintA}}
+	return &v1alpha1.Snapshot{
+		ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{v1alpha1.ConsistencyAnnotation: v1alpha1.ConsistencyFlushed}},
+		Spec:       v1alpha1.SnapshotSpec{Source: volumeRef(), NodeName: "storage-a", RequestFingerprint: fingerprintA},
+	}
 }
 
 func blockImport() *v1alpha1.VolumeImport {

@@ -102,7 +102,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	status := reflect.TypeFor[v1alpha1.NVMeVolumeAttachmentStatus]()
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
-		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest"}, name) {
+		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest", "flush", "freeze"}, name) {
 			continue
 		}
 		value, known := values[name]

@@ -163,7 +163,7 @@ func TestRights(t *testing.T) {
 		{"csi-controller", "list", "", "pods", "", "", false},
 		{"csi-node", "get", ours, "nvmevolumeattachments", namespace, "", true},
 		{"csi-node", "get", "", "nodes", "", "", true},
-		{"csi-node", "list", ours, "nvmevolumeattachments", namespace, "", false},
+		{"csi-node", "watch", ours, "nvmevolumeattachments", namespace, "", true},
 		{"csi-node", "patch", ours, "nvmevolumeattachments", namespace, "", false},
 		{"csi-node", "list", "", "nodes", "", "", false},
 	} {

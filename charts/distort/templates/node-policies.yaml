@@ -5,7 +5,7 @@ refused. `of` is the node that an object belongs to; the object before the chang
 is checked too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
-{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered', 'storage.distort.io/replica-of'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
+{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered', 'storage.distort.io/replica-of', 'storage.distort.io/binding', 'storage.distort.io/deleted-source', 'storage.distort.io/freeze-request'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
 {{- /* What identity.DeviceName makes of a node's name. */}}
 {{- $devicePrefix := "(size(variables.node) > 40 ? variables.node.substring(0, 40) : variables.node).replace('.', '-').find('.*[^-]')" }}
 {{- range $policy := list

@@ -346,10 +346,10 @@ metadata:
   labels:
     {{- include "distort.labels" (dict "root" . "component" "csi-node") | nindent 4 }}
 rules:
-  # The format record of the attachment that it stages.
+  # The format record of the attachment that it stages, and the requests to flush or freeze a volume.
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments]
-    verbs: [get]
+    verbs: [get, list, watch]
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments/status]
     verbs: [patch]

@@ -13,7 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Label is written once, before or with its volume or snapshot. Its text is "1" and the fields in
+// Label is written before or with its volume or snapshot, and only its Binding changes. Its text is "1" and the fields in
 // this order, joined by "_", which no Kubernetes name has. Empty fields at the end are left out, and a
 // reader ignores further ones. Only NFSExport has characters that SPDK's names and LVM's tags cannot.
 type Label struct {
@@ -41,12 +41,14 @@ type Label struct {
 	// ParentUID and ParentName are those in the handle of the replicated volume or snapshot that it belongs to.
 	ParentUID  types.UID
 	ParentName string
+	// Binding is added by Relabel, and is written in base64 with "." and "-" as the last two digits.
+	Binding *Binding
 }
 
 const (
 	version   = "1"
 	separator = "_"
-	fields    = 16
+	fields    = 17
 	// exportField is the only one that is no word.
 	exportField = 12
 	tls, luks   = "tls", "luks"
@@ -104,7 +106,7 @@ func (l Label) String() string {
 	return strings.TrimRight(strings.Join([]string{
 		version, string(l.UID), l.Name, strconv.FormatInt(l.Created, 10), string(l.Transport), string(l.AccessMode), string(l.Filesystem),
 		l.RequestedBy.Namespace, l.RequestedBy.Name, string(l.SourceUID), l.SourceName, l.EncryptionSecret, strings.Join(export, ","),
-		securityText(l.Security), string(l.ParentUID), l.ParentName,
+		securityText(l.Security), string(l.ParentUID), l.ParentName, l.Binding.field(),
 	}, separator), separator)
 }
 
@@ -116,7 +118,7 @@ func ParseLabel(text, name string) (Label, bool) {
 	export := f[exportField]
 	switch {
 	case f[0] != version, err != nil, name != identity.ExternalID(f[1]) && name != identity.SnapshotID(f[1]),
-		slices.ContainsFunc(slices.Concat(f[:exportField], f[14:]), func(s string) bool { return !word.MatchString(s) }),
+		slices.ContainsFunc(slices.Concat(f[:exportField], f[14:16]), func(s string) bool { return !word.MatchString(s) }),
 		export != "" && !nfsExport.MatchString(export):
 		return Label{}, false
 	}
@@ -125,6 +127,9 @@ func ParseLabel(text, name string) (Label, bool) {
 		Transport: v1alpha1.Transport(f[4]), AccessMode: v1alpha1.AccessMode(f[5]), Filesystem: v1alpha1.FilesystemType(f[6]),
 		RequestedBy: types.NamespacedName{Namespace: f[7], Name: f[8]}, SourceUID: types.UID(f[9]), SourceName: f[10], EncryptionSecret: f[11],
 		Security: parseSecurity(f[13]), ParentUID: types.UID(f[14]), ParentName: f[15],
+	}
+	if binding, err := bindingEncoding.DecodeString(f[16]); err == nil {
+		l.Binding = parseBinding(binding)
 	}
 	if export != "" {
 		e := strings.Split(export, ",")

@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"cmp"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
@@ -22,6 +23,9 @@ const (
 	// ReasonWriteCacheLost (retryable): the storage node was restarted uncleanly, or lost the drive, and may
 	// have lost writes that the host had not flushed. The host's I/O fails; its next pod gets the volume again.
 	ReasonWriteCacheLost = "WriteCacheLost"
+	// ReasonAttachmentEnded (terminal): the storage node has fenced this attachment before, so the object comes
+	// from an older state of etcd. It admits nobody, and distort-manager deletes it.
+	ReasonAttachmentEnded = "AttachmentEnded"
 	// ReasonRevoking (retryable): access is being withdrawn; the message says
 	// which proof is missing.
 	ReasonRevoking = "Revoking"
@@ -188,6 +192,12 @@ type NVMeVolumeAttachmentStatus struct {
 	// Holes answer holesRequest.
 	// +optional
 	Holes *Holes `json:"holes,omitempty"`
+	// Flush is the last one that a snapshot or clone has asked for. Written by distort-csi on the node.
+	// +optional
+	Flush *Flush `json:"flush,omitempty"`
+	// Freeze is the last one that a group snapshot has asked for. Written by distort-csi on the node.
+	// +optional
+	Freeze *Freeze `json:"freeze,omitempty"`
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`
@@ -232,6 +242,12 @@ func (a *NVMeVolumeAttachment) HostPublicKey() PublicKey {
 		return ""
 	}
 	return cmp.Or(a.Status.HostPublicKey, a.Spec.HostPublicKey)
+}
+
+// Ended reports whether the agent has answered with ReasonAttachmentEnded.
+func (a *NVMeVolumeAttachment) Ended() bool {
+	c := meta.FindStatusCondition(a.Status.Conditions, ConditionAccessReady)
+	return c != nil && c.Reason == ReasonAttachmentEnded
 }
 
 // NVMeVolumeAttachmentList is a list of NVMeVolumeAttachment.

@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"regexp"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -24,7 +25,8 @@ const (
 	// UID that the volume's object had when it was created; see Predates. Written by distort-csi.
 	VolumeUIDAnnotation = "storage.distort.io/volume-uid"
 	// RequestedByAnnotation on an NVMePartition, Volume or Snapshot is the PersistentVolumeClaim or
-	// VolumeSnapshot that it was created for, as "namespace/name". Written by distort-csi.
+	// VolumeSnapshot that it was created for, as "namespace/name". Written by distort-csi. When a volume
+	// is bound to another claim, distort-manager changes it.
 	RequestedByAnnotation = "storage.distort.io/requested-by"
 	// RecoveredAnnotation on such an object is the Orphan that it was created for, as "name/ID". It
 	// counts only beside a HandleAnnotation that counts. Written by `kubectl distort recover`.
@@ -32,7 +34,34 @@ const (
 	// BoundAnnotation on a restored NVMePartition, Volume or VolumeMirror has the object's UID once its
 	// PersistentVolume has been bound to a claim. Written by distort-manager.
 	BoundAnnotation = "storage.distort.io/bound"
+	// BindingAnnotation on an NVMePartition, Volume or VolumeMirror is a medium.Binding as JSON. It is absent
+	// while the volume's first label says all of that. Written by distort-manager.
+	BindingAnnotation = "storage.distort.io/binding"
 )
+
+// Annotations that keep a stale replica from being read after etcd was restored from an older snapshot.
+// Each is a time in RFC 3339; see TimeIn.
+const (
+	// AheadSinceAnnotation on a replica is the last time at which it was current while another one became stale.
+	// Written by distort-manager. Its storage node remembers the latest value.
+	AheadSinceAnnotation = "storage.distort.io/ahead-since"
+	// RolledBackAnnotation on a replica is that value, if the object has shown an earlier one. Written by distort-agent.
+	RolledBackAnnotation = "storage.distort.io/rolled-back"
+	// ChosenAnnotation on a VolumeMirror is when an administrator last chose its current replica. That settles each
+	// RolledBackAnnotation up to then. Written by `kubectl distort use-replica`.
+	ChosenAnnotation = "storage.distort.io/replica-chosen"
+)
+
+// TimeIn reads an annotation that is a time. It returns the zero time without one.
+func TimeIn(o metav1.Object, annotation string) time.Time {
+	t, _ := time.Parse(time.RFC3339, o.GetAnnotations()[annotation])
+	return t
+}
+
+// SetTimeIn writes such an annotation.
+func SetTimeIn(o metav1.Object, annotation string, t time.Time) {
+	annotate(o, annotation, t.UTC().Format(time.RFC3339))
+}
 
 // AnyFilesystemUUID in a format record stands for a UUID that is not known any more.
 const AnyFilesystemUUID = "00000000-0000-0000-0000-000000000000"

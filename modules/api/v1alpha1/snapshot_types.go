@@ -52,7 +52,7 @@ type SnapshotSpec struct {
 	MovedFrom string `json:"movedFrom,omitempty"`
 }
 
-// SnapshotGroup is the same in all Snapshots of a group snapshot. They are taken together, once
+// SnapshotGroup is the same in all Snapshots of a group snapshot. Those of one pool are taken together, once
 // all of them exist.
 type SnapshotGroup struct {
 	// Name is derived from the name in the request.
@@ -63,9 +63,12 @@ type SnapshotGroup struct {
 	// +kubebuilder:validation:Pattern=`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`
 	// +kubebuilder:validation:MaxLength=36
 	ID string `json:"id"`
-	// Size is the number of its Snapshots.
+	// Size is the number of its volumes.
 	// +kubebuilder:validation:Minimum=1
 	Size int32 `json:"size"`
+	// Frozen is true if its volumes are not in one pool. Each Snapshot is then taken by itself, while the volumes are frozen.
+	// +optional
+	Frozen bool `json:"frozen,omitempty"`
 }
 
 // SnapshotStatus is written by distort-agent.
@@ -116,6 +119,7 @@ type SnapshotStatus struct {
 // +kubebuilder:printcolumn:name="Ready",type=boolean,JSONPath=`.status.readyToUse`
 // +kubebuilder:printcolumn:name="Size",type=integer,JSONPath=`.status.size`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Consistency",type=string,JSONPath=`.metadata.annotations.storage\.distort\.io/consistency`
 type Snapshot struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
