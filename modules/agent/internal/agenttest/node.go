@@ -319,6 +319,11 @@ func (m *manager) Contents(ctx context.Context, d inventory.Drive, blank bool) (
 	return out, err
 }
 
+func (m *manager) Relabel(ctx context.Context, d inventory.Drive, uuid string, change func(string) string) (label string, err error) {
+	err = m.do(func() error { label, err = m.Partitioner.Relabel(ctx, d, uuid, change); return err })
+	return label, err
+}
+
 func (m *manager) Delete(ctx context.Context, d inventory.Drive, uuid string) error {
 	return m.do(func() error { return m.Partitioner.Delete(ctx, d, uuid) })
 }

@@ -32,6 +32,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/controller/attachment"
 	"github.com/distort-io/distort/modules/agent/internal/controller/pool"
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
+	"github.com/distort-io/distort/modules/agent/internal/controller/record"
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
 	"github.com/distort-io/distort/modules/agent/internal/controller/snapshot"
 	"github.com/distort-io/distort/modules/agent/internal/controller/volume"
@@ -131,6 +132,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 		return nil, err
 	}
 	exporter := export.NewExporter(mgr.GetClient(), node.Exports, node.Portals, node.Hardware)
+	exporter.History = host.History
 	exporter.UseKey(host.Key)
 	exporter.UseCaches(host.Caches)
 	check, err := addVolumes(ctx, mgr, o, host, node, exporter, tracer, gate, uevents.Poke)
@@ -211,7 +213,9 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 		Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Exporter: exporter,
 		Latest: volumes.Latest, Restored: restore.Done(), Delay: delay, Tracer: tracer,
 	}
-	err = errors.Join(pools.SetupWithManager(mgr), volumes.SetupWithManager(mgr, check), snapshots.SetupWithManager(mgr), attachments.SetupWithManager(mgr))
+	records := &record.Reconciler{Client: c, Drivers: node.Drivers, History: host.History, Started: gate.Opened()}
+	err = errors.Join(pools.SetupWithManager(mgr), records.SetupWithManager(mgr),
+		volumes.SetupWithManager(mgr, check), snapshots.SetupWithManager(mgr), attachments.SetupWithManager(mgr))
 	if err != nil {
 		return nil, fmt.Errorf("set up the controllers: %w", err)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
 	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
+	"github.com/distort-io/distort/modules/agent/internal/history"
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
@@ -43,6 +44,8 @@ type Hardware interface {
 // Host is everything of the node that the agent reads and changes. Tests bring
 // one of their own.
 type Host struct {
+	// History may be nil.
+	History  *history.History
 	Hardware Hardware
 	Media    report.Prober
 	Manager  gpt.Partitioner
@@ -101,6 +104,9 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		return Host{}, err
 	} else if host.Key.Key == nil {
 		logger.Info("hosts are not authenticated", "reason", host.Key.Missing)
+	}
+	if host.History, err = history.Open(o.StateDir); err != nil {
+		return Host{}, fmt.Errorf("read the history of the volumes: %w", err)
 	}
 	host.Health = &health.Monitor{Read: func(ctx context.Context, d inventory.Drive) ([]byte, error) {
 		if controller, attached := strings.CutSuffix(d.Bdev, "n1"); attached {

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
+	"github.com/distort-io/distort/modules/agent/internal/history"
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
@@ -41,6 +42,9 @@ type Portals interface {
 
 // Exporter changes the exports of this node. It is safe for concurrent use.
 type Exporter struct {
+	// History keeps attachments that have ended out of the exports. It may be nil, and is set before anything is exported.
+	History *history.History
+
 	cache    client.Reader
 	backends Backends
 	portals  Portals
@@ -187,6 +191,7 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 		return Volume{}, fmt.Errorf("%w for transport %s", ErrNoPortal, s.GetTransport())
 	}
 	v := Volume{UID: v1alpha1.OriginalUID(s), DevicePath: devicePath, Portals: portals, TLS: v1alpha1.SecurityOf(s).TLS}
+	attachments = slices.DeleteFunc(slices.Clone(attachments), func(a v1alpha1.NVMeVolumeAttachment) bool { return e.History.Ended(&a) })
 	attachments = e.withoutLostWrites(ctx, s, attachments, devicePath)
 	if attachments, v.Keys, err = e.withKeys(ctx, s, attachments); err != nil {
 		return Volume{}, err

@@ -90,6 +90,12 @@ type Snapshot struct {
 	Pool v1alpha1.PoolGUID
 }
 
+// Labeler is the part of a Driver that changes labels.
+type Labeler interface {
+	// Relabel gives an existing device the label of medium.Relabel, and returns that.
+	Relabel(ctx context.Context, v v1alpha1.Slice) (string, error)
+}
+
 // Modifier is the part of a Driver whose volumes have attributes that can change.
 type Modifier interface {
 	// Modify gives the exported device d the attributes of the volume's spec.

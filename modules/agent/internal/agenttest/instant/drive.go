@@ -188,3 +188,8 @@ func (n *Node) Delete(_ context.Context, at inventory.Drive, uuid string) error 
 func (d *disk) index(uuid string) int {
 	return slices.IndexFunc(d.volumes, func(v drive.Volume) bool { return v.UUID == uuid })
 }
+
+// Relabel implements gpt.Partitioner. These drives store no labels.
+func (*Node) Relabel(_ context.Context, _ inventory.Drive, _ string, change func(string) string) (string, error) {
+	return change(""), nil
+}

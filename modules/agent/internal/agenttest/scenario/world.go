@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/controller/attachment"
 	"github.com/distort-io/distort/modules/agent/internal/controller/pool"
+	"github.com/distort-io/distort/modules/agent/internal/controller/record"
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
 	"github.com/distort-io/distort/modules/agent/internal/controller/snapshot"
 	"github.com/distort-io/distort/modules/agent/internal/controller/volume"
@@ -235,6 +236,7 @@ func (a *Agent) Settle() error {
 			}
 		}
 		for i := range partitions.Items {
+			errs = append(errs, (&record.Reconciler{Drivers: a.Drivers}).Relabel(context.Background(), &partitions.Items[i]))
 			_, err := a.ReconcilePartition(&partitions.Items[i])
 			errs = append(errs, err)
 		}

@@ -59,11 +59,18 @@ type terms struct {
 // grant admits the attachment's host, with keys if it is to have them. Without a failure, the target was
 // read back so.
 func (r *Reconciler) grant(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) (t terms, _ *reconcileutil.Failure) {
+	if r.Exporter.History.Ended(a) {
+		return t, fail(v1alpha1.ReasonAttachmentEnded, reconcileutil.Terminal, errors.New("this attachment was fenced before, so its object comes from an older state of etcd"))
+	}
 	if f := refuse(a, p); f != nil {
 		if p != nil && export.LostWrites(a, r.Exporter.Cache(ctx, p, "")) {
 			f = cacheLost
 		}
 		return t, f
+	}
+	if _, rolledBack := r.Exporter.History.RolledBack(p); rolledBack {
+		// distort-manager must learn of that before it learns of a grant.
+		return t, fail(v1alpha1.ReasonVolumeNotExported, reconcileutil.Backoff, errors.New("the replica's object comes from an older state of etcd"))
 	}
 	deciding, cancel := context.WithTimeout(ctx, targetTimeout)
 	defer cancel()

@@ -45,6 +45,10 @@ func (r *Reconciler) revoke(ctx context.Context, a *v1alpha1.NVMeVolumeAttachmen
 		log.FromContext(ctx).Info("host fenced", "observed", st.Revocation.Observed)
 	}
 	if p != nil {
+		// A full system disk must not keep a pod from moving.
+		if err := r.Exporter.History.End(a); err != nil {
+			log.FromContext(ctx).Error(err, "an older snapshot of etcd could revive this attachment")
+		}
 		if err := r.copyRecord(ctx, a, p); err != nil {
 			return ctrl.Result{}, err
 		}

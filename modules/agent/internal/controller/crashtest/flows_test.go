@@ -2,6 +2,7 @@ package crashtest_test
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,7 +12,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -100,6 +103,7 @@ func driveFlows() []flow {
 			action: func(w *scenario.World) { scenario.Grow(w, scenario.Larger) },
 			check:  scenario.Grown(scenario.Larger),
 		},
+		{name: "rebind", arrange: scenario.CreateVolume, action: rebind, check: rebound},
 		{
 			name: "grow-unrecorded", arrange: scenario.Nothing, action: scenario.CreateVolume,
 			meanwhile: func(w *scenario.World) { scenario.Grow(w, scenario.Larger) },
@@ -186,6 +190,26 @@ func reports(a *scenario.Agent) error {
 		if err := look(); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+func rebind(w *scenario.World) {
+	p := scenario.VolumeOf(w)
+	w.Reload(p)
+	metav1.SetMetaDataAnnotation(&p.ObjectMeta, v1alpha1.BindingAnnotation, medium.Binding{Claim: "shop/" + strings.Repeat("other", 9)}.String())
+	w.Must(w.API.Update(w.T.Context(), p))
+}
+
+func rebound(w *scenario.World) []string {
+	p := scenario.VolumeOf(w)
+	w.Reload(p)
+	want := medium.Relabel("", p)
+	delete(p.Annotations, v1alpha1.BindingAnnotation) // so that Relabel only reads
+	driver, err := w.NewAgent().Drivers.For(p)
+	w.Must(err)
+	if got, err := driver.(storage.Labeler).Relabel(w.T.Context(), p); err != nil || got != want {
+		return []string{fmt.Sprintf("the label is %q, %v; want %q", got, err, want)}
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ func readZero(w *scenario.World) (found []string) {
 // lvmFlows are those of driveFlows that depend on the volume manager, and the change from partitions.
 func lvmFlows() []flow {
 	flows := slices.DeleteFunc(driveFlows(), func(f flow) bool {
-		return !slices.Contains([]string{"provision-deleted", "grow-unrecorded", "delete", "restart", "objects-restored"}, f.name)
+		return !slices.Contains([]string{"provision-deleted", "grow-unrecorded", "rebind", "delete", "restart", "objects-restored"}, f.name)
 	})
 	oldData := func(w *scenario.World) { w.Node.Drive.Write(8*scenario.MiB, 512*scenario.MiB) }
 	return append(flows,

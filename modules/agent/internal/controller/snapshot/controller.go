@@ -39,7 +39,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if !found || s.Spec.NodeName != r.NodeName {
 		return reconcile.Result{}, err
 	}
-	if s.Spec.Group != nil {
+	if s.Spec.Group != nil && !s.Spec.Group.Frozen {
 		unlock, err := r.groups.Lock(ctx, s.Spec.Group.ID)
 		if err != nil {
 			return reconcile.Result{}, err

@@ -16,7 +16,7 @@ import (
 // takes them all and writes the status of each.
 func (r *Reconciler) membersOf(ctx context.Context, s *v1alpha1.Snapshot) ([]member, error) {
 	group := s.Spec.Group
-	if group == nil {
+	if group == nil || group.Frozen {
 		return []member{{object: s}}, nil
 	}
 	all, err := objects.Group(ctx, r.Client, group.ID)

@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
@@ -124,6 +125,9 @@ func (r *Reconciler) delete(ctx context.Context, s *scope) (reconcile.Result, er
 	}
 	if err := s.kind.release(ctx, s.volume); err != nil {
 		return reconcile.Result{}, err
+	}
+	if err := r.Exporter.History.Forget(v1alpha1.OriginalUID(s.volume)); err != nil {
+		log.FromContext(ctx).Error(err, "the history of a deleted volume stays")
 	}
 	r.Recorder.Eventf(s.volume, nil, corev1.EventTypeNormal, "Deleted", "Delete", "Volume was deleted on node %s", r.NodeName)
 	return reconcile.Result{}, nil

@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -136,6 +137,15 @@ func (g *Driver) Expand(ctx context.Context, v v1alpha1.Slice) (int64, error) {
 	}
 	g.known.set(d.Serial, expanded)
 	return expanded.SizeBytes, nil
+}
+
+// Relabel implements storage.Labeler.
+func (g *Driver) Relabel(ctx context.Context, v v1alpha1.Slice) (string, error) {
+	d, err := g.Drive(ctx, drive.Serial(v))
+	if err != nil {
+		return "", err
+	}
+	return g.tables.Relabel(ctx, d, drive.ID(drive.Partition(v)), func(text string) string { return medium.Relabel(text, v) })
 }
 
 // Delete implements storage.Driver.

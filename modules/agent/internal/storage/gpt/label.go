@@ -1,6 +1,7 @@
 package gpt
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -58,14 +59,48 @@ func (w *work) writeLabel(t table, number int, label string) error {
 	return nil
 }
 
+func labelIn(slot []byte) string {
+	line, _, _ := strings.Cut(string(slot), "\n")
+	return strings.TrimPrefix(line, labelMagic)
+}
+
+// Relabel implements Partitioner. It does not take the volume's lock, whose release would end the reservation of an expansion.
+func (m *Manager) Relabel(ctx context.Context, d inventory.Drive, uuid string, change func(string) string) (string, error) {
+	var label string
+	err := m.onVolume(ctx, d, "label", func(ctx context.Context, w *work) error {
+		return w.locked(ctx, func() error {
+			t, err := m.read(ctx, d)
+			if err != nil {
+				return err
+			}
+			e, found := t.byUUID(uuid)
+			if !found {
+				return fmt.Errorf("%w: drive %q has no partition %s", storage.ErrLost, d.Serial, uuid)
+			}
+			w.partitioned = true
+			_, _, slot, err := m.readSlot(d, e.Number)
+			if label = change(labelIn(slot)); err != nil || label == labelIn(slot) {
+				return err
+			}
+			if t, err = m.readProbed(ctx, d, w.asked); err != nil {
+				return err
+			}
+			return w.writeLabel(t, e.Number, label)
+		})
+	})
+	if err != nil {
+		return "", err // the call may still be running
+	}
+	return label, nil
+}
+
 // Describe implements Partitioner.
 func (m *Manager) Describe(d inventory.Drive, v drive.Volume) (v1alpha1.Orphan, error) {
 	_, _, slot, err := m.readSlot(d, v.Number)
 	if err != nil {
 		return v1alpha1.Orphan{}, err
 	}
-	line, _, _ := strings.Cut(string(slot), "\n")
-	o := v.Orphan(backend.GPT, strings.TrimPrefix(line, labelMagic))
+	o := v.Orphan(backend.GPT, labelIn(slot))
 	if o.Label == "" {
 		start, err := m.blocks.Read(d.Path, v.StartBytes, storage.SuperblockBytes)
 		if err != nil {

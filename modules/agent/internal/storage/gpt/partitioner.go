@@ -42,6 +42,9 @@ type Partitioner interface {
 	Contents(ctx context.Context, d inventory.Drive, blank bool) (drive.Contents, error)
 	// Describe reads the label of a volume of Contents, or else its filesystem.
 	Describe(d inventory.Drive, v drive.Volume) (v1alpha1.Orphan, error)
+	// Relabel replaces the label of a volume by what change makes of it, and returns that.
+	Relabel(ctx context.Context, d inventory.Drive, uuid string, change func(string) string) (string, error)
+
 	// Changes counts the changes of a drive by this process: while the count stays
 	// the same, so does Contents.
 	Changes(serial string) uint64

@@ -7,9 +7,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -37,6 +39,31 @@ func (l *Driver) Describe(ctx context.Context, d inventory.Drive, volumes []driv
 		all = append(all, o)
 	}
 	return all, nil
+}
+
+// Relabel implements storage.Labeler. LVM replaces the tag in one commit.
+func (l *Driver) Relabel(ctx context.Context, v v1alpha1.Slice) (string, error) {
+	s, err := l.open(ctx, v)
+	if err != nil {
+		return "", err
+	}
+	return locked(ctx, s, func(ctx context.Context) (string, error) {
+		m, found, err := s.existing(ctx, idOf(v), nameOf(v), storage.ErrLost)
+		label := medium.Relabel(found.label, v)
+		if err != nil || label == found.label {
+			return label, err
+		}
+		args := []string{"--addtag", labelTag + label}
+		if found.label != "" {
+			args = append(args, "--deltag", labelTag+found.label)
+		}
+		if err := s.change(ctx, "lvchange", append(args, "--", s.group+"/"+found.name)...); err != nil {
+			return "", err
+		}
+		found.label = label
+		s.remember(s.header(), m.removed(found).added(found))
+		return label, nil
+	})
 }
 
 // taggedVolume is a row of lvs.

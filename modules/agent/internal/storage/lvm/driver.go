@@ -139,7 +139,7 @@ func (l *Driver) create(ctx context.Context, v v1alpha1.Slice, manager v1alpha1.
 		if err != nil {
 			return storage.Device{}, err
 		}
-		created.name = nameOf(v)
+		created.name, created.label = nameOf(v), medium.LabelOf(v).String()
 		d, err := s.verified(created, l.thin)
 		if created.uuid = d.ID; err == nil {
 			s.remember(s.header(), m.added(created))

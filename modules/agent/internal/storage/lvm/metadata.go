@@ -61,6 +61,8 @@ type volume struct {
 	thinID int
 	// source is the UID of the volume that it is a snapshot of, and holds the value of its holdsTag.
 	source, holds string
+	// label is the value of its labelTag.
+	label string
 }
 
 // find returns the volume with the UUID, or with the name if no UUID was recorded.

@@ -35,7 +35,7 @@ func (v *volume) setTags(tags string) {
 	if label, ok := medium.ParseLabel(row.tag(labelTag), v.name); ok {
 		v.source = string(label.SourceUID)
 	}
-	v.holds = row.tag(holdsTag)
+	v.holds, v.label = row.tag(holdsTag), row.tag(labelTag)
 }
 
 // charge is what a snapshot after this predecessor counts for; false if that has not been measured.

@@ -189,6 +189,25 @@ func (l *Driver) remove(ctx context.Context, serial, uuid, name string) error {
 	})
 }
 
+// Relabel implements storage.Labeler. A volume without a label gets none, since that would hide it from repair.
+func (l *Driver) Relabel(ctx context.Context, v v1alpha1.Slice) (string, error) {
+	var label string
+	err := l.host.Change(ctx, drive.Serial(v), func(ctx context.Context, store spdkdrive.Store) error {
+		if _, found := store.Find(idOf(v), nameOf(v)); !found {
+			return fmt.Errorf("%w: there is no logical volume %s", storage.ErrLost, nameOf(v))
+		}
+		if label = storage.OwnLabel(store.Label(nameOf(v)), nameOf(v)); label == "" {
+			return nil
+		}
+		label = medium.Relabel(label, v)
+		return l.host.Relabel(ctx, store, nameOf(v), label)
+	})
+	if err != nil {
+		return "", err // the call may still be running
+	}
+	return label, nil
+}
+
 // Modify implements storage.Modifier. It needs an exported volume, because SPDK never removes the
 // limits of one that nobody has open.
 func (l *Driver) Modify(ctx context.Context, v v1alpha1.Slice, d storage.Device) error {

@@ -2,11 +2,14 @@ package storagetest
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -30,6 +33,7 @@ func Run(t *testing.T, newEnv func(t *testing.T) Env) {
 		"a restored volume outlives its snapshot":       restore,
 		"a clone outlives its source":                   clone,
 		"Modify sets attributes that Find reports":      modify,
+		"the label follows the claim":                   relabel,
 	} {
 		t.Run(name, func(t *testing.T) {
 			e := newEnv(t)
@@ -198,4 +202,24 @@ func modify(r *run) {
 		}
 		r.must("Modify", modifier.Modify(r.Context(), v, d))
 	}
+}
+
+func relabel(r *run) {
+	v := r.NewVolume("a", 4*capacity.Unit)
+	d := r.create(v, nil)
+	for _, claim := range []string{"shop/second", "shop/" + strings.Repeat("third", 20), "shop/fourth"} {
+		v.SetAnnotations(map[string]string{v1alpha1.BindingAnnotation: medium.Binding{Claim: claim}.String()})
+		_, err := r.driver.(storage.Labeler).Relabel(r.Context(), v)
+		r.must("Relabel", err)
+
+		r.restart()
+		v.SetAnnotations(nil) // so that Relabel only reads
+		text, err := r.driver.(storage.Labeler).Relabel(r.Context(), v)
+		if l, _ := medium.ParseLabel(text, medium.Name(v)); err != nil || l.Binding == nil || l.Binding.Claim != claim {
+			r.Fatalf("the label is %q, %v; want the claim %s", text, err, claim)
+		}
+	}
+	r.present(v, d)
+	_, err := r.driver.(storage.Labeler).Relabel(r.Context(), r.NewVolume("b", capacity.Unit))
+	r.want("Relabel of a missing volume", err, storage.ErrLost)
 }

@@ -3,6 +3,9 @@ package zfs
 import (
 	"context"
 	"fmt"
+
+	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Modify makes sure that the volume has the compression of the spec, and returns it as
@@ -26,6 +29,25 @@ func (m *Manager) Modify(ctx context.Context, p Pool, s Spec) (Volume, error) {
 		return Volume{}, fmt.Errorf("modify %s on pool %s: %w", s, p, err)
 	}
 	return v, nil
+}
+
+// Relabel implements storage.Labeler.
+func (d *Driver) Relabel(ctx context.Context, v v1alpha1.Slice) (string, error) {
+	t, err := d.locate(ctx, v, false)
+	if err != nil {
+		return "", err
+	}
+	return onPool(ctx, d.ZFS, t.pool, func(ctx context.Context) (string, error) {
+		found, err := d.ZFS.find(ctx, t.pool, t.spec)
+		if err := t.checkRecorded(found, err); err != nil {
+			return "", err
+		}
+		label := medium.Relabel(found.Label, v)
+		if label != found.Label {
+			_, err = d.ZFS.run(ctx, "zfs", "set", labelProperty+"="+label, found.Dataset)
+		}
+		return label, err
+	})
 }
 
 // defaultLevels are the levels that ZFS takes for those words without one, and may

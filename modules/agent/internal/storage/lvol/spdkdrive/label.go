@@ -1,6 +1,7 @@
 package spdkdrive
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -15,7 +16,8 @@ import (
 //
 //	l-<the last ten digits of the volume's name>-<number of the part><count of parts>-<part>
 //
-// They are created before their volume or snapshot, and deleted after it.
+// They are created before their volume or snapshot, and deleted after it. What a medium.Binding adds to the
+// text is a series of its own, with "a" or "b" in place of the second "-". A new one is complete before the old one is deleted.
 const (
 	labelPrefix = "l-"
 	labelDigits = 10
@@ -26,26 +28,34 @@ const (
 // IsLabel reports whether the logical volume with this name is a part of a label.
 func IsLabel(name string) bool { return strings.HasPrefix(name, labelPrefix) }
 
-func labelStart(name string) string { return labelPrefix + name[max(0, len(name)-labelDigits):] + "-" }
+// The series of a label.
+const fixed, bindingA, bindingB = "-", "a", "b"
 
-func (s Store) partsOf(name string) []lvol.Volume {
-	start := labelStart(name)
+func labelStart(name string) string { return labelPrefix + name[max(0, len(name)-labelDigits):] }
+
+func (s Store) partsOf(start string) []lvol.Volume {
 	return slices.DeleteFunc(slices.Clone(s.labels), func(v lvol.Volume) bool { return !strings.HasPrefix(v.Name, start) })
 }
 
-// Label returns the label of the volume or snapshot with this name; nothing unless all parts are there.
+// Label returns the label of the volume or snapshot with this name.
 func (s Store) Label(name string) string {
-	parts := s.partsOf(name)
+	start := labelStart(name)
+	return s.series(start+fixed) + cmp.Or(s.series(start+bindingA), s.series(start+bindingB))
+}
+
+// series returns nothing unless all parts are there.
+func (s Store) series(start string) string {
+	parts := s.partsOf(start)
 	slices.SortFunc(parts, func(a, b lvol.Volume) int { return strings.Compare(a.Name, b.Name) })
-	var label strings.Builder
+	var text strings.Builder
 	for i, v := range parts {
-		part, ok := strings.CutPrefix(v.Name, fmt.Sprintf("%s%x%x-", labelStart(name), i+1, len(parts)))
+		part, ok := strings.CutPrefix(v.Name, fmt.Sprintf("%s%x%x-", start, i+1, len(parts)))
 		if !ok {
 			return ""
 		}
-		label.WriteString(part)
+		text.WriteString(part)
 	}
-	return label.String()
+	return text.String()
 }
 
 // Labelled reports whether the volume has a part of a label. It does not wait for changes of the drive.
@@ -58,12 +68,31 @@ func (h *Host) Labelled(ctx context.Context, v lvol.Volume) (bool, error) {
 
 // WriteLabel adds the parts that are missing. It runs within Change.
 func (h *Host) WriteLabel(ctx context.Context, s Store, name, label string) error {
+	return h.writeSeries(ctx, s, name, fixed, label)
+}
+
+// Relabel replaces what follows the first text of a label. It runs within Change.
+func (h *Host) Relabel(ctx context.Context, s Store, name, label string) error {
+	start, old, next := labelStart(name), bindingA, bindingB
+	if s.series(start+old) == "" {
+		old, next = next, old
+	}
+	if err := h.deleteParts(ctx, s.partsOf(start+next)); err != nil || label == s.Label(name) {
+		return err
+	}
+	if err := h.writeSeries(ctx, s, name, next, strings.TrimPrefix(label, s.series(start+fixed))); err != nil {
+		return err
+	}
+	return h.deleteParts(ctx, s.partsOf(start+old))
+}
+
+func (h *Host) writeSeries(ctx context.Context, s Store, name, series, label string) error {
 	parts := slices.Collect(slices.Chunk([]byte(label), partBytes))
 	if len(parts) > maxParts {
 		return fmt.Errorf("%w: the label of %s has %d bytes, and SPDK's names hold %d", storage.ErrInvalid, name, len(label), maxParts*partBytes)
 	}
 	for i, part := range parts {
-		spec := lvol.Spec{StoreUUID: s.UUID, Name: fmt.Sprintf("%s%x%x-%s", labelStart(name), i+1, len(parts), part), SizeBytes: 1, Thin: true}
+		spec := lvol.Spec{StoreUUID: s.UUID, Name: fmt.Sprintf("%s%x%x-%s", labelStart(name)+series, i+1, len(parts), part), SizeBytes: 1, Thin: true}
 		if _, err := h.Volumes.Ensure(ctx, spec); err != nil {
 			return fmt.Errorf("write the label of %s: %w", name, err)
 		}
@@ -73,7 +102,7 @@ func (h *Host) WriteLabel(ctx context.Context, s Store, name, label string) erro
 
 // DeleteLabel deletes what there is of a label. It runs within Change.
 func (h *Host) DeleteLabel(ctx context.Context, s Store, name string) error {
-	return h.deleteParts(ctx, s.partsOf(name))
+	return h.deleteParts(ctx, s.partsOf(labelStart(name)))
 }
 
 func (h *Host) deleteParts(ctx context.Context, parts []lvol.Volume) error {
