@@ -231,6 +231,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		"restored claims": func() error {
 			return (&restore.Claims{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(ctx, mgr)
 		},
+		"deleted sources": func() error { return (&restore.Sources{Client: mgr.GetClient()}).SetupWithManager(ctx, mgr) },
 		"restored attachments": func() error {
 			return (&restore.Attachments{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}).SetupWithManager(ctx, mgr)
 		},

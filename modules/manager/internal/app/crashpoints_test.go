@@ -313,6 +313,9 @@ func flows() []flow {
 		},
 		{name: "verdict", found: func(t *testing.T) { unexported(t, time.Minute) }, done: brokenAt(v1alpha1.ReasonExport, "no address")},
 		{name: "restore", found: restoredWithoutHandle, done: all(hasHadItsClaim, gone(attachment("a", "a")), owner("a", "a"))},
+		{name: "ended", found: endedBefore, done: gone(attachment("a", "a"))},
+		{name: "skipped source", found: func(t *testing.T) { create(t, snapshotOfDeleted(t)) }, done: hasHandle(partition(provisioned, 1), firstUID)},
+		{name: "deleted source", found: sourceIsNotOnItsDrive, done: sourceIsSaved},
 		{name: "unimport", found: retainedAtTheLastMoment, done: leavesItsData},
 		{
 			name: "expire",

@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -190,4 +192,50 @@ func TestAVolumeWithoutAPersistentVolumeSaysSo(t *testing.T) {
 	dropFinalizers(t, pv)
 	remove(t, pv)
 	eventually(t, "without again", unbound)
+}
+
+func endedBefore(t *testing.T) {
+	a := attachment("a", "a")
+	a.Finalizers = nil
+	create(t, a)
+	alter(t, a, func(a *v1alpha1.NVMeVolumeAttachment) {
+		meta.SetStatusCondition(&a.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionAccessReady, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonAttachmentEnded})
+	})
+}
+
+const deletedSource = "storage.distort.io/deleted-source"
+
+// snapshotOfDeleted is what a backup has of a snapshot whose volume was deleted.
+func snapshotOfDeleted(t *testing.T) *v1alpha1.Snapshot {
+	backup := backupOfARelease()
+	spec, err := json.Marshal(backup[1].(*v1alpha1.NVMePartition).Spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &v1alpha1.Snapshot{
+		ObjectMeta: metav1.ObjectMeta{Name: "s", Annotations: map[string]string{deletedSource: string(spec), v1alpha1.FilesystemAnnotation: v1alpha1.NoFilesystem}},
+		Spec:       v1alpha1.SnapshotSpec{Source: backup[0].(*v1alpha1.NVMeVolumeAttachment).Spec.VolumeRef, NodeName: "a", RequestFingerprint: strings.Repeat("a", 64)},
+	}
+	v1alpha1.SetHandle(s, handle.Handle{Kind: handle.Snapshot, Name: s.Name, UID: "44444444-4444-4444-8444-444444444444"})
+	return s
+}
+
+func sourceIsNotOnItsDrive(t *testing.T) {
+	s, p := snapshotOfDeleted(t), backupOfARelease()[1].(*v1alpha1.NVMePartition)
+	s.Annotations[deletedSource], p.Finalizers = "{}", []string{v1alpha1.SliceFinalizer}
+	v1alpha1.SetHandle(p, handle.Handle{Kind: handle.NVMePartition, Namespace: namespace, Name: p.Name, UID: firstUID})
+	create(t, s, p)
+	alter(t, s, func(s *v1alpha1.Snapshot) { s.Status.BackendGUID = "1" })
+	alter(t, p, func(p *v1alpha1.NVMePartition) {
+		meta.SetStatusCondition(&p.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionProvisioned, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDataLoss})
+	})
+}
+
+func sourceIsSaved(ctx context.Context) error {
+	s, p := &v1alpha1.Snapshot{}, partition(provisioned, 1)
+	err := errors.Join(server.client.Get(ctx, client.ObjectKey{Name: "s"}, s), server.client.Get(ctx, client.ObjectKeyFromObject(p), p))
+	if err == nil && (!v1alpha1.Deleting(p) || !strings.Contains(s.Annotations[deletedSource], `"parentDeviceSerialNumber":"a"`)) {
+		return fmt.Errorf("the volume was deleted at %v, and its snapshot has %v", p.DeletionTimestamp, s.Annotations)
+	}
+	return err
 }

@@ -63,23 +63,9 @@ func create(o client.Object) effect {
 	}
 }
 
-// destroy confirms the deletion of an object, and begins it.
-func destroy(base client.Object) effect {
-	return func(ctx context.Context, c client.Client) error {
-		o := base.DeepCopyObject().(client.Object)
-		annotations := map[string]string{}
-		maps.Copy(annotations, o.GetAnnotations())
-		annotations[v1alpha1.ConfirmDeleteAnnotation] = string(o.GetUID())
-		o.SetAnnotations(annotations)
-		err := write.Patch(ctx, c, o, base)
-		if err == nil {
-			err = write.Delete(ctx, c, o)
-		}
-		if err != nil {
-			return fmt.Errorf("delete %s: %w", o.GetName(), err)
-		}
-		return nil
-	}
+// destroy deletes an object with its data.
+func destroy(o client.Object) effect {
+	return func(ctx context.Context, c client.Client) error { return write.Destroy(ctx, c, o) }
 }
 
 // own gives a new object what all objects of the mirror have.
@@ -112,6 +98,8 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 	}
 	if !p.IsCarved() {
 		annotations[tracing.TraceparentAnnotation] = tracing.Traceparent(p.VolumeMirror)
+	} else {
+		annotations[v1alpha1.BindingAnnotation] = p.binding().String()
 	}
 	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
 	v.SetAnnotations(annotations)
@@ -133,7 +121,7 @@ func (p *plan) newAttachment(r *v1alpha1.Replica, namespace string) *v1alpha1.NV
 	return a
 }
 
-// follow gives a replica the mirror's annotation, size, attributes and format record.
+// follow gives a replica the mirror's annotations, size, attributes and format record.
 func (p *plan) follow(base v1alpha1.Slice) (all []effect) {
 	v := base.DeepCopyObject().(v1alpha1.Slice)
 	// An expansion that was withdrawn goes back no further than the replica has got.
@@ -146,7 +134,8 @@ func (p *plan) follow(base v1alpha1.Slice) (all []effect) {
 	if !isOwned(v) && v1alpha1.HasHandle(p.VolumeMirror) {
 		v.SetAnnotations(labels.Merge(v.GetAnnotations(), labels.Set{v1alpha1.ReplicaOfAnnotation: p.VolumeHandle().String()}))
 	}
-	if isOwned(v) != isOwned(base) || v.GetSize() != base.GetSize() || v.GetAttributes() != base.GetAttributes() {
+	p.annotate(v)
+	if !maps.Equal(v.GetAnnotations(), base.GetAnnotations()) || v.GetSize() != base.GetSize() || v.GetAttributes() != base.GetAttributes() {
 		return []effect{func(ctx context.Context, c client.Client) error { return write.Patch(ctx, c, v, base) }}
 	}
 	if record := p.Status.Filesystem; record != nil && record.FormattedAt != nil && v.IsCarved() && v.GetFilesystemStatus() == nil {

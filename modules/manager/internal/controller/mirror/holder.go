@@ -96,7 +96,7 @@ func (p *plan) attach() {
 	for _, r := range p.members() {
 		a := p.facts[r.Name].attachment
 		ours := a != nil && a.Spec.AttachmentID == r.AttachmentID
-		if ours && v1alpha1.Deleting(a) || !ours && r.Granted {
+		if ours && (v1alpha1.Deleting(a) || a.Ended()) || !ours && r.Granted {
 			// Somebody has ended it. Under the same ID its queued writes could land.
 			if r.AttachmentID, r.Granted, ours = "", false, false; r.State == v1alpha1.ReplicaSyncing {
 				r.Set(v1alpha1.ReplicaStale, "its attachment was deleted during its rebuild", p.now)

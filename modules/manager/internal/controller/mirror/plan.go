@@ -51,6 +51,7 @@ func (p *plan) decide() {
 	}
 	p.adopt()
 	p.observe()
+	p.distrust()
 	p.followOrigin()
 	if v1alpha1.Deleting(p) && !p.published() {
 		p.SetHolder(nil, p.now)

@@ -15,7 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
 
-// Attachments deletes the attachments that were restored with their volume. They admit nobody, and
+// Attachments deletes the attachments that come from a backup or an older snapshot of etcd. They admit nobody, and
 // would keep it from being attached or deleted. distort-agent fences their hosts, as for any deletion.
 type Attachments struct {
 	// Client reads from the cache, and Live from the API server.
@@ -56,6 +56,9 @@ func (r *Attachments) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Res
 	a := &v1alpha1.NVMeVolumeAttachment{}
 	if err := r.Client.Get(ctx, req.NamespacedName, a, client.UnsafeDisableDeepCopy); err != nil || a.DeletionTimestamp != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
+	}
+	if _, leg := v1alpha1.ReplicaOf(a); a.Ended() && !leg {
+		return ctrl.Result{}, write.IgnoreLost(write.Destroy(ctx, r.Client, a))
 	}
 	// A cache that is behind must not cost a pod its volume.
 	ref := a.Spec.VolumeRef

@@ -4,9 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -26,8 +30,8 @@ import (
 // ReasonRestoredVolumeUnused is that of the event on a claim that has not got its restored volume.
 const ReasonRestoredVolumeUnused = "RestoredVolumeUnused"
 
-// Claims follows each restored volume until a claim is bound to it, and then writes v1alpha1.BoundAnnotation.
-// Meanwhile it warns its former claim, if that has got another volume.
+// Claims copies the binding of each volume into its annotations, from where it gets into the label on the medium.
+// Until a restored volume is bound, it warns its former claim, if that has got another volume.
 type Claims struct {
 	// Client reads from the cache.
 	Client   client.Client
@@ -53,7 +57,8 @@ func (r *Claims) SetupWithManager(ctx context.Context, mgr ctrl.Manager) error {
 		if err := mgr.GetFieldIndexer().IndexField(ctx, kind, byAwaited, awaited); err != nil {
 			return fmt.Errorf("index the volumes that await a claim: %w", err)
 		}
-		b = b.Watches(kind, itself, builder.WithPredicates(predicate.NewPredicateFuncs(func(o client.Object) bool { return awaited(o) != nil })))
+		b = b.Watches(kind, itself, builder.WithPredicates(predicate.Or(
+			predicate.NewPredicateFuncs(func(o client.Object) bool { return awaited(o) != nil }), predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})))
 	}
 	return b.Watches(&corev1.PersistentVolume{}, handler.TypedEnqueueRequestsFromMapFunc(r.ofPersistentVolume)).Complete(r)
 }
@@ -63,6 +68,8 @@ func (r *Claims) ofPersistentVolume(ctx context.Context, o client.Object) (reque
 	if !pv.Bound {
 		return nil
 	}
+	// A volume that was migrated has a mirror of the same name.
+	requests = append(request(pv.Handle), handle.Handle{Kind: handle.VolumeMirror, Name: pv.Handle.Name})
 	for _, key := range []string{pv.Handle.String(), pv.BoundTo()} {
 		for _, list := range []client.ObjectList{&v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}, &v1alpha1.VolumeMirrorList{}} {
 			err := errors.Join(r.Client.List(ctx, list, client.MatchingFields{byAwaited: key}), meta.EachListItem(list, func(o runtime.Object) error {
@@ -80,18 +87,37 @@ func (r *Claims) ofPersistentVolume(ctx context.Context, o client.Object) (reque
 // Reconcile implements reconcile.TypedReconciler.
 func (r *Claims) Reconcile(ctx context.Context, h handle.Handle) (ctrl.Result, error) {
 	s := v1alpha1.NewSlice(v1alpha1.VolumeKind(h.Kind))
-	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, s); err != nil || awaited(s) == nil {
+	if s == nil {
+		return ctrl.Result{}, nil
+	}
+	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, s, client.UnsafeDisableDeepCopy); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	if bound, err := r.Bindings.IsBound(ctx, s); err != nil {
+	if _, replica := v1alpha1.ReplicaOf(s); replica || v1alpha1.Deleting(s) {
+		return ctrl.Result{}, nil
+	}
+	pv, err := r.Bindings.Bound(ctx, s)
+	if err != nil {
 		return ctrl.Result{}, err
-	} else if !bound {
+	} else if pv == nil {
 		return ctrl.Result{}, r.warn(ctx, s)
 	}
-	base := s.DeepCopyObject().(client.Object)
-	s.GetAnnotations()[v1alpha1.BoundAnnotation] = string(s.GetUID())
-	return ctrl.Result{}, write.IgnoreLost(write.Patch(ctx, r.Client, s, base))
+	annotations := labels.Merge(s.GetAnnotations(), pv.Annotations(s))
+	if v1alpha1.AwaitsClaim(s) {
+		annotations[v1alpha1.BoundAnnotation] = string(s.GetUID())
+	}
+	if maps.Equal(annotations, s.GetAnnotations()) {
+		return ctrl.Result{}, nil
+	}
+	changed := s.DeepCopyObject().(client.Object)
+	changed.SetAnnotations(annotations)
+	if err = write.Patch(ctx, r.Client, changed, s); apierrors.IsConflict(err) {
+		return ctrl.Result{RequeueAfter: conflictPause}, nil // a change of the status brings no call
+	}
+	return ctrl.Result{}, client.IgnoreNotFound(err)
 }
+
+const conflictPause = 200 * time.Millisecond
 
 func (r *Claims) warn(ctx context.Context, s v1alpha1.Slice) error {
 	claim := s.GetAnnotations()[v1alpha1.RequestedByAnnotation]

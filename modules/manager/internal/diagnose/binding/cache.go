@@ -1,6 +1,7 @@
 package binding
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
@@ -26,11 +28,13 @@ type Record struct {
 	Claim  *corev1.ObjectReference
 	// Bound is true while that claim has the volume.
 	Bound bool
+	// Binding has what the PersistentVolume says while it is bound. It is never modified.
+	Binding *medium.Binding
 }
 
 // DeepCopyObject implements runtime.Object.
 func (r *Record) DeepCopyObject() runtime.Object {
-	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy(), r.Bound}
+	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy(), r.Bound, r.Binding}
 }
 
 // BoundTo is the claim that has the volume, as "namespace/name", or "".
@@ -51,6 +55,9 @@ func Transform(o any) (any, error) {
 	r.Name, r.UID, r.ResourceVersion = pv.Name, pv.UID, pv.ResourceVersion
 	if h, ours := HandleOf(pv); ours {
 		r.Handle, r.Claim, r.Bound = h, pv.Spec.ClaimRef, pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound
+	}
+	if r.Bound {
+		r.Binding = bindingOf(pv)
 	}
 	return r, nil
 }
@@ -93,10 +100,15 @@ func (c *Cache) OfClaim(ctx context.Context, claim string) ([]*Record, error) {
 	return c.find(ctx, byClaim, claim)
 }
 
-// IsBound reports whether a claim has the volume now.
-func (c *Cache) IsBound(ctx context.Context, s v1alpha1.Slice) (bool, error) {
+// Bound returns the record by which a claim has the volume now, or nil. Of several it returns the latest.
+func (c *Cache) Bound(ctx context.Context, s v1alpha1.Slice) (*Record, error) {
 	records, err := c.naming(ctx, s)
-	return slices.ContainsFunc(records, func(r *Record) bool { return r.Bound && r.Handle == gather.FrontHandle(s) }), err
+	if records = slices.DeleteFunc(records, func(r *Record) bool { return !r.Bound || r.Handle != gather.FrontHandle(s) }); len(records) == 0 {
+		return nil, err
+	}
+	return slices.MaxFunc(records, func(a, b *Record) int {
+		return cmp.Or(cmp.Compare(a.Binding.Since, b.Binding.Since), cmp.Compare(a.Name, b.Name))
+	}), err
 }
 
 // find waits until the cache is filled.

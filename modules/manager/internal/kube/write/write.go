@@ -6,9 +6,13 @@ package write
 
 import (
 	"context"
+	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Create makes an object, unless there is one of its name.
@@ -31,6 +35,20 @@ func Status(ctx context.Context, c client.Client, object, base client.Object) er
 func Delete(ctx context.Context, c client.Client, object client.Object) error {
 	uid, version := object.GetUID(), object.GetResourceVersion()
 	return c.Delete(ctx, object, client.Preconditions{UID: &uid, ResourceVersion: &version})
+}
+
+// Destroy confirms the deletion of a protected object, and begins it.
+func Destroy(ctx context.Context, c client.Client, base client.Object) error {
+	o := base.DeepCopyObject().(client.Object)
+	o.SetAnnotations(labels.Merge(o.GetAnnotations(), labels.Set{v1alpha1.ConfirmDeleteAnnotation: string(o.GetUID())}))
+	err := Patch(ctx, c, o, base)
+	if err == nil {
+		err = Delete(ctx, c, o)
+	}
+	if err != nil {
+		return fmt.Errorf("delete %s: %w", o.GetName(), err)
+	}
+	return nil
 }
 
 func from(base client.Object) client.Patch {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -123,7 +124,7 @@ func Find(ctx context.Context, reader client.Reader, o Options) (*Plan, error) {
 	}
 	p.findOrigins(plan.Items)
 	plan.Items = append(plan.Items, p.restoredItems()...)
-	// Of two volumes for one claim the younger gets it.
+	// Of two volumes for one claim, the one that was bound later gets it.
 	slices.SortStableFunc(plan.Items, func(a, b *Item) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.label.Created, a.label.Created), cmp.Compare(a.Name, b.Name))
 	})
@@ -212,6 +213,10 @@ func (p *planner) identify(i *Item) *Item {
 		if h, ok := p.handles[o.Name]; ok {
 			i.label.UID, i.label.Name = types.UID(h.UID), h.Name
 		}
+	}
+	if b := i.label.Binding; b != nil {
+		i.label.Created = b.Since
+		i.label.RequestedBy.Namespace, i.label.RequestedBy.Name, _ = strings.Cut(b.Claim, "/")
 	}
 	i.Name = i.label.Name
 	return i

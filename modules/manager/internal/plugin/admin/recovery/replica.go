@@ -66,7 +66,7 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 	i.Note = "it is a replica; afterwards choose one with: kubectl distort use-replica " + h.Name
 	if p.replicas[h]++; p.replicas[h] > 1 {
 		i.parent = p.parents[h]
-		i.parent.Spec.Replicas = min(p.replicas[h], maxReplicas)
+		i.parent.Spec.Replicas = max(i.parent.Spec.Replicas, min(p.replicas[h], maxReplicas))
 		return i.parent
 	}
 	m := &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: h.Name, Finalizers: []string{v1alpha1.SliceFinalizer}, Annotations: map[string]string{
@@ -75,6 +75,10 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 	if h.Kind != handle.VolumeMirror {
 		m.Spec.Origin, m.Spec.Replicas = h.String(), 1
 		v1alpha1.SetHandle(m, handle.Handle{Kind: handle.VolumeMirror, Name: h.Name, UID: h.UID})
+	}
+	if b := i.label.Binding; b != nil {
+		m.Spec.MinCurrentReplicas, m.Spec.ReplaceAfterSeconds = b.MinCurrentReplicas, b.ReplaceAfterSeconds
+		m.Spec.Replicas = max(m.Spec.Replicas, b.MinCurrentReplicas)
 	}
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()

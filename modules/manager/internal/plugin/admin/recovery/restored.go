@@ -33,6 +33,7 @@ func (p *planner) restoredItems() (items []*Item) {
 			continue
 		}
 		stored, label := p.Volumes[at], medium.LabelOf(v)
+		label.Binding = medium.BindingOf(v)
 		label.Created = 0 // an orphan of the same claim is younger than the backup
 		items = append(items, &Item{
 			Kind: v1alpha1.HandleOf(v).Kind, Name: v.GetName(), Node: stored.GetTargetNode(), Location: locationOf(stored), Format: formatOf(v),

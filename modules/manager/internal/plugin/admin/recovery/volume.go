@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
@@ -58,12 +59,17 @@ func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
 	}
 	if p.fronts[front] == nil {
 		p.fronts[front] = p.newPersistentVolume(v, i.Node, p.reserve(i, front.Name))
+		if b := i.label.Binding; b != nil {
+			if binding.Apply(b, p.fronts[front]); b.Partial {
+				i.Note = cmp.Or(i.Note, "its label had no space for the options of its class")
+			}
+		}
 		p.fitToClaim(p.fronts[front])
 	}
 	pv := p.fronts[front]
 	i.ReservedFor = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	if i.front = pv; i.label.Security.Encrypted {
-		if pv.Spec.CSI.NodeStageSecretRef = p.PassphraseSecret; p.PassphraseSecret == nil {
+		if pv.Spec.CSI.NodeStageSecretRef = cmp.Or(p.PassphraseSecret, pv.Spec.CSI.NodeStageSecretRef); pv.Spec.CSI.NodeStageSecretRef == nil {
 			i.Refusal = "it is encrypted with LUKS; name it with --passphrase-secret"
 		}
 	}
@@ -143,6 +149,9 @@ func (p *planner) metaOf(i *Item) metav1.ObjectMeta {
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
 	}
+	if b := i.label.Binding; b != nil {
+		m.Annotations[v1alpha1.BindingAnnotation] = b.String()
+	}
 	if i.label.ParentUID != "" {
 		m.Annotations[v1alpha1.ReplicaOfAnnotation] = p.frontHandle(i).String()
 	}
@@ -172,6 +181,9 @@ func (p *planner) newVolume(i *Item) v1alpha1.Slice {
 		AccessMode: l.AccessMode, AccessType: v1alpha1.AccessBlock, Filesystem: l.Filesystem, Security: l.Security, RequestFingerprint: noRequest,
 		NodeName: i.Node, ParentDeviceSerialNumber: i.Location, ClaimRef: i.claim,
 	}}
+	if l.Binding != nil && b.Target == v1alpha1.BackendSPDK {
+		v.Spec.RateLimits = l.Binding.RateLimits
+	}
 	if l.Filesystem != "" {
 		v.Spec.AccessType = v1alpha1.AccessMount
 	}

@@ -70,6 +70,11 @@ func Refusal(m *v1alpha1.VolumeMirror, name string) string {
 // Use declares one replica current and all others stale. It holds only for the state that was read.
 func Use(ctx context.Context, c client.Client, base *v1alpha1.VolumeMirror, name string, now time.Time) error {
 	m := base.DeepCopy()
+	v1alpha1.SetTimeIn(m, v1alpha1.ChosenAnnotation, now)
+	if err := write.Patch(ctx, c, m, base); err != nil {
+		return fmt.Errorf("change %s: %w", admin.Name(m), err)
+	}
+	base = m.DeepCopy()
 	for i := range m.Status.Replicas {
 		// The chosen one loses its attachment too, so that a pod which has seen newer data cannot go on.
 		if r := &m.Status.Replicas[i]; r.State != v1alpha1.ReplicaRemoving {
