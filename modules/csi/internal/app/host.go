@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/node/udev"
@@ -31,6 +32,8 @@ type Host struct {
 	Mapper      devmapper.Mapper
 	// Disks may be nil. The node then uses no replicated volumes.
 	Disks mirror.Disks
+	// Quiesce may be nil. The node then flushes nothing for snapshots.
+	Quiesce quiesce.Kernel
 	// NetworkMounts is nil without --run-dir.
 	NetworkMounts stack.NetworkMounts
 	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
@@ -57,6 +60,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev"},
 		Keyring:     nodekey.KernelKeyring{},
 		Mapper:      devmapper.Linux{Dev: "/dev"},
+		Quiesce:     quiesce.Linux{Mapper: devmapper.Linux{Dev: "/dev"}},
 		Disks:       mirror.LinuxDisks{Linux: loop.Linux{Sys: "/sys", Dev: "/dev"}},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, log) },
 

@@ -34,7 +34,7 @@ const nodeReadTimeout = time.Minute
 // newNodeClient makes the client of the Node service. It has no cache: a node
 // reads its own attachment when it stages one or its storage is away, and its own Node at the start and
 // at the end.
-func newNodeClient(config *rest.Config) (client.Client, error) {
+func newNodeClient(config *rest.Config) (client.WithWatch, error) {
 	scheme, err := newScheme()
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func newNodeClient(config *rest.Config) (client.Client, error) {
 	if err := corev1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("scheme: %w", err)
 	}
-	c, err := client.New(config, client.Options{Scheme: scheme})
+	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
@@ -77,6 +77,9 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		}
 		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log)) })
 		mirrors, can = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks}, append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
+	}
+	if host.Quiesce != nil {
+		can = append(can, v1alpha1.FeatureQuiesce)
 	}
 	announcer := features.NewAnnouncer(c, o.NodeID, public, can...)
 	p.group.Go(func() error {

@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"path/filepath"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -10,8 +11,10 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
+	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
 
 // shutdownTimeout bounds what is done at the end, within the 30 s after which
@@ -21,6 +24,15 @@ const shutdownTimeout = 25 * time.Second
 // startNode makes the Node service, has it look after what is staged, and
 // prepares the end of the node.
 func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, host Host, log logr.Logger) error {
+	// This comes first, and does not depend on the API server.
+	freezer := quiesce.Freezer{Kernel: host.Quiesce, Dir: filepath.Join(o.pluginDir(), "frozen")}
+	thaw := freezer.Leftovers()
+	p.group.Go(func() error {
+		if err := thaw(); err != nil {
+			log.Error(err, "a volume may still be frozen")
+		}
+		return nil
+	})
 	c, err := newNodeClient(config)
 	if err != nil {
 		return err
@@ -28,6 +40,12 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	s, err := p.newNode(ctx, o, config, c, host, log)
 	if err != nil {
 		return err
+	}
+	if host.Quiesce != nil {
+		p.group.Go(func() error {
+			(&quiesce.Server{Freezer: freezer, Stacks: s, Answers: attachment.Client{Client: c}, Log: log}).Run(ctx, c, o.Namespace, o.NodeID)
+			return nil
+		})
 	}
 	p.group.Go(func() error {
 		monitor.Run(ctx, s, log)

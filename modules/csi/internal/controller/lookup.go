@@ -129,7 +129,7 @@ func (s *Server) persistentVolume(ctx context.Context, h handle.Handle) (*corev1
 // registeredNode is what a CSINode says of this driver.
 type registeredNode struct {
 	storagev1.CSINodeDriver
-	uniqueNQNs, mirrors, migrates bool
+	uniqueNQNs, mirrors, migrates, quiesces bool
 	// publicKey is empty for a node that cannot authenticate.
 	publicKey v1alpha1.PublicKey
 }
@@ -148,7 +148,7 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 		return nil, refusef(errNotFound, "node %s: no CSINode says that driver %s runs there", nodeID, v1alpha1.DriverName)
 	}
 	return &registeredNode{
-		CSINodeDriver: n.Spec.Drivers[i], publicKey: features.PublicKey(&n),
+		CSINodeDriver: n.Spec.Drivers[i], publicKey: features.PublicKey(&n), quiesces: features.Has(&n, v1alpha1.FeatureQuiesce),
 		uniqueNQNs: features.Has(&n, v1alpha1.FeatureUniqueNQNs), mirrors: features.Has(&n, v1alpha1.FeatureMirror), migrates: features.Has(&n, v1alpha1.FeatureMigration),
 	}, nil
 }

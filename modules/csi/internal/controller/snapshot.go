@@ -68,6 +68,7 @@ func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) 
 			return err
 		}
 		o.Annotations = request.Requested(want.RequestedBy)
+		metav1.SetMetaDataAnnotation(&o.ObjectMeta, v1alpha1.ConsistencyAnnotation, s.flush(ctx, want.Source, volumeSnapshot(want.RequestedBy)))
 		o.Spec.RequestFingerprint = fingerprint
 		return s.describeSource(ctx, o, source)
 	})

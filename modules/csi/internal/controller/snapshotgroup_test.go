@@ -71,17 +71,14 @@ func TestAGroupSnapshotIsCreatedOnceAndDeletedWhole(t *testing.T) {
 func TestAGroupThatCannotBeAtomicIsRefusedAndLeavesNothing(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	a, b := h.created("pvc-1", pool), h.created("pvc-2", pool)
-	logical := h.created("pvc-thin", func(r *csi.CreateVolumeRequest) { r.Parameters["volume-manager"] = "lvm-thin" })
-	h.stub.Become(controlplanetest.Behaviour{Pools: true, Pool: "77"})
-	elsewhere := h.created("pvc-3", pool)
+	partition := h.created("pvc-3")
 	for name, c := range map[string]struct {
 		agent controlplanetest.Behaviour
 		other string
 		code  codes.Code
 		says  string
 	}{
-		"two pools":       {other: elsewhere, code: codes.FailedPrecondition, says: "pvc-3 on pool 77"},
-		"a drive":         {other: logical, code: codes.FailedPrecondition, says: "pvc-thin is a thin logical volume"},
+		"a partition":     {other: partition, code: codes.FailedPrecondition, says: "which has no snapshots"},
 		"no such volume":  {other: h.handleWith(b, otherLife), code: codes.NotFound, says: "pvc-2"},
 		"an older agent":  {controlplanetest.Behaviour{IgnoreGroups: true}, b, codes.FailedPrecondition, "takes no group snapshots"},
 		"no space":        {controlplanetest.Behaviour{RefuseSnapshot: v1alpha1.ReasonNoSpace}, b, codes.FailedPrecondition, "NoSpace"},

@@ -28,6 +28,12 @@ const (
 	copyPatience = 30 * time.Second
 )
 
+// copyAnnotations are those of each copy of the snapshot with this name.
+func copyAnnotations(name string, source handle.Handle) map[string]string {
+	parent := handle.Handle{Kind: handle.MirrorSnapshot, Name: name, UID: source.UID}
+	return map[string]string{v1alpha1.ReplicaOfAnnotation: parent.String(), sourceAnnotation: source.String()}
+}
+
 func copyOfSnapshot(o *v1alpha1.Snapshot) string {
 	h, _ := v1alpha1.ReplicaOf(o)
 	return h.Name
@@ -116,19 +122,21 @@ func (s *Server) addCopies(ctx context.Context, want request.CreateSnapshot, fin
 	if err != nil {
 		return nil, err
 	}
+	// A replica may become stale during the flush, so they are chosen after it.
+	consistency := s.flush(ctx, want.Source, volumeSnapshot(want.RequestedBy))
 	replicas, err := s.replicasToCopy(ctx, want.Source)
 	if err != nil {
 		return nil, err
 	}
-	parent := handle.Handle{Kind: handle.MirrorSnapshot, Name: want.ObjectName, UID: want.Source.UID}
 	for _, replica := range replicas {
-		key := client.ObjectKey{Name: identity.ReplicaName(parent.Name, string(v1alpha1.OriginalUID(replica)))}
+		key := client.ObjectKey{Name: identity.ReplicaName(want.ObjectName, string(v1alpha1.OriginalUID(replica)))}
 		if slices.ContainsFunc(copies, func(o *v1alpha1.Snapshot) bool { return o.Name == key.Name }) {
 			continue
 		}
 		sub := s.snapshots.Subscribe(key)
 		o, err := s.intendSnapshot(ctx, sub, key, func(o *v1alpha1.Snapshot) error {
-			o.Annotations = map[string]string{v1alpha1.ReplicaOfAnnotation: parent.String(), sourceAnnotation: want.Source.String()}
+			o.Annotations = copyAnnotations(want.ObjectName, want.Source)
+			o.Annotations[v1alpha1.ConsistencyAnnotation] = consistency
 			if want.RequestedBy != "" {
 				o.Annotations[v1alpha1.RequestedByAnnotation] = want.RequestedBy
 			}

@@ -53,7 +53,12 @@ func (s *Server) resolveSource(ctx context.Context, f *family, want *request.Cre
 	if err != nil {
 		return fmt.Errorf("volume_content_source: %w", err)
 	}
-	return nil
+	if want.Source.Content.GetVolume() != nil {
+		s.flush(ctx, want.Source.Handle, requester{"v1", "PersistentVolumeClaim", want.RequestedBy})
+		// The replica may have become stale during the flush.
+		want.Source.Stored, err = s.storedSource(ctx, want.Source.Handle)
+	}
+	return err
 }
 
 // unlike refuses what a clone of ZFS cannot have otherwise than its source.

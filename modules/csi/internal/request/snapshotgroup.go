@@ -18,6 +18,8 @@ type CreateGroupSnapshot struct {
 	Sources []handle.Handle
 	// Fingerprint is equal for a request and its retries.
 	Fingerprint string
+	// RequestedBy is the VolumeGroupSnapshot, as "namespace/name", if the sidecar names it.
+	RequestedBy string
 }
 
 // ParseCreateGroupSnapshot validates the request; its errors are ErrInvalid or ErrNoVolume.
@@ -32,7 +34,7 @@ func ParseCreateGroupSnapshot(r *csi.CreateVolumeGroupSnapshotRequest, namespace
 	if err := checkSnapshotParameters(r.GetParameters()); err != nil {
 		return CreateGroupSnapshot{}, err
 	}
-	c := CreateGroupSnapshot{Name: r.GetName(), GroupName: identity.SnapshotGroupName(r.GetName())}
+	c := CreateGroupSnapshot{Name: r.GetName(), GroupName: identity.SnapshotGroupName(r.GetName()), RequestedBy: requester(r.GetParameters(), "volumegroupsnapshot")}
 	for _, id := range ids {
 		source, err := ParseVolumeID(id, namespace)
 		if err != nil {

@@ -44,7 +44,7 @@ func (c Client) Get(ctx context.Context, volumeUID, attachmentID string) (State,
 		switch err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, &a); {
 		case client.IgnoreNotFound(err) != nil:
 			return State{}, fmt.Errorf("read NVMeVolumeAttachment %s: %w", name, err)
-		case err != nil, v1alpha1.Deleting(&a):
+		case err != nil, v1alpha1.Deleting(&a), a.Ended():
 		case a.Spec.AttachmentID == attachmentID, attachmentID == "" && a.Spec.NodeID == c.NodeID:
 			return StateOf(&a), nil
 		}
@@ -77,6 +77,16 @@ func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef,
 	runes := []rune(message)
 	failure := v1alpha1.StageFailure{Message: string(runes[:min(len(runes), v1alpha1.MaxStageFailure)]), Time: metav1.Now()}
 	return patchStatus(ctx, c.Client, ref, map[string]any{"lastStageFailure": failure})
+}
+
+// AnswerFlush implements quiesce.Answers.
+func (c Client) AnswerFlush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, f v1alpha1.Flush) error {
+	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"flush": f})
+}
+
+// AnswerFreeze implements quiesce.Answers.
+func (c Client) AnswerFreeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, f v1alpha1.Freeze) error {
+	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"freeze": f})
 }
 
 // patchStatus sets fields of the status, unless the name belongs to another attachment by now.

@@ -157,6 +157,26 @@ func (l Linux) Load(name string, t Table) error {
 	return nil
 }
 
+// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
+func (l Linux) Suspend(name string) error {
+	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_SUSPEND_FLAG | unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}, nil); err != nil {
+		return fmt.Errorf("suspend %s: %w", name, err)
+	}
+	return nil
+}
+
+// Resume reports whether the device was still suspended.
+func (l Linux) Resume(name string) (bool, error) {
+	before, _, err := l.ioctl(unix.DM_DEV_STATUS, name, unix.DmIoctl{}, nil)
+	if errors.Is(err, unix.ENXIO) || err == nil && before.Flags&unix.DM_SUSPEND_FLAG == 0 {
+		return false, nil
+	}
+	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG, Event_nr: udevCookie}, nil); err != nil {
+		return false, fmt.Errorf("resume %s: %w", name, err)
+	}
+	return err == nil, nil
+}
+
 // SetQueueing implements Mapper.
 func (l Linux) SetQueueing(name string, on bool) error {
 	if on {

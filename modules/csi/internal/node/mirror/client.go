@@ -150,7 +150,7 @@ func (c *Client) Leg(ctx context.Context, m *v1alpha1.VolumeMirror, r *v1alpha1.
 	if err := c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, key, a) }); err != nil {
 		return Leg{}, fmt.Errorf("%w: read the attachment of replica %s: %w", ErrAway, r.Name, err)
 	}
-	if a.Spec.AttachmentID != r.AttachmentID || a.Spec.NodeID != c.nodeID {
+	if a.Spec.AttachmentID != r.AttachmentID || a.Spec.NodeID != c.nodeID || a.Ended() {
 		return Leg{}, fmt.Errorf("%w: replica %s has just got another attachment", ErrAway, r.Name)
 	}
 	state := attachment.StateOf(a)

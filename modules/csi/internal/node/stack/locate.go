@@ -1,0 +1,40 @@
+package stack
+
+import (
+	"context"
+	"errors"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
+)
+
+// Locate implements quiesce.Stacks. It asks the storage first, since a flush that waits for it cannot be interrupted.
+func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.Target, _ error) {
+	s, err := h.Open(Volume{ID: volume.String(), UID: volume.UID})
+	if err != nil {
+		return none, err
+	}
+	st, err := s.Observe()
+	switch {
+	case err != nil, !s.found && !s.unreadable && !st.exists():
+		return none, err
+	case !s.staged():
+		return none, errors.New("the volume is not completely staged")
+	case st.Failure != "":
+		return none, errors.New(st.Failure)
+	}
+	if err := s.probe(ctx, st); err != nil {
+		return none, err
+	}
+	if !s.block {
+		return quiesce.Target{Path: st.mount.Path, Number: st.mount.Number}, nil
+	}
+	mapping := st.queue.Name
+	if mapping == "" && s.replicated {
+		view, err := s.mirrors.Observe(volume)
+		if mapping = view.Top.Name; err != nil {
+			return none, err
+		}
+	}
+	return quiesce.Target{Path: st.Device.Path, Number: st.Device.Number, Raw: true, Mapping: mapping}, nil
+}
