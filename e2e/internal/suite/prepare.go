@@ -19,6 +19,7 @@ var steps = map[string][]string{
 	"restore":     {prepare.StepZFS},
 	"speed":       {prepare.StepZFS, prepare.StepFio},
 	"upgrade":     {prepare.StepZFS, prepare.StepReleased},
+	"velero":      {prepare.StepVeleroImage, prepare.StepS3},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.

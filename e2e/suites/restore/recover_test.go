@@ -22,7 +22,7 @@ type orphan struct{ Kind, Name, Format, ReservedFor, Refusal string }
 // orphans waits until the plugin lists so many.
 func (s *story) orphans(count int) []orphan {
 	args := []string{"recover", "--namespace", s.Namespace, "--output=json"}
-	s.until(`"orphan":`, count, args...)
+	s.UntilDistort(`"orphan":`, count, args...)
 	out, err := s.distort(args...)
 	s.Must(err)
 	var plan struct{ Items []orphan }

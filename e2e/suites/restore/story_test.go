@@ -2,7 +2,6 @@
 package restore
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -110,18 +109,6 @@ func (s *story) mustDistort(args ...string) {
 	out, err := s.distort(args...)
 	s.T.Logf("kubectl distort %s\n%s", strings.Join(args, " "), out)
 	s.Must(err)
-}
-
-// until waits for the plugin to print a text so many times.
-func (s *story) until(text string, times int, args ...string) {
-	s.T.Helper()
-	s.Must(s.Eventually(s.T.Context(), "kubectl distort "+args[0]+" prints "+text, func(context.Context) (string, error) {
-		out, err := s.distort(args...)
-		if strings.Count(out, text) == times {
-			return "", err
-		}
-		return "it prints " + out, nil
-	}))
 }
 
 func (s *story) create(claim flow.Claim, class string) *world.Volume {

@@ -49,10 +49,14 @@ func (r *Runner) Start(ctx context.Context, c *Credentials) error {
 	return r.start(ctx, c)
 }
 
-// StartEmpty is Start without what etcd had, with the credentials that were made in that directory.
-func (r *Runner) StartEmpty(ctx context.Context, credentials string) error {
-	if err := os.RemoveAll(filepath.Join(r.Dir, "etcd")); err != nil {
-		return fmt.Errorf("wipe etcd: %w", err)
+// StartWith is Start with a copy of etcd's data, or with none, and with the credentials that were made in that directory.
+func (r *Runner) StartWith(ctx context.Context, data, credentials string) error {
+	err := os.RemoveAll(filepath.Join(r.Dir, "etcd"))
+	if err == nil && data != "" {
+		err = os.CopyFS(filepath.Join(r.Dir, "etcd"), os.DirFS(data))
+	}
+	if err != nil {
+		return fmt.Errorf("replace the data of etcd: %w", err)
 	}
 	return r.start(ctx, &Credentials{dir: credentials})
 }

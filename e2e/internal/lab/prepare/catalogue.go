@@ -33,6 +33,9 @@ const (
 	StepSystemd        = "systemd"
 	StepFio            = "fio"
 	StepPostgres       = "postgres"
+	StepVelero         = "velero"
+	StepVeleroImage    = "velero-image"
+	StepS3             = "s3"
 )
 
 // Catalogue returns every step, for that version of Kubernetes or for the default.
@@ -56,6 +59,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
+		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()),
 		onDemand(systemdStep()), onDemand(postgresStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }

@@ -46,6 +46,12 @@ func (c *process) describe(ctx context.Context, image layers.Image) (container.S
 	if err := c.setUser(&spec, image); err != nil {
 		return spec, err
 	}
+	if c.leavesMessage() {
+		if _, err := c.pod.node.Guest.Output(ctx, "install", "-D", "-m", "666", "/dev/null", c.messageFile()); err != nil {
+			return spec, err
+		}
+		spec.Mounts = append(spec.Mounts, container.Mount{Source: c.messageFile(), Target: c.spec.TerminationMessagePath})
+	}
 	for _, d := range c.spec.VolumeDevices {
 		spec.Devices = append(spec.Devices, container.Mount{Source: c.pod.mounts[d.Name].target(), Target: d.DevicePath})
 	}

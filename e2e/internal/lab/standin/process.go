@@ -60,6 +60,13 @@ func (c *process) logFile() string {
 	return filepath.Join(c.pod.node.LogDir, fmt.Sprintf("%s_%s_%s_%.8s.log", o.Namespace, o.Name, c.spec.Name, o.UID))
 }
 
+// leavesMessage reports whether the container gets a file for its termination message. Only the owner of a job reads one.
+func (c *process) leavesMessage() bool {
+	return c.pod.object.Spec.RestartPolicy == corev1.RestartPolicyNever && len(c.pod.object.OwnerReferences) > 0
+}
+
+func (c *process) messageFile() string { return filepath.Join(c.pod.dir(), "containers", c.spec.Name) }
+
 // endedForGood reports whether the container has ended and is not restarted. The caller holds the mutex.
 func (c *process) endedForGood() bool {
 	ended, policy := c.status.State.Terminated, c.pod.object.Spec.RestartPolicy
@@ -135,9 +142,13 @@ func (c *process) runOnce(boot, ctx context.Context) error {
 	if boot.Err() != nil || lost != nil {
 		code = lostCode
 	}
+	var message string
+	if c.leavesMessage() {
+		message, _ = n.Guest.Output(boot, "cat", c.messageFile()) // a node that is off has none
+	}
 	n.change(func() {
 		c.running, c.status.Ready = nil, false
-		c.status.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: int32(code), StartedAt: began, FinishedAt: now()}}
+		c.status.State = corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: int32(code), Message: message, StartedAt: began, FinishedAt: now()}}
 	})
 	return nil
 }
