@@ -1,4 +1,4 @@
-# Snapshots at one instant of all claims with the label app=database. They must be on one ZFS pool.
+# Snapshots at one instant of all claims with the label app=database.
 apiVersion: groupsnapshot.storage.k8s.io/v1
 kind: VolumeGroupSnapshot
 metadata: {name: database-1}
