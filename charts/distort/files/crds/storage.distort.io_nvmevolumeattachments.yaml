@@ -272,6 +272,45 @@ spec:
                 - type
                 - uuid
                 type: object
+              flush:
+                description: Flush is the last one that a snapshot or clone has asked
+                  for. Written by distort-csi on the node.
+                properties:
+                  error:
+                    description: Error is absent if the volume was flushed.
+                    maxLength: 512
+                    type: string
+                  request:
+                    description: Request is the highest one that it answers.
+                    format: int64
+                    type: integer
+                required:
+                - request
+                type: object
+              freeze:
+                description: Freeze is the last one that a group snapshot has asked
+                  for. Written by distort-csi on the node.
+                properties:
+                  ended:
+                    description: Ended is true once writes go on.
+                    type: boolean
+                  error:
+                    description: Error says why the volume was not frozen, or did
+                      not stay frozen until the request was withdrawn.
+                    maxLength: 512
+                    type: string
+                  id:
+                    description: ID is different each time that the volume is frozen.
+                    maxLength: 64
+                    type: string
+                  request:
+                    description: Request is the one that it answers.
+                    maxLength: 64
+                    type: string
+                required:
+                - id
+                - request
+                type: object
               holes:
                 description: Holes answer holesRequest.
                 properties:

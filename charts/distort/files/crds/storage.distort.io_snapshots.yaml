@@ -29,6 +29,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .metadata.annotations.storage\.distort\.io/consistency
+      name: Consistency
+      type: string
     name: v1alpha1
     schema:
       openAPIV3Schema:
@@ -63,6 +66,11 @@ spec:
                 description: Group is set if the snapshot is taken at the same instant
                   as others.
                 properties:
+                  frozen:
+                    description: Frozen is true if its volumes are not in one pool.
+                      Each Snapshot is then taken by itself, while the volumes are
+                      frozen.
+                    type: boolean
                   id:
                     description: ID is a random UUID, which a later group of the same
                       name does not have.
@@ -75,7 +83,7 @@ spec:
                     minLength: 1
                     type: string
                   size:
-                    description: Size is the number of its Snapshots.
+                    description: Size is the number of its volumes.
                     format: int32
                     minimum: 1
                     type: integer
