@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/command"
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
