@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"maps"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -189,6 +190,12 @@ func completeObjects() []client.Object {
 		Conditions: append(condition(v1alpha1.ConditionReplicated), condition(v1alpha1.ConditionMigrating)...),
 	}
 	m.Status.Conditions[0].Message = "1 of 2 replicas are current"
+	for _, text := range []*string{
+		&d.Spec.TotalText, &d.Status.FreeText, &r.Status.TotalText, &r.Status.FreeText, &p.Status.SizeText, &v.Status.SizeText, &s.Status.SizeText,
+	} {
+		*text = "64Mi"
+	}
+	d.Status.Zeroing, p.Annotations, v.Annotations = "Overwrite", maps.Clone(m.Annotations), maps.Clone(m.Annotations)
 	return []client.Object{d, c, p, a, r, n, v, s, i, m}
 }
 

@@ -30,7 +30,7 @@ type Room struct {
 	Full bool
 	// TableFull is true when its partition table does, which limits GPT partitions only.
 	TableFull bool
-	// KernelOnly is true for a named block device, which SPDK cannot serve.
+	// KernelOnly is true for a named block device and a namespace with a derived serial number, which SPDK cannot serve.
 	KernelOnly bool
 }
 
@@ -40,7 +40,7 @@ func RoomOf(device *v1alpha1.NVMeDevice, load Load) Room {
 	room := Room{
 		Holders: load.Holders, VolumeManagers: load.VolumeManagers, Contiguous: math.MaxInt64,
 		Free: left(v1alpha1.VolumeManagerPartition), LinearFree: left(v1alpha1.VolumeManagerLVM), ThinFree: left(v1alpha1.VolumeManagerLVMThin),
-		Full: load.Partitions >= v1alpha1.MaxReservations, KernelOnly: device.Spec.BlockDevicePath != "",
+		Full: load.Partitions >= v1alpha1.MaxReservations, KernelOnly: device.Spec.BlockDevicePath != "" || device.Spec.NamespaceID != 0,
 		ThinPoolFull: meta.IsStatusConditionFalse(device.Status.Conditions, v1alpha1.ConditionThinPoolHealthy),
 	}
 	if room.ThinPoolFull {

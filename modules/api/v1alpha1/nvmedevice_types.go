@@ -89,6 +89,17 @@ const (
 	ReasonDriveFailing = "DriveFailing"
 )
 
+// Annotations of an NVMeDevice by which `kubectl distort wipe` has the signatures of others removed.
+const (
+	// WipeAnnotation is the message of condition MediaUsable that the administrator has seen. distort-agent removes
+	// the annotation, and wipes the drive if it still finds the same on it.
+	WipeAnnotation = "storage.distort.io/wipe"
+	// WipeResultAnnotation is the agent's answer: WipeDone, or an error.
+	WipeResultAnnotation = "storage.distort.io/wipe-result"
+	// WipeDone says that the drive was probed again and is blank.
+	WipeDone = "done"
+)
+
 // NVMeDeviceSpec is what distort-agent found.
 // +kubebuilder:validation:XValidation:rule="self.nodeName == oldSelf.nodeName",message="nodeName is immutable"
 // +kubebuilder:validation:XValidation:rule="self.serialNumber == oldSelf.serialNumber",message="serialNumber is immutable"
@@ -105,7 +116,7 @@ type NVMeDeviceSpec struct {
 	// +optional
 	PCIAddress string `json:"pciAddress,omitempty"`
 	// BlockDevicePath is the path by which an administrator named a loop device, virtio
-	// disk or SATA/SCSI disk for the inventory. Only backend kernel serves such a device.
+	// disk, SATA/SCSI disk or partition for the inventory. Only backend kernel serves such a device.
 	// +kubebuilder:validation:Pattern=`^/dev/[!-~]+$`
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
@@ -119,8 +130,17 @@ type NVMeDeviceSpec struct {
 	// +kubebuilder:validation:MaxLength=40
 	// +optional
 	Model string `json:"model,omitempty"`
-	// TotalCapacity is the allocatable size in bytes of namespace 1
-	// (capacity.Allocatable). Other namespaces are never touched.
+	// NamespaceID is set for an NVMe namespace whose serial number is derived: any but the first one, and each of a
+	// drive whose own serial number is shared. Only backend kernel serves it.
+	// +optional
+	NamespaceID int64 `json:"namespaceID,omitempty"`
+	// LogicalBlockSize is the size of its sectors in bytes.
+	// +optional
+	LogicalBlockSize int64 `json:"logicalBlockSize,omitempty"`
+	// TotalText is totalCapacity for people, such as "3.5Ti".
+	// +optional
+	TotalText string `json:"totalText,omitempty"`
+	// TotalCapacity is the allocatable size in bytes (capacity.Allocatable).
 	// +kubebuilder:validation:Minimum=0
 	TotalCapacity int64 `json:"totalCapacity"`
 	// NUMANode is the NUMA node of the drive's slot; absent when unknown.
@@ -176,6 +196,12 @@ type NVMeDeviceStatus struct {
 	// +kubebuilder:validation:Minimum=0
 	// +optional
 	FreeCapacity *int64 `json:"freeCapacity,omitempty"`
+	// FreeText is freeCapacity for people.
+	// +optional
+	FreeText string `json:"freeText,omitempty"`
+	// Zeroing is how the space of volumes is erased: WriteZeroes, DiscardAndVerify or Overwrite. Written by distort-agent.
+	// +optional
+	Zeroing string `json:"zeroing,omitempty"`
 	// Reservations are the partitions that were last given space on the drive, in
 	// the order of their UIDs. A reservation is written, under the resourceVersion
 	// that the decision was made with, before the partition is placed; a later write
@@ -249,14 +275,15 @@ func (s *NVMeDeviceStatus) Occupied() bool { return len(s.Reservations) > 0 || s
 // +kubebuilder:printcolumn:name="State",type=string,JSONPath=`.status.state`
 // +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.status.claimRef.name`
 // +kubebuilder:printcolumn:name="Backend",type=string,JSONPath=`.status.activeBackend`
-// +kubebuilder:printcolumn:name="Total",type=integer,JSONPath=`.spec.totalCapacity`
-// +kubebuilder:printcolumn:name="Free",type=integer,JSONPath=`.status.freeCapacity`
+// +kubebuilder:printcolumn:name="Total",type=string,JSONPath=`.spec.totalText`
+// +kubebuilder:printcolumn:name="Free",type=string,JSONPath=`.status.freeText`
 // +kubebuilder:printcolumn:name="Thin%",type=integer,JSONPath=`.status.volumeGroup.thinPool.dataPercent`,priority=1
 // +kubebuilder:printcolumn:name="Media",type=string,JSONPath=`.status.conditions[?(@.type=="MediaUsable")].reason`,priority=1
 // +kubebuilder:printcolumn:name="Model",type=string,JSONPath=`.spec.model`,priority=1
 // +kubebuilder:printcolumn:name="PCI",type=string,JSONPath=`.spec.pciAddress`,priority=1
 // +kubebuilder:printcolumn:name="Path",type=string,JSONPath=`.spec.blockDevicePath`,priority=1
 // +kubebuilder:printcolumn:name="Health",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Healthy")].reason`
+// +kubebuilder:printcolumn:name="Zeroing",type=string,priority=1,JSONPath=`.status.zeroing`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type NVMeDevice struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -312,6 +312,9 @@ type NVMePartitionStatus struct {
 	// AllocatedCapacity is the size of the backing volume as read back, in bytes.
 	// +optional
 	AllocatedCapacity int64 `json:"allocatedCapacity,omitempty"`
+	// SizeText is that size for people, such as "1.5Gi".
+	// +optional
+	SizeText string `json:"sizeText,omitempty"`
 
 	// LogicalBlockSize is the size in bytes of the blocks that hosts address with backend
 	// kernel. It lets attached hosts wait while the drive is missing.
@@ -374,13 +377,16 @@ type NVMePartitionStatus struct {
 // +kubebuilder:selectablefield:JSONPath=`.spec.nodeName`
 // +kubebuilder:selectablefield:JSONPath=`.spec.parentDeviceSerialNumber`
 // +kubebuilder:printcolumn:name="State",type=string,JSONPath=`.status.state`
-// +kubebuilder:printcolumn:name="Size",type=integer,JSONPath=`.spec.size`
+// +kubebuilder:printcolumn:name="Size",type=string,JSONPath=`.status.sizeText`
 // +kubebuilder:printcolumn:name="Backend",type=string,JSONPath=`.spec.targetBackend`
 // +kubebuilder:printcolumn:name="Transport",type=string,JSONPath=`.spec.transport`
 // +kubebuilder:printcolumn:name="Node",type=string,JSONPath=`.spec.nodeName`
 // +kubebuilder:printcolumn:name="Drive",type=string,JSONPath=`.spec.parentDeviceSerialNumber`
 // +kubebuilder:printcolumn:name="NQN",type=string,JSONPath=`.status.nqn`,priority=1
 // +kubebuilder:printcolumn:name="Broken",type=string,JSONPath=`.status.verdict.reason`
+// +kubebuilder:printcolumn:name="Manager",type=string,JSONPath=`.spec.volumeManager`
+// +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.metadata.annotations.storage\.distort\.io/requested-by`
+// +kubebuilder:printcolumn:name="Bytes",type=integer,priority=1,JSONPath=`.spec.size`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type NVMePartition struct {
 	metav1.TypeMeta   `json:",inline"`

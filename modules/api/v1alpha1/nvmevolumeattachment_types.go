@@ -47,6 +47,8 @@ const (
 	FeatureUniqueNQNs = "unique-nqns"
 	// FeatureModules: the list also names each InitiatorModule that the node's kernel has.
 	FeatureModules = "modules"
+	// FeatureNoTarget: the node's kernel has no module nvmet, so it cannot be a storage node.
+	FeatureNoTarget = "no-target"
 )
 
 // InitiatorModule is the kernel module that a node needs to use volumes over the transport.

@@ -140,6 +140,17 @@ type RDMAStorageNodeSpec struct {
 	Unschedulable bool `json:"unschedulable,omitempty"`
 }
 
+// SkippedDrive is a drive that the node uses itself, that is denied, or that cannot be read.
+type SkippedDrive struct {
+	// Name is its device, path or PCI address.
+	Name string `json:"name"`
+	// SerialNumber is absent if it is not known.
+	// +optional
+	SerialNumber string `json:"serialNumber,omitempty"`
+	// Reason says why it is skipped.
+	Reason string `json:"reason"`
+}
+
 // RDMAStorageNodeStatus is written by distort-agent, but for FreeCapacity and
 // for Ready=False of a stale node.
 type RDMAStorageNodeStatus struct {
@@ -154,6 +165,20 @@ type RDMAStorageNodeStatus struct {
 	// Written by distort-manager.
 	// +optional
 	FreeCapacity *int64 `json:"freeCapacity,omitempty"`
+	// TotalText is totalCapacity for people, such as "3.5Ti".
+	// +optional
+	TotalText string `json:"totalText,omitempty"`
+	// FreeText is freeCapacity for people.
+	// +optional
+	FreeText string `json:"freeText,omitempty"`
+	// SkippedDrives are the first 64 that get no NVMeDevice.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	SkippedDrives []SkippedDrive `json:"skippedDrives,omitempty"`
+	// CannotAuthenticate says why the node's kernel target admits hosts without authentication.
+	// +optional
+	CannotAuthenticate string `json:"cannotAuthenticate,omitempty"`
 	// ActiveExports counts the subsystems that this node exports.
 	// +optional
 	ActiveExports int32 `json:"activeExports,omitempty"`
@@ -176,8 +201,8 @@ type RDMAStorageNodeStatus struct {
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Portals",type=string,JSONPath=`.spec.portals[*].address`
 // +kubebuilder:printcolumn:name="Exports",type=integer,JSONPath=`.status.activeExports`
-// +kubebuilder:printcolumn:name="Total",type=integer,JSONPath=`.status.totalCapacity`
-// +kubebuilder:printcolumn:name="Free",type=integer,JSONPath=`.status.freeCapacity`
+// +kubebuilder:printcolumn:name="Total",type=string,JSONPath=`.status.totalText`
+// +kubebuilder:printcolumn:name="Free",type=string,JSONPath=`.status.freeText`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type RDMAStorageNode struct {
 	metav1.TypeMeta   `json:",inline"`

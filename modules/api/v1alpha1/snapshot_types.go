@@ -76,6 +76,9 @@ type SnapshotStatus struct {
 	// Size is the smallest size in bytes of a volume restored from the snapshot.
 	// +optional
 	Size int64 `json:"size,omitempty"`
+	// SizeText is that size for people, such as "1.5Gi".
+	// +optional
+	SizeText string `json:"sizeText,omitempty"`
 	// CreatedAt is when the snapshot was taken.
 	// +optional
 	CreatedAt *metav1.Time `json:"createdAt,omitempty"`
@@ -117,7 +120,8 @@ type SnapshotStatus struct {
 // +kubebuilder:selectablefield:JSONPath=`.spec.nodeName`
 // +kubebuilder:printcolumn:name="Source",type=string,JSONPath=`.spec.source.name`
 // +kubebuilder:printcolumn:name="Ready",type=boolean,JSONPath=`.status.readyToUse`
-// +kubebuilder:printcolumn:name="Size",type=integer,JSONPath=`.status.size`
+// +kubebuilder:printcolumn:name="Size",type=string,JSONPath=`.status.sizeText`
+// +kubebuilder:printcolumn:name="Bytes",type=integer,priority=1,JSONPath=`.status.size`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Consistency",type=string,JSONPath=`.metadata.annotations.storage\.distort\.io/consistency`
 type Snapshot struct {

@@ -322,6 +322,9 @@ type VolumeStatus struct {
 	// ActualCapacity was read back, in bytes.
 	// +optional
 	ActualCapacity int64 `json:"actualCapacity,omitempty"`
+	// SizeText is that size for people, such as "1.5Gi".
+	// +optional
+	SizeText string `json:"sizeText,omitempty"`
 	// AccountedGeneration is the first sample generation that contained the
 	// volume; recorded once.
 	// +optional
@@ -355,12 +358,14 @@ type VolumeStatus struct {
 // +kubebuilder:selectablefield:JSONPath=`.spec.poolGUID`
 // +kubebuilder:printcolumn:name="State",type=string,JSONPath=`.status.state`
 // +kubebuilder:printcolumn:name="Type",type=string,JSONPath=`.spec.type`
-// +kubebuilder:printcolumn:name="Capacity",type=integer,JSONPath=`.spec.capacity`
+// +kubebuilder:printcolumn:name="Capacity",type=string,JSONPath=`.status.sizeText`
 // +kubebuilder:printcolumn:name="Transport",type=string,JSONPath=`.spec.transport`
 // +kubebuilder:printcolumn:name="Node",type=string,JSONPath=`.spec.ownerNode`
 // +kubebuilder:printcolumn:name="Pool",type=string,JSONPath=`.spec.poolGUID`,priority=1
 // +kubebuilder:printcolumn:name="Dataset",type=string,JSONPath=`.status.datasetPath`,priority=1
 // +kubebuilder:printcolumn:name="Broken",type=string,JSONPath=`.status.verdict.reason`
+// +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.metadata.annotations.storage\.distort\.io/requested-by`
+// +kubebuilder:printcolumn:name="Bytes",type=integer,priority=1,JSONPath=`.spec.capacity`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type Volume struct {
 	metav1.TypeMeta   `json:",inline"`

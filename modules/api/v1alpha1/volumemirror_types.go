@@ -16,6 +16,9 @@ const (
 	// ReplacesAnnotation on a replica names the one whose place it takes. The two may share a failure domain.
 	// Written by distort-manager.
 	ReplacesAnnotation = "storage.distort.io/replaces"
+	// BlockSizeAnnotation on a replica is the logical block size of its volume in bytes. It is placed on no drive
+	// with larger ones. Written by distort-manager.
+	BlockSizeAnnotation = "storage.distort.io/block-size"
 	// FeatureMirror: the node's plugin and kernel can use replicated volumes.
 	FeatureMirror = "mirror"
 )

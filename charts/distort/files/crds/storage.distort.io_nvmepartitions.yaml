@@ -20,9 +20,9 @@ spec:
     - jsonPath: .status.state
       name: State
       type: string
-    - jsonPath: .spec.size
+    - jsonPath: .status.sizeText
       name: Size
-      type: integer
+      type: string
     - jsonPath: .spec.targetBackend
       name: Backend
       type: string
@@ -42,6 +42,16 @@ spec:
     - jsonPath: .status.verdict.reason
       name: Broken
       type: string
+    - jsonPath: .spec.volumeManager
+      name: Manager
+      type: string
+    - jsonPath: .metadata.annotations.storage\.distort\.io/requested-by
+      name: Claim
+      type: string
+    - jsonPath: .spec.size
+      name: Bytes
+      priority: 1
+      type: integer
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -653,6 +663,9 @@ spec:
                     minimum: 0
                     type: integer
                 type: object
+              sizeText:
+                description: SizeText is that size for people, such as "1.5Gi".
+                type: string
               snapshotCapacity:
                 description: |-
                   SnapshotCapacity is what the Snapshots of a logical volume take of the drive besides,

@@ -29,12 +29,12 @@ spec:
     - jsonPath: .status.activeExports
       name: Exports
       type: integer
-    - jsonPath: .status.totalCapacity
+    - jsonPath: .status.totalText
       name: Total
-      type: integer
-    - jsonPath: .status.freeCapacity
+      type: string
+    - jsonPath: .status.freeText
       name: Free
-      type: integer
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -181,6 +181,10 @@ spec:
                 description: ActiveExports counts the subsystems that this node exports.
                 format: int32
                 type: integer
+              cannotAuthenticate:
+                description: CannotAuthenticate says why the node's kernel target
+                  admits hosts without authentication.
+                type: string
               conditions:
                 description: |-
                   Conditions are Ready, NVMeInventoryReady, one for each source, SPDKReady,
@@ -249,17 +253,45 @@ spec:
                   Written by distort-manager.
                 format: int64
                 type: integer
+              freeText:
+                description: FreeText is freeCapacity for people.
+                type: string
               lastHeartbeatTime:
                 description: |-
                   LastHeartbeatTime is when the agent last wrote this status; its liveness is
                   the Lease.
                 format: date-time
                 type: string
+              skippedDrives:
+                description: SkippedDrives are the first 64 that get no NVMeDevice.
+                items:
+                  description: SkippedDrive is a drive that the node uses itself,
+                    that is denied, or that cannot be read.
+                  properties:
+                    name:
+                      description: Name is its device, path or PCI address.
+                      type: string
+                    reason:
+                      description: Reason says why it is skipped.
+                      type: string
+                    serialNumber:
+                      description: SerialNumber is absent if it is not known.
+                      type: string
+                  required:
+                  - name
+                  - reason
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
               totalCapacity:
                 description: TotalCapacity is the sum of the claimed drives' allocatable
                   sizes in bytes.
                 format: int64
                 type: integer
+              totalText:
+                description: TotalText is totalCapacity for people, such as "3.5Ti".
+                type: string
             type: object
         required:
         - spec

@@ -32,12 +32,12 @@ spec:
     - jsonPath: .status.activeBackend
       name: Backend
       type: string
-    - jsonPath: .spec.totalCapacity
+    - jsonPath: .spec.totalText
       name: Total
-      type: integer
-    - jsonPath: .status.freeCapacity
+      type: string
+    - jsonPath: .status.freeText
       name: Free
-      type: integer
+      type: string
     - jsonPath: .status.volumeGroup.thinPool.dataPercent
       name: Thin%
       priority: 1
@@ -60,6 +60,10 @@ spec:
       type: string
     - jsonPath: .status.conditions[?(@.type=="Healthy")].reason
       name: Health
+      priority: 1
+      type: string
+    - jsonPath: .status.zeroing
+      name: Zeroing
       priority: 1
       type: string
     - jsonPath: .metadata.creationTimestamp
@@ -95,14 +99,24 @@ spec:
               blockDevicePath:
                 description: |-
                   BlockDevicePath is the path by which an administrator named a loop device, virtio
-                  disk or SATA/SCSI disk for the inventory. Only backend kernel serves such a device.
+                  disk, SATA/SCSI disk or partition for the inventory. Only backend kernel serves such a device.
                 maxLength: 512
                 pattern: ^/dev/[!-~]+$
                 type: string
+              logicalBlockSize:
+                description: LogicalBlockSize is the size of its sectors in bytes.
+                format: int64
+                type: integer
               model:
                 description: Model is the drive's model number.
                 maxLength: 40
                 type: string
+              namespaceID:
+                description: |-
+                  NamespaceID is set for an NVMe namespace whose serial number is derived: any but the first one, and each of a
+                  drive whose own serial number is shared. Only backend kernel serves it.
+                format: int64
+                type: integer
               nodeName:
                 description: NodeName is the node that the drive is in.
                 maxLength: 253
@@ -129,12 +143,13 @@ spec:
                 minLength: 1
                 type: string
               totalCapacity:
-                description: |-
-                  TotalCapacity is the allocatable size in bytes of namespace 1
-                  (capacity.Allocatable). Other namespaces are never touched.
+                description: TotalCapacity is the allocatable size in bytes (capacity.Allocatable).
                 format: int64
                 minimum: 0
                 type: integer
+              totalText:
+                description: TotalText is totalCapacity for people, such as "3.5Ti".
+                type: string
             required:
             - nodeName
             - serialNumber
@@ -255,6 +270,9 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              freeText:
+                description: FreeText is freeCapacity for people.
+                type: string
               largestFreeExtent:
                 description: |-
                   LargestFreeExtent is the largest contiguous space in bytes that one new
@@ -502,6 +520,10 @@ spec:
                 - capacity
                 - volumeManager
                 type: object
+              zeroing:
+                description: 'Zeroing is how the space of volumes is erased: WriteZeroes,
+                  DiscardAndVerify or Overwrite. Written by distort-agent.'
+                type: string
             type: object
             x-kubernetes-validations:
             - message: claimRef is immutable while the drive has reservations or a

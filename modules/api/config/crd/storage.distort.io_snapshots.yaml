@@ -23,8 +23,12 @@ spec:
     - jsonPath: .status.readyToUse
       name: Ready
       type: boolean
-    - jsonPath: .status.size
+    - jsonPath: .status.sizeText
       name: Size
+      type: string
+    - jsonPath: .status.size
+      name: Bytes
+      priority: 1
       type: integer
     - jsonPath: .metadata.creationTimestamp
       name: Age
@@ -288,6 +292,9 @@ spec:
                   from the snapshot.
                 format: int64
                 type: integer
+              sizeText:
+                description: SizeText is that size for people, such as "1.5Gi".
+                type: string
             type: object
         required:
         - spec

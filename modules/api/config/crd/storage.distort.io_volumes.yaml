@@ -23,9 +23,9 @@ spec:
     - jsonPath: .spec.type
       name: Type
       type: string
-    - jsonPath: .spec.capacity
+    - jsonPath: .status.sizeText
       name: Capacity
-      type: integer
+      type: string
     - jsonPath: .spec.transport
       name: Transport
       type: string
@@ -43,6 +43,13 @@ spec:
     - jsonPath: .status.verdict.reason
       name: Broken
       type: string
+    - jsonPath: .metadata.annotations.storage\.distort\.io/requested-by
+      name: Claim
+      type: string
+    - jsonPath: .spec.capacity
+      name: Bytes
+      priority: 1
+      type: integer
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -682,6 +689,9 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              sizeText:
+                description: SizeText is that size for people, such as "1.5Gi".
+                type: string
               state:
                 description: State sums the conditions up in one word.
                 enum:
