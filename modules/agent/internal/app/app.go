@@ -36,6 +36,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
 	"github.com/distort-io/distort/modules/agent/internal/controller/snapshot"
 	"github.com/distort-io/distort/modules/agent/internal/controller/volume"
+	"github.com/distort-io/distort/modules/agent/internal/controller/wipe"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -233,6 +234,7 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 		managers = host.LVM.Managers
 	}
 	reporter, err := report.New(report.Config{
+		Zeroing: host.Zeroing, CannotAuthenticate: cannotAuthenticate(host.Key, node.Exports),
 		VolumeManagers: managers, Health: host.Health, Recorder: mgr.GetEventRecorder(component),
 		SPDK: spdk, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
 		Tables: drive.DriversIn(node.Drivers), Orphans: check.Orphans, Unseen: check.Unseen, Ready: gate.IsOpen,
@@ -240,6 +242,11 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 	})
 	if err != nil {
 		return err
+	}
+	if host.Wiper != nil {
+		if err := (&wipe.Reconciler{Wiper: *host.Wiper, Client: mgr.GetClient()}).SetupWithManager(mgr); err != nil {
+			return fmt.Errorf("set up the wiper: %w", err)
+		}
 	}
 	if err := reporter.SetupWithManager(mgr, uevents.Changed()); err != nil {
 		return fmt.Errorf("set up the reporter: %w", err)

@@ -14,6 +14,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
+	"github.com/distort-io/distort/modules/agent/internal/controller/wipe"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
@@ -44,6 +45,9 @@ type Hardware interface {
 // Host is everything of the node that the agent reads and changes. Tests bring
 // one of their own.
 type Host struct {
+	// Wiper and Zeroing may be nil.
+	Wiper   *wipe.Wiper
+	Zeroing func(inventory.Drive) string
 	// History may be nil.
 	History  *history.History
 	Hardware Hardware
@@ -80,7 +84,7 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		Roots: inventory.Roots{Sys: o.SysfsRoot, Proc: o.ProcfsRoot, Dev: o.DevRoot},
 		Deny:  o.DeviceDeny, TCPInterface: o.TCPInterface, TCPAddresses: o.TCPAddresses,
 		RDMAInterfaces: o.RDMAInterfaces, RDMANetworks: o.RDMANetworks, TCPNetworks: o.TCPNetworks,
-		BlockDevices: o.BlockDevices, NodeName: o.NodeName,
+		BlockDevices: o.BlockDevices, SharedSerials: o.SharedSerials, NodeName: o.NodeName,
 	})
 	if err != nil {
 		return Host{}, err
@@ -100,6 +104,8 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		return Host{}, err
 	}
 	host := Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
+	host.Wiper = &wipe.Wiper{Drives: reader, Prober: prober, Runner: run, Open: blockdev.Host{}.Writer}
+	host.Zeroing = func(d inventory.Drive) string { return blockdev.Zeroing(o.SysfsRoot, d) }
 	if host.Key, err = openKey(o.StateDir); err != nil {
 		return Host{}, err
 	} else if host.Key.Key == nil {

@@ -1,6 +1,8 @@
 package app
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/api/nodekey"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // volatile are the filesystems that a node does not have again after a reboot.
@@ -35,4 +38,17 @@ func openKey(dir string) (export.NodeKey, error) {
 	}
 	key, err := nodekey.Open(path)
 	return export.NodeKey{Key: key}, err
+}
+
+// cannotAuthenticate returns what says why the kernel's target authenticates no host, or nothing if it does.
+func cannotAuthenticate(key export.NodeKey, backends export.Backends) func(context.Context) string {
+	return func(ctx context.Context) string {
+		backend, _ := backends.Get(v1alpha1.BackendKernel)
+		if target, ok := backend.(export.Authenticator); ok && key.Key != nil {
+			if err := target.CanAuthenticate(ctx); errors.Is(err, export.ErrCannotAuthenticate) {
+				return err.Error()
+			}
+		}
+		return key.Missing
+	}
 }

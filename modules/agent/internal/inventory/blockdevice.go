@@ -44,7 +44,7 @@ func (e refusedError) Error() string { return string(e) }
 // once, under the first name that is accepted.
 func (r *Reader) scanBlockDevices(s *scan) {
 	for _, path := range r.blockDevices {
-		d, err := r.readBlockDevice(path)
+		d, err := r.readBlockDevice(s, path)
 		found := BlockDevice{Path: path, Name: d.Name}
 		var refused refusedError
 		switch {
@@ -67,7 +67,7 @@ func (r *Reader) scanBlockDevices(s *scan) {
 
 // readBlockDevice returns the drive at a path. With an error, the drive has its kernel
 // name where that is known.
-func (r *Reader) readBlockDevice(path string) (Drive, error) {
+func (r *Reader) readBlockDevice(s *scan, path string) (Drive, error) {
 	dev, err := r.deviceNumber(filepath.Join(r.roots.Dev, strings.TrimPrefix(path, "/dev/")))
 	if errors.Is(err, fs.ErrNotExist) {
 		return Drive{}, errAbsent
@@ -84,6 +84,9 @@ func (r *Reader) readBlockDevice(path string) (Drive, error) {
 	}
 	d := Drive{NamedPath: path, Name: filepath.Base(dir), Dev: dev, NUMANode: -1, State: StateLive}
 	d.Path, d.Controller = filepath.Join(r.roots.Dev, d.Name), d.Name
+	if exists(filepath.Join(dir, "partition")) {
+		return r.readSpare(s, dir, d)
+	}
 	if err := checkKind(dir, d); err != nil {
 		return d, err
 	}
@@ -106,8 +109,6 @@ func (r *Reader) readBlockDevice(path string) (Drive, error) {
 // checkKind refuses what is not a whole loop device, virtio disk or SCSI disk.
 func checkKind(dir string, d Drive) error {
 	switch {
-	case exists(filepath.Join(dir, "partition")):
-		return refusedError(fmt.Sprintf("is partition %s; must be a whole disk", d.Name))
 	case headName.MatchString(d.Name):
 		return refusedError(fmt.Sprintf("is NVMe namespace %s; local PCIe drives are found without being named, and remote volumes are never used", d.Name))
 	case loopName.MatchString(d.Name):

@@ -101,7 +101,7 @@ func TestRefusedBlockDevices(t *testing.T) {
 		deny       []string
 		attributes map[string]string
 	}{
-		"partition":               {path: "/dev/loop0p1", says: "is partition loop0p1; must be a whole disk"},
+		"partition":               {path: "/dev/loop0p1", says: "is a partition of loop0; must be one of a virtio"},
 		"another kind":            {path: "/dev/zram0", says: "is zram0; must be a loop device"},
 		"kernel name":             {path: "/dev/vda", says: "must be a stable path"},
 		"device number":           {path: "/dev/block/254:0", says: "must be a stable path"},

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"slices"
 	"strings"
 )
 
-// Drive is namespace 1 of a local PCIe NVMe drive, or a named block device. Only
-// namespace 1 is managed; the others are ignored. Names and numbers may differ
+// Drive is a namespace of a local PCIe NVMe drive, or a named block device. Names and numbers may differ
 // after a reboot: Serial is the identity.
 type Drive struct {
 	Serial     string
@@ -28,9 +28,13 @@ type Drive struct {
 	// drive. Name is the same then, and Dev is nothing.
 	Bdev       string
 	Dev        DevNum
-	SizeBytes  int64 // of namespace 1, raw
+	SizeBytes  int64 // raw
 	BlockBytes int64 // logical block size
 	ReadOnly   bool
+	// NamespaceID is set for a namespace whose Serial is derived.
+	NamespaceID int64
+	// IsPartition is true for a named partition, which cannot have partitions itself.
+	IsPartition bool
 }
 
 // StateLive is the state of a controller that serves I/O.
@@ -42,6 +46,8 @@ type Scan struct {
 	// all here: see Find.
 	Drives   []Drive
 	Problems []Problem
+	// Denied are the NVMe drives that the deny-list keeps out.
+	Denied []Drive
 	// BlockDevices has one entry for each path of Config.BlockDevices.
 	BlockDevices []BlockDevice
 	// Functions are the NVMe functions that the kernel has no controller for. Each is
@@ -217,9 +223,7 @@ func (r *Reader) scanController(s *scan, name string) {
 			Message: fmt.Sprintf("serial number %q cannot be used: it must be 1 to 20 printable ASCII characters (%v)", serial, err)})
 		return
 	}
-	if r.deny[serial] || r.deny[address] {
-		return
-	}
+
 	d := Drive{Serial: serial, PCIAddress: address, NUMANode: -1, Controller: name, State: "unknown"}
 	d.Model, _ = readAttr(dir, "model")
 	if state, err := readAttr(dir, "state"); err == nil {
@@ -229,14 +233,28 @@ func (r *Reader) scanController(s *scan, name string) {
 		d.NUMANode = int(n)
 	}
 	subject := name + " at PCI " + address
-	if err := r.readNamespace(dir, &d); err != nil {
-		s.problem(Problem{Source: SourceNVMe, Subject: subject, Serial: serial, Message: err.Error()})
+	if r.Denied(serial, address) {
+		s.Denied = append(s.Denied, d)
 		return
 	}
-	if d.State != StateLive {
-		s.problem(Problem{Source: SourceNVMe, Subject: subject, Serial: serial, Message: fmt.Sprintf("controller is %q, not live", d.State)})
+	heads, err := findHeads(dir)
+	if len(heads) == 0 || err != nil {
+		s.problem(Problem{Source: SourceNVMe, Subject: subject, Serial: r.namespaceOf(d, 1).Serial, Message: cmp.Or(err, errors.New("the controller has no namespace")).Error()})
 	}
-	s.Drives = append(s.Drives, d)
+	for _, nsid := range slices.Sorted(maps.Keys(heads)) {
+		d := r.namespaceOf(d, nsid)
+		switch err := r.readNamespace(heads[nsid], nsid, &d); {
+		case r.deny[d.Serial]:
+			s.Denied = append(s.Denied, d)
+		case err != nil:
+			s.problem(Problem{Source: SourceNVMe, Subject: subject, Serial: d.Serial, Message: err.Error()})
+		case d.State != StateLive:
+			s.problem(Problem{Source: SourceNVMe, Subject: subject, Serial: d.Serial, Message: fmt.Sprintf("controller is %q, not live", d.State)})
+			fallthrough
+		default:
+			s.Drives = append(s.Drives, d)
+		}
+	}
 }
 
 // settle sorts the drives, folds the controllers of one dual-ported drive into

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/api/identity"
 )
 
 func serials(s inventory.Scan) []string {
@@ -98,6 +99,22 @@ func TestDuplicateSerialIdentifiesNoDrive(t *testing.T) {
 	}
 }
 
+func TestDerivedSerialsDoNotDependOnOtherDrives(t *testing.T) {
+	roots := unpack(t, "storage-all-bound")
+	r := newReader(t, roots, func(c *inventory.Config) { c.NodeName, c.SharedSerials = storageNode, []string{"nvme_card*"} })
+	write(t, roots.Sys+"/class/nvme/nvme0/nvme0n1/nsid", "7\n")
+	want := map[string]string{identity.NamespaceSerial("DISTORT0002", 7): "nvme0n1"}
+	for controller, address := range map[string]string{"nvme1": "0000:00:04.0", "nvme3": "0000:01:00.0"} {
+		write(t, roots.Sys+"/class/nvme/"+controller+"/serial", "nvme_card\n")
+		want[identity.SlotSerial(storageNode, address, 1)] = controller + "n1"
+		for serial, name := range want {
+			if d, err := r.Scan(t.Context()).Find(serial); err != nil || d.Name != name {
+				t.Errorf("%s is %q, %v; want %s", serial, d.Name, err, name)
+			}
+		}
+	}
+}
+
 func TestSerialIsComparedExactly(t *testing.T) {
 	scan := newReader(t, unpack(t, "storage-all-bound")).Scan(t.Context())
 	for _, serial := range []string{"DISTORT000", "distort0001", "DISTORT0001 ", ""} {
@@ -115,9 +132,9 @@ func TestDriveThatCannotBeUsedIsNamed(t *testing.T) {
 		complete bool
 		listed   bool
 	}{
-		"no namespace 1": {
-			spoil:    func(t *testing.T, sys string) { write(t, sys+controller+"/nvme1n1/nsid", "2\n") },
-			message:  "no namespace 1",
+		"no namespace": {
+			spoil:    func(t *testing.T, sys string) { remove(t, sys+controller+"/nvme1n1/nsid") },
+			message:  "no namespace",
 			complete: true,
 		},
 		"namespace of size 0": {

@@ -43,7 +43,12 @@ func (r *Reader) holders(of []member) ([]Use, error) {
 // foreignHolder reports whether a holder is anything but a logical volume of DISTORT's on a drive.
 // Inside a volume, a tenant can make one with such a name.
 func (r *Reader) foreignHolder(d member, holder string) bool {
-	if _, err := os.Stat(r.sys("block", d.name)); err != nil || strings.HasPrefix(d.name, "dm-") || strings.HasPrefix(d.name, "zd") || !strings.HasPrefix(holder, "dm-") {
+	own := identity.VolumeGroupPrefix
+	_, err := os.Stat(r.sys("block", d.name))
+	if serial, spare := r.spares.Load(d.name); spare {
+		own, err = identity.VolumeGroup(serial.(string))+"-", nil
+	}
+	if err != nil || strings.HasPrefix(d.name, "dm-") || strings.HasPrefix(d.name, "zd") || !strings.HasPrefix(holder, "dm-") {
 		return true
 	}
 	// A mapping that is being created or removed holds its drive and has no name, and sysfs does not
@@ -51,7 +56,7 @@ func (r *Reader) foreignHolder(d member, holder string) bool {
 	foreign := true
 	_ = wait.PollUntilContextTimeout(context.Background(), namePoll, namePatience, true, func(context.Context) (bool, error) {
 		if name, err := os.ReadFile(r.sys("block", holder, "dm", "name")); err == nil {
-			foreign = !strings.HasPrefix(string(name), identity.VolumeGroupPrefix)
+			foreign = !strings.HasPrefix(string(name), own)
 			return true, nil
 		}
 		_, err := os.Lstat(filepath.Join(d.dir, "holders", holder))

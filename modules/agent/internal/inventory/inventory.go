@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"sync"
 )
 
 // Roots are where the pseudo file systems of the host are mounted.
@@ -32,6 +33,8 @@ type Config struct {
 	// Deny lists drives that are never inventory, each by exact
 	// serial number or by PCI address.
 	Deny []string
+	// SharedSerials are patterns, as for path.Match, of serial numbers that several NVMe drives have.
+	SharedSerials []string
 	// BlockDevices are the paths, below /dev, of further devices for the inventory.
 	BlockDevices []string
 	// NodeName makes derived serial numbers unique across nodes; required with
@@ -65,6 +68,9 @@ type Reader struct {
 	blockDevices  []string
 	deviceNumber  func(path string) (DevNum, error)
 	virtioSerials *serialCache
+	shared        []string
+	// spares has the serial number of each named partition, by its kernel name.
+	spares sync.Map
 }
 
 // New returns a Reader. It fails on a configuration that can never work, such as
@@ -83,6 +89,11 @@ func New(c Config) (*Reader, error) {
 			d = strings.ToLower(d)
 		}
 		deny[d] = true
+	}
+	for _, pattern := range c.SharedSerials {
+		if _, err := filepath.Match(pattern, ""); err != nil {
+			return nil, fmt.Errorf("shared serial number %q: must be a serial number, in which * stands for any text: %w", pattern, err)
+		}
 	}
 	tcp, err := parseTCPSource(c.TCPInterface, c.TCPAddresses)
 	if err != nil {
@@ -113,7 +124,7 @@ func New(c Config) (*Reader, error) {
 	}
 	return &Reader{
 		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs, rdmaFilter: rdmaFilter, tcpFilter: tcpFilter,
-		node: c.NodeName, blockDevices: c.BlockDevices, deviceNumber: c.DeviceNumber, virtioSerials: &serialCache{byDir: map[string]cachedSerial{}},
+		shared: c.SharedSerials, node: c.NodeName, blockDevices: c.BlockDevices, deviceNumber: c.DeviceNumber, virtioSerials: &serialCache{byDir: map[string]cachedSerial{}},
 	}, nil
 }
 

@@ -1,30 +1,48 @@
 package inventory
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
+	"slices"
+
+	"github.com/distort-io/distort/modules/api/identity"
 )
 
-// readNamespace fills in what the block device of namespace 1 says. dir is the
-// controller's.
-func (r *Reader) readNamespace(dir string, d *Drive) error {
-	head, err := findHead(dir)
-	if err != nil {
-		return err
+// namespaceOf gives a controller's drive the identity of one namespace. Whether a serial number is shared is
+// configured, because an identity must not depend on which other drives are present.
+func (r *Reader) namespaceOf(d Drive, nsid int64) Drive {
+	switch {
+	case slices.ContainsFunc(r.shared, func(pattern string) bool { matches, _ := path.Match(pattern, d.Serial); return matches }):
+		d.Serial, d.NamespaceID = identity.SlotSerial(r.node, d.PCIAddress, nsid), nsid
+	case nsid != 1:
+		d.Serial, d.NamespaceID = identity.NamespaceSerial(d.Serial, nsid), nsid
+	}
+	return d
+}
+
+// readNamespace fills in what the block device of a namespace says.
+func (r *Reader) readNamespace(head string, nsid int64, d *Drive) (err error) {
+	if head == "" {
+		return fmt.Errorf("namespace %d has a path but no usable device", nsid)
+	}
+	if zoned, _ := readAttr(head, "queue", "zoned"); zoned == "host-managed" {
+		return fmt.Errorf("namespace %d is zoned; it must accept random writes", nsid)
 	}
 	d.Name = filepath.Base(head)
 	d.Path = filepath.Join(r.roots.Dev, d.Name)
 	if d.Dev, err = readDevNum(head, "dev"); err != nil {
-		return fmt.Errorf("namespace 1 (%s): %w", d.Name, err)
+		return fmt.Errorf("namespace %d (%s): %w", nsid, d.Name, err)
 	}
 	sectors, err := readInt(head, "size")
 	if err != nil {
-		return fmt.Errorf("namespace 1 (%s): %w", d.Name, err)
+		return fmt.Errorf("namespace %d (%s): %w", nsid, d.Name, err)
 	}
 	if sectors <= 0 {
-		return fmt.Errorf("namespace 1 (%s) has size 0", d.Name)
+		return fmt.Errorf("namespace %d (%s) has size 0", nsid, d.Name)
 	}
 	d.SizeBytes = sectors * SectorBytes
 	d.BlockBytes = SectorBytes
@@ -36,43 +54,43 @@ func (r *Reader) readNamespace(dir string, d *Drive) error {
 	return nil
 }
 
-// findHead returns the sysfs directory of the block device with NSID 1. A drive
-// without multipath has it below its controller. One with several ports has only
-// hidden path nodes there; its head is below the subsystem. The number in a
-// head's name is an instance, not the NSID.
-func findHead(controller string) (string, error) {
-	entries, err := os.ReadDir(controller)
-	if err != nil {
-		return "", fmt.Errorf("namespaces cannot be listed: %w", err)
-	}
-	var hasPath bool
-	for _, e := range entries {
-		dir := filepath.Join(controller, e.Name())
-		switch {
-		case headName.MatchString(e.Name()) && isNamespaceOne(dir) && !hidden(dir):
-			return dir, nil
-		case pathName.MatchString(e.Name()) && isNamespaceOne(dir):
-			hasPath = true
-		}
-	}
-	if !hasPath {
-		return "", errors.New("the controller has no namespace 1; only namespace 1 is managed")
+// findHeads returns the sysfs directories of a controller's block devices by NSID; empty for a namespace without one.
+// A drive without multipath has them below its controller. One with several ports has only hidden path nodes there,
+// and its heads are below the subsystem. The number in a head's name is an instance, not the NSID.
+func findHeads(controller string) (map[int64]string, error) {
+	heads, err := headsIn(controller)
+	if err != nil || !slices.Contains(slices.Collect(maps.Values(heads)), "") {
+		return heads, err
 	}
 	subsystem, err := findSubsystem(controller)
 	if err != nil {
-		return "", err
+		return heads, err
 	}
-	entries, err = os.ReadDir(subsystem)
+	shared, err := headsIn(subsystem)
+	for nsid := range heads {
+		heads[nsid] = cmp.Or(heads[nsid], shared[nsid])
+	}
+	return heads, err
+}
+
+func headsIn(parent string) (map[int64]string, error) {
+	entries, err := os.ReadDir(parent)
 	if err != nil {
-		return "", fmt.Errorf("heads cannot be listed: %w", err)
+		return nil, fmt.Errorf("namespaces cannot be listed: %w", err)
 	}
+	heads := map[int64]string{}
 	for _, e := range entries {
-		dir := filepath.Join(subsystem, e.Name())
-		if headName.MatchString(e.Name()) && isNamespaceOne(dir) && !hidden(dir) {
-			return dir, nil
+		dir, isHead := filepath.Join(parent, e.Name()), headName.MatchString(e.Name())
+		if !isHead && !pathName.MatchString(e.Name()) {
+			continue
+		}
+		if nsid, err := readInt(dir, "nsid"); err == nil && heads[nsid] == "" {
+			if heads[nsid] = ""; isHead && !hidden(dir) {
+				heads[nsid] = dir
+			}
 		}
 	}
-	return "", fmt.Errorf("namespace 1 has a path but no usable device in %s", filepath.Base(subsystem))
+	return heads, nil
 }
 
 // findSubsystem returns the directory of the subsystem that links to the

@@ -56,7 +56,7 @@ func (r *Reader) scanFunctions(s *scan) {
 func (r *Reader) Denied(serial, address string) bool { return r.deny[serial] || r.deny[address] }
 
 // OtherNamespaces are the kernel names of the block devices of a controller's
-// namespaces besides the first one, which DISTORT does not manage.
+// namespaces besides the first one.
 func (r *Reader) OtherNamespaces(controller string) ([]string, error) {
 	dir := r.sys("class", "nvme", controller)
 	entries, err := os.ReadDir(dir)

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -31,6 +34,20 @@ func lvmFlows() []flow {
 	})
 	oldData := func(w *scenario.World) { w.Node.Drive.Write(8*scenario.MiB, 512*scenario.MiB) }
 	return append(flows,
+		flow{
+			name: "enlarge", arrange: scenario.CreateVolume, action: func(w *scenario.World) { w.Node.Drive.Enlarge(7 * scenario.DriveSize) },
+			run: func(a *scenario.Agent) error {
+				_, err := a.Reporter.Reconcile(a.World.T.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Name: scenario.NodeName}})
+				return err
+			},
+			check: func(w *scenario.World) []string {
+				d := w.Node.Device()
+				if w.Reload(d); d.Status.VolumeGroup == nil || d.Status.VolumeGroup.Capacity < 7*scenario.DriveSize {
+					return []string{fmt.Sprintf("the volume group is %+v", d.Status.VolumeGroup)}
+				}
+				return nil
+			},
+		},
 		flow{name: "provision", arrange: oldData, action: scenario.CreateVolume, check: readZero},
 		flow{
 			name: "grow", arrange: func(w *scenario.World) { oldData(w); scenario.Attached(w) },

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -11,8 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// blockDevicesCondition is condition BlockDevicesAccepted. A refused device has no
-// NVMeDevice, so this is the only place that says why.
+// blockDevicesCondition is condition BlockDevicesAccepted. A refused device has no NVMeDevice.
 func (r *Reporter) blockDevicesCondition(named []inventory.BlockDevice) metav1.Condition {
 	var refused, found, absent []string
 	for _, d := range named {
@@ -47,4 +47,29 @@ func (r *Reporter) refusal(d inventory.BlockDevice) string {
 		return uses[0].String() + "; must not be used by the node"
 	}
 	return ""
+}
+
+// skipped lists what a scan has seen and cannot use.
+func (r *Reporter) skipped(scan inventory.Scan) (all []v1alpha1.SkippedDrive) {
+	add := func(name, serial, reason string) {
+		const limit = 64 // of the API
+		if reason != "" && len(all) < limit {
+			all = append(all, v1alpha1.SkippedDrive{Name: name, SerialNumber: serial, Reason: reconcileutil.Truncate(reason, reconcileutil.MaxMessage)})
+		}
+	}
+	for _, d := range scan.Drives {
+		if _, probed := r.probes[d.Serial]; !probed {
+			add(d.Name, d.Serial, r.refusal(inventory.BlockDevice{Name: d.Name}))
+		}
+	}
+	for _, d := range scan.Denied {
+		add(cmp.Or(d.Name, d.Controller), d.Serial, "it is on the deny-list")
+	}
+	for _, d := range scan.BlockDevices {
+		add(d.Path, "", d.Refusal)
+	}
+	for _, p := range scan.Problems {
+		add(p.Subject, p.Serial, p.Message)
+	}
+	return all
 }

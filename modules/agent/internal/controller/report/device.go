@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,8 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -44,6 +47,7 @@ func (r *Reporter) reportDrives(ctx, scanCtx context.Context, scan inventory.Sca
 		s := seen[serial]
 		r.inspect(scanCtx, s, objects[serial])
 		r.auditDrive(scanCtx, s, objects[serial])
+		r.enlarge(scanCtx, s, objects[serial])
 		if err := r.reportDrive(ctx, s, objects[serial]); err != nil {
 			errs = append(errs, err)
 		}
@@ -66,14 +70,39 @@ func (r *Reporter) inspect(ctx context.Context, s *observation, have *v1alpha1.N
 	p, changes := r.probes[s.serial], r.Tables.Changes(d.Serial)
 	claimed := have != nil && have.Status.ClaimRef != nil
 	p.claimed = p.claimed && claimed
-	if !p.fresh(d, r.Now(), changes) {
+	var wiped string
+	if have != nil {
+		wiped = have.Annotations[v1alpha1.WipeResultAnnotation]
+	}
+	if !p.fresh(d, r.Now(), changes) || p.wiped != wiped {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
 		p = p.next(d, r.Media.Probe(ctx, d), have, r.Now())
-		p.changes, p.claimed = changes, claimed
+		p.changes, p.claimed, p.wiped = changes, claimed, wiped
+		if r.Zeroing != nil && p.timeouts == 0 && p.found.Verdict != media.Unreadable {
+			p.zeroing = r.Zeroing(d)
+		}
 	}
 	r.probes[s.serial] = p
 	s.found, s.timeouts = p.found, p.timeouts
+}
+
+// enlarge takes the new space of a claimed drive into use. After a failure its volumes go on, and the next scan tries again.
+func (r *Reporter) enlarge(ctx context.Context, s *observation, have *v1alpha1.NVMeDevice) {
+	if s.audit == nil || have == nil || have.Status.ClaimRef == nil {
+		return
+	}
+	d, group := s.drives[0], s.audit.group
+	if !s.found.Enlarged && (group == nil || group.CapacityBytes >= capacity.LVM(capacity.Allocatable(d.SizeBytes))) {
+		return
+	}
+	if err := r.Tables.Enlarge(ctx, d, s.found.Verdict); err != nil {
+		log.FromContext(ctx).Error(err, "the new space of an enlarged drive is not used yet", "serial", d.Serial)
+		return
+	}
+	delete(r.probes, d.Serial)
+	r.inspect(ctx, s, have)
+	r.auditDrive(ctx, s, have)
 }
 
 // untracked has the API server stop noting who wrote which field of an object. Of a drive
@@ -136,6 +165,9 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, l.Condition()) || changed
 	}
 	if v := s.audit; v != nil {
+		if s.drives[0].IsPartition {
+			v.partitionLimit = new(int32(0))
+		}
 		changed = r.setCondition(&want.Status.Conditions, want.Generation, v.condition) || changed ||
 			want.Status.LargestFreeExtent != v.largestFree || !ptr.Equal(want.Status.PartitionLimit, v.partitionLimit)
 		want.Status.LargestFreeExtent, want.Status.PartitionLimit = v.largestFree, v.partitionLimit
@@ -143,7 +175,8 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 			want.Status.OrphanedCapacity != v.orphanedBytes || !equality.Semantic.DeepEqual(want.Status.Orphans, v.orphans)
 		want.Status.Orphans, want.Status.OrphanedCapacity = slices.Clone(v.orphans), v.orphanedBytes
 	}
-	if !changed {
+	want.Status.Zeroing = cmp.Or(r.probes[s.serial].zeroing, have.Status.Zeroing)
+	if !changed && want.Status.Zeroing == have.Status.Zeroing {
 		return nil
 	}
 	if err := r.Client.Status().Patch(ctx, want, client.MergeFrom(have)); err != nil {

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -65,6 +66,10 @@ func (r *Reporter) reportNodeStatus(ctx context.Context, have *v1alpha1.RDMAStor
 		return err
 	}
 	want.Status.ActiveExports = activeExports(partitions)
+	want.Status.TotalText, want.Status.SkippedDrives = capacity.Text(want.Status.TotalCapacity), r.skipped(scan)
+	if r.CannotAuthenticate != nil && r.Ready() {
+		want.Status.CannotAuthenticate = r.CannotAuthenticate(ctx)
+	}
 	if c, known := r.targetAudit(partitions); known {
 		r.setCondition(&want.Status.Conditions, want.Generation, c)
 	}

@@ -63,8 +63,9 @@ func (s *observation) spec(node string) v1alpha1.NVMeDeviceSpec {
 	d := s.drives[0]
 	spec := v1alpha1.NVMeDeviceSpec{
 		NodeName: node, PCIAddress: d.PCIAddress, BlockDevicePath: d.NamedPath, SerialNumber: d.Serial, Model: d.Model,
-		TotalCapacity: capacity.Allocatable(d.SizeBytes),
+		TotalCapacity: capacity.Allocatable(d.SizeBytes), NamespaceID: d.NamespaceID, LogicalBlockSize: d.BlockBytes,
 	}
+	spec.TotalText = capacity.Text(spec.TotalCapacity)
 	if d.NUMANode >= 0 {
 		n := int32(d.NUMANode)
 		spec.NUMANode = &n
@@ -100,7 +101,7 @@ func deviceKind(d inventory.Drive) string {
 	if d.NamedPath != "" {
 		return "the block device"
 	}
-	return "namespace 1"
+	return fmt.Sprint("namespace ", max(1, d.NamespaceID))
 }
 
 // media is condition MediaUsable; false when nothing can be said.

@@ -26,6 +26,9 @@ type probe struct {
 	changes uint64
 	// claimed is true if the drive has had a claim ever since the probe.
 	claimed bool
+	// wiped is the v1alpha1.WipeResultAnnotation that the drive had then.
+	wiped   string
+	zeroing string
 }
 
 // fresh reports whether the finding is still valid. A drive that was blank is not any more

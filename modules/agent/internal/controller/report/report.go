@@ -65,6 +65,7 @@ type Lister interface {
 	List(ctx context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error)
 	Describe(ctx context.Context, d inventory.Drive, found media.Verdict, volumes []drive.Volume) ([]v1alpha1.Orphan, error)
 	Changes(serial string) uint64
+	Enlarge(ctx context.Context, d inventory.Drive, found media.Verdict) error
 }
 
 // Config is what a Reporter needs. All fields but Live, Health, SPDK, VolumeManagers, Recorder, Delay and Now are
@@ -90,6 +91,9 @@ type Config struct {
 	SPDK func(context.Context) metav1.Condition
 	// VolumeManagers are those that the node has beside partition; nil on a node without LVM.
 	VolumeManagers func() []v1alpha1.VolumeManager
+	// Zeroing says how a drive is erased, and CannotAuthenticate why hosts are not authenticated. Both may be nil.
+	Zeroing            func(inventory.Drive) string
+	CannotAuthenticate func(context.Context) string
 	// Recorder gets the events of thin pools.
 	Recorder events.EventRecorder
 	// Ready reports whether every volume of the node was reconciled since the agent

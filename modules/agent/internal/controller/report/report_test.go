@@ -63,6 +63,10 @@ func (w *world) Probe(_ context.Context, d inventory.Drive) media.Finding {
 	return w.found[d.Serial]
 }
 
+func (*world) Enlarge(context.Context, inventory.Drive, media.Verdict) error {
+	return errors.ErrUnsupported
+}
+
 func (w *world) Changes(string) uint64 { return w.changes }
 func (w *world) List(_ context.Context, d inventory.Drive, found media.Verdict) (drive.Contents, error) {
 	w.listed = append(w.listed, d.Serial)

@@ -2,6 +2,7 @@ package report_test
 
 import (
 	"context"
+	"errors"
 	"net/netip"
 	"os"
 	"os/exec"
@@ -70,6 +71,10 @@ func (h *host) Uses(string) ([]inventory.Use, error) { return nil, nil }
 
 func (h *host) Probe(context.Context, inventory.Drive) media.Finding {
 	return media.Finding{Verdict: media.Blank, Message: "blank"}
+}
+
+func (*host) Enlarge(context.Context, inventory.Drive, media.Verdict) error {
+	return errors.ErrUnsupported
 }
 
 func (h *host) Changes(string) uint64 {

@@ -75,6 +75,7 @@ func deviceChanged() predicate.Predicate {
 		UpdateFunc: func(e event.UpdateEvent) bool {
 			a, b := e.ObjectOld.(*v1alpha1.NVMeDevice), e.ObjectNew.(*v1alpha1.NVMeDevice)
 			return !equality.Semantic.DeepEqual(a.Status.ClaimRef, b.Status.ClaimRef) || a.Generation != b.Generation ||
+				a.Annotations[v1alpha1.WipeResultAnnotation] != b.Annotations[v1alpha1.WipeResultAnnotation] ||
 				b.Status.VolumeGroup != nil && (a.Status.ActiveBackend != b.Status.ActiveBackend || a.Status.OvercommitRatio != b.Status.OvercommitRatio)
 		},
 	}

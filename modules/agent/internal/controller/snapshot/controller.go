@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -67,6 +68,7 @@ func (r *Reconciler) reconcile(ctx context.Context, s *v1alpha1.Snapshot) (_ rec
 		return r.fail(ctx, s, f)
 	case s.Status.BackendGUID != "":
 		changed := s.DeepCopy()
+		changed.Status.SizeText = capacity.Text(s.Status.Size)
 		reconcileutil.SetRetained(s, &changed.Status.Conditions)
 		reconcileutil.ReportRetained(r.Recorder, s, s.Status.Conditions)
 		return reconcile.Result{}, r.writer.PatchStatus(ctx, r.Client, s, changed)

@@ -5,6 +5,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -14,6 +15,7 @@ func (m *member) ready() *v1alpha1.Snapshot {
 	s, taken := m.object.DeepCopy(), m.taken
 	st := &s.Status
 	st.Size, st.CreatedAt, st.ReadyToUse = taken.SizeBytes, new(metav1.NewTime(taken.CreatedAt)), true
+	st.SizeText = capacity.Text(st.Size)
 	st.BackendName, st.BackendGUID, st.PoolGUID = taken.Name, taken.ID, taken.Pool
 	st.Filesystem, st.Atomic = m.filesystem.DeepCopy(), s.Spec.Group != nil
 	setReadyToUse(s, metav1.ConditionTrue, v1alpha1.ReasonSnapshotTaken, "snapshot "+taken.Name+" exists")

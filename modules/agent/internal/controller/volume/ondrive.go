@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -107,6 +108,7 @@ func (*onDrive) record(s *scope, v v1alpha1.Slice) {
 	st.ExternalID = identity.ExternalID(uid)
 	st.VolumeHandle = v1alpha1.HandleOf(p).String()
 	if d.ID != "" {
+		st.SizeText = capacity.Text(d.SizeBytes)
 		st.AllocatedCapacity, st.LogicalBlockSize, st.Zeroed = d.SizeBytes, d.BlockBytes, st.Zeroed || d.Zeroed
 		st.Backend = drive.Identity(d)
 		if d.Attributes == p.GetAttributes() {

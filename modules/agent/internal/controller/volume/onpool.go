@@ -10,6 +10,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -102,7 +103,7 @@ func (k *onPool) record(s *scope, volume v1alpha1.Slice) {
 		// An expansion is reported only after its sample. The capacity of an imported filesystem
 		// changes with every write to its pool, so it is recorded once.
 		if st.ActualCapacity == 0 || !v.IsImported() && (s.expansion == nil || s.expansion.failure == nil) {
-			st.ActualCapacity = d.SizeBytes
+			st.ActualCapacity, st.SizeText = d.SizeBytes, capacity.Text(d.SizeBytes)
 		}
 		if d.Attributes == v.GetAttributes() {
 			st.Compression = v.Spec.Compression

@@ -118,8 +118,8 @@ func (e writer) Write(offset int64, blocks []byte) error {
 }
 
 // Zero implements Writer, in the fastest way that guarantees zeros. Punching a hole
-// is Write Zeroes with leave to deallocate, and fails where the drive lacks that. Then
-// BLKZEROOUT has the kernel write zeros. A plain discard guarantees nothing.
+// is Write Zeroes with leave to deallocate, and fails where the drive lacks that. Next comes a discard
+// that is read back, and last BLKZEROOUT, by which the kernel writes zeros.
 func (e writer) Zero(ctx context.Context, offset, length int64) error {
 	f, path := e.File, e.Name()
 	buf, free, err := alignedBuffer()
@@ -135,7 +135,9 @@ func (e writer) Zero(ctx context.Context, offset, length int64) error {
 		n, began := min(pace.Size(), end-offset), time.Now()
 		err := unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, n)
 		if err != nil {
-			err = zeroOut(f, offset, n)
+			if err = nil; !e.discard(ctx, offset, n) {
+				err = onRegion(f, unix.BLKZEROOUT, offset, n)
+			}
 		}
 		if errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.ENOTTY) {
 			n = min(buffer, end-offset)
@@ -161,9 +163,9 @@ func open(path string, flags int) (*os.File, error) {
 	return f, err
 }
 
-// zeroOut is ioctl BLKZEROOUT, which takes a pointer to start and length in bytes
+// onRegion makes an ioctl that takes a pointer to start and length in bytes
 // (linux/fs.h).
-func zeroOut(f *os.File, offset, length int64) error {
+func onRegion(f *os.File, request uintptr, offset, length int64) error {
 	conn, err := f.SyscallConn()
 	if err != nil {
 		return err
@@ -171,7 +173,7 @@ func zeroOut(f *os.File, offset, length int64) error {
 	region := [2]uint64{uint64(offset), uint64(length)}
 	var errno unix.Errno
 	err = conn.Control(func(fd uintptr) {
-		_, _, errno = unix.Syscall(unix.SYS_IOCTL, fd, unix.BLKZEROOUT, uintptr(unsafe.Pointer(&region)))
+		_, _, errno = unix.Syscall(unix.SYS_IOCTL, fd, request, uintptr(unsafe.Pointer(&region)))
 	})
 	if err != nil {
 		return err

@@ -99,6 +99,9 @@ func (h *Host) read(node, name string) (Device, bool, error) {
 // mount or claim the device then.
 func (h *Host) Holds(device string) bool {
 	holders, _ := filepath.Glob(filepath.Join(h.Sys, "block", device, "holders", "dm-*")) // the pattern is valid
+	if len(holders) == 0 {                                                                // it may be a partition
+		holders, _ = filepath.Glob(filepath.Join(h.Sys, "class", "block", device, "holders", "dm-*"))
+	}
 	return len(holders) > 0
 }
 

@@ -53,6 +53,12 @@ type Driver interface {
 	Changes(serial string) uint64
 }
 
+// Enlarger is a Driver that can use the new space of a drive that was enlarged.
+type Enlarger interface {
+	// Enlarge makes the layout cover the whole drive. Volumes stay in use.
+	Enlarge(ctx context.Context, d inventory.Drive) error
+}
+
 // Drivers are all drivers for drives on this node.
 type Drivers []Driver
 
@@ -83,6 +89,15 @@ func (all Drivers) Describe(ctx context.Context, d inventory.Drive, found media.
 		return nil, err
 	}
 	return driver.Describe(ctx, d, volumes)
+}
+
+// Enlarge is Enlarger.Enlarge of that driver, if it is one.
+func (all Drivers) Enlarge(ctx context.Context, d inventory.Drive, found media.Verdict) error {
+	driver, err := all.managing(d, found)
+	if enlarger, ok := driver.(Enlarger); ok {
+		return enlarger.Enlarge(ctx, d)
+	}
+	return err
 }
 
 func (all Drivers) managing(d inventory.Drive, found media.Verdict) (Driver, error) {

@@ -13,6 +13,9 @@ func (m *Manager) Contents(ctx context.Context, d inventory.Drive, blank bool) (
 	if err := checkDrive(d); err != nil {
 		return drive.Contents{}, err
 	}
+	if d.IsPartition {
+		return drive.Contents{}, nil
+	}
 	if blank {
 		return drive.Contents{LargestFree: largest(gaps(empty(d), nil)), Entries: maxEntries}, nil
 	}

@@ -184,6 +184,9 @@ func (g *Driver) Scan(ctx context.Context) storage.Lookup {
 	}
 }
 
+// Enlarge implements drive.Enlarger.
+func (g *Driver) Enlarge(ctx context.Context, d inventory.Drive) error { return g.tables.Init(ctx, d) }
+
 // Release implements drive.Driver. The kernel keeps its drives, so there is nothing to do.
 func (*Driver) Release(context.Context, string) (bool, error) { return true, nil }
 

@@ -149,8 +149,18 @@ func (w *work) init(ctx context.Context) error {
 	found := m.prober.Probe(ctx, d)
 	switch found.Verdict {
 	case media.Distort:
-		return nil
+		if !found.Enlarged {
+			return nil
+		}
+		t, err := w.read(ctx, d)
+		if err == nil {
+			_, err = w.setEntry(ctx, t, entry{}) // changes no entry
+		}
+		return err
 	case media.Blank:
+		if d.IsPartition {
+			return fmt.Errorf("%w: drive %q is a partition, and can only hold volumes of LVM", storage.ErrInvalid, d.Serial)
+		}
 	default:
 		return refusal(d, found)
 	}

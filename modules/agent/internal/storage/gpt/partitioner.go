@@ -19,7 +19,7 @@ var ErrNotInitialised = errors.New("drive is not initialised")
 // Create, Grow and Delete zero for a limited time, during which the drive is not locked. A
 // *drive.ZeroingError says that there is more to zero, and the next call goes on with it.
 type Partitioner interface {
-	// Init prepares a blank drive. A drive that is prepared already stays as it is;
+	// Init prepares a blank drive. A drive that is prepared already keeps its volumes, and gains what it was enlarged by;
 	// one with anything else on it is refused with ErrForeign or ErrDamaged.
 	Init(ctx context.Context, d inventory.Drive) error
 	// List returns the volumes on the drive by their start.

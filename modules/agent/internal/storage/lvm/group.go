@@ -57,7 +57,7 @@ func (s *session) createGroup(ctx context.Context, manager v1alpha1.VolumeManage
 	}
 	err := s.Tables.Replace(ctx, d, func() error {
 		return s.change(ctx, "pvcreate", "--uuid", identity.PhysicalVolumeUUID(d.Serial), "--norestorefile", "--metadatasize", bytesArg(firstExtent-1<<20),
-			"--dataalignment", bytesArg(firstExtent), "--setphysicalvolumesize", bytesArg((d.SizeBytes-unusedEnd)/capacity.Unit*capacity.Unit), "--yes", "--", d.Path)
+			"--dataalignment", bytesArg(firstExtent), "--setphysicalvolumesize", s.usedSize(), "--yes", "--", d.Path)
 	})
 	if err != nil {
 		return err

@@ -44,6 +44,8 @@ type metadata struct {
 	manager v1alpha1.VolumeManager
 	// size in bytes is that of the thin pool, or else of all extents.
 	size int64
+	// allocated is the size in bytes of the extents that a thin pool has with all its parts.
+	allocated int64
 	// volumes are the logical volumes but for the pool and its parts.
 	volumes []volume
 	free    extent.Set
@@ -194,7 +196,7 @@ func parseReport(text []byte, name string) (*metadata, error) {
 	}
 	for _, v := range r.Volumes {
 		if v.Name == poolName {
-			m.size = v.Size
+			m.size, m.allocated = v.Size, g.Size-m.free.Size()
 			continue
 		}
 		found := volume{name: v.Name, uuid: withoutDashes(v.UUID), size: v.Size, created: v.Created, extents: extent.Set{}.Plus(extents[v.UUID]...), thinID: thinIDs[v.UUID]}

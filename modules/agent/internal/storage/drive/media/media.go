@@ -7,12 +7,14 @@ package media
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
@@ -74,6 +76,8 @@ type Finding struct {
 	Message string
 	// StoreName is that of the logical volume store in a Blobstore, if it can be read.
 	StoreName string
+	// Enlarged is true if DISTORT's table was written for a smaller size of the drive.
+	Enlarged bool
 	// Err is why the drive is Unreadable.
 	Err error
 }
@@ -112,10 +116,14 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	// blkid does not say where it finds something, so on a drive with volumes only wipefs counts.
 	own := lowLevel{ptType: "gpt", ptUUID: identity.DiskGUID(d.Serial)}
 	low := own
-	if guid, _ := tableGUID(head, d); guid != own.ptUUID && !HasOwnLabel(head, d) {
+	if guid, _ := tableGUID(head, d); guid != own.ptUUID && !HasOwnLabel(head, d) || d.IsPartition {
 		if low, err = p.blkid(ctx, d.Path); err != nil {
 			return unreadable(err)
 		}
+	}
+	// The kernel has no name for a partition that was added since it read the table, so the inventory cannot refuse each.
+	if identity.IsExternalID(low.entryName) {
+		return unreadable(errors.New("it is a volume of DISTORT's"))
 	}
 	// wipefs second: it fails for a device that is gone, which blkid does not tell
 	// from an empty one.
@@ -130,8 +138,13 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	if strings.EqualFold(low.ptUUID, own.ptUUID) {
 		low = own
 		sigs = slices.DeleteFunc(sigs, func(s Signature) bool { return amongVolumes(d, s.Offset) })
-	} else if parts, err = p.kernel.Partitions(d.Name); err != nil {
-		return unreadable(err)
+		if end := tableEnd(head, d); end > 0 && end < d.SizeBytes && onlyTable(sigs) && at(sigs, "gpt", d.BlockBytes) && has(sigs, "PMBR") {
+			return Finding{Verdict: Distort, Signatures: sigs, Message: "the drive has DISTORT's partition table " + own.ptUUID, Enlarged: true}
+		}
+	} else if !d.IsPartition {
+		if parts, err = p.kernel.Partitions(d.Name); err != nil {
+			return unreadable(err)
+		}
 	}
 	if strings.HasPrefix(string(head), blobstore) {
 		sigs = append(sigs, Signature{Type: blobstore})
@@ -146,6 +159,9 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 func unreadable(err error) Finding {
 	return Finding{Verdict: Unreadable, Err: err, Message: "the drive cannot be probed: " + err.Error()}
 }
+
+// maxNamed is how many partitions a message names.
+const maxNamed = 16
 
 // judge is the rule. It is pure, so that each case is a row in a table.
 func judge(d inventory.Drive, low lowLevel, sigs []Signature, parts []inventory.Partition) Finding {
@@ -171,6 +187,9 @@ func judge(d inventory.Drive, low lowLevel, sigs []Signature, parts []inventory.
 	case low.ambiguous || low.fsType != "" || low.ptType != "gpt" || !strings.EqualFold(low.ptUUID, own) || !onlyTable(sigs):
 		f.Verdict = Foreign
 		f.Message = "the drive carries what DISTORT did not write: " + describe(all, low)
+		for _, p := range parts[:min(len(parts), maxNamed)] {
+			f.Message += fmt.Sprintf(", partition %d of %s", p.Number, capacity.Text(p.SizeBytes))
+		}
 	default:
 		f.Verdict, f.Message = judgeTable(d, sigs, own)
 	}

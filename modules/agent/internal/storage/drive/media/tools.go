@@ -24,6 +24,8 @@ type lowLevel struct {
 	label     string
 	ptType    string // PTTYPE: gpt, dos
 	ptUUID    string
+	// entryName is PART_ENTRY_NAME, if the device is a partition.
+	entryName string
 }
 
 func (p *Prober) blkid(ctx context.Context, path string) (lowLevel, error) {
@@ -57,6 +59,8 @@ func parseExport(text string) lowLevel {
 			out.label = value
 		case "PTTYPE":
 			out.ptType = value
+		case "PART_ENTRY_NAME":
+			out.entryName = value
 		case "PTUUID":
 			out.ptUUID = value
 		}

@@ -37,3 +37,15 @@ func tableGUID(head []byte, d inventory.Drive) (string, bool) {
 	g, le := head[block+guidAt:][:guidBytes], binary.LittleEndian
 	return fmt.Sprintf("%08x-%04x-%04x-%x-%x", le.Uint32(g), le.Uint16(g[4:]), le.Uint16(g[6:]), g[8:10], g[10:]), true
 }
+
+// tableEnd is the size of the drive that the primary header was written for, or 0.
+func tableEnd(head []byte, d inventory.Drive) int64 {
+	const backupAt = 32
+	if _, found := tableGUID(head, d); !found {
+		return 0
+	}
+	if backup := int64(binary.LittleEndian.Uint64(head[d.BlockBytes+backupAt:])); backup > 0 {
+		return (backup + 1) * d.BlockBytes
+	}
+	return 0
+}

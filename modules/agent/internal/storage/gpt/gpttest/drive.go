@@ -67,6 +67,13 @@ type Drive struct {
 	runner *commandtest.Runner
 }
 
+// Enlarge adds to the end of a drive that has no partition table.
+func (d *Drive) Enlarge(bytes int64) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.size += bytes
+}
+
 // NewDrive returns a blank drive with logical blocks of 512 bytes.
 func NewDrive(serial string, size int64) *Drive {
 	d := &Drive{

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -53,7 +54,8 @@ func (Host) Table(d inventory.Drive) (Table, error) {
 }
 
 // SetEntry adds or replaces the entry of a number, or removes it if its size is 0. The backup
-// is written first, and each copy by one write, so a killed process leaves both whole.
+// is written first, and each copy by one write, so a killed process leaves both whole. On a drive that was enlarged, the
+// backup moves to the new end.
 func (Host) SetEntry(w blockdev.Writer, d inventory.Drive, want Entry) error {
 	e, err := readEnds(d)
 	if err != nil {
@@ -63,8 +65,15 @@ func (Host) SetEntry(w blockdev.Writer, d inventory.Drive, want Entry) error {
 	if err != nil {
 		return err
 	}
-	if raw.RecoveredFromBackup || raw.TotalSize() != uint64(d.SizeBytes) {
+	if raw.RecoveredFromBackup || raw.TotalSize() > uint64(d.SizeBytes) {
 		return fmt.Errorf("%w: the primary table is damaged, or the backup is not at the end of the drive", ErrInvalid)
+	}
+	if raw.TotalSize() < uint64(d.SizeBytes) {
+		raw.Resize(uint64(d.SizeBytes))
+		binary.LittleEndian.PutUint32(e.head[protectedBlocksAt:], uint32(min(d.SizeBytes/d.BlockBytes-1, math.MaxUint32)))
+		if err := w.Write(0, e.head[:d.BlockBytes]); err != nil {
+			return fmt.Errorf("write the protective MBR: %w", err)
+		}
 	}
 	p := gpt.Partition{}
 	if i := slices.IndexFunc(raw.Partitions, func(p *gpt.Partition) bool { return p.Index == want.Number }); i >= 0 {
@@ -92,6 +101,9 @@ func (Host) SetEntry(w blockdev.Writer, d inventory.Drive, want Entry) error {
 	}
 	return nil
 }
+
+// protectedBlocksAt is the size of the one partition of a protective MBR (UEFI 2.10, 5.2.3).
+const protectedBlocksAt = 458
 
 const entriesBytes = MaxEntries * gpt.PartitionEntrySize
 

@@ -124,19 +124,19 @@ func TestBlocksOf4KiB(t *testing.T) {
 	}
 }
 
-// dying lets one write through.
+// dying lets a number of writes through.
 type dying struct {
 	blockdev.Writer
-	written bool
+	writes int
 }
 
 var errKilled = errors.New("killed")
 
 func (w *dying) Write(offset int64, blocks []byte) error {
-	if w.written {
+	if w.writes == 0 {
 		return errKilled
 	}
-	w.written = true
+	w.writes--
 	return w.Writer.Write(offset, blocks)
 }
 
@@ -147,7 +147,7 @@ func TestAKillBetweenTheCopiesLeavesTheOldTableWhole(t *testing.T) {
 	w, err := blockdev.Host{}.Writer(d.Path)
 	must(t, err)
 	defer w.Close()
-	if err := (Host{}).SetEntry(&dying{Writer: w}, d, added); !errors.Is(err, errKilled) {
+	if err := (Host{}).SetEntry(&dying{w, 1}, d, added); !errors.Is(err, errKilled) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, run(t, "", "sfdisk", "--dump", d.Path)+run(t, "", "wipefs", d.Path)); diff != "" {
@@ -156,6 +156,27 @@ func TestAKillBetweenTheCopiesLeavesTheOldTableWhole(t *testing.T) {
 	must(t, set(d, added))
 	if !bytes.Equal(bytesOf(t, d), bytesOf(t, image(t, 1<<30, "", old, added))) {
 		t.Error("the next change does not leave what sfdisk writes")
+	}
+}
+
+func TestTheTableFollowsAnEnlargedDriveAfterAKillAtAnyWrite(t *testing.T) {
+	old := entry(1, 4*mib, 4*mib)
+	for writes := range 3 {
+		d := image(t, 1<<30, "", old)
+		d.SizeBytes = 3 << 40
+		must(t, os.Truncate(d.Path, d.SizeBytes))
+		w, err := blockdev.Host{}.Writer(d.Path)
+		must(t, err)
+		if err := errors.Join(Host{}.SetEntry(&dying{w, writes}, d, Entry{}), w.Close()); !errors.Is(err, errKilled) {
+			t.Fatal(err)
+		}
+		if got, err := (Host{}).Table(d); err != nil || !slices.Equal(got.Entries, []Entry{old}) {
+			t.Errorf("after %d writes: table = %+v, %v", writes, got, err)
+		}
+		must(t, set(d, Entry{}))
+		if !bytes.Equal(bytesOf(t, d), bytesOf(t, image(t, d.SizeBytes, "", old))) {
+			t.Errorf("after %d writes: the drive differs from sfdisk's:\n%s", writes, run(t, "", "sfdisk", "--dump", d.Path))
+		}
 	}
 }
 
@@ -169,7 +190,6 @@ func TestAnUnusualTableIsNeverChanged(t *testing.T) {
 	}{
 		"a damaged primary header":  {"", func(d *inventory.Drive) { overwrite(t, *d, 512+60, []byte{0xff}) }, added, true},
 		"damaged primary entries":   {"", func(d *inventory.Drive) { overwrite(t, *d, 1024+60, []byte{0xff}) }, added, true},
-		"a drive that has grown":    {"", func(d *inventory.Drive) { d.SizeBytes *= 2; must(t, os.Truncate(d.Path, d.SizeBytes)) }, added, true},
 		"a drive that has shrunk":   {"", func(d *inventory.Drive) { d.SizeBytes /= 2; must(t, os.Truncate(d.Path, d.SizeBytes)) }, added, false},
 		"another block size":        {"", func(d *inventory.Drive) { d.BlockBytes = 4096 }, added, false},
 		"another number of entries": {"table-length: 256", func(*inventory.Drive) {}, added, false},

@@ -55,7 +55,7 @@ func (h *Host) lvm(_ context.Context, args []string, _ string) (stdout, stderr s
 	defer h.mu.Unlock()
 	c := parse(args[1:])
 	change := map[string]func(call) error{
-		"pvcreate": h.pvcreate, "pvremove": h.pvremove, "vgcreate": h.vgcreate, "vgchange": h.vgchange,
+		"pvcreate": h.pvcreate, "pvremove": h.pvremove, "pvresize": h.pvresize, "vgcreate": h.vgcreate, "vgchange": h.vgchange,
 		"lvcreate": h.lvcreate, "lvextend": h.lvextend, "lvchange": h.lvchange, "lvremove": h.lvremove,
 	}[args[0]]
 	var err error
@@ -97,6 +97,11 @@ func (h *Host) pvcreate(c call) error {
 	h.extents = extent.Of(c.bytes("dataalignment"), c.bytes("setphysicalvolumesize"))
 	h.drive.SetHead(strings.Repeat("\x00", 512) + "LABELONE" + strings.Repeat("\x00", 16) + "LVM2 001" + c.options["uuid"])
 	h.drive.SetSignatures(gpttest.Signature{Type: "LVM2_member", Offset: 0x218, UUID: dashed(c.options["uuid"]), Usage: "raid"})
+	return nil
+}
+
+func (h *Host) pvresize(c call) error {
+	h.extents.End = c.bytes("setphysicalvolumesize")
 	return nil
 }
 
@@ -210,8 +215,18 @@ func (h *Host) lvextend(c call) error {
 		return err
 	}
 	more := c.bytes("size") - v.SizeBytes
+	metadata := c.bytes("poolmetadatasize")
+	if metadata > 0 {
+		more = v.SizeBytes + 2*metadata - h.hidden.Size()
+	}
 	if more <= 0 {
 		return errors.New("  New size is not larger than the existing size")
+	}
+	if v.Name == poolName {
+		taken, err := h.take(c, more)
+		if h.hidden = h.hidden.Plus(taken...); err != nil || metadata > 0 {
+			return err
+		}
 	}
 	if len(v.extents) > 0 {
 		taken, err := h.take(c, more)

@@ -92,6 +92,9 @@ func (h *Host) open(ctx context.Context, serial string) (inventory.Drive, error)
 	if err != nil || d.Bdev != "" {
 		return d, err
 	}
+	if d.NamespaceID != 0 {
+		return inventory.Drive{}, fmt.Errorf("drive %q: %w: SPDK needs the first namespace of a drive with a serial number of its own", serial, storage.ErrForeign)
+	}
 	if d.NamedPath != "" {
 		return inventory.Drive{}, fmt.Errorf("drive %q: %w: SPDK needs a PCIe NVMe drive, and this is the block device %s", serial, storage.ErrForeign, d.NamedPath)
 	}
