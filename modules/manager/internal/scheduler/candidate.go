@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -128,7 +129,9 @@ type Drive struct {
 }
 
 // Selected implements Store.
-func (d *Drive) Selected(c *Class) Reason { return c.selection.Drive(d.Device, d.Claim, &c.backend) }
+func (d *Drive) Selected(c *Class) Reason {
+	return cmp.Or(c.selection.Drive(d.Device, d.Claim, &c.backend), unless(c.MaxBlockSize == 0 || d.Device.Spec.LogicalBlockSize <= c.MaxBlockSize, LargerSectors))
+}
 
 // Free implements Store.
 func (d *Drive) Free(c *Class) int64 {

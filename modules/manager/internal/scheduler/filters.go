@@ -24,6 +24,7 @@ const (
 	HasSibling        Reason = "in the failure domain of a sibling (spread is required)"
 	HasReplica        Reason = "in the failure domain of another replica"
 	NotTheDestination Reason = "not the destination of the migration"
+	LargerSectors     Reason = "its sectors are larger than those of the volume"
 )
 
 // filters are in the order in which a refusal is explained.

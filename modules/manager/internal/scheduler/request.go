@@ -21,7 +21,9 @@ type ClassSpec struct {
 	Thin bool
 	// The rest is as in v1alpha1.PlacementRules.
 	NodeSelector, DriveSelector, FailureDomain string
-	Spread                                     v1alpha1.Spread
+	// MaxBlockSize is as v1alpha1.BlockSizeAnnotation; 0 means any.
+	MaxBlockSize int64
+	Spread       v1alpha1.Spread
 }
 
 // Class is a ClassSpec that is ready for decisions.

@@ -7,6 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
@@ -18,11 +19,11 @@ func (r *Reconciler) node(ctx context.Context, name string) error {
 		return client.IgnoreNotFound(err)
 	}
 	want := ptr.To(r.Ledger.NodeSpace(name))
-	if ptr.Equal(node.Status.FreeCapacity, want) {
+	if ptr.Equal(node.Status.FreeCapacity, want) && node.Status.FreeText == capacity.Text(*want) {
 		return nil
 	}
 	base := node.DeepCopy()
-	node.Status.FreeCapacity = want
+	node.Status.FreeCapacity, node.Status.FreeText = want, capacity.Text(*want)
 	if err := write.Status(ctx, r.Client, node, base); write.IgnoreLost(err) != nil {
 		return fmt.Errorf("write free capacity of storage node %s: %w", name, err)
 	}

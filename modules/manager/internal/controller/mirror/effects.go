@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
@@ -99,12 +100,30 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 	if !p.IsCarved() {
 		annotations[tracing.TraceparentAnnotation] = tracing.Traceparent(p.VolumeMirror)
 	} else {
-		annotations[v1alpha1.BindingAnnotation] = p.binding().String()
+		annotations[v1alpha1.BindingAnnotation], annotations[v1alpha1.BlockSizeAnnotation] = p.binding().String(), p.blockSize()
 	}
 	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
 	v.SetAnnotations(annotations)
 	p.own(v, v1alpha1.SliceFinalizer)
 	return v
+}
+
+// blockSize is the largest of the current replicas, or empty. A filesystem or a pod may rely on writes of that size.
+func (p *plan) blockSize() string {
+	const zvol = 512
+	var size int64
+	for _, r := range p.Status.In(v1alpha1.ReplicaCurrent) {
+		switch v := p.facts[r.Name].volume.(type) {
+		case *v1alpha1.NVMePartition:
+			size = max(size, v.Status.LogicalBlockSize)
+		case *v1alpha1.Volume:
+			size = max(size, zvol)
+		}
+	}
+	if size == 0 {
+		return ""
+	}
+	return strconv.FormatInt(size, 10)
 }
 
 func (p *plan) newAttachment(r *v1alpha1.Replica, namespace string) *v1alpha1.NVMeVolumeAttachment {

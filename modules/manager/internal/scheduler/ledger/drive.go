@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
@@ -118,9 +119,10 @@ func (b driveBook) fits(holds []*hold) bool {
 func (b driveBook) plan(a *account, holds []*hold) Plan {
 	have, wanted := &b.device.Status, b.device.DeepCopy()
 	want := &wanted.Status
-	want.Reservations, want.FreeCapacity = nil, nil
+	want.Reservations, want.FreeCapacity, want.FreeText = nil, nil, ""
 	if have.ClaimRef != nil {
 		want.FreeCapacity = new(eligibility.RoomOf(b.device, b.load(holds)).Free)
+		want.FreeText = capacity.Text(*want.FreeCapacity)
 	}
 	var placed, unlisted summary
 	standing := 0 // of the device's reservations
@@ -147,7 +149,7 @@ func (b driveBook) plan(a *account, holds []*hold) Plan {
 	if agrees {
 		a.confirmed = have.Tally
 	}
-	differs := !agrees || standing < len(have.Reservations) || len(a.decided) > 0 || !ptr.Equal(have.FreeCapacity, want.FreeCapacity)
+	differs := !agrees || standing < len(have.Reservations) || len(a.decided) > 0 || !ptr.Equal(have.FreeCapacity, want.FreeCapacity) || have.FreeText != want.FreeText
 	return Plan{Base: b.device, Wanted: wanted, Due: differs && a.confirmed == have.Tally, Unconfirmed: a.confirmed != have.Tally}
 }
 

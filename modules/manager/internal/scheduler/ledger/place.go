@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
@@ -104,6 +105,9 @@ func (l *Ledger) request(s v1alpha1.Slice, h *hold) (*scheduler.Request, error) 
 	spec := scheduler.ClassSpec{
 		Kind: h.ref.Kind, Target: h.Backend, VolumeManager: h.VolumeManager, Transport: s.GetTransport(), Thin: h.thin,
 		NodeSelector: rules.NodeSelector, DriveSelector: rules.DriveSelector, FailureDomain: rules.FailureDomain, Spread: rules.Spread,
+	}
+	if text := s.GetAnnotations()[v1alpha1.BlockSizeAnnotation]; text != "" {
+		spec.MaxBlockSize, _ = strconv.ParseInt(text, 10, 64)
 	}
 	var topology *v1alpha1.TopologyRequirement
 	switch s := s.(type) {
