@@ -43,6 +43,9 @@ func moduleFeatures(ctx context.Context, host Host) []string {
 			found = append(found, t.InitiatorModule())
 		}
 	}
+	if !host.HasModule(ctx, "nvmet") {
+		found = append(found, v1alpha1.FeatureNoTarget)
+	}
 	return found
 }
 

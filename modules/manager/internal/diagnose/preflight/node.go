@@ -57,6 +57,9 @@ func (c *Cluster) checkPlugin(s subject, node *corev1.Node) {
 	default:
 		s.pass(folder, "kubelet has registered the plugin from "+dir)
 		checkModules(s, registered)
+		if slices.Contains(features(registered), v1alpha1.FeatureModules) && registered.Annotations[v1alpha1.PublicKeyAnnotation] == "" {
+			s.add(Warning, "authentication", "the kernel lacks CONFIG_NVME_HOST_AUTH, so pods here connect without authentication", withoutAuthentication)
+		}
 	}
 }
 
@@ -84,6 +87,8 @@ func features(n *storagev1.CSINode) []string {
 func lacksModule(n *storagev1.CSINode, t v1alpha1.Transport) bool {
 	return slices.Contains(features(n), v1alpha1.FeatureModules) && !slices.Contains(features(n), t.InitiatorModule())
 }
+
+const withoutAuthentication = "keep the storage network isolated, and use no class that requires authentication; or use another kernel"
 
 const installModules = "install the kernel's modules (on Ubuntu linux-modules-extra), then restart the node's plugin"
 
@@ -116,6 +121,11 @@ func (c *Cluster) checkStorageNode(s subject, node *corev1.Node) {
 	if !checkHugePages(s, node, cmp.Or(c.podOf(spdkTarget, node.Name), agent)) && agent.Spec.NodeName == "" {
 		return
 	}
+	if n := c.registered(node.Name); n != nil && slices.Contains(features(n), v1alpha1.FeatureNoTarget) && named(c.Targets, node.Name) == nil {
+		s.add(Failed, "target", "the kernel has no module nvmet, so this node can run pods with volumes but cannot store any",
+			installModules+"; if the distribution has none, remove the label storage.distort.io/storage-node")
+		return
+	}
 	if !c.checkPod(s, "agent", agent) && named(c.Targets, node.Name) == nil {
 		return
 	}
@@ -132,6 +142,12 @@ func (c *Cluster) checkStorageNode(s subject, node *corev1.Node) {
 	}
 	if target != nil {
 		checkConditions(s, "rdmastoragenode", node.Name, target.Status.Conditions)
+		if why := target.Status.CannotAuthenticate; why != "" {
+			s.add(Warning, "target", "it authenticates no host: "+why, withoutAuthentication)
+		}
+		if managers := target.Spec.VolumeManagers; len(managers) > 0 && !slices.Contains(managers, v1alpha1.VolumeManagerLVMThin) {
+			s.add(Warning, "thin volumes", "the module dm_thin_pool is not loaded", "load it; on Talos, list it in machine.kernel.modules")
+		}
 	}
 	if owner := named(c.Owners, node.Name); owner != nil {
 		checkConditions(s, "storagenode", node.Name, owner.Status.Conditions)

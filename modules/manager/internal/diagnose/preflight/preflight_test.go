@@ -52,7 +52,7 @@ func ready() *preflight.Cluster {
 }
 
 func announce(c *preflight.Cluster, features string) {
-	c.CSINodes[0].Annotations = map[string]string{v1alpha1.NodeFeaturesAnnotation: features}
+	c.CSINodes[0].Annotations = map[string]string{v1alpha1.NodeFeaturesAnnotation: features, v1alpha1.PublicKeyAnnotation: "key"}
 }
 
 func TestEachFaultIsNamedOnceWithWhatToDo(t *testing.T) {
@@ -88,6 +88,15 @@ func TestEachFaultIsNamedOnceWithWhatToDo(t *testing.T) {
 		"an older plugin": {func(c *cluster) { announce(c, "") }, "warning node/a modules", "upgrade"},
 		"no modules":      {func(c *cluster) { announce(c, "modules,nfsv4"); c.Classes = nil }, "failed node/a modules", "linux-modules-extra"},
 		"no address":      {func(c *cluster) { c.Targets[0].Spec.Portals, c.Classes = nil, nil }, "failed node/a addresses", "agent.tcpInterface"},
+		"no target": {func(c *cluster) {
+			announce(c, "modules,nvme-tcp,"+v1alpha1.FeatureNoTarget)
+			c.Targets, c.Classes = nil, nil
+		}, "failed node/a target", "remove the label"},
+		"a host without keys":   {func(c *cluster) { delete(c.CSINodes[0].Annotations, v1alpha1.PublicKeyAnnotation) }, "warning node/a authentication", "isolated"},
+		"a target without keys": {func(c *cluster) { c.Targets[0].Status.CannotAuthenticate = "why" }, "warning node/a target: it authenticates no host: why", "isolated"},
+		"no thin pools": {func(c *cluster) {
+			c.Targets[0].Spec.VolumeManagers = []v1alpha1.VolumeManager{v1alpha1.VolumeManagerLVM}
+		}, "warning node/a thin volumes", "Talos"},
 		"no huge pages": {func(c *cluster) {
 			c.Pods[agent].Spec = corev1.PodSpec{
 				Containers: []corev1.Container{{Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{"hugepages-2Mi": resource.MustParse("512Mi")}}}},
