@@ -109,9 +109,12 @@ agent:
   # The node's port for metrics, when they are enabled.
   metricsPort: 9813
   # Further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and
-  # SATA/SCSI disks, such as /dev/disk/by-id/NAME. Every storage node gets the same list and
+  # SATA/SCSI disks or of partitions, such as /dev/disk/by-id/NAME. Every storage node gets the same list and
   # skips the paths that it does not have.
   blockDevices: []
+  # Serial numbers that several NVMe drives have, with * for any text. Such drives get serial numbers that are
+  # derived from node, PCI address and namespace. Never add or remove one whose drives have volumes.
+  sharedSerials: []
   # Serial numbers of drives that are never inventory.
   denySerials: []
   # Export datasets of pools through the NFS server that runs on the node. The agent then
@@ -284,6 +287,13 @@ networkPolicy:
   # When not empty, these pods may connect to nothing but DNS and these TCP ports,
   # which must be those of the API server's endpoints.
   apiServerPorts: []
+
+# Rules by which blank drives are claimed as they appear. A rule may have nodeSelector, model (with * for any text),
+# minSize and maxSize, and for the claim layout and labels. The rule {} matches every blank drive.
+autoClaim: []
+
+# Let kubelet mount a volume with its pod's SELinux label, instead of relabelling each file.
+seLinuxMount: false
 
 # Make `kubectl drain` wait while a node has the last current replica of a replicated volume.
 # Each node with such replicas gets an idle pod and a PodDisruptionBudget for that.

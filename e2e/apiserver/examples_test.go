@@ -43,7 +43,7 @@ func TestExamples(t *testing.T) {
 				t.Fatalf("%s: %v", file, err)
 			}
 			err := makeObject(t, c, object, client.DryRunAll)
-			optional := slices.Contains([]string{"VolumeSnapshot", "VolumeGroupSnapshot", "VolumeAttributesClass"}, object.GetKind())
+			optional := slices.Contains([]string{"VolumeSnapshot", "VolumeSnapshotClass", "VolumeGroupSnapshot", "VolumeAttributesClass", "StorageProfile"}, object.GetKind())
 			if err != nil && (!optional || !meta.IsNoMatchError(err)) {
 				t.Errorf("%s: %s %s: %v", file, object.GetKind(), object.GetName(), err)
 			}

@@ -67,6 +67,9 @@ spec:
             {{- range .Values.agent.blockDevices }}
             - {{ printf "--block-devices=%s" . | quote }}
             {{- end }}
+            {{- range .Values.agent.sharedSerials }}
+            - {{ printf "--shared-serials=%s" . | quote }}
+            {{- end }}
             {{- range .Values.agent.denySerials }}
             - --device-deny={{ . }}
             {{- end }}

@@ -8,6 +8,7 @@ spec:
   attachRequired: true
   podInfoOnMount: false
   fsGroupPolicy: File
+  seLinuxMount: {{ .Values.seLinuxMount | default false }}
   # The scheduler sends no pod to a domain without capacity for its new volume.
   storageCapacity: {{ .Values.csiController.storageCapacity.publish }}
   volumeLifecycleModes: [Persistent]

@@ -31,6 +31,9 @@ spec:
             {{- if .Values.metrics.enabled }}
             - --metrics-bind-address=:8080
             {{- end }}
+            {{- with .Values.autoClaim }}
+            - {{ printf "--auto-claim=%s" (toJson .) | quote }}
+            {{- end }}
             {{- with .Values.manager.extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

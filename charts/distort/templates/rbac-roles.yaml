@@ -75,6 +75,11 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmevolumeattachments]
     verbs: [get, list, watch, create, patch, delete]
+  {{- if .Values.autoClaim }}
+  - apiGroups: [storage.distort.io]
+    resources: [nvmedeviceclaims]
+    verbs: [create]
+  {{- end }}
   # Replicas on drives.
   - apiGroups: [storage.distort.io]
     resources: [nvmepartitions]

@@ -32,6 +32,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/autoclaim"
 	"github.com/distort-io/distort/modules/manager/internal/controller/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/controller/claim"
 	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
@@ -230,6 +231,13 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"restored claims": func() error {
 			return (&restore.Claims{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(ctx, mgr)
+		},
+		"auto claim": func() error {
+			rules, err := autoclaim.Parse(o.AutoClaim)
+			if len(rules) == 0 {
+				return err
+			}
+			return (&autoclaim.Reconciler{Client: mgr.GetClient(), Namespace: o.Namespace, Rules: rules}).SetupWithManager(mgr)
 		},
 		"deleted sources": func() error { return (&restore.Sources{Client: mgr.GetClient()}).SetupWithManager(ctx, mgr) },
 		"restored attachments": func() error {

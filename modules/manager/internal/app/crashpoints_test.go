@@ -96,7 +96,7 @@ func within(controller string, flows ...flow) []flow {
 
 func (f flow) configure(o *app.Options) {
 	if f.guards {
-		o.AnnotateNodes, o.DrainGuardTemplate = true, guardTemplate
+		o.AnnotateNodes, o.DrainGuardTemplate, o.AutoClaim = true, guardTemplate, `[{"model":"wanted"}]`
 	}
 }
 
@@ -313,6 +313,15 @@ func flows() []flow {
 		},
 		{name: "verdict", found: func(t *testing.T) { unexported(t, time.Minute) }, done: brokenAt(v1alpha1.ReasonExport, "no address")},
 		{name: "restore", found: restoredWithoutHandle, done: all(hasHadItsClaim, gone(attachment("a", "a")), owner("a", "a"))},
+		{
+			name: "auto claim",
+			found: func(t *testing.T) {
+				d := device("a", "a", "a", 8)
+				d.Spec.Model = "Wanted"
+				create(t, lease("a", time.Now()), storageNode("a"), d)
+			},
+			done: freeIs("a", 8),
+		},
 		{name: "ended", found: endedBefore, done: gone(attachment("a", "a"))},
 		{name: "skipped source", found: func(t *testing.T) { create(t, snapshotOfDeleted(t)) }, done: hasHandle(partition(provisioned, 1), firstUID)},
 		{name: "deleted source", found: sourceIsNotOnItsDrive, done: sourceIsSaved},

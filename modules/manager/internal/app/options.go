@@ -26,6 +26,8 @@ type Options struct {
 	DrainGuardTemplate string
 	// AnnotateNodes keeps autoscalers away from the nodes that store volumes.
 	AnnotateNodes bool
+	// AutoClaim is a list of autoclaim.Rule as JSON.
+	AutoClaim string
 	// Idle makes the program do nothing, as the pod of a drain guard.
 	Idle bool
 	// LeaderElect lets one of several replicas work. Without it there must be one.
@@ -71,6 +73,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out, receive or migrate away at a time")
 	flags.StringVar(&o.DrainGuardTemplate, "drain-guard-template", o.DrainGuardTemplate, "PodTemplate of the pods that make a drain wait for replicas; default none (DISTORT_DRAIN_GUARD_TEMPLATE)")
 	flags.BoolVar(&o.AnnotateNodes, "annotate-nodes", o.AnnotateNodes, "keep autoscalers from removing nodes that store volumes (DISTORT_ANNOTATE_NODES)")
+	flags.StringVar(&o.AutoClaim, "auto-claim", "", "rules by which blank drives are claimed, as JSON; see the chart's value autoClaim")
 	flags.BoolVar(&o.Idle, "idle", false, "do nothing until a signal comes, as the pod of a drain guard")
 	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas work, by the Lease "+leaderElectionID)
 	flags.DurationVar(&o.LeaseDuration, "leader-elect-lease-duration", o.LeaseDuration, "how long another replica waits for a silent leader before it takes over")

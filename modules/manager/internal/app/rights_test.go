@@ -42,6 +42,7 @@ func rights() []client.Object {
 		},
 		&rbacv1.Role{ObjectMeta: local, Rules: []rbacv1.PolicyRule{
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments"}, Verbs: []string{"get", "list", "watch", "create", "patch", "delete"}},
+			{APIGroups: group, Resources: []string{"nvmedeviceclaims"}, Verbs: []string{"create"}},
 			{APIGroups: group, Resources: []string{"nvmepartitions"}, Verbs: []string{"create", "delete"}},
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments/status"}, Verbs: []string{"patch"}},
 			{APIGroups: []string{""}, Resources: []string{"podtemplates"}, Verbs: []string{"list", "watch"}},

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/migration"
@@ -94,7 +95,7 @@ func (p *printer) migration(plan *migration.Plan, wish migration.Wish) {
 		if wish.Backend != "" {
 			to += ", as " + wish.Backend
 		}
-		p.printf("%s (%s) is copied to %s, and then erased from %s of node %s.\n", admin.Name(r), size(r.GetActualSize()), to, from.Medium(), from.Node)
+		p.printf("%s (%s) is copied to %s, and then erased from %s of node %s.\n", admin.Name(r), capacity.Text(r.GetActualSize()), to, from.Medium(), from.Node)
 	}
 	for _, note := range plan.Notes {
 		p.printf("%s\n", note)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 )
 
@@ -108,8 +109,8 @@ func TestWhatOthersWroteDoesNotSteerTheTerminal(t *testing.T) {
 
 func TestSize(t *testing.T) {
 	for bytes, want := range map[int64]string{0: "0", 1023: "1023", 4 << 20: "4Mi", 1 << 30: "1Gi", 8489271296: "7.9Gi", 3 << 40: "3Ti"} {
-		if got := size(bytes); got != want {
-			t.Errorf("size(%d) = %q, want %q", bytes, got, want)
+		if got := capacity.Text(bytes); got != want {
+			t.Errorf("capacity.Text(%d) = %q, want %q", bytes, got, want)
 		}
 	}
 }

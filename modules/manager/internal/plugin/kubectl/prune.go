@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/prune"
 )
 
@@ -67,7 +68,7 @@ func (p *printer) unbound(volumes []prune.Volume, now time.Time) {
 			note = "it has a filesystem, and may hold data"
 		}
 		rows = append(rows, []cell{
-			plain(v.Name), plain(string(v.Kind)), plain(v.Node), plain(size(v.Bytes)), plain(duration.HumanDuration(now.Sub(v.Created.Time))), {note, busy},
+			plain(v.Name), plain(string(v.Kind)), plain(v.Node), plain(capacity.Text(v.Bytes)), plain(duration.HumanDuration(now.Sub(v.Created.Time))), {note, busy},
 		})
 	}
 	p.table("", rows)

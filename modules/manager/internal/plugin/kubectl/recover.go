@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/recovery"
 )
@@ -141,7 +142,7 @@ func (p *printer) orphans(title string, items []*recovery.Item) {
 	rows := [][]cell{{{"NAME", head}, {"KIND", head}, {"NODE", head}, {"ON", head}, {"SIZE", head}, {"FORMAT", head}, {"RESERVED FOR", head}, {"NOTE", head}}}
 	for _, i := range items {
 		rows = append(rows, []cell{
-			plain(i.Name), plain(string(i.Kind)), plain(i.Node), plain(i.Location), plain(size(i.Orphan.Size)), plain(i.Format), plain(i.ReservedFor),
+			plain(i.Name), plain(string(i.Kind)), plain(i.Node), plain(i.Location), plain(capacity.Text(i.Orphan.Size)), plain(i.Format), plain(i.ReservedFor),
 			{cmp.Or(i.Refusal, i.Note), busy},
 		})
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/replicas"
 )
@@ -40,7 +41,7 @@ Pods may use the volume meanwhile. No data is changed. Exit code 1 when they dif
 		case result.DifferentBytes == 0:
 			p.printf("Replicas %s are equal.\n", strings.Join(result.Replicas, ", "))
 		default:
-			p.printf("Replicas %s differ in %s.\n", strings.Join(result.Replicas, ", "), size(result.DifferentBytes))
+			p.printf("Replicas %s differ in %s.\n", strings.Join(result.Replicas, ", "), capacity.Text(result.DifferentBytes))
 		}
 		if err == nil && result.DifferentBytes > 0 {
 			return errFound

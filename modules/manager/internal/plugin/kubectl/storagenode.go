@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/storagenode"
 )
 
@@ -132,7 +133,7 @@ func (c nodeCommand) abandon(ctx context.Context) error {
 func (p *printer) volumes(all []storagenode.Volume) {
 	rows := [][]cell{{{"VOLUME", head}, {"SIZE", head}, {"CLAIM", head}, {"ATTACHED TO", head}}}
 	for _, v := range all {
-		rows = append(rows, []cell{plain(v.Name), plain(size(v.Bytes)), plain(v.Claim), plain(strings.Join(v.AttachedTo, ", "))})
+		rows = append(rows, []cell{plain(v.Name), plain(capacity.Text(v.Bytes)), plain(v.Claim), plain(strings.Join(v.AttachedTo, ", "))})
 	}
 	if len(all) > 0 {
 		p.table("  ", rows)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/overview"
 )
@@ -27,7 +28,7 @@ func (p *printer) tree(t overview.Tree) {
 	rows = append(rows, row("all claimed drives", cell{}, "", "", t.Space))
 	p.table("", rows)
 	if t.Unclaimed > 0 {
-		p.printf("\n%s on drives that nothing claims\n", size(t.Unclaimed))
+		p.printf("\n%s on drives that nothing claims\n", capacity.Text(t.Unclaimed))
 	}
 	for _, n := range t.Nodes {
 		if n.RefusedBlockDevices != "" {
@@ -61,12 +62,14 @@ func state(text string, cordoned bool) cell {
 
 func row(name string, state cell, claim, backend string, s overview.Space) []cell {
 	largest := "?"
-	if s.Largest != nil {
-		largest = size(*s.Largest)
+	if s.Free == 0 {
+		largest = "0"
+	} else if s.Largest != nil {
+		largest = capacity.Text(*s.Largest)
 	}
 	return []cell{
 		plain(name), state, plain(claim), plain(backend),
-		plain(size(s.Total)), plain(size(s.Reserved)), plain(size(s.Free)), plain(largest), plain(bar(s.Reserved, s.Total)),
+		plain(capacity.Text(s.Total)), plain(capacity.Text(s.Reserved)), plain(capacity.Text(s.Free)), plain(largest), plain(bar(s.Reserved, s.Total)),
 	}
 }
 
@@ -111,7 +114,7 @@ func volumeRow(branch string, v overview.Volume) []cell {
 	if v.Deleting {
 		status = cell{"Deleting", busy}
 	}
-	return []cell{plain(branch + name), status, plain(""), plain(""), plain(""), plain(size(v.Bytes))}
+	return []cell{plain(branch + name), status, plain(""), plain(""), plain(""), plain(capacity.Text(v.Bytes))}
 }
 
 func poolRow(branch string, pool overview.Pool) []cell {
@@ -135,7 +138,7 @@ func (p *printer) plan(plan *whatif.Plan) {
 			if pods == "" {
 				pods = "-"
 			}
-			rows = append(rows, []cell{plain(name), plain(size(v.Bytes)), plain(string(v.Role)), plain(pods), plain(v.Outage)})
+			rows = append(rows, []cell{plain(name), plain(capacity.Text(v.Bytes)), plain(string(v.Role)), plain(pods), plain(v.Outage)})
 		}
 		p.printf("\n")
 		p.table("  ", rows)

@@ -204,7 +204,9 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 			d.VolumeManager, d.ThinPool, d.OvercommitRatio = g.VolumeManager, g.ThinPool, device.Status.OvercommitRatio
 			d.Total, d.Free = eligibility.Capacity(device, g.VolumeManager), ptr.Deref(device.Status.FreeCapacity, 0)
 		}
-		if largest := device.Status.LargestFreeExtent; largest > 0 || device.Status.PartitionLimit != nil {
+		if device.Status.VolumeGroup != nil || device.Status.ActiveBackend == v1alpha1.ActiveBackendSPDK {
+			d.Largest = new(d.Free) // logical volumes need no contiguous space
+		} else if largest := device.Status.LargestFreeExtent; largest > 0 || device.Status.PartitionLimit != nil {
 			d.Largest = &largest
 		}
 	}

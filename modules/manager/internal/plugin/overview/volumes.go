@@ -1,0 +1,85 @@
+package overview
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+)
+
+// Healthy is the Health of a volume that needs no attention.
+const Healthy = "Healthy"
+
+// Entry is a volume of any kind, with its replicas.
+type Entry struct {
+	// Claim is "namespace/name" of the PersistentVolumeClaim; absent without one.
+	Claim   string              `json:"claim,omitempty"`
+	Kind    v1alpha1.VolumeKind `json:"kind"`
+	Name    string              `json:"name"`
+	Bytes   int64               `json:"bytes"`
+	Backend backend.Name        `json:"backend"`
+	// Places are "node/drive" or "node/pool", one for each replica.
+	Places []string `json:"places,omitempty"`
+	// Replicas is how many are current, of how many.
+	Replicas string `json:"replicas"`
+	// Health is Healthy, or the reason of a condition.
+	Health string `json:"health"`
+}
+
+// Volumes lists all volumes by their claim.
+func Volumes(i *gather.Inventory) []Entry {
+	places, down := map[handle.Handle][]string{}, map[string]bool{}
+	for _, s := range i.Slices() {
+		if front := gather.FrontHandle(s); s.GetTargetNode() != "" {
+			places[front] = append(places[front], s.GetTargetNode()+"/"+mediumOf(s))
+		}
+	}
+	for _, target := range i.Targets {
+		down[target.Name] = stateOf(&target) == v1alpha1.ReasonHeartbeatExpired
+	}
+	all := []Entry{}
+	for _, s := range i.Claimable() {
+		e := Entry{
+			Claim: volumeOf(i, s, 0).Claim, Kind: s.GetReference().Kind, Name: s.GetName(), Bytes: cmp.Or(s.GetActualSize(), s.GetSize()),
+			Backend: backend.Of(s).Name, Places: places[gather.FrontHandle(s)], Replicas: "1/1", Health: healthOf(s),
+		}
+		if m, replicated := s.(*v1alpha1.VolumeMirror); replicated {
+			e.Replicas = m.Status.Current
+		} else if down[s.GetTargetNode()] {
+			e.Health = v1alpha1.ReasonStorageNodeSilent
+		}
+		all = append(all, e)
+	}
+	slices.SortFunc(all, func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Claim, b.Claim), cmp.Compare(a.Name, b.Name)) })
+	return all
+}
+
+func mediumOf(s v1alpha1.Slice) string {
+	if v, onPool := s.(*v1alpha1.Volume); onPool {
+		pool, _, _ := strings.Cut(v.Status.DatasetPath, "/")
+		return cmp.Or(pool, string(v.Spec.PoolGUID))
+	}
+	return s.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber
+}
+
+func healthOf(s v1alpha1.Slice) string {
+	for _, kind := range []string{v1alpha1.ConditionExported, v1alpha1.ConditionProvisioned, v1alpha1.ConditionReplicated, v1alpha1.ConditionResized} {
+		if c := meta.FindStatusCondition(s.GetConditions(), kind); c != nil && c.Status == metav1.ConditionFalse {
+			return c.Reason
+		}
+	}
+	switch {
+	case v1alpha1.Deleting(s):
+		return v1alpha1.ReasonDeleting
+	case !meta.IsStatusConditionTrue(s.GetConditions(), v1alpha1.ConditionExported):
+		return "Pending"
+	}
+	return Healthy
+}
