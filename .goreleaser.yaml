@@ -40,7 +40,7 @@ builds:
     flags: [-trimpath]
     ldflags: [-s -w]
     mod_timestamp: "{{ .CommitTimestamp }}"
-    goos: [linux]
+    goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     skip: '{{ ne .Env.MODULE "manager" }}'
   - id: distort-agent
@@ -68,6 +68,7 @@ builds:
 
 archives:
   - formats: [tar.gz]
+    allow_different_binary_count: true # macOS and Windows get only the plugin
     name_template: "{{ .Env.MODULE }}_{{ .Version }}_{{ .Os }}_{{ .Arch }}"
     builds_info: {mtime: "{{ .CommitDate }}"}
     files:

@@ -39,6 +39,14 @@ ifdef KUBERNETES
 export DISTORT_KUBERNETES := $(KUBERNETES)
 endif
 
+# The guests' version of Linux, and further parameters of their kernel.
+ifdef KERNEL
+export DISTORT_KERNEL := $(KERNEL)
+endif
+ifdef KERNEL_ARGS
+export DISTORT_KERNEL_ARGS := $(KERNEL_ARGS)
+endif
+
 # The backends that the lab's scenarios run for, and the release that the suite upgrade starts from.
 ifdef BACKENDS
 export DISTORT_BACKENDS := $(BACKENDS)
@@ -118,6 +126,11 @@ build: ## Build the programs into bin/
 	@rm -f $(BIN)/kubectl-distort # may be a link into the lab's cache
 	go build -o $(BIN)/ ./modules/nvmeof/cmd/nvmeofctl ./modules/manager/cmd/kubectl-distort
 
+.PHONY: plugin-cross
+plugin-cross: ## Build kubectl-distort for macOS and Windows into bin/
+	GOOS=darwin GOARCH=arm64 go build -o $(BIN)/darwin/ ./modules/manager/cmd/kubectl-distort
+	GOOS=windows GOARCH=amd64 go build -o $(BIN)/windows/ ./modules/manager/cmd/kubectl-distort
+
 .PHONY: generate
 generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copy of them, and docs/reference
 	cd modules/api && $(BIN)/controller-gen object paths=./v1alpha1/... && \
@@ -127,6 +140,8 @@ generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copy o
 	cp modules/api/config/crd/*.yaml $(CHART)/files/crds/
 	rm -rf docs/reference
 	go run ./hack/tools/cmd/reference
+	go build -ldflags=-s -o $(BIN)/ $(foreach m,manager agent csi,./modules/$(m)/cmd/distort-$(m))
+	hack/flags $(BIN)/distort-{manager,agent,csi} >docs/reference/flags.md
 
 .PHONY: fmt
 fmt: ## Format the Go code

@@ -27,3 +27,4 @@ jobs:
           cache: ci
       - run: make release-apidiff
       - run: .ci/run
+      - run: make plugin-cross

@@ -15,6 +15,8 @@ jobs:
           - {cache: lab, make: e2e LAB=full}
           - {cache: lab, make: e2e SUITES=upgrade FROM=0.0.1}
           - {cache: lab, make: demo}
+          - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL=6.1"}
+          - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL_ARGS=nvme_core.multipath=N"}
           - {cache: checks, make: verify test release-test standalone-test crash-points fence-model}
     name: make ${{ matrix.make }}
     runs-on: ubuntu-24.04

@@ -30,7 +30,11 @@ func writeConditions(tree *repo.Tree, b *bytes.Buffer) error {
 		if len(rows) == 0 {
 			return nil
 		}
-		fmt.Fprintf(b, "\n## %s\n", kindIn(path, f))
+		heading := kindIn(path, f)
+		if heading == "" {
+			return fmt.Errorf("%s has conditions and declares no kind, so it needs an entry in topics", path)
+		}
+		fmt.Fprintf(b, "\n## %s\n", heading)
 		return table(b, []string{"condition", "reason", "what"}, rows)
 	})
 }
@@ -51,7 +55,12 @@ func Conditions(tree *repo.Tree) ([]string, error) {
 	return all, err
 }
 
-// kindIn is the kind that a file declares, or the file's name: kinds are in files that
+// topics are the headings of the files that declare no kind.
+var topics = map[string]string{
+	"deletion": "Deleted objects", "migration": "Migrations", "security": "Authentication", "verdict": "Diagnosis of a volume", "volumegroup": "Thin pools",
+}
+
+// kindIn is the kind that a file declares, or else its topic: kinds are in files that
 // are called as they are.
 func kindIn(path string, f *ast.File) string {
 	name := strings.TrimSuffix(path[strings.LastIndex(path, "/")+1:], ".go")
@@ -66,5 +75,5 @@ func kindIn(path string, f *ast.File) string {
 			}
 		}
 	}
-	return name
+	return topics[name]
 }

@@ -90,8 +90,12 @@ func (b build) check(name, module string, say func(string, ...any)) {
 	if b.Skip != other(module) {
 		say("%s: build %s: skip is %q, want %q", configFile, b.ID, b.Skip, other(module))
 	}
-	if !slices.Equal(b.GOOS, []string{"linux"}) || !slices.Equal(b.GOARCH, architectures) {
-		say("%s: build %s is for %v/%v, want linux/%v", configFile, b.ID, b.GOOS, b.GOARCH, architectures)
+	systems := []string{"linux"}
+	if strings.HasPrefix(b.ID, "kubectl-") {
+		systems = append(systems, "darwin", "windows")
+	}
+	if !slices.Equal(b.GOOS, systems) || !slices.Equal(b.GOARCH, architectures) {
+		say("%s: build %s is for %v/%v, want %s/%v", configFile, b.ID, b.GOOS, b.GOARCH, strings.Join(systems, ","), architectures)
 	}
 	for _, env := range []string{"CGO_ENABLED=0", "GOWORK=off"} {
 		if !slices.Contains(b.Env, env) {
