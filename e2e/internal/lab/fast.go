@@ -37,7 +37,11 @@ const (
 )
 
 func (l *Lab) images() layers.Store { return layers.Store(filepath.Join(l.dir, "images")) }
-func (l *Lab) hostSocket() string   { return filepath.Join(l.guestDir(hostNode), "exec.sock") }
+
+// ServeAs lets the fast lab run its workload image under the name of a public one.
+func (l *Lab) ServeAs(name string) error { return l.images().Alias(prepare.WorkloadImage, name) }
+
+func (l *Lab) hostSocket() string { return filepath.Join(l.guestDir(hostNode), "exec.sock") }
 
 // PodOutput is what a pod of the fast lab has printed, also after it was deleted.
 func (l *Lab) PodOutput(namespace, pod string) (string, error) {

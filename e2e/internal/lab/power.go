@@ -112,7 +112,10 @@ func (l *Lab) waitOff(ctx context.Context, name string) error {
 
 // PowerOn boots a guest that is off, with the disks and drives it had. It
 // returns when the guest is set up; kubelet may take longer to be Ready.
-func (l *Lab) PowerOn(ctx context.Context, name string) error {
+func (l *Lab) PowerOn(ctx context.Context, name string) error { return l.PowerOnWith(ctx, name) }
+
+// PowerOnWith is PowerOn with further arguments of the emulator, such as drives, for this one boot.
+func (l *Lab) PowerOnWith(ctx context.Context, name string, arguments ...string) error {
 	node, err := l.node(name)
 	if err != nil {
 		return err
@@ -121,7 +124,9 @@ func (l *Lab) PowerOn(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	return l.boot(ctx, rec, guest.In(l.guestDir(name), node, l.guestFiles(rec.state)))
+	machine := guest.In(l.guestDir(name), node, l.guestFiles(rec.state))
+	machine.Extra = arguments
+	return l.boot(ctx, rec, machine)
 }
 
 // Powered reports whether a guest's emulator runs.

@@ -1,6 +1,8 @@
 package guest
 
 import (
+	"os"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -42,6 +44,8 @@ type Machine struct {
 	Console, Monitor string
 	// SPDK gives it an IOMMU, huge pages and a second CPU.
 	SPDK bool
+	// Extra are further arguments of the emulator.
+	Extra []string
 }
 
 // What a machine has for SPDK: the chart's default of huge pages, and memory for them and the target.
@@ -58,7 +62,7 @@ const (
 // Without romfile= the firmware of the network card waits for a network boot.
 // cache=unsafe leaves flushing to the host, which survives the guest.
 func (m Machine) Arguments() []string {
-	args, memory, parameters := m.Accelerator.arguments(), m.Node.MemoryMiB, kernelCommandLine+clockParameter()
+	args, memory, parameters := m.Accelerator.arguments(), m.Node.MemoryMiB, strings.TrimSpace(kernelCommandLine+clockParameter()+" "+os.Getenv("DISTORT_KERNEL_ARGS"))
 	if m.SPDK {
 		// The IOMMU must be the first device.
 		args, memory, parameters = append(args, "-smp", "2", "-device", spdkIOMMU), memory+spdkMiB, parameters+spdkParameters
@@ -90,7 +94,7 @@ func (m Machine) Arguments() []string {
 		args = append(args, "-drive", "if=none,cache=unsafe,format=raw,id="+serial+",file="+escape(m.DriveFile(serial)),
 			"-device", "virtio-blk-pci,drive="+serial+",serial="+serial)
 	}
-	return append(args, "-device", "pcie-root-port,id="+SpareSlot+",chassis="+spareChassis)
+	return slices.Concat(args, []string{"-device", "pcie-root-port,id=" + SpareSlot + ",chassis=" + spareChassis}, m.Extra)
 }
 
 // kernelCommandLine: interface names stay eth0 and a panic ends the machine. The

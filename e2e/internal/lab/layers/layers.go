@@ -43,6 +43,11 @@ func (s Store) Find(reference string) (Image, error) {
 	return image, json.Unmarshal(text, &image)
 }
 
+// Alias gives an image a further name.
+func (s Store) Alias(reference, name string) error {
+	return errors.Join(os.RemoveAll(s.record(name)), os.Symlink(filepath.Base(s.record(reference)), s.record(name)))
+}
+
 func (s Store) record(reference string) string {
 	return filepath.Join(string(s), url.QueryEscape(reference)+".json")
 }

@@ -1,6 +1,7 @@
 package prepare
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -16,9 +17,19 @@ const (
 	// own kernel lacks in-band authentication and TLS for NVMe-oF.
 	kernelPackage = "linux-image-amd64"
 	kernelSuite   = release + "-backports"
-	// kernelPrefix is how the package with the kernel itself is named.
-	kernelPrefix = "linux-image-6.12."
 )
+
+// EnvKernel chooses the guests' version of Linux.
+const EnvKernel = "DISTORT_KERNEL"
+
+// chosenKernel returns the suite that has that version, and how its package's name begins.
+func chosenKernel() (suite, prefix string, err error) {
+	version := cmp.Or(os.Getenv(EnvKernel), "6.12")
+	if suite = map[string]string{"6.12": kernelSuite, "6.1": release}[version]; suite == "" {
+		err = fmt.Errorf("KERNEL %q: must be 6.12 or 6.1", version)
+	}
+	return suite, "linux-image-" + version + ".", err
+}
 
 // Names in the kernel's artifact.
 const (
@@ -32,13 +43,21 @@ func kernelStep() Step {
 	return Step{
 		Name: "kernel", Summary: "Debian's kernel and modules for the guests", Needs: []string{"packages"}, Lane: LaneDebian,
 		Key: func(context.Context, *Workshop) (string, error) {
-			return cache.NewKey("kernel 1").String("suite", kernelSuite).String("prefix", kernelPrefix).Sum()
+			suite, prefix, err := chosenKernel()
+			if err != nil {
+				return "", err
+			}
+			return cache.NewKey("kernel 1").String("suite", suite).String("prefix", prefix).Sum()
 		},
 		Build: buildKernel,
 	}
 }
 
 func buildKernel(ctx context.Context, w *Workshop, dir string) error {
+	suite, prefix, err := chosenKernel()
+	if err != nil {
+		return err
+	}
 	sources, err := releaseSources()
 	if err != nil {
 		return err
@@ -49,20 +68,20 @@ func buildKernel(ctx context.Context, w *Workshop, dir string) error {
 	if err != nil {
 		return err
 	}
-	depends, err := apt.Depends(ctx, kernelPackage, kernelSuite)
+	depends, err := apt.Depends(ctx, kernelPackage, suite)
 	if err != nil {
 		return err
 	}
 	name := ""
 	for _, candidate := range depends {
-		if strings.HasPrefix(candidate, kernelPrefix) {
+		if strings.HasPrefix(candidate, prefix) {
 			name = candidate
 		}
 	}
 	if name == "" {
-		return fmt.Errorf("package %s of %s depends on %v, none of which is %s*", kernelPackage, kernelSuite, depends, kernelPrefix)
+		return fmt.Errorf("package %s of %s depends on %v, none of which is %s*", kernelPackage, suite, depends, prefix)
 	}
-	file, err := apt.Download(ctx, name, kernelSuite)
+	file, err := apt.Download(ctx, name, suite)
 	if err != nil {
 		return err
 	}
