@@ -7,4 +7,9 @@ use_directory_urls: false
 strict: true
 hooks: [hack/site.py]
 theme: {name: material, font: false, features: [navigation.sections]}
-markdown_extensions: [pymdownx.superfences]
+markdown_extensions:
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
