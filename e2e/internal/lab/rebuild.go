@@ -36,7 +36,7 @@ func (l *Lab) RestoreEtcd(ctx context.Context, snapshot string) error {
 	}
 	nodes := l.Nodes()
 	for _, node := range nodes {
-		if err := l.PowerOff(ctx, node.Name); err != nil {
+		if err := l.PowerOff(ctx, node.Name); err != nil && !errors.Is(err, ErrNotUp) {
 			return err
 		}
 	}
