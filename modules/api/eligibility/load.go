@@ -73,13 +73,13 @@ func LoadOf(device *v1alpha1.NVMeDevice) Load {
 	}
 	if g := status.VolumeGroup; g != nil {
 		l.Used, l.VolumeManagers = g.OrphanedCapacity, with(l.VolumeManagers, g.VolumeManager)
-	} else if status.PartitionLimit != nil && *status.PartitionLimit < tableEntries {
+	} else if limit := status.PartitionLimit; limit != nil && *limit < tableEntries && (*limit > 0 || len(status.Orphans) > 0) {
 		l.VolumeManagers = with(l.VolumeManagers, v1alpha1.VolumeManagerPartition)
 	}
 	return l
 }
 
-// tableEntries is the PartitionLimit of a table without orphans.
+// tableEntries is the PartitionLimit of a table without orphans. A drive that is itself a partition has no table, and the limit 0.
 const tableEntries = 128
 
 // Add counts one more share.
