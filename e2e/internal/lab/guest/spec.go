@@ -79,7 +79,8 @@ func base(node layout.Node, all []layout.Node) guestspec.Spec {
 			{"udevadm", "trigger", "--action=add", "--subsystem-match=block", "--subsystem-match=nvme"},
 		},
 		Services: []guestspec.Service{
-			{Name: "tlshd", Args: []string{tlshdDir + "/ld-linux-x86-64.so.2", "--library-path", tlshdDir, tlshdDir + "/tlshd", "--stderr", "--config", tlshdConfig}},
+			// A kernel without TLS for NVMe never has that module.
+			{Name: "tlshd", After: "/sys/module/nvme_keyring", Args: []string{tlshdDir + "/ld-linux-x86-64.so.2", "--library-path", tlshdDir, tlshdDir + "/tlshd", "--stderr", "--config", tlshdConfig}},
 		},
 	}
 	if node.Role == layout.Storage {

@@ -30,7 +30,7 @@ const (
 // and targets of NVMe-oF, NFS, soft-RoCE, drivers for SPDK, file systems, ciphers, and what pod networks need.
 var guestModules = []string{
 	"nfsd", "nfsv4",
-	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvme-loop", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
+	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
 	"crc32_generic", "crc32c_generic", "rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
 	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "dm-multipath", "dm-round-robin", "dm-mirror", "brd", "raid1",
 	"dm-crypt", "xts", "tls", "gcm", "ghash-generic", "ccm", "chacha20poly1305", "chacha_generic", "poly1305_generic",
