@@ -139,7 +139,10 @@ func TestUnusualDrives(t *testing.T) {
 	w.Await(volumes[1], "says why", func(m *v1alpha1.VolumeMirror) bool {
 		return strings.Contains(fmt.Sprint(m.Status.Conditions), "sectors are larger")
 	})
-	w.Finish(volumes...)
+	w.Remove(volumes...)
+	w.Kubectl("delete", "nvmedeviceclaims", "--all", "--all-namespaces")
+	w.On(world.Storage, "e2fsck -fn "+system+"p1 && partx --delete "+system+" && wipefs --all "+system)
+	w.Finish()
 	d.reboot()
 }
 

@@ -24,7 +24,7 @@ func serials(s inventory.Scan) []string {
 	return out
 }
 
-func TestScanReadsNamespaceOneOfEachLocalDrive(t *testing.T) {
+func TestScanReadsEachNamespaceOfEachLocalDrive(t *testing.T) {
 	scan := newReader(t, unpack(t, "storage-all-bound")).Scan(t.Context())
 	drive := func(serial, pci, controller, name string, minor uint32, size int64) inventory.Drive {
 		return inventory.Drive{Serial: serial, Model: "QEMU NVMe Ctrl", PCIAddress: pci, NUMANode: -1,
@@ -36,7 +36,9 @@ func TestScanReadsNamespaceOneOfEachLocalDrive(t *testing.T) {
 		drive("DISTORT0002", "0000:00:05.0", "nvme0", "nvme0n1", 0, 1<<30),
 		drive("DISTORT0003", "0000:01:00.0", "nvme3", "nvme3n1", 2, 1<<30),
 		drive("DISTORT0004", "0000:00:06.0", "nvme2", "nvme2n1", 1, 1<<30),
+		drive("nsid-a1c505659582be0", "0000:00:05.0", "nvme0", "nvme0n2", 3, 512<<20),
 	}}
+	want.Drives[4].NamespaceID = 2
 	if diff := cmp.Diff(want, scan); diff != "" {
 		t.Errorf("scan (-want +got):\n%s", diff)
 	}
@@ -60,8 +62,8 @@ func TestScanSkipsRemoteVolumesHiddenPathsAndDiscoveryControllers(t *testing.T) 
 
 func TestUnboundFunctionMakesAbsenceUnknown(t *testing.T) {
 	scan := newReader(t, unpack(t, "storage-one-unbound")).Scan(t.Context())
-	if len(scan.Drives) != 3 || scan.Complete {
-		t.Fatalf("drives = %v, complete = %v; want 3 drives of an incomplete scan", serials(scan), scan.Complete)
+	if len(scan.Drives) != 4 || scan.Complete {
+		t.Fatalf("drives = %v, complete = %v; want 4 drives of an incomplete scan", serials(scan), scan.Complete)
 	}
 	_, err := scan.Find("DISTORT0004")
 	if !errors.Is(err, inventory.ErrNotFound) || !strings.Contains(err.Error(), "0000:00:06.0") {
@@ -72,7 +74,7 @@ func TestUnboundFunctionMakesAbsenceUnknown(t *testing.T) {
 func TestDeniedDrivesAreNotInventory(t *testing.T) {
 	deny := func(c *inventory.Config) { c.Deny = []string{"DISTORT0001", "0000:00:06.0"} }
 	scan := newReader(t, unpack(t, "storage-one-unbound"), deny).Scan(t.Context())
-	if diff := cmp.Diff([]string{"DISTORT0002=nvme0n1", "DISTORT0003=nvme3n1"}, serials(scan)); diff != "" {
+	if diff := cmp.Diff([]string{"DISTORT0002=nvme0n1", "DISTORT0003=nvme3n1", "nsid-a1c505659582be0=nvme0n2"}, serials(scan)); diff != "" {
 		t.Errorf("drives (-want +got):\n%s", diff)
 	}
 	if !scan.Complete {
@@ -94,7 +96,7 @@ func TestDuplicateSerialIdentifiesNoDrive(t *testing.T) {
 			t.Errorf("message does not name both drives: %s", text)
 		}
 	}
-	if len(scan.Drives) != 4 || !scan.Complete {
+	if len(scan.Drives) != 5 || !scan.Complete {
 		t.Errorf("drives = %v, complete = %v", serials(scan), scan.Complete)
 	}
 }
@@ -182,9 +184,9 @@ func TestDriveThatCannotBeUsedIsNamed(t *testing.T) {
 			if scan.Complete != tc.complete {
 				t.Errorf("complete = %v, want %v", scan.Complete, tc.complete)
 			}
-			want := 3
+			want := 4
 			if tc.listed {
-				want = 4
+				want = 5
 			}
 			if len(scan.Drives) != want {
 				t.Errorf("drives = %v, want %d", serials(scan), want)
@@ -225,7 +227,7 @@ func TestDualPortedDriveIsOneDrive(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d.Name != "nvme1n1" || len(scan.Drives) != 4 || len(scan.Problems) != 0 {
+	if d.Name != "nvme1n1" || len(scan.Drives) != 5 || len(scan.Problems) != 0 {
 		t.Errorf("drive = %+v, drives = %v, problems = %v", d, serials(scan), scan.Problems)
 	}
 }
@@ -268,7 +270,7 @@ func TestScanReadsNothingThatSendsCommands(t *testing.T) {
 	go func() { done <- newReader(t, roots).Scan(context.Background()) }()
 	select {
 	case scan := <-done:
-		if len(scan.Drives) != 4 {
+		if len(scan.Drives) != 5 {
 			t.Errorf("drives = %v", serials(scan))
 		}
 	case <-time.After(20 * time.Second):

@@ -66,6 +66,7 @@ func (h *harness) wantConsistency(id, want string) *v1alpha1.Snapshot {
 
 func TestASnapshotSaysWhetherItsNodeHasFlushed(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
+	defer h.clear() // while the caches of h.plugin still run
 	h.plugin("answering", func(string) bool { return true })
 	h.plugin("silent", nil)
 	for node, want := range map[string]string{"answering": v1alpha1.ConsistencyFlushed, "silent": v1alpha1.ConsistencyCrash, nodeA: v1alpha1.ConsistencyCrash} {
@@ -79,6 +80,7 @@ func TestASnapshotSaysWhetherItsNodeHasFlushed(t *testing.T) {
 
 func TestAGroupAcrossPoolsNeedsAllFreezesButOne(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
+	defer h.clear() // while the caches of h.plugin still run
 	var broken atomic.Value
 	h.plugin("freezing", func(volume string) bool {
 		return !strings.Contains(broken.Load().(string), volume)

@@ -213,7 +213,7 @@ func TestDrivesBecomeDevices(t *testing.T) {
 	numa := int32(1)
 	a := w.device(t, "A")
 	if diff := cmp.Diff(v1alpha1.NVMeDeviceSpec{NodeName: node, PCIAddress: "0000:00:01.0", SerialNumber: "A", Model: "M",
-		TotalCapacity: capacity.Allocatable(1 << 30), NUMANode: &numa}, a.Spec); diff != "" {
+		TotalCapacity: capacity.Allocatable(1 << 30), TotalText: "1012Mi", LogicalBlockSize: 512, NUMANode: &numa}, a.Spec); diff != "" {
 		t.Errorf("spec (-want +got):\n%s", diff)
 	}
 	want(t, a.Status.Conditions, v1alpha1.ConditionHardwareAvailable, metav1.ConditionTrue, v1alpha1.ReasonDiscovered, "")

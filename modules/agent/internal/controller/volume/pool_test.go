@@ -36,7 +36,7 @@ func TestVolumeIsCreatedExportedAndWrittenOnce(t *testing.T) {
 		State: v1alpha1.VolumeReadyToPublish, TargetNQN: agenttest.NQN(v), PortalHost: "10.0.0.1", PortalPort: 4420,
 		DeviceGUID: identity.NamespaceUUID(string(v.UID)), Portals: portals,
 		DatasetPath: "tank/distort/block/" + identity.ExternalID(string(v.UID)), DatasetGUID: z.GUID, ActualCapacity: scenario.VolumeSize,
-		AccountedGeneration: v.Status.AccountedGeneration,
+		AccountedGeneration: v.Status.AccountedGeneration, SizeText: "64Mi",
 	}
 	status := v.Status
 	conditions := map[string]string{}

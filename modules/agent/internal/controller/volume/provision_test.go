@@ -33,7 +33,7 @@ func TestProvisionCreatesExportsAndWritesOnce(t *testing.T) {
 			State: v1alpha1.PartitionExported, ExternalID: identity.ExternalID(uid),
 			VolumeHandle: "partition:distort-system:pvc-1:" + uid, AllocatedCapacity: scenario.VolumeSize,
 			Backend: w.BackendIdentity(p), Zeroed: true,
-			NQN: agenttest.NQN(p), NamespaceUUID: identity.NamespaceUUID(uid), NamespaceNGUID: identity.NamespaceNGUID(uid),
+			NQN: agenttest.NQN(p), NamespaceUUID: identity.NamespaceUUID(uid), NamespaceNGUID: identity.NamespaceNGUID(uid), SizeText: "64Mi",
 			Portals: []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
 		}
 		if w.Node.Backend() == v1alpha1.BackendKernel {
