@@ -95,8 +95,9 @@ func within(controller string, flows ...flow) []flow {
 }
 
 func (f flow) configure(o *app.Options) {
+	o.AutoClaim = `[{"model":"wanted"}]`
 	if f.guards {
-		o.AnnotateNodes, o.DrainGuardTemplate, o.AutoClaim = true, guardTemplate, `[{"model":"wanted"}]`
+		o.AnnotateNodes, o.DrainGuardTemplate = true, guardTemplate
 	}
 }
 
