@@ -73,12 +73,13 @@ func TestAChangedClassStopsTheUpgradeBeforeItBegins(t *testing.T) {
 func TestPlatforms(t *testing.T) {
 	installed(t)
 	want := map[string]struct{ has, lacks string }{
-		"k3s":       {has: "--kubelet-dir=/var/lib/kubelet"},
-		"k0s":       {"--kubelet-dir=/var/lib/k0s/kubelet", `"/var/lib/kubelet`},
-		"microk8s":  {"--registration-dir=/var/snap/microk8s/common/var/lib/kubelet/plugins_registry", `"/var/lib/kubelet`},
-		"talos":     {"--load-modules=false", "/etc/udev"},
-		"openshift": {has: "system:openshift:scc:privileged"},
-		"gke":       {has: "distort-critical-pods"},
+		"k3s":           {has: "--kubelet-dir=/var/lib/kubelet"},
+		"k0s":           {"--kubelet-dir=/var/lib/k0s/kubelet", `"/var/lib/kubelet`},
+		"microk8s":      {"--registration-dir=/var/snap/microk8s/common/var/lib/kubelet/plugins_registry", `"/var/lib/kubelet`},
+		"talos":         {"--load-modules=false", "/etc/udev"},
+		"openshift":     {has: "system:openshift:scc:privileged"},
+		"gke":           {has: "distort-critical-pods"},
+		"gke-local-ssd": {has: "nvme_card*"},
 	}
 	files, err := filepath.Glob(filepath.Join(chartDir(), "platforms", "*.yaml"))
 	if err != nil || len(files) != len(want) {
