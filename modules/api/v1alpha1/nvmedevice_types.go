@@ -38,7 +38,7 @@ const (
 	// ReasonDuplicateSerial: another drive reports the same serial number; both
 	// are refused.
 	ReasonDuplicateSerial = "DuplicateSerial"
-	// ReasonNoNamespace: the controller has no usable namespace 1, or a named block
+	// ReasonNoNamespace: the controller has no usable namespace, or a named block
 	// device is read-only or offline.
 	ReasonNoNamespace = "NoNamespace"
 )
