@@ -279,11 +279,12 @@ page-test: $(BIN)/lab ## Lay out the trace page of the demo in a headless Chromi
 	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/measure/otlp
 
 .PHONY: pictures
-pictures: $(BIN)/lab ## Make docs/traces.png of the page that the last make demo left
+pictures: $(BIN)/lab ## Make docs/traces.png of the page that the last make demo left, without its index
 	$(BIN)/lab prepare --only browser
-	page=$${DISTORT_LAB_DIR:-$${DISTORT_CACHE:-$$HOME/.cache/distort}/lab}/logs/traces.html; ls "$$page"; \
+	page=$${DISTORT_LAB_DIR:-$${DISTORT_CACHE:-$$HOME/.cache/distort}/lab}/logs/traces.html; \
+	sed 's/<ol/<ol hidden/' "$$page" >$(BIN)/traces.html; \
 	chromium-headless-shell $$([ $$EUID != 0 ] || echo --no-sandbox) --disable-gpu --disable-background-networking --hide-scrollbars \
-	  --window-size=1200,1400 --screenshot=docs/traces.png "file://$$page"
+	  --window-size=1200,1400 --screenshot=docs/traces.png "file://$(BIN)/traces.html"
 
 .PHONY: docs-test
 docs-test: $(BIN)/lab ## Check the commands and manifests of docs: names, kinds, rules, and the tutorial beside the demo (part of make test)
