@@ -175,8 +175,7 @@ func TestCreateOutOfTimeLeavesAnObjectThatTheRetryFinds(t *testing.T) {
 	if len(left) != 1 {
 		t.Fatalf("%d objects, want one", len(left))
 	}
-	// Subscribed, one POST, and one question shortly before the deadline.
-	h.wantRequests("POST nvmepartitions", "GET nvmepartitions/NAME")
+	h.wantRequestsOfATimeout("POST nvmepartitions", "GET nvmepartitions/NAME")
 
 	h.stub.Become(controlplanetest.Behaviour{})
 	r, err := h.CreateVolume(h.within(enough), createRequest("pvc-1"))
@@ -325,8 +324,10 @@ func (blind) List(context.Context, client.ObjectList, ...client.ListOption) erro
 func TestACacheThatIsBehindDoesNotMakeASecondVolume(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{}, func(o *controller.Options) { o.Client = blind{o.Client} })
 	for range 2 {
-		_, err := h.CreateVolume(h.within(4*brief), createRequest("pvc-1"))
-		h.must(err)
+		h.retry(func(ctx context.Context) error {
+			_, err := h.CreateVolume(ctx, createRequest("pvc-1"))
+			return err
+		})
 	}
 	if n := len(h.partitions()); n != 1 {
 		t.Errorf("%d volumes", n)

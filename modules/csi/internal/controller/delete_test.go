@@ -120,11 +120,15 @@ func TestDeleteOfAVolumeThatHostsAreConnectedToIsRefused(t *testing.T) {
 
 func TestDeleteBelievesTheAPIServerAndNotACacheThatIsBehind(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true}, func(o *controller.Options) { o.Client = blind{o.Client} })
-	r, err := h.CreateVolume(h.within(2*brief), createRequest("pvc-1"))
-	h.must(err)
-	wantError(t, h.delete(h.within(brief), r.GetVolume().GetVolumeId()), codes.DeadlineExceeded)
+	var id string
+	h.retry(func(ctx context.Context) error {
+		r, err := h.CreateVolume(ctx, createRequest("pvc-1"))
+		id = r.GetVolume().GetVolumeId()
+		return err
+	})
+	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded)
 	h.stub.Become(controlplanetest.Behaviour{})
-	h.must(h.delete(h.within(2*brief), r.GetVolume().GetVolumeId()))
+	h.retry(func(ctx context.Context) error { return h.delete(ctx, id) })
 	if n := len(h.partitions()); n != 0 {
 		t.Errorf("answered OK with %d volumes left", n)
 	}

@@ -3,6 +3,7 @@ package controller_test
 import (
 	"context"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,6 +136,26 @@ func (h *harness) wantRequests(want ...string) {
 	if diff := cmp.Diff(want, h.requests.Take()); diff != "" {
 		h.t.Errorf("requests to the API server (-want +got):\n%s", diff)
 	}
+}
+
+// wantRequestsOfATimeout is wantRequests for a call that ran out of time. It reads the object at most once more, just
+// before its deadline: a busy machine can miss that moment. Package await counts that read with a fake clock.
+func (h *harness) wantRequestsOfATimeout(write, read string) {
+	h.t.Helper()
+	if got := h.requests.Take(); !slices.Equal(got, []string{write, read}) && !slices.Equal(got, []string{write}) {
+		h.t.Errorf("requests to the API server: %q, want %q and at most one %q", got, write, read)
+	}
+}
+
+// retry repeats a call that runs out of time, as the sidecars do. With a cache that is behind, a call
+// succeeds only by its read just before the deadline.
+func (h *harness) retry(call func(context.Context) error) {
+	h.t.Helper()
+	err := call(h.within(2 * brief))
+	for limit := h.within(enough); status.Code(err) == codes.DeadlineExceeded && limit.Err() == nil; {
+		err = call(h.within(2 * brief))
+	}
+	h.must(err)
 }
 
 func createRequest(name string, change ...func(*csi.CreateVolumeRequest)) *csi.CreateVolumeRequest {

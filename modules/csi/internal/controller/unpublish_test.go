@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
@@ -96,28 +95,19 @@ func TestUnpublishBelievesTheAPIServerAndNotACacheThatIsBehind(t *testing.T) {
 	for name, node := range map[string]string{"one node": nodeA, "all nodes": ""} {
 		t.Run(name, func(t *testing.T) {
 			h := newHarness(t, controlplanetest.Behaviour{HoldRevoke: "host still listed"}, func(o *controller.Options) { o.Client = blind{o.Client} })
-			// With such a cache a call reads only near its deadline. On a slow machine that is too
-			// early, and the caller comes back.
-			retry := func(call func(context.Context) error) {
-				err := call(h.within(2 * brief))
-				for limit := h.within(enough); status.Code(err) == codes.DeadlineExceeded && limit.Err() == nil; {
-					err = call(h.within(2 * brief))
-				}
-				h.must(err)
-			}
 			var id string
-			retry(func(ctx context.Context) error {
+			h.retry(func(ctx context.Context) error {
 				r, err := h.CreateVolume(ctx, createRequest("pvc-1"))
 				id = r.GetVolume().GetVolumeId()
 				return err
 			})
-			retry(func(ctx context.Context) error {
+			h.retry(func(ctx context.Context) error {
 				_, err := h.publish(ctx, id, nodeA, mountCapability())
 				return err
 			})
 			wantError(t, h.unpublish(h.within(brief), id, node), codes.DeadlineExceeded, "not proven")
 			h.stub.Become(controlplanetest.Behaviour{})
-			retry(func(ctx context.Context) error { return h.unpublish(ctx, id, node) })
+			h.retry(func(ctx context.Context) error { return h.unpublish(ctx, id, node) })
 			if got := h.attached(); len(got) != 0 {
 				t.Errorf("answered OK with attachments %v left", got)
 			}
