@@ -66,7 +66,7 @@ func (s *session) disable(ns *namespace) error {
 	if err := s.write(nvmeof.ActionDisable, enable, "", "0"); err != nil {
 		return err
 	}
-	r := reader{t: s.t}
+	r := reader{from: s.t.fs}
 	if v := r.attr(enable); r.err != nil || v != "0" {
 		return errors.Join(fmt.Errorf("%w: %s reads %q after 0 was written", nvmeof.ErrBusy, enable, v), r.err)
 	}

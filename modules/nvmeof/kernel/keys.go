@@ -36,7 +36,7 @@ func (t *Target) readKeys(sub *subsystem) error {
 	states := map[string]nvmeof.KeyState{}
 	sub.keys = map[string]hostKeys{}
 	for _, host := range sub.AllowedHosts {
-		r := reader{t: t}
+		r := reader{from: t.fs}
 		switch k := r.hostKeys(host); {
 		case errors.Is(r.err, fs.ErrPermission):
 			states[host] = nvmeof.KeyState{Host: nvmeof.UnknownFingerprint}
@@ -55,7 +55,7 @@ func (t *Target) readKeys(sub *subsystem) error {
 
 // setKeys writes the host's own key last: once that is there, all is.
 func (s *session) setKeys(host string, want hostKeys) error {
-	r, dir := reader{t: s.t}, join("hosts", host)
+	r, dir := reader{from: s.t.fs}, join("hosts", host)
 	if have := r.hostKeys(host); r.err != nil || have == want {
 		return r.err
 	}
@@ -94,7 +94,7 @@ func (s *session) writeSecret(path, secret string) error {
 
 // hasForeignKey reports whether somebody else has given the host a key.
 func (t *Target) hasForeignKey(host string) (bool, error) {
-	r := reader{t: t}
+	r := reader{from: t.fs}
 	if key := r.optional(join("hosts", host, "dhchap_key")); r.err != nil || key == "" {
 		return false, r.err
 	}

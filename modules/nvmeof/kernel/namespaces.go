@@ -111,7 +111,7 @@ func (s *session) removeNamespace(ns *namespace) error {
 
 // writeNamespace gives a disabled namespace its device, identity and ANA group.
 func (s *session) writeNamespace(dir string, w nvmeof.Namespace, inaccessible bool) error {
-	r := reader{t: s.t}
+	r := reader{from: s.t.fs}
 	is := r.namespace(dir)
 	if r.err != nil {
 		return fmt.Errorf("read namespace %d: %w", w.NSID, r.err)
@@ -144,9 +144,10 @@ func (s *session) exportedElsewhere(nqn string, todo []nvmeof.Namespace, shared 
 	if err != nil {
 		return err
 	}
+	cached := s.t.cached()
 	for _, other := range slices.DeleteFunc(names, func(n string) bool { return n == nqn }) {
 		list := join("subsystems", other, "namespaces")
-		r := reader{t: s.t}
+		r := reader{from: cached}
 		for _, name := range r.names(list) {
 			ns := r.exported(join(list, name))
 			if r.err != nil {

@@ -126,9 +126,9 @@ func (t *Target) subsystemNames() ([]string, error) {
 }
 
 func (t *Target) readSubsystem(nqn string, ports []port) (*subsystem, error) {
-	r := reader{t: t}
+	r := reader{from: t.fs}
 	dir := join("subsystems", nqn)
-	sub := &subsystem{dir: dir, hostLinks: r.links(join(dir, "allowed_hosts"))}
+	sub := &subsystem{dir: dir, hostLinks: r.links(join(dir, "allowed_hosts"), t.fs)}
 	sub.State = nvmeof.State{
 		NQN:          nqn,
 		Serial:       strings.TrimRight(r.attr(join(dir, "attr_serial")), " "),
@@ -201,7 +201,7 @@ func (t *Target) connected(nqn string) ([]string, error) {
 // readPorts reads all ports. Others may change them meanwhile, unless they are
 // read inside session.share.
 func (t *Target) readPorts() ([]port, error) {
-	r := reader{t: t}
+	r := reader{from: t.fs}
 	var ports []port
 	for _, name := range r.names("ports") {
 		p, err := t.readPort(name)
@@ -225,11 +225,11 @@ func (t *Target) readPort(name string) (port, error) {
 	if err != nil {
 		return port{}, err
 	}
-	r := reader{t: t}
+	r := reader{from: t.fs}
 	dir := join("ports", name)
 	p := port{
 		dir:       dir,
-		links:     r.links(join(dir, "subsystems")),
+		links:     r.links(join(dir, "subsystems"), t.cached()),
 		referrals: len(r.names(join(dir, "referrals"))) > 0,
 		Port: nvmeof.Port{
 			ID:        uint16(id),
@@ -256,15 +256,15 @@ func (p port) linkOf(nqn string) (string, bool) {
 // reader reads on until the first error, so that a whole object is read
 // without a check at every attribute.
 type reader struct {
-	t   *Target
-	err error
+	from source
+	err  error
 }
 
 func (r *reader) attr(p string) string {
 	if r.err != nil {
 		return ""
 	}
-	raw, err := r.t.fs.ReadFile(p)
+	raw, err := r.from.ReadFile(p)
 	if err != nil {
 		r.err = err
 		return ""
@@ -285,7 +285,7 @@ func (r *reader) names(p string) []string {
 	if r.err != nil {
 		return nil
 	}
-	names, err := r.t.fs.ReadDir(p)
+	names, err := r.from.ReadDir(p)
 	if err != nil {
 		r.err = err
 	}
@@ -294,10 +294,10 @@ func (r *reader) names(p string) []string {
 
 // links reads a directory of links: the name of a link says nothing, its
 // target does.
-func (r *reader) links(p string) map[string]string {
+func (r *reader) links(p string, targets source) map[string]string {
 	links := map[string]string{}
 	for _, name := range r.names(p) {
-		target, err := r.t.fs.Readlink(join(p, name))
+		target, err := targets.Readlink(join(p, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // removed meanwhile
 		}

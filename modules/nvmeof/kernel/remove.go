@@ -53,11 +53,32 @@ func (s *session) sweep() error {
 			}
 		}
 	}
-	r := reader{t: s.t}
-	for _, host := range r.names("hosts") {
+	r := reader{from: s.t.fs}
+	hosts := r.names("hosts")
+	if len(hosts) == 0 {
+		return r.err
+	}
+	linked := s.t.linkedHosts()
+	for _, host := range hosts {
+		if linked[host] {
+			continue
+		}
 		if err := s.forgetHost(host); err != nil {
 			return err
 		}
 	}
 	return r.err
+}
+
+// linkedHosts has those that a subsystem admits. It may lack some: the kernel removes no host that is linked.
+func (t *Target) linkedHosts() map[string]bool {
+	cached, linked := t.cached(), map[string]bool{}
+	names, _ := cached.ReadDir("subsystems")
+	for _, nqn := range names {
+		r := reader{from: cached}
+		for _, host := range r.links(join("subsystems", nqn, "allowed_hosts"), cached) {
+			linked[host] = true
+		}
+	}
+	return linked
 }

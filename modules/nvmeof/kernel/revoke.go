@@ -126,10 +126,10 @@ func (s *session) serveAgain(old *subsystem) error {
 
 // observe reads back what a fence left, and completes its evidence.
 func (s *session) observe(e *nvmeof.Evidence) error {
-	r := reader{t: s.t}
+	r := reader{from: s.t.fs}
 	dir := join("subsystems", e.NQN)
 	anyHost := r.attr(join(dir, "attr_allow_any_host"))
-	links := r.links(join(dir, "allowed_hosts"))
+	links := r.links(join(dir, "allowed_hosts"), r.from)
 	if r.err != nil {
 		return fmt.Errorf("read the allow-list back: %w", r.err)
 	}

@@ -18,6 +18,8 @@ type Target struct {
 	debug DebugFS // nil: the kernel does not show controllers
 	now   func() time.Time
 	ports portRange
+	// cached is for reading what other subsystems have.
+	cached func() source
 
 	// subsystems gives each subsystem, and shared what they have in common, to
 	// one change at a time. A call that was abandoned in the kernel keeps what it
@@ -53,7 +55,10 @@ func WithDebugFS(fs DebugFS) Option { return func(t *Target) { t.debug = fs } }
 // New returns the target behind fs; for this host's kernel that is
 // OS(DefaultRoot). It touches nothing yet.
 func New(fs FS, opts ...Option) *Target {
-	t := &Target{fs: fs, now: time.Now, ports: portRange{1, 65535}}
+	t := &Target{fs: fs, now: time.Now, ports: portRange{1, 65535}, cached: func() source { return fs }}
+	if root, mounted := fs.(osFS); mounted {
+		t.cached = newCache(string(root), fs).current
+	}
 	for _, o := range opts {
 		o(t)
 	}

@@ -59,6 +59,7 @@ func RunConformance(t *testing.T, env Env) {
 	t.Run("keys", s.keys)
 	t.Run("refusals", s.refusals)
 	t.Run("repairs", s.repairs)
+	t.Run("changes of others", s.changesOfOthers)
 }
 
 type suite struct{ Env }

@@ -1,6 +1,7 @@
 package nvmeoftest
 
 import (
+	"errors"
 	"strconv"
 	"testing"
 
@@ -140,4 +141,27 @@ func (d *vandal) makePort(dir string, l nvmeof.Listener) {
 	for attr, value := range map[string]string{"addr_trtype": p.Transport, "addr_adrfam": p.Family, "addr_traddr": p.Address, "addr_trsvcid": p.Service} {
 		d.check(d.s.FS.WriteFile(dir+"/"+attr, []byte(value)))
 	}
+}
+
+// changesOfOthers: a device is refused that somebody else has given to a subsystem since the target last read that.
+func (s suite) changesOfOthers(t *testing.T) {
+	if s.FS == nil {
+		t.Skip("this target has no configfs")
+	}
+	first, second := s.subsystem(t, "first", 0), s.subsystem(t, "second", 1)
+	s.ensure(t, first)
+	s.ensure(t, second)
+	_, err := s.Target.Remove(s.ctx(t), second.NQN)
+	dir := "subsystems/" + first.NQN + "/namespaces/1/"
+	if err := errors.Join(err, s.FS.WriteFile(dir+"enable", []byte("0")), s.FS.WriteFile(dir+"device_path", []byte(s.Devices[1]))); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Target.Ensure(s.ctx(t), second); !errors.Is(err, nvmeof.ErrDeviceInUse) {
+		t.Errorf("Ensure = %v, want %v", err, nvmeof.ErrDeviceInUse)
+	}
+	if _, err := s.Target.Remove(s.ctx(t), first.NQN); err != nil {
+		t.Fatal(err)
+	}
+	s.ensure(t, first)
+	s.ensure(t, second)
 }

@@ -110,8 +110,12 @@ func (c *change) removeNamed(name string) error {
 	return c.deleteCleared(found.UUID)
 }
 
-// unused fails if the volume is exported or claimed.
+// unused fails if the volume is claimed. An export claims it too.
 func (c *change) unused(uuid string) error {
+	now, err := c.v.Get(c.ctx, uuid)
+	if err != nil || !now.Claimed {
+		return err
+	}
 	all, err := wire.Subsystems(c.ctx, c.v.client)
 	if err != nil {
 		return err
@@ -119,12 +123,5 @@ func (c *change) unused(uuid string) error {
 	if nqn, nsid := wire.Exporting(all, uuid); nqn != "" {
 		return fmt.Errorf("%w: it is namespace %d of %s", ErrInUse, nsid, nqn)
 	}
-	now, err := c.v.Get(c.ctx, uuid)
-	if err != nil {
-		return err
-	}
-	if now.Claimed {
-		return fmt.Errorf("%w: something in SPDK has claimed it", ErrInUse)
-	}
-	return nil
+	return fmt.Errorf("%w: something in SPDK has claimed it", ErrInUse)
 }
