@@ -37,8 +37,12 @@ func (l *Locks) Lock(ctx context.Context, id string) (unlock func(), err error) 
 		}, nil
 	case <-ctx.Done():
 		l.leave(id, e)
-		return nil, fmt.Errorf("%s %q: another change is still running: %w", l.kind, id, context.Cause(ctx))
+		return nil, l.busy(ctx, id)
 	}
+}
+
+func (l *Locks) busy(ctx context.Context, id string) error {
+	return fmt.Errorf("%s %q: another change is still running: %w", l.kind, id, context.Cause(ctx))
 }
 
 // grace is how long Do waits, after ctx has ended, for change to return its own error.
@@ -49,27 +53,43 @@ const grace = 2 * time.Second
 // then held until change returns, so that a late write can never meet a newer
 // change of the same device.
 func (l *Locks) Do(ctx context.Context, id string, change func(context.Context) error) error {
+	_, err := With(ctx, l, id, func(ctx context.Context) (struct{}, error) { return struct{}{}, change(ctx) })
+	return err
+}
+
+// With is Do with a result. A call that hangs has none.
+func With[T any](ctx context.Context, l *Locks, id string, do func(context.Context) (T, error)) (T, error) {
 	unlock, err := l.Lock(ctx, id)
 	if err != nil {
-		return err
+		return *new(T), err
 	}
+	return await(ctx, l, id, func() (T, error) {
+		defer unlock()
+		return do(ctx)
+	})
+}
+
+// await returns what do returns, or leaves it running soon after ctx has ended.
+func await[T any](ctx context.Context, l *Locks, id string, do func() (T, error)) (T, error) {
+	var out T
 	done := make(chan error, 1)
 	go func() {
-		defer unlock()
-		done <- change(ctx)
+		var err error
+		out, err = do()
+		done <- err
 	}()
 	select {
 	case err := <-done:
-		return err
+		return out, err
 	case <-ctx.Done():
 	}
 	timer := time.NewTimer(grace)
 	defer timer.Stop()
 	select {
 	case err := <-done:
-		return err
+		return out, err
 	case <-timer.C:
-		return fmt.Errorf("%s %q does not answer; it stays locked until it does: %w", l.kind, id, context.Cause(ctx))
+		return *new(T), fmt.Errorf("%s %q does not answer; it stays locked until it does: %w", l.kind, id, context.Cause(ctx))
 	}
 }
 
