@@ -28,7 +28,8 @@ func (m *Manager) Create(ctx context.Context, d inventory.Drive, s drive.Spec) (
 	err := m.onVolume(ctx, d, s.UUID, func(ctx context.Context, w *work) (err error) {
 		v, err = w.allocate(ctx, allocation{
 			choose: func(l layout) (extent.Range, error) { return chooseNew(d, l, s) },
-			commit: func(l layout, region extent.Range) (entry, error) { return w.add(ctx, l, s, region) },
+			entry:  func(l layout, region extent.Range) (entry, error) { return newEntry(d, l, s, region) },
+			label:  s.Label,
 		})
 		return err
 	})
@@ -55,22 +56,9 @@ func chooseNew(d inventory.Drive, l layout, s drive.Spec) (extent.Range, error) 
 	return extent.Of(start, start+s.SizeBytes), err
 }
 
-// add makes the entry of a new partition, if there is none yet, and reads it back.
-func (w *work) add(ctx context.Context, l layout, s drive.Spec, region extent.Range) (entry, error) {
-	d, t := w.drive, l.table
-	if e, exists := t.byUUID(s.UUID); exists {
-		return e, nil
-	}
-	_, number, err := place(d, t, l.taken, s.SizeBytes)
-	if err == nil {
-		err = w.writeLabel(t, number, s.Label)
-	}
-	if err != nil {
-		return entry{}, err
-	}
-	e := entry{Number: number, UUID: s.UUID, Type: TypeGUID, Name: s.Name, Start: region.Start, Size: s.SizeBytes}
-	_, err = w.setEntry(ctx, t, e)
-	return e, err
+func newEntry(d inventory.Drive, l layout, s drive.Spec, region extent.Range) (entry, error) {
+	_, number, err := place(d, l.table, l.taken, s.SizeBytes)
+	return entry{Number: number, UUID: s.UUID, Type: TypeGUID, Name: s.Name, Start: region.Start, Size: s.SizeBytes}, err
 }
 
 // How long Create and Delete wait for a device node, and for udev to close a partition that

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -46,18 +47,14 @@ func (m *Manager) Delete(ctx context.Context, d inventory.Drive, uuid string) er
 // shrunk by what was zeroed at its end, so the table itself says what is left.
 func (w *work) delete(ctx context.Context) error {
 	w.reserved.drop(w.drive.Serial, w.uuid)
-	var e entry
-	var first bool
-	err := w.locked(ctx, func() (err error) {
-		e, first, err = w.withdraw(ctx)
-		return err
-	})
+	got, err := w.withdrawals.Join(ctx, w.drive, w)
+	e := got.entry
 	if err != nil || e == (entry{}) {
 		return err
 	}
 	// All of it, whatever it reads like: the next volume is another user's.
 	region := e.span()
-	if first {
+	if got.known {
 		region.Start = max(region.Start, region.End-drive.PromptBytes)
 	}
 	zeroed, err := w.zero(ctx, extent.Set{region})
@@ -65,67 +62,104 @@ func (w *work) delete(ctx context.Context) error {
 		return err
 	}
 	left := e.Size - zeroed.Size()
-	if err := w.locked(ctx, func() error { return w.free(ctx, e, left) }); err != nil || left == 0 {
+	if _, err := w.releases.Join(ctx, w.drive, release{w, e, left}); err != nil || left == 0 {
 		return err
 	}
 	return &drive.ZeroingError{Serial: w.drive.Serial, Left: left}
 }
 
-// withdraw makes the kernel forget the partition, and returns its entry and whether the kernel
-// had it; the zero entry when there is none.
-func (w *work) withdraw(ctx context.Context) (_ entry, known bool, _ error) {
-	t, err := w.readProbed(ctx, w.drive, w.asked)
+// withdrawn is a partition that the kernel does not have any more.
+type withdrawn struct {
+	// entry is the zero entry if the table has none.
+	entry entry
+	// known is true if the kernel had it until now.
+	known bool
+}
+
+// withdrawAll makes the kernel forget partitions.
+func (m *Manager) withdrawAll(ctx context.Context, d inventory.Drive, calls []*lock.Call[*work, withdrawn]) error {
+	defer m.count(d.Serial)
+	t, err := m.readProbed(ctx, d)
 	if errors.Is(err, ErrNotInitialised) || errors.Is(err, errVolumeGroup) {
-		return entry{}, false, nil
+		return nil
 	}
-	if err != nil {
-		return entry{}, false, err
-	}
-	w.partitioned = len(t.entries) > 0
-	e, ok := t.byUUID(w.uuid)
-	switch {
-	case !ok:
-		return entry{}, false, w.recordClean(t, extent.Range{})
-	case !e.ours():
-		return entry{}, false, fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", w.drive.Serial, w.uuid, storage.ErrForeign, e.Type, TypeGUID)
-	}
-	if known, err = w.hide(ctx, w.drive, e); err != nil {
-		return entry{}, false, err
-	}
-	return e, known, w.checkHidden(w.drive, e)
-}
-
-// free takes what was zeroed out of the table: all but the first left bytes of the entry.
-func (w *work) free(ctx context.Context, e entry, left int64) error {
-	d := w.drive
-	t, err := w.read(ctx, d)
 	if err != nil {
 		return err
 	}
-	if now, _ := t.byUUID(e.UUID); now != e {
-		return fmt.Errorf("drive %q: %w: partition %+v became %+v while it was zeroed", d.Serial, storage.ErrDamaged, e, now)
+	for _, c := range calls {
+		w := c.In
+		w.partitioned = len(t.entries) > 0
+		switch e, ok := t.byUUID(w.uuid); {
+		case !ok:
+			c.Err = w.recordClean(t)
+		case !e.ours():
+			c.Err = fmt.Errorf("drive %q: partition %s: %w: its type is %s, not %s", d.Serial, w.uuid, storage.ErrForeign, e.Type, TypeGUID)
+		default:
+			c.Out.entry = e
+			c.Out.known, c.Err = m.hide(c.Ctx, d, e)
+		}
 	}
-	rest := e
-	rest.Size = left
-	after, err := w.setEntry(ctx, t, rest)
+	parts, err := m.kernel.Partitions(d.Name)
+	if err != nil {
+		return fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	for _, c := range lock.Going(calls) {
+		c.Err = checkHidden(d, parts, c.Out.entry)
+	}
+	return nil
+}
+
+// release is a partition that was zeroed but for its first left bytes.
+type release struct {
+	work  *work
+	entry entry
+	left  int64
+}
+
+// releaseAll takes what was zeroed out of the table.
+func (m *Manager) releaseAll(ctx context.Context, d inventory.Drive, calls []*lock.Call[release, struct{}]) error {
+	defer m.count(d.Serial)
+	t, err := m.read(ctx, d)
 	if err != nil {
 		return err
 	}
-	if left == 0 {
-		// udev may have read the table again in between and told the kernel.
-		_, err = w.hide(ctx, d, e)
+	var rests []entry
+	var zeroed []extent.Range
+	for _, c := range calls {
+		e := c.In.entry
+		if now, _ := t.byUUID(e.UUID); now != e {
+			c.Err = fmt.Errorf("drive %q: %w: partition %+v became %+v while it was zeroed", d.Serial, storage.ErrDamaged, e, now)
+			continue
+		}
+		zeroed = append(zeroed, extent.Of(e.Start+c.In.left, e.end()))
+		e.Size = c.In.left
+		rests = append(rests, e)
 	}
-	return errors.Join(err, w.recordClean(after, extent.Of(rest.end(), e.end())))
+	if calls = lock.Going(calls); len(calls) == 0 {
+		return nil
+	}
+	writer := calls[0].In.work
+	after, err := writer.setEntries(ctx, t, rests...)
+	if err != nil {
+		return err
+	}
+	for _, c := range calls {
+		if c.In.work.partitioned = len(after.entries) > 0; c.In.left == 0 {
+			// udev may have read the table again in between and told the kernel.
+			_, c.Err = m.hide(c.Ctx, d, c.In.entry)
+		}
+	}
+	return writer.recordClean(after, zeroed...)
 }
 
-// recordClean adds a region to the clean map. A drive without partitions may be given back
+// recordClean adds regions to the clean map. A drive without partitions may be given back
 // and used by others, so its map keeps only what is being zeroed for a volume.
-func (w *work) recordClean(t table, region extent.Range) error {
+func (w *work) recordClean(t table, regions ...extent.Range) error {
 	stored, err := w.readMap(w.drive, t)
 	if err != nil {
 		return err
 	}
-	known := cleanMap{stored.clean.Plus(region), stored.zeroed}.of(t)
+	known := cleanMap{stored.clean.Plus(regions...), stored.zeroed}.of(t)
 	if len(t.entries) == 0 {
 		known.clean = known.clean.Within(slices.Collect(maps.Values(w.reserved.on(w.drive.Serial)))...)
 	}
@@ -187,11 +221,7 @@ func (m *Manager) checkTail(ctx context.Context, d inventory.Drive, e entry, p i
 
 // checkHidden makes sure that no partition of the kernel lies in the region that
 // is about to be zeroed.
-func (m *Manager) checkHidden(d inventory.Drive, e entry) error {
-	parts, err := m.kernel.Partitions(d.Name)
-	if err != nil {
-		return fmt.Errorf("drive %q: %w", d.Serial, err)
-	}
+func checkHidden(d inventory.Drive, parts []inventory.Partition, e entry) error {
 	for _, p := range parts {
 		if p.StartBytes < e.end() && e.Start < p.StartBytes+p.SizeBytes {
 			return fmt.Errorf("drive %q: partition %s: %w: the kernel has %s at %d with %d bytes, which overlaps it",

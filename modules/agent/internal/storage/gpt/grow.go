@@ -25,12 +25,10 @@ func (m *Manager) Grow(ctx context.Context, d inventory.Drive, s drive.Spec, kep
 		// partition too. A run that was killed in between is finished by the next call.
 		v, err = w.allocate(ctx, allocation{
 			choose: func(l layout) (extent.Range, error) { return chooseBehind(ctx, d, l, s, kept) },
-			commit: func(l layout, region extent.Range) (e entry, err error) {
-				if e, _ = l.byUUID(s.UUID); region.Size() > 0 {
-					e.Size = s.SizeBytes
-					_, err = w.setEntry(ctx, l.table, e)
-				}
-				return e, err
+			entry: func(l layout, _ extent.Range) (entry, error) {
+				e, _ := l.byUUID(s.UUID)
+				e.Size = s.SizeBytes
+				return e, nil
 			},
 		})
 		return err

@@ -82,7 +82,7 @@ func (m *Manager) Relabel(ctx context.Context, d inventory.Drive, uuid string, c
 			if label = change(labelIn(slot)); err != nil || label == labelIn(slot) {
 				return err
 			}
-			if t, err = m.readProbed(ctx, d, w.asked); err != nil {
+			if t, err = m.readProbed(ctx, d); err != nil {
 				return err
 			}
 			return w.writeLabel(t, e.Number, label)

@@ -58,7 +58,7 @@ type Blocks interface {
 // Tables reads and changes partition tables, and the kernel's copy of them.
 type Tables interface {
 	Table(d inventory.Drive) (ondisk.Table, error)
-	SetEntry(w blockdev.Writer, d inventory.Drive, e ondisk.Entry) error
+	SetEntries(w blockdev.Writer, d inventory.Drive, entries ...ondisk.Entry) error
 	TellKernel(d inventory.Drive, c ondisk.Change, e ondisk.Entry) error
 }
 
@@ -102,10 +102,14 @@ type Manager struct {
 	reserved       reservations
 	writers        writers
 
+	// Calls that wait for a drive's lock take each step together: with one read of the drive, and one write of its table.
+	allocations *lock.Queue[inventory.Drive, allocation, allocated]
+	withdrawals *lock.Queue[inventory.Drive, *work, withdrawn]
+	releases    *lock.Queue[inventory.Drive, release, struct{}]
+	listings    func(context.Context, inventory.Drive) ([]drive.Volume, error)
+
 	mu      sync.Mutex
 	changes map[string]uint64
-	// probed is when the last probe of a drive began, if it found DISTORT's table.
-	probed map[device]time.Time
 }
 
 var _ Partitioner = (*Manager)(nil)
@@ -126,12 +130,18 @@ func New(c Config) (*Manager, error) {
 	if c.Step < 0 || c.Step%capacity.Unit != 0 {
 		return nil, fmt.Errorf("gpt manager: step %d: must be a positive multiple of %d bytes", c.Step, capacity.Unit)
 	}
-	return &Manager{
+	m := &Manager{
 		run: c.Runner, prober: c.Prober, kernel: c.Kernel, blocks: c.Blocks, tables: c.Tables, wait: wait, pace: pace,
-		writers: writers{blocks: c.Blocks, linger: c.Linger, open: map[device]*sharedWriter{}}, probed: map[device]time.Time{},
+		writers:  writers{blocks: c.Blocks, linger: c.Linger, open: map[device]*sharedWriter{}},
 		patience: cmp.Or(c.Patience, defaultPatience),
 		locks:    lock.New("drive"), volumes: lock.New("volume of drive"), changes: map[string]uint64{},
-	}, nil
+	}
+	serial := func(d inventory.Drive) string { return d.Serial }
+	m.allocations = lock.NewQueue(m.locks, serial, m.allocateAll)
+	m.withdrawals = lock.NewQueue(m.locks, serial, m.withdrawAll)
+	m.releases = lock.NewQueue(m.locks, serial, m.releaseAll)
+	m.listings = lock.Share(m.locks, serial, m.list)
+	return m, nil
 }
 
 // Init implements Partitioner.
@@ -154,7 +164,7 @@ func (w *work) init(ctx context.Context) error {
 		}
 		t, err := w.read(ctx, d)
 		if err == nil {
-			_, err = w.setEntry(ctx, t, entry{}) // changes no entry
+			_, err = w.setEntries(ctx, t)
 		}
 		return err
 	case media.Blank:
@@ -215,36 +225,32 @@ func (m *Manager) List(ctx context.Context, d inventory.Drive) ([]drive.Volume, 
 	if err := checkDrive(d); err != nil {
 		return nil, err
 	}
-	var out []drive.Volume
-	asked := time.Now()
-	err := m.locks.Do(ctx, d.Serial, func(ctx context.Context) error {
-		t, err := m.readProbed(ctx, d, asked)
-		if err != nil {
-			return err
-		}
-		parts, err := m.kernel.Partitions(d.Name)
-		if err != nil {
-			return fmt.Errorf("drive %q: %w", d.Serial, err)
-		}
-		known, err := m.readMap(d, t)
-		if err != nil {
-			return err
-		}
-		for _, e := range t.entries {
-			if !e.ours() {
-				continue
-			}
-			v := e.volume()
-			v.Zeroed = slices.Contains(known.zeroed, e.UUID)
-			if p, ok := find(parts, e); ok {
-				v.DevicePath, v.Dev = p.Path, p.Dev
-			}
-			out = append(out, v)
-		}
-		return nil
-	})
+	return m.listings(ctx, d)
+}
+
+func (m *Manager) list(ctx context.Context, d inventory.Drive) (out []drive.Volume, _ error) {
+	t, err := m.readProbed(ctx, d)
 	if err != nil {
 		return nil, err
+	}
+	parts, err := m.kernel.Partitions(d.Name)
+	if err != nil {
+		return nil, fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	known, err := m.readMap(d, t)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range t.entries {
+		if !e.ours() {
+			continue
+		}
+		v := e.volume()
+		v.Zeroed = slices.Contains(known.zeroed, e.UUID)
+		if p, ok := find(parts, e); ok {
+			v.DevicePath, v.Dev = p.Path, p.Dev
+		}
+		out = append(out, v)
 	}
 	return out, nil
 }

@@ -230,9 +230,9 @@ type bent struct {
 	bend func(*ondisk.Entry)
 }
 
-func (b bent) SetEntry(w blockdev.Writer, d inventory.Drive, e ondisk.Entry) error {
-	b.bend(&e)
-	return b.Drive.SetEntry(w, d, e)
+func (b bent) SetEntries(w blockdev.Writer, d inventory.Drive, entries ...ondisk.Entry) error {
+	b.bend(&entries[0])
+	return b.Drive.SetEntries(w, d, entries...)
 }
 
 func TestPartitionThatIsNotAsAskedForIsNeverHandedOut(t *testing.T) {

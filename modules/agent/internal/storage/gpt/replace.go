@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
@@ -62,7 +61,6 @@ func (w *work) removeTable(ctx context.Context) error {
 	if n := max(len(t.entries), len(parts), len(w.reserved.on(d.Serial))); n > 0 {
 		return fmt.Errorf("drive %q: %w: it has %d partitions, and keeps its layout until they are gone", d.Serial, storage.ErrBusy, n)
 	}
-	w.setProbed(d, time.Time{})
 	open, err := w.writer()
 	if err != nil {
 		return err

@@ -53,32 +53,26 @@ func (t table) byUUID(uuid string) (entry, bool) {
 	return entry{}, false
 }
 
-// without returns the entries but for one UUID, to compare what a change left.
-func (t table) without(uuid string) []entry {
-	return slices.DeleteFunc(slices.Clone(t.entries), func(e entry) bool { return e.UUID == uuid })
+// with returns the table after these entries were written. One of size 0 is removed.
+func (t table) with(changed ...entry) table {
+	t.entries = slices.Clone(t.entries)
+	for _, c := range changed {
+		if t.entries = slices.DeleteFunc(t.entries, func(e entry) bool { return e.UUID == c.UUID }); c.Size > 0 {
+			t.entries = append(t.entries, c)
+		}
+	}
+	slices.SortFunc(t.entries, byStart)
+	return t
 }
 
-// readProbed reads the table of a drive that carries a whole table of DISTORT's and nothing
-// else. Calls that waited for the drive's lock together share one probe.
-func (m *Manager) readProbed(ctx context.Context, d inventory.Drive, asked time.Time) (table, error) {
-	m.mu.Lock()
-	shared := m.probed[deviceKey(d)].After(asked)
-	m.mu.Unlock()
-	if !shared {
-		m.setProbed(d, time.Time{})
-		began := time.Now()
-		if found := m.prober.Probe(ctx, d); found.Verdict != media.Distort {
-			return table{}, refusal(d, found)
-		}
-		m.setProbed(d, began)
+func byStart(a, b entry) int { return cmp.Or(cmp.Compare(a.Start, b.Start), a.Number-b.Number) }
+
+// readProbed reads the table of a drive that carries a whole table of DISTORT's and nothing else.
+func (m *Manager) readProbed(ctx context.Context, d inventory.Drive) (table, error) {
+	if found := m.prober.Probe(ctx, d); found.Verdict != media.Distort {
+		return table{}, refusal(d, found)
 	}
 	return m.read(ctx, d)
-}
-
-func (m *Manager) setProbed(d inventory.Drive, began time.Time) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.probed[deviceKey(d)] = began
 }
 
 // read reads the table, and refuses one with another GUID.
@@ -94,7 +88,7 @@ func (m *Manager) read(ctx context.Context, d inventory.Drive) (table, error) {
 	for _, e := range raw.Entries {
 		t.entries = append(t.entries, entry(e))
 	}
-	slices.SortFunc(t.entries, func(a, b entry) int { return cmp.Or(cmp.Compare(a.Start, b.Start), a.Number-b.Number) })
+	slices.SortFunc(t.entries, byStart)
 	if err := t.check(); err != nil {
 		return table{}, fmt.Errorf("drive %q: %w: %w", d.Serial, storage.ErrDamaged, err)
 	}
@@ -111,27 +105,30 @@ func tableError(d inventory.Drive, doing string, err error) error {
 	return fmt.Errorf("drive %q: %s: %w", d.Serial, doing, err)
 }
 
-// setEntry writes an entry to the table, or removes one of size 0, and returns the table as it
+// setEntries writes entries to the table, removes those of size 0, and returns the table as it
 // reads back. Who shrinks an entry has made sure that the kernel does not know it and that
 // what it loses reads zero.
-func (w *work) setEntry(ctx context.Context, t table, want entry) (table, error) {
+func (w *work) setEntries(ctx context.Context, t table, want ...entry) (table, error) {
 	d, began := w.drive, time.Now()
 	open, err := w.writer()
 	if err != nil {
 		return table{}, err
 	}
-	err = w.tables.SetEntry(open, d, ondisk.Entry(want))
+	raw := make([]ondisk.Entry, len(want))
+	for i, e := range want {
+		raw[i] = ondisk.Entry(e)
+	}
+	err = w.tables.SetEntries(open, d, raw...)
 	steps.Note(ctx, steps.Step{Name: "write partition table", Began: began, Err: err})
 	if err != nil {
-		return table{}, tableError(d, "write partition "+want.UUID, err)
+		return table{}, tableError(d, "write partition table", err)
 	}
 	after, err := w.read(ctx, d)
 	if err != nil {
 		return table{}, err
 	}
-	got, found := after.byUUID(want.UUID)
-	if found != (want.Size > 0) || found && got != want || !slices.Equal(after.without(want.UUID), t.without(want.UUID)) {
-		return table{}, fmt.Errorf("drive %q: %w: after partition %+v was written the table has %+v", d.Serial, storage.ErrDamaged, want, after.entries)
+	if !slices.Equal(after.entries, t.with(want...).entries) {
+		return table{}, fmt.Errorf("drive %q: %w: after partitions %+v were written the table has %+v", d.Serial, storage.ErrDamaged, want, after.entries)
 	}
 	w.partitioned = len(after.entries) > 0
 	return after, nil

@@ -20,8 +20,6 @@ type work struct {
 	*Manager
 	drive inventory.Drive
 	uuid  string
-	// asked is when the call began.
-	asked time.Time
 	// open is nil until something is written.
 	open *sharedWriter
 	// partitioned says that the drive had partitions when its table was last seen.
@@ -31,9 +29,8 @@ type work struct {
 // onVolume runs do as the only change of the volume. A call that hangs in the kernel keeps
 // the volume's lock, and with it the region that it is zeroing.
 func (m *Manager) onVolume(ctx context.Context, d inventory.Drive, uuid string, do func(context.Context, *work) error) error {
-	asked := time.Now()
 	return m.volumes.Do(ctx, d.Serial+"/"+uuid, func(ctx context.Context) error {
-		w := &work{Manager: m, drive: d, uuid: uuid, asked: asked}
+		w := &work{Manager: m, drive: d, uuid: uuid}
 		err := do(ctx, w)
 		if errors.Is(err, storage.ErrZeroing) {
 			m.reserved.pause(d.Serial, uuid)

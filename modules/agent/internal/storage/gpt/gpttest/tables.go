@@ -54,16 +54,20 @@ func (d *Drive) partitionOf(e ondisk.Entry) Partition {
 	return Partition{Start: e.Start / d.block, Size: e.Size / d.block, Type: strings.ToUpper(e.Type), UUID: strings.ToUpper(e.UUID), Name: e.Name}
 }
 
-// SetEntry implements gpt.Tables.
-func (d *Drive) SetEntry(_ blockdev.Writer, of inventory.Drive, e ondisk.Entry) error {
+// SetEntries implements gpt.Tables.
+func (d *Drive) SetEntries(_ blockdev.Writer, of inventory.Drive, entries ...ondisk.Entry) error {
 	return d.step(of, func() error {
-		switch p := d.partitionOf(e); {
-		case d.label != "gpt" || !d.primary, p.Size > 0 && (p.Start < d.first || p.Start+p.Size-1 > d.lastUsable()):
+		outside := func(e ondisk.Entry) bool {
+			p := d.partitionOf(e)
+			return p.Size > 0 && (p.Start < d.first || p.Start+p.Size-1 > d.lastUsable())
+		}
+		if d.label != "gpt" || !d.primary || slices.ContainsFunc(entries, outside) {
 			return ondisk.ErrInvalid
-		case p.Size == 0:
-			delete(d.entries, e.Number)
-		default:
-			d.entries[e.Number] = p
+		}
+		for _, e := range entries {
+			if d.entries[e.Number] = d.partitionOf(e); e.Size == 0 {
+				delete(d.entries, e.Number)
+			}
 		}
 		d.backup = true
 		return nil

@@ -53,10 +53,10 @@ func (Host) Table(d inventory.Drive) (Table, error) {
 	return t, err
 }
 
-// SetEntry adds or replaces the entry of a number, or removes it if its size is 0. The backup
+// SetEntries adds or replaces the entries of these numbers, and removes those of size 0. The backup
 // is written first, and each copy by one write, so a killed process leaves both whole. On a drive that was enlarged, the
 // backup moves to the new end.
-func (Host) SetEntry(w blockdev.Writer, d inventory.Drive, want Entry) error {
+func (Host) SetEntries(w blockdev.Writer, d inventory.Drive, entries ...Entry) error {
 	e, err := readEnds(d)
 	if err != nil {
 		return err
@@ -75,15 +75,8 @@ func (Host) SetEntry(w blockdev.Writer, d inventory.Drive, want Entry) error {
 			return fmt.Errorf("write the protective MBR: %w", err)
 		}
 	}
-	p := gpt.Partition{}
-	if i := slices.IndexFunc(raw.Partitions, func(p *gpt.Partition) bool { return p.Index == want.Number }); i >= 0 {
-		p = *raw.Partitions[i] // with its attributes
-		raw.Partitions = slices.Delete(raw.Partitions, i, i+1)
-	}
-	if want.Size > 0 {
-		p.Index, p.GUID, p.Type, p.Name = want.Number, want.UUID, gpt.Type(want.Type), want.Name
-		p.Start, p.End, p.Size = uint64(want.Start/d.BlockBytes), uint64((want.Start+want.Size)/d.BlockBytes-1), uint64(want.Size)
-		raw.Partitions = append(raw.Partitions, &p)
+	for _, want := range entries {
+		setEntry(raw, d, want)
 	}
 	raw.ProtectiveMBR = false // it stays as it is
 	if err := raw.Write(e, d.SizeBytes); err != nil {
@@ -100,6 +93,19 @@ func (Host) SetEntry(w blockdev.Writer, d inventory.Drive, want Entry) error {
 		return fmt.Errorf("write the primary table: %w", err)
 	}
 	return nil
+}
+
+func setEntry(raw *gpt.Table, d inventory.Drive, want Entry) {
+	p := gpt.Partition{}
+	if i := slices.IndexFunc(raw.Partitions, func(p *gpt.Partition) bool { return p.Index == want.Number }); i >= 0 {
+		p = *raw.Partitions[i] // with its attributes
+		raw.Partitions = slices.Delete(raw.Partitions, i, i+1)
+	}
+	if want.Size > 0 {
+		p.Index, p.GUID, p.Type, p.Name = want.Number, want.UUID, gpt.Type(want.Type), want.Name
+		p.Start, p.End, p.Size = uint64(want.Start/d.BlockBytes), uint64((want.Start+want.Size)/d.BlockBytes-1), uint64(want.Size)
+		raw.Partitions = append(raw.Partitions, &p)
+	}
 }
 
 // protectedBlocksAt is the size of the one partition of a protective MBR (UEFI 2.10, 5.2.3).

@@ -66,7 +66,7 @@ func set(d inventory.Drive, e Entry) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(Host{}.SetEntry(w, d, e), w.Close())
+	return errors.Join(Host{}.SetEntries(w, d, e), w.Close())
 }
 
 func bytesOf(t testing.TB, d inventory.Drive) []byte {
@@ -147,7 +147,7 @@ func TestAKillBetweenTheCopiesLeavesTheOldTableWhole(t *testing.T) {
 	w, err := blockdev.Host{}.Writer(d.Path)
 	must(t, err)
 	defer w.Close()
-	if err := (Host{}).SetEntry(&dying{w, 1}, d, added); !errors.Is(err, errKilled) {
+	if err := (Host{}).SetEntries(&dying{w, 1}, d, added); !errors.Is(err, errKilled) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(before, run(t, "", "sfdisk", "--dump", d.Path)+run(t, "", "wipefs", d.Path)); diff != "" {
@@ -167,7 +167,7 @@ func TestTheTableFollowsAnEnlargedDriveAfterAKillAtAnyWrite(t *testing.T) {
 		must(t, os.Truncate(d.Path, d.SizeBytes))
 		w, err := blockdev.Host{}.Writer(d.Path)
 		must(t, err)
-		if err := errors.Join(Host{}.SetEntry(&dying{w, writes}, d, Entry{}), w.Close()); !errors.Is(err, errKilled) {
+		if err := errors.Join(Host{}.SetEntries(&dying{w, writes}, d, Entry{}), w.Close()); !errors.Is(err, errKilled) {
 			t.Fatal(err)
 		}
 		if got, err := (Host{}).Table(d); err != nil || !slices.Equal(got.Entries, []Entry{old}) {
@@ -202,7 +202,7 @@ func TestAnUnusualTableIsNeverChanged(t *testing.T) {
 			t.Errorf("%s: table = %+v, %v", name, got, err)
 		}
 		if err := set(d, c.set); !errors.Is(err, ErrInvalid) || !bytes.Equal(before, bytesOf(t, d)) {
-			t.Errorf("%s: SetEntry = %v, want ErrInvalid and no change", name, err)
+			t.Errorf("%s: SetEntries = %v, want ErrInvalid and no change", name, err)
 		}
 	}
 }
