@@ -2,10 +2,9 @@ package zfs
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
+	"sync"
 
 	"github.com/distort-io/distort/modules/api/capacity"
 )
@@ -16,69 +15,73 @@ import (
 // of the snapshot, ErrForeign, ErrNoSpace; ErrRefused: it asks for another type, block
 // size or encryption than its source has.
 func (m *Manager) Clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (Volume, error) {
-	v, err := onPool(ctx, m, p, func(ctx context.Context) (Volume, error) { return m.clone(ctx, p, of, s) })
+	v, err := m.creations.Do(ctx, p.key(), creation{Spec: s, pool: p, from: &of})
 	if err != nil {
 		return Volume{}, fmt.Errorf("clone %s from snapshot %s on pool %s: %w", s, of.ID, p, err)
 	}
 	return v, nil
 }
 
-func (m *Manager) clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (Volume, error) {
-	v, err := m.find(ctx, p, s)
-	if errors.Is(err, ErrNotFound) {
-		var source Snapshot
-		if source, err = m.findSnapshot(ctx, p, of); err != nil {
-			return Volume{}, err
+// sources returns a function that finds and checks the source of a creation, if it has one. It reads nothing twice.
+func (m *Manager) sources(ctx context.Context, p Pool) func(creation) (Snapshot, error) {
+	snapshots := sync.OnceValues(func() ([]Snapshot, error) { return m.allSnapshots(ctx, p) })
+	volumes := map[string]dataset{}
+	return func(c creation) (Snapshot, error) {
+		if c.from == nil {
+			return Snapshot{}, nil
 		}
-		if err := m.alike(ctx, p, source, s); err != nil {
-			return Volume{}, err
+		all, err := snapshots()
+		if err != nil {
+			return Snapshot{}, err
 		}
-		if err := m.admitNew(ctx, p, s); err != nil {
-			return Volume{}, err
+		source, err := c.from.among(p, all)
+		name, _, _ := strings.Cut(source.Name, "@")
+		if err == nil && volumes[name].name == "" {
+			volumes[name], err = m.one(ctx, p, name)
 		}
-		if _, err := m.run(ctx, "zfs", slices.Concat([]string{"clone"}, s.options(), []string{"--", source.Name, s.On(p)})...); err != nil {
-			return Volume{}, err
+		if err != nil {
+			return Snapshot{}, err
 		}
-		v, err = m.find(ctx, p, s)
-	} else if err == nil && !v.Thin && (v.Sparse || v.SizeBytes < s.SizeBytes) {
-		// An earlier call ended before the clone had its reservation.
-		err = m.admitNew(ctx, p, s)
-	} else if err == nil && v.SizeBytes < s.SizeBytes {
-		err = m.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)-v.promised(v.SizeBytes)), true)
+		return source, m.alike(ctx, p, volumes[name], c.Spec)
 	}
-	if err != nil {
-		return Volume{}, err
+}
+
+// admitRest is admit for a clone that exists. An earlier call may have ended before it had its size and reservation.
+func (b *budget) admitRest(ctx context.Context, p Pool, v Volume, s Spec) error {
+	switch {
+	case !v.Thin && (v.Sparse || v.SizeBytes < s.SizeBytes):
+		return b.admitNew(ctx, p, s)
+	case v.SizeBytes < s.SizeBytes:
+		return b.admit(ctx, p, v.share(p, v.promised(s.SizeBytes)-v.promised(v.SizeBytes)), true)
 	}
+	return nil
+}
+
+// completeClone gives a clone its size and reservation. It raises the spec's size if the clone holds more.
+func (m *Manager) completeClone(ctx context.Context, v Volume, s *Spec) (err error) {
 	if err := m.unlock(ctx, v, s.Key); err != nil {
-		return Volume{}, err
+		return err
 	}
 	// A full filesystem holds a little more than its quota, and ZFS sets no quota below what it holds.
 	if v.SizeBytes < s.SizeBytes && v.ReferencedBytes > s.SizeBytes {
 		if s.SizeBytes, err = capacity.RoundUp(v.ReferencedBytes); err != nil {
-			return Volume{}, err
+			return err
 		}
 	}
 	// A clone begins without a reservation: a zvol with the snapshot's size, a filesystem
 	// with none.
 	if err := m.enlarge(ctx, v, s.SizeBytes); err != nil {
-		return Volume{}, err
+		return err
 	}
 	if v.Sparse && !v.Thin {
-		if _, err := m.run(ctx, "zfs", "set", "refreservation=auto", v.Dataset); err != nil {
-			return Volume{}, err
-		}
+		_, err = m.run(ctx, "zfs", "set", "refreservation=auto", v.Dataset)
 	}
-	return m.sized(ctx, p, s)
+	return err
 }
 
 // alike refuses a spec that asks for another type, block size or key than a clone gets
 // from its source.
-func (m *Manager) alike(ctx context.Context, p Pool, of Snapshot, s Spec) error {
-	name, _, _ := strings.Cut(of.Name, "@")
-	d, err := m.one(ctx, p, name)
-	if err != nil {
-		return err
-	}
+func (m *Manager) alike(ctx context.Context, p Pool, d dataset, s Spec) error {
 	switch source, err := d.volume(); {
 	case err != nil:
 		return err
@@ -93,54 +96,4 @@ func (m *Manager) alike(ctx context.Context, p Pool, of Snapshot, s Spec) error 
 		return m.loadKey(ctx, source, s.Key, "-n")
 	}
 	return nil
-}
-
-// disinherit has clones take over the snapshots that they were cloned from, and those
-// that are older, so that the volume can go without them. DependantsError: there are
-// snapshots which no clone can take.
-func (m *Manager) disinherit(ctx context.Context, p Pool, name string) error {
-	for {
-		left, err := m.lastingSnapshots(ctx, p, name)
-		if err != nil || len(left) == 0 {
-			return err
-		}
-		heir, err := m.heir(ctx, p, left)
-		switch {
-		case err != nil:
-			return err
-		case heir == "":
-			return &DependantsError{Dataset: name, Snapshots: left}
-		}
-		// promote takes no "--", and no name of a dataset begins with a dash.
-		if _, err := m.run(ctx, "zfs", "promote", heir); err != nil {
-			return err
-		}
-		switch after, err := m.snapshots(ctx, p, "-d", "1", "-t", "snapshot", snapshotProperties, "--", name); {
-		case err != nil:
-			return err
-		case len(after) >= len(left):
-			return fmt.Errorf("%s has as many snapshots after %s was promoted", name, heir)
-		}
-	}
-}
-
-// heir is the volume of DISTORT that was cloned from the latest of the snapshots which
-// has such a clone: it can take over that one and all that are older. "" means that
-// there is none.
-func (m *Manager) heir(ctx context.Context, p Pool, all []Snapshot) (string, error) {
-	for _, s := range slices.Backward(all) {
-		for _, clone := range s.Clones {
-			if !p.holds(clone) {
-				continue
-			}
-			found, err := m.get(ctx, properties, "--", clone)
-			if err != nil {
-				return "", err
-			}
-			if len(found) == 1 && found[0].values[UIDProperty] != "" {
-				return clone, nil
-			}
-		}
-	}
-	return "", nil
 }

@@ -37,7 +37,7 @@ func (m *Manager) Holes(ctx context.Context, p Pool, s Spec, guid string) ([]v1a
 			_, err = m.lastingSnapshots(ctx, p, v.Dataset)
 		}
 		if err == nil {
-			err = m.admit(ctx, p, v.share(p, v.WrittenBytes), v.Thin)
+			err = m.budget().admit(ctx, p, v.share(p, v.WrittenBytes), v.Thin)
 		}
 		if err != nil {
 			return v, err

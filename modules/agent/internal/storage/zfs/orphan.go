@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
@@ -22,7 +23,7 @@ func (m *Manager) Describe(ctx context.Context, p Pool, v Volume) (v1alpha1.Orph
 		o.ZFS.Type = v1alpha1.VolumeFilesystem
 	} else if o.Label == "" {
 		// The filesystem of a zvol that cannot be read, such as one without its key, stays unknown.
-		o.Filesystem, _ = locked(ctx, m.opens, v.Dataset, func(ctx context.Context) (string, error) {
+		o.Filesystem, _ = lock.With(ctx, m.opens, v.Dataset, func(ctx context.Context) (string, error) {
 			d, err := m.devices.Lookup(ctx, v.Dataset)
 			if err != nil {
 				return "", err
@@ -37,7 +38,7 @@ func (m *Manager) Describe(ctx context.Context, p Pool, v Volume) (v1alpha1.Orph
 // Snapshots describes all snapshots that DISTORT has taken on the pool and not deleted, as orphans.
 // The source of each is the volume that has it now.
 func (m *Manager) Snapshots(ctx context.Context, p Pool) ([]v1alpha1.Orphan, error) {
-	all, err := onPool(ctx, m, p, func(ctx context.Context) ([]Snapshot, error) { return m.allSnapshots(ctx, p) })
+	all, err := lock.With(ctx, m.audits, p.GUID, func(ctx context.Context) ([]Snapshot, error) { return m.allSnapshots(ctx, p) })
 	if err != nil {
 		return nil, fmt.Errorf("list the snapshots of pool %s: %w", p, err)
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 )
 
 // Pool is a pool that is imported on this node.
@@ -53,28 +55,29 @@ func ValidGUID(s string) bool {
 
 // Pools lists all imported pools. It reads no disk.
 func (m *Manager) Pools(ctx context.Context) ([]Pool, error) {
-	pools, err := locked(ctx, m.pools, "*", func(ctx context.Context) ([]Pool, error) {
-		lines, err := m.run(ctx, "zpool", "list", "-Hp", "-o", "name,guid,health,readonly")
-		if err != nil {
-			return nil, err
-		}
-		var out []Pool
-		for _, line := range lines {
-			f, err := fields(line, 4)
-			if err != nil {
-				return nil, err
-			}
-			if !ValidGUID(f[1]) {
-				return nil, fmt.Errorf("pool %q has GUID %q, which is not a decimal number", f[0], f[1])
-			}
-			out = append(out, Pool{Name: f[0], GUID: f[1], Health: f[2], ReadOnly: f[3] == "on"})
-		}
-		return out, nil
-	})
+	pools, err := m.listPools(ctx, struct{}{})
 	if err != nil {
 		return nil, fmt.Errorf("list pools: %w", err)
 	}
-	return pools, nil
+	return slices.Clone(pools), nil
+}
+
+func (m *Manager) readPools(ctx context.Context, _ struct{}) (out []Pool, _ error) {
+	lines, err := m.run(ctx, "zpool", "list", "-Hp", "-o", "name,guid,health,readonly")
+	if err != nil {
+		return nil, err
+	}
+	for _, line := range lines {
+		f, err := fields(line, 4)
+		if err != nil {
+			return nil, err
+		}
+		if !ValidGUID(f[1]) {
+			return nil, fmt.Errorf("pool %q has GUID %q, which is not a decimal number", f[0], f[1])
+		}
+		out = append(out, Pool{Name: f[0], GUID: f[1], Health: f[2], ReadOnly: f[3] == "on"})
+	}
+	return out, nil
 }
 
 // present makes sure that the pool's name still is this pool's: ErrNoPool.
@@ -115,13 +118,16 @@ func (m *Manager) Check(ctx context.Context, p Pool) error {
 	if err := p.Usable(); err != nil {
 		return err
 	}
-	vdevs, err := onPool(ctx, m, p, func(ctx context.Context) ([]vdev, error) {
-		lines, err := m.run(ctx, "zpool", "list", "-vHpP", "--", p.Name)
-		if err != nil {
-			return nil, err
-		}
-		return parseVdevs(lines)
-	})
+	_, err := m.checkDisks(ctx, p.key())
+	return err
+}
+
+func (m *Manager) readDisks(ctx context.Context, p Pool) error {
+	var vdevs []vdev
+	lines, err := m.run(ctx, "zpool", "list", "-vHpP", "--", p.Name)
+	if err == nil {
+		vdevs, err = parseVdevs(lines)
+	}
 	if err != nil {
 		return fmt.Errorf("list the disks of pool %s: %w", p, err)
 	}
@@ -136,7 +142,7 @@ func (m *Manager) Check(ctx context.Context, p Pool) error {
 func (m *Manager) readAny(ctx context.Context, v vdev) error {
 	var errs []error
 	for _, disk := range v.disks {
-		_, err := locked(ctx, m.opens, disk, func(ctx context.Context) (bool, error) {
+		_, err := lock.With(ctx, m.opens, disk, func(ctx context.Context) (bool, error) {
 			return m.blocks.IsZero(ctx, disk, 0, labelBytes)
 		})
 		if err == nil {

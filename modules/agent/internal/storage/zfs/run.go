@@ -19,15 +19,24 @@ func (m *Manager) feed(ctx context.Context, stdin []byte, name string, args ...s
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	result, err := m.runner.Run(ctx, command.New(name, args...).WithStdin(string(stdin)))
+	var lines []string
+	if out := strings.TrimSuffix(string(result.Stdout), "\n"); out != "" {
+		lines = strings.Split(out, "\n")
+	}
 	if err != nil {
-		return nil, Classify(err)
+		return nil, &failedError{Classify(err), lines, string(result.Stderr)}
 	}
-	out := strings.TrimSuffix(string(result.Stdout), "\n")
-	if out == "" {
-		return nil, nil
-	}
-	return strings.Split(out, "\n"), nil
+	return lines, nil
 }
+
+// failedError has all that a program printed: one with several operands goes on after a failure.
+type failedError struct {
+	error
+	lines  []string
+	stderr string
+}
+
+func (e *failedError) Unwrap() error { return e.error }
 
 // fields splits a line of the scripted format, which must have n of them: a tab or
 // a line break in a property shows as another number.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -77,41 +76,6 @@ func (e *DependantsError) Error() string {
 // Is makes it an ErrDependants.
 func (e *DependantsError) Is(target error) bool { return target == ErrDependants }
 
-// Snapshot makes sure that the snapshot of the volume exists, and returns it. guid is
-// the recorded GUID of the volume. A snapshot that exists already stays as it is. Errors:
-// ErrNotFound and ErrForeign of the volume, ErrForeign: the snapshot's name is taken by
-// another one. ErrNoSpace.
-func (m *Manager) Snapshot(ctx context.Context, p Pool, of Spec, guid string, s SnapshotSpec) (Snapshot, error) {
-	got, err := onPool(ctx, m, p, func(ctx context.Context) (Snapshot, error) {
-		got, err := m.findSnapshot(ctx, p, s)
-		if !errors.Is(err, ErrNotFound) {
-			return got, err
-		}
-		v, err := m.findRecorded(ctx, p, of, guid)
-		if err == nil {
-			err = m.admit(ctx, p, v.share(p, v.WrittenBytes), v.Thin)
-		}
-		if err != nil {
-			return Snapshot{}, err
-		}
-		args := []string{"-o", UIDProperty + "=" + s.UID}
-		if s.Label != "" {
-			args = append(args, "-o", labelProperty+"="+s.Label)
-		}
-		if v.Filesystem {
-			args = append(args, "-o", sizeProperty+"="+strconv.FormatInt(v.SizeBytes, 10))
-		}
-		if err := m.takeSnapshots(ctx, p, args, []string{v.Dataset + "@" + s.ID}); err != nil {
-			return Snapshot{}, err
-		}
-		return m.findSnapshot(ctx, p, s)
-	})
-	if err != nil {
-		return Snapshot{}, fmt.Errorf("take snapshot %s of %s on pool %s: %w", s.ID, of, p, err)
-	}
-	return got, nil
-}
-
 // findRecorded reads a volume, which must have the recorded GUID.
 func (m *Manager) findRecorded(ctx context.Context, p Pool, s Spec, guid string) (Volume, error) {
 	v, err := m.find(ctx, p, s)
@@ -125,41 +89,6 @@ func (m *Manager) findRecorded(ctx context.Context, p Pool, s Spec, guid string)
 // it now: ErrNotFound, ErrForeign.
 func (m *Manager) FindSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Snapshot, error) {
 	return onPool(ctx, m, p, func(ctx context.Context) (Snapshot, error) { return m.findSnapshot(ctx, p, s) })
-}
-
-// DestroySnapshot makes sure that the snapshot does not exist, or that it goes with
-// the last volume that was cloned from it, and reads that back. A snapshot of that name
-// with another owner is not this one, and stays. ErrForeign: GUID and owner
-// contradict each other, which an administrator has to settle. ErrHeld: somebody holds it.
-func (m *Manager) DestroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) error {
-	_, err := onPool(ctx, m, p, func(ctx context.Context) (struct{}, error) { return struct{}{}, m.destroySnapshot(ctx, p, s) })
-	if err != nil {
-		return fmt.Errorf("destroy snapshot %s on pool %s: %w", s.ID, p, err)
-	}
-	return nil
-}
-
-func (m *Manager) destroySnapshot(ctx context.Context, p Pool, s SnapshotSpec) error {
-	switch got, err := m.findSnapshot(ctx, p, s); {
-	case errors.Is(err, ErrNotFound), errors.Is(err, ErrForeign) && !s.owns(got) && got.GUID != s.GUID:
-		return nil
-	case err != nil:
-		return err
-	case got.Deferred && len(got.Clones) > 0:
-		return nil
-	default:
-		if _, err := m.run(ctx, "zfs", "destroy", "-d", "--", got.Name); err != nil {
-			return err
-		}
-	}
-	switch got, err := m.findSnapshot(ctx, p, s); {
-	case errors.Is(err, ErrNotFound), err == nil && got.Deferred && len(got.Clones) > 0:
-		return nil
-	case err != nil:
-		return fmt.Errorf("read back: %w", err)
-	default:
-		return fmt.Errorf("%w: %s is still there after it was destroyed", ErrHeld, got.Name)
-	}
 }
 
 func (m *Manager) findSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Snapshot, error) {

@@ -80,7 +80,7 @@ func (m *Manager) takeGroup(ctx context.Context, p Pool, group string, members [
 		}
 		names, needed = append(names, v.Dataset+"@"+member.Snapshot.ID), capacity.Sum(needed, v.share(p, v.WrittenBytes))
 	}
-	if err := m.admit(ctx, p, needed, false); err != nil {
+	if err := m.budget().admit(ctx, p, needed, false); err != nil {
 		return err
 	}
 	return m.takeSnapshots(ctx, p, []string{"-o", UIDProperty + "=" + group}, names)

@@ -66,16 +66,28 @@ func (v Volume) share(p Pool, bytes int64) int64 {
 	return bytes
 }
 
+// budget admits the changes of one batch by one sample, before any of them is made.
+type budget struct {
+	m      *Manager
+	sample *Sample
+	// spent is the sum of what it has admitted, in bytes; thin is true if a thin volume is among that.
+	spent int64
+	thin  bool
+}
+
+func (m *Manager) budget() *budget { return &budget{m: m} }
+
 // admitNew is admit for a volume that is about to be created. Placement went by a sample, and a
 // snapshot or an expansion may have taken the space since.
-func (m *Manager) admitNew(ctx context.Context, p Pool, s Spec) error {
-	if _, reservedOnly := m.reservedOnly.Load(p.GUID); reservedOnly && !s.Thin {
+func (b *budget) admitNew(ctx context.Context, p Pool, s Spec) error {
+	if _, reservedOnly := b.m.reservedOnly.Load(p.GUID); reservedOnly && !s.Thin {
+		b.spent = capacity.Sum(b.spent, s.share(p))
 		return nil
 	}
 	if s.Thin {
-		defer m.reservedOnly.Delete(p.GUID)
+		defer b.m.reservedOnly.Delete(p.GUID)
 	}
-	return m.admit(ctx, p, s.share(p), s.Thin)
+	return b.admit(ctx, p, s.share(p), s.Thin)
 }
 
 // share is what the volume will take of Space.FreeBytes.
@@ -86,11 +98,16 @@ func (s Spec) share(p Pool) int64 {
 
 // admit refuses what would take the space that thin volumes or placed volumes count for. On a pool
 // without any, ZFS does that itself, unless the bytes are for the first thin volume.
-func (m *Manager) admit(ctx context.Context, p Pool, bytes int64, thin bool) error {
-	sample, err := m.sample(ctx, p)
-	if err != nil {
-		return err
+func (b *budget) admit(ctx context.Context, p Pool, bytes int64, thin bool) error {
+	if b.sample == nil {
+		sample, err := b.m.sample(ctx, p)
+		if err != nil {
+			return err
+		}
+		b.sample = &sample
 	}
+	sample := b.sample
+	thin = thin || b.thin
 	var placed int64
 	for _, s := range p.Placed {
 		if !slices.ContainsFunc(sample.Volumes, func(v Volume) bool { return v.UID == s.UID }) {
@@ -102,19 +119,25 @@ func (m *Manager) admit(ctx context.Context, p Pool, bytes int64, thin bool) err
 	case space.Thin != nil && space.Thin.NearlyFull:
 		return fmt.Errorf("%w: thin volumes use %d%% of their space, and the pool takes nothing new from %d%% on",
 			ErrNoSpace, space.Thin.DataPercent, v1alpha1.ThinPoolThresholdPercent)
-	case bytes > space.FreeBytes-placed, space.Overdrawn:
+	case capacity.Sum(b.spent, bytes) > space.FreeBytes-placed, space.Overdrawn:
 		return fmt.Errorf("%w: %d bytes are needed, %d are not promised to thin volumes, and %d are kept for volumes that were placed on the pool",
-			ErrNoSpace, bytes, space.FreeBytes, placed)
+			ErrNoSpace, bytes, max(0, space.FreeBytes-b.spent), placed)
 	}
+	b.spent, b.thin = capacity.Sum(b.spent, bytes), thin
 	return nil
 }
 
-// takeSnapshots runs zfs snapshot with these options and names, after admit has passed. ZFS counts a write only
-// when it commits it, which a snapshot forces. So the snapshots may keep more than was admitted, and are then destroyed.
+// takeSnapshots runs zfs snapshot with these options and names, after admit has passed.
 func (m *Manager) takeSnapshots(ctx context.Context, p Pool, options, names []string) error {
 	if _, err := m.run(ctx, "zfs", slices.Concat([]string{"snapshot"}, options, []string{"--"}, names)...); err != nil {
 		return err
 	}
+	return m.confirmSnapshots(ctx, p, names)
+}
+
+// confirmSnapshots destroys new snapshots if they keep more than the pool can spare. ZFS counts a write only when it
+// commits it, which a snapshot forces.
+func (m *Manager) confirmSnapshots(ctx context.Context, p Pool, names []string) error {
 	if _, reservedOnly := m.reservedOnly.Load(p.GUID); reservedOnly {
 		return nil
 	}
@@ -123,7 +146,7 @@ func (m *Manager) takeSnapshots(ctx context.Context, p Pool, options, names []st
 		return err
 	}
 	for _, name := range names {
-		if _, err := m.run(ctx, "zfs", "destroy", "--", name); err != nil {
+		if err := m.destroy(ctx, name); err != nil {
 			return err
 		}
 	}

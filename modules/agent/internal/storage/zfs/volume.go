@@ -3,7 +3,6 @@ package zfs
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"path"
 	"strconv"
@@ -118,6 +117,10 @@ func (m *Manager) get(ctx context.Context, args ...string) ([]dataset, error) {
 	if err != nil {
 		return nil, err
 	}
+	return parseDatasets(lines)
+}
+
+func parseDatasets(lines []string) ([]dataset, error) {
 	var out []dataset
 	for _, line := range lines {
 		f, err := fields(line, 4)
@@ -189,48 +192,4 @@ func (d dataset) number(property string) (int64, error) {
 		return 0, fmt.Errorf("property %s of %s is %q, which is not a number", property, d.name, d.values[property])
 	}
 	return n, nil
-}
-
-// one reads the dataset of that name: ErrNotFound.
-func (m *Manager) one(ctx context.Context, p Pool, name string) (dataset, error) {
-	found, err := m.get(ctx, properties, "--", name)
-	if errors.Is(err, ErrNotFound) {
-		// So ZFS also says when the whole pool is gone.
-		if gone := m.present(ctx, p); gone != nil {
-			err = gone
-		}
-	}
-	if err != nil {
-		return dataset{}, err
-	}
-	if len(found) != 1 || found[0].name != name {
-		return dataset{}, fmt.Errorf("ZFS answered %+v when it was asked for %s", found, name)
-	}
-	return found[0], nil
-}
-
-// find reads one volume. ErrNotFound: there is none. ErrForeign: there is a dataset
-// of that name which is of another type, or belongs to another object.
-func (m *Manager) find(ctx context.Context, p Pool, s Spec) (Volume, error) {
-	d, err := m.one(ctx, p, s.On(p))
-	if err != nil {
-		return Volume{}, err
-	}
-	v, err := d.volume()
-	switch {
-	case err != nil:
-	case v.Filesystem != s.Filesystem:
-		err = fmt.Errorf("%w: %s is a %s", ErrForeign, d.name, d.values["type"])
-	case s.Adopted == "" && v.UID != s.UID:
-		err = fmt.Errorf("%w: property %s of %s is %q, not %q", ErrForeign, UIDProperty, d.name, v.UID, s.UID)
-	case s.Adopted != "" && v.Filesystem:
-		v.SizeBytes, err = d.capacity()
-	}
-	return v, err
-}
-
-// Find returns the volume of the spec: ErrNotFound, ErrForeign. It has a lock of its own, so that
-// an attachment does not wait for a sample or for the changes of other volumes.
-func (m *Manager) Find(ctx context.Context, p Pool, s Spec) (Volume, error) {
-	return locked(ctx, m.finds, p.GUID, func(ctx context.Context) (Volume, error) { return m.find(ctx, p, s) })
 }

@@ -84,8 +84,20 @@ type Manager struct {
 	devices Devices
 	blocks  Blocks
 	wait    func(context.Context, time.Duration) error
-	// pools and finds are locked by the pool's GUID, vdevs and zvols by their path.
-	pools, finds, opens *lock.Locks
+	// pools is for changes and audits for periodic reads, both by the pool's GUID. opens is by the path of a vdev or zvol.
+	pools, audits, opens *lock.Locks
+	// Calls that wait together share their reads.
+	listPools  func(context.Context, struct{}) ([]Pool, error)
+	checkDisks func(context.Context, poolKey) (struct{}, error)
+	finds      *lock.Queue[poolKey, Spec, Volume]
+	creations  *lock.Queue[poolKey, creation, Volume]
+	deletions  *lock.Queue[poolKey, deletion, struct{}]
+	takes      *lock.Queue[poolKey, take, Snapshot]
+	discards   *lock.Queue[poolKey, SnapshotSpec, struct{}]
+
+	mu sync.Mutex
+	// changes is raised when a change of a pool begins and when it ends, so it is odd during one.
+	changes map[string]uint64
 	// reservedOnly has the GUIDs of the pools whose last sample had no thin volume. Their
 	// space is known without reading each volume.
 	reservedOnly sync.Map
@@ -100,29 +112,15 @@ func New(c Config) (*Manager, error) {
 	}
 	m := &Manager{
 		runner: c.Runner, devices: c.Devices, blocks: c.Blocks, wait: c.Wait,
-		pools: lock.New("pool"), finds: lock.New("pool"), opens: lock.New("device"),
+		pools: lock.New("pool"), audits: lock.New("pool"), opens: lock.New("device"), changes: map[string]uint64{},
 	}
+	m.listPools = lock.Share(lock.New("pool"), func(struct{}) string { return "*" }, m.readPools)
+	m.checkDisks = lock.Share(lock.New("pool"), poolKey.id, func(ctx context.Context, k poolKey) (struct{}, error) { return struct{}{}, m.readDisks(ctx, k.pool()) })
+	m.finds = lock.NewQueue(lock.New("pool"), poolKey.id, m.findEach)
+	m.creations, m.deletions = changeQueue(m, m.createAll), changeQueue(m, m.destroyAll)
+	m.takes, m.discards = changeQueue(m, m.takeAll), changeQueue(m, m.discardAll)
 	if m.wait == nil {
 		m.wait = steps.Wait
 	}
 	return m, nil
-}
-
-// onPool runs work while this process neither changes nor samples the pool.
-func onPool[T any](ctx context.Context, m *Manager, p Pool, work func(context.Context) (T, error)) (T, error) {
-	return locked(ctx, m.pools, p.GUID, work)
-}
-
-func locked[T any](ctx context.Context, locks *lock.Locks, id string, work func(context.Context) (T, error)) (T, error) {
-	results := make(chan T, 1)
-	err := locks.Do(ctx, id, func(ctx context.Context) error {
-		result, err := work(ctx)
-		results <- result
-		return err
-	})
-	if err != nil {
-		var none T
-		return none, err
-	}
-	return <-results, nil
 }

@@ -174,11 +174,11 @@ func (h *Host) chosen(l line, operands []string, types string) ([]*dataset, erro
 		slices.Sort(operands)
 	}
 	var out []*dataset
-	var missing error
+	var missing []string
 	for _, name := range operands {
 		p, d, err := h.open(name)
 		if err != nil {
-			missing = err
+			missing = append(missing, err.Error())
 			continue
 		}
 		if depth == 0 || wanted(d) {
@@ -191,7 +191,10 @@ func (h *Host) chosen(l line, operands []string, types string) ([]*dataset, erro
 			}
 		}
 	}
-	return out, missing
+	if len(missing) > 0 {
+		return out, fail(1, "%s", strings.Join(missing, "\n"))
+	}
+	return out, nil
 }
 
 func (h *Host) list(args []string) (string, error) {
