@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"golang.org/x/sys/unix"
 )
 
 // Device is an active mapping.
@@ -42,6 +44,12 @@ func (h *Host) Lookup(name string) (Device, bool, error) {
 	defer h.mu.Unlock()
 	if node, known := h.nodes[name]; known {
 		if d, found, err := h.read(node, name); found || err != nil {
+			return d, found, err
+		}
+	}
+	// The node that LVM has made for a new mapping saves reading the names of all others.
+	if made := new(unix.Stat_t); unix.Stat(filepath.Join(h.Dev, "mapper", name), made) == nil {
+		if d, found, err := h.read(fmt.Sprint("dm-", unix.Minor(made.Rdev)), name); found || err != nil {
 			return d, found, err
 		}
 	}

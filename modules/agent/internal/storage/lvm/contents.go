@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
@@ -21,7 +22,14 @@ func (*Driver) Manages(_ inventory.Drive, found media.Verdict) bool {
 // List implements drive.Driver. It returns when ctx ends, even if lvm hangs.
 func (l *Driver) List(ctx context.Context, d inventory.Drive, _ media.Verdict) (drive.Contents, error) {
 	s := l.host.on(d)
-	return alone(ctx, s.listings, d.Serial, s.contents)
+	return lock.With(ctx, s.listings, d.Serial, func(ctx context.Context) (drive.Contents, error) {
+		s.unlocked = true
+		c, err := s.contents(ctx)
+		if err != nil { // it may have met a change halfway
+			return l.host.on(d).contents(ctx)
+		}
+		return c, nil
+	})
 }
 
 func (s *session) contents(ctx context.Context) (drive.Contents, error) {

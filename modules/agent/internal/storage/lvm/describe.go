@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -18,7 +19,7 @@ import (
 // Describe implements drive.Driver. Like List, it returns when ctx ends.
 func (l *Driver) Describe(ctx context.Context, d inventory.Drive, volumes []drive.Volume) ([]v1alpha1.Orphan, error) {
 	s := l.host.on(d)
-	tagged, err := alone(ctx, s.listings, d.Serial, s.tagged)
+	tagged, err := lock.With(ctx, s.listings, d.Serial, s.tagged)
 	if err != nil {
 		return nil, err
 	}

@@ -71,17 +71,23 @@ func (l *Driver) Find(ctx context.Context, v v1alpha1.Slice) (storage.Device, er
 	return withOrigin(v, d), err
 }
 
+// readOrEmpty is readChecked, for which a drive without a group and without foreign data has no volumes.
+func (s *session) readOrEmpty(ctx context.Context) (*metadata, error) {
+	m, err := s.readChecked(ctx)
+	if !errors.Is(err, errNoLabel) {
+		return m, err
+	}
+	switch found := s.Prober.Probe(ctx, s.drive); found.Verdict {
+	case media.Blank, media.Distort, media.Damaged:
+		return &metadata{}, nil
+	default:
+		return nil, found.Refusal(s.drive.Serial)
+	}
+}
+
 // existing reads the metadata and finds a logical volume in it. Without one the error is absent.
 func (s *session) existing(ctx context.Context, uuid, name string, absent error) (*metadata, volume, error) {
-	m, err := s.readChecked(ctx)
-	if errors.Is(err, errNoLabel) {
-		switch found := s.Prober.Probe(ctx, s.drive); found.Verdict {
-		case media.Blank, media.Distort, media.Damaged:
-			m, err = &metadata{}, nil
-		default:
-			err = found.Refusal(s.drive.Serial)
-		}
-	}
+	m, err := s.readOrEmpty(ctx)
 	if err != nil {
 		return nil, volume{}, err
 	}
@@ -190,57 +196,6 @@ func (s *session) extend(ctx context.Context, name string, size int64, extents .
 // Delete implements storage.Driver.
 func (l *Driver) Delete(ctx context.Context, v v1alpha1.Slice) error {
 	return l.remove(ctx, v, idOf(v), nameOf(v))
-}
-
-// errRemoved: there is nothing to remove.
-var errRemoved = errors.New("already removed")
-
-// remove deletes a logical volume on the drive of beside. A linear one is zeroed first.
-func (l *Driver) remove(ctx context.Context, beside v1alpha1.Slice, uuid, name string) error {
-	s, err := l.open(ctx, beside)
-	if err != nil {
-		return err
-	}
-	_, err = patiently(ctx, s, func(ctx context.Context) (none struct{}, err error) {
-		m, found, err := s.existing(ctx, uuid, name, errRemoved)
-		if err != nil {
-			return none, err
-		}
-		if err := s.erase(ctx, m, found); err != nil {
-			return none, err
-		}
-		if err = s.change(ctx, "lvremove", "--yes", "--", s.group+"/"+found.name); err == nil {
-			s.remember(s.header(), m.removed(found))
-		}
-		return none, err
-	})
-	if errors.Is(err, errRemoved) {
-		return nil
-	}
-	return err
-}
-
-// erase zeroes the extents of a linear volume. It is deactivated first, which the kernel refuses while
-// anybody has it open.
-func (s *session) erase(ctx context.Context, m *metadata, v volume) error {
-	if len(v.extents) == 0 {
-		return nil
-	}
-	mapped, err := s.lookup(v.name, false)
-	if err != nil {
-		return err
-	}
-	if mapped.active {
-		clean := s.clean(m)
-		*clean = clean.Minus(v.extents...)
-	}
-	if err := s.Mapper.Deactivate(ctx, s.group, v.name); err != nil {
-		return fmt.Errorf("drive %q: %w", s.drive.Serial, err)
-	}
-	if s.prompt = mapped.active && v.extents.Size() > drive.PromptBytes; s.prompt {
-		return &drive.ZeroingError{Serial: s.drive.Serial, Left: v.extents.Size()}
-	}
-	return s.zero(ctx, m, v.extents)
 }
 
 // Scan implements storage.Driver. It reads only sysfs.

@@ -84,6 +84,7 @@ type Host struct {
 	Config
 	// locks are for changes. With listings, a drive that hangs collects no further programs.
 	locks, listings *lock.Locks
+	removals        *lock.Queue[inventory.Drive, removal, bool]
 
 	mu     sync.Mutex
 	drives map[string]*driveState
@@ -107,7 +108,9 @@ func New(c Config) (*Host, error) {
 		return nil, errors.New("lvm: runner, mapper, prober, tables, blocks and lock folder must all be set")
 	}
 	c.Patience = cmp.Or(c.Patience, 10*time.Second)
-	return &Host{Config: c, locks: lock.New("volume group of drive"), listings: lock.New("listing of drive"), drives: map[string]*driveState{}}, nil
+	h := &Host{Config: c, locks: lock.New("volume group of drive"), listings: lock.New("listing of drive"), drives: map[string]*driveState{}}
+	h.removals = lock.NewQueue(h.locks, func(d inventory.Drive) string { return d.Serial }, h.removeAll)
+	return h, nil
 }
 
 // Managers are the volume managers whose kernel modules are loaded.
@@ -137,8 +140,8 @@ type session struct {
 	drive inventory.Drive
 	// group is the name of the drive's volume group.
 	group string
-	// prompt makes patiently return after this step.
-	prompt bool
+	// unlocked makes lvm read without its lock of the group, which would delay changes.
+	unlocked bool
 }
 
 func (h *Host) on(d inventory.Drive) *session {
@@ -147,28 +150,12 @@ func (h *Host) on(d inventory.Drive) *session {
 
 // locked runs do as the only change of the drive.
 func locked[T any](ctx context.Context, s *session, do func(context.Context) (T, error)) (T, error) {
-	return alone(ctx, s.locks, s.drive.Serial, func(ctx context.Context) (T, error) {
+	return lock.With(ctx, s.locks, s.drive.Serial, func(ctx context.Context) (T, error) {
 		if err := s.settle(ctx); err != nil {
 			return *new(T), err
 		}
 		return do(ctx)
 	})
-}
-
-// alone is lock.Locks.Do with a result. A call that hangs has none.
-func alone[T any](ctx context.Context, locks *lock.Locks, id string, do func(context.Context) (T, error)) (T, error) {
-	result := make(chan T, 1)
-	err := locks.Do(ctx, id, func(ctx context.Context) error {
-		out, err := do(ctx)
-		result <- out
-		return err
-	})
-	select {
-	case out := <-result:
-		return out, err
-	default:
-		return *new(T), err
-	}
 }
 
 // settings replace those of lvm.conf. The container has neither udev nor dmeventd, so lvm makes
@@ -183,6 +170,9 @@ func (s *session) lvm(ctx context.Context, name string, args ...string) ([]byte,
 		return nil, fmt.Errorf("drive %q: %s: %w", s.drive.Serial, name, context.Cause(ctx))
 	}
 	common := []string{name, "--devices", s.drive.Path, "--config", fmt.Sprintf(settings, filepath.Join(s.LockDir, s.group))}
+	if s.unlocked {
+		common = append(common, "--nolocking")
+	}
 	res, err := s.Runner.Run(context.WithoutCancel(ctx), command.New("lvm", append(common, args...)...))
 	var exit *command.ExitError
 	if errors.As(err, &exit) {

@@ -31,7 +31,7 @@ func TestKilledOnTheRunningHost(t *testing.T) {
 		for _, story := range []struct {
 			name string
 			tell func(*crashes)
-		}{{"volumes", (*crashes).volumes}, {"group", (*crashes).group}} {
+		}{{"volumes", (*crashes).volumes}, {"burst", (*crashes).burst}, {"group", (*crashes).group}} {
 			t.Run(string(manager)+"/"+story.name, func(t *testing.T) {
 				c := &crashes{env: newEnv(t, newMachine(t)), manager: manager, finished: map[string]bool{}}
 				c.killer = &killer{shell{t}, c.config.Runner, -1}
@@ -112,10 +112,7 @@ func (c *crashes) holds(p *v1alpha1.NVMePartition, written int64) {
 }
 
 func (c *crashes) volumes() {
-	if c.bystander == nil {
-		c.bystander = c.volume(c.manager, "bystander", 4*mib)
-		c.write(c.env.create(c.bystander, nil))
-	}
+	c.ensureBystander()
 	p := c.volume(c.manager, "a", 4*mib)
 	d := c.create("create", p, nil)
 	c.holds(p, 0)
@@ -133,10 +130,41 @@ func (c *crashes) volumes() {
 	}
 	closeIt()
 	c.delete("delete", p)
+	c.onlyBystanderIsLeft()
+}
+
+func (c *crashes) ensureBystander() {
+	if c.bystander == nil {
+		c.bystander = c.volume(c.manager, "bystander", 4*mib)
+		c.write(c.env.create(c.bystander, nil))
+	}
+}
+
+func (c *crashes) onlyBystanderIsLeft() {
 	c.holds(c.bystander, 4*mib)
 	if left, err := c.driver(c.manager).List(c.Context(), c.drive, media.VolumeGroup); err != nil || len(left.Volumes) != 1 {
 		c.Fatalf("after %d changes, the drive has %+v, %v", c.at, left.Volumes, err)
 	}
+}
+
+// burst deletes three volumes at once. Two of them wait for the first, and are removed by one command.
+func (c *crashes) burst() {
+	c.ensureBystander()
+	var volumes [3]*v1alpha1.NVMePartition
+	for i := range volumes {
+		volumes[i] = c.volume(c.manager, strconv.Itoa(i), 4*mib)
+		c.env.create(volumes[i], nil)
+	}
+	c.step("delete", func(l drive.Driver) error {
+		var errs [len(volumes)]error
+		var all sync.WaitGroup
+		for i, p := range volumes {
+			all.Go(func() { errs[i] = l.Delete(c.Context(), p) })
+		}
+		all.Wait()
+		return errors.Join(errs[:]...)
+	})
+	c.onlyBystanderIsLeft()
 }
 
 func (c *crashes) copies(p *v1alpha1.NVMePartition) {

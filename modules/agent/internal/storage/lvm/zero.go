@@ -21,7 +21,7 @@ const defaultStep = 256 << 20
 // patiently is locked for work that zeroes: it unlocks the drive between steps.
 func patiently[T any](ctx context.Context, s *session, step func(context.Context) (T, error)) (T, error) {
 	for began := time.Now(); ; {
-		if out, err := locked(ctx, s, step); !errors.Is(err, storage.ErrZeroing) || s.prompt || time.Since(began) >= s.Patience {
+		if out, err := locked(ctx, s, step); !errors.Is(err, storage.ErrZeroing) || time.Since(began) >= s.Patience {
 			return out, err
 		}
 	}

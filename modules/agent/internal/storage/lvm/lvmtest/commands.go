@@ -31,7 +31,7 @@ func parse(args []string) call {
 		case name == "":
 			c.operands = args[i+1:]
 			return c
-		case slices.Contains([]string{"yes", "force", "norestorefile", "refresh", "nosuffix", "binary"}, name):
+		case slices.Contains([]string{"yes", "force", "norestorefile", "refresh", "nosuffix", "binary", "nolocking"}, name):
 			c.options[name] = ""
 		case name == "addtag" && c.options[name] != "":
 			i++
@@ -253,13 +253,16 @@ func (h *Host) lvchange(c call) error {
 	return nil
 }
 
-func (h *Host) lvremove(c call) error {
-	v, err := h.named(c)
-	if err == nil {
-		err = h.deactivate(v)
+func (h *Host) lvremove(c call) (failed error) {
+	for _, name := range c.operands {
+		v, err := h.named(call{operands: []string{name}})
+		if err == nil {
+			err = h.deactivate(v)
+		}
+		if err == nil {
+			delete(h.volumes, v.Name)
+		}
+		failed = errors.Join(failed, err)
 	}
-	if err == nil {
-		delete(h.volumes, v.Name)
-	}
-	return err
+	return failed
 }
