@@ -20,7 +20,7 @@ import (
 
 const (
 	// restoreConcurrency is how many devices are looked for at once.
-	restoreConcurrency = 8
+	restoreConcurrency = 32
 	// restoreTimeout bounds the search for one device, and the making of one export:
 	// a drive that hangs must not keep the volumes of the others away.
 	restoreTimeout = 30 * time.Second

@@ -21,8 +21,8 @@ import (
 )
 
 // workers is how many volumes of each kind are reconciled at once. Changes of one drive or pool
-// queue up behind its lock.
-const workers = 16
+// that wait for its lock are made together.
+const workers = 32
 
 // SetupWithManager registers a controller for each kind, so that a pool that hangs delays no drive.
 // check reports the exports that have drifted.
