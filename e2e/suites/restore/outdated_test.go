@@ -72,6 +72,8 @@ func withoutPersistentVolume(w *world.World, b suite.Backend) {
 		return "no event says so", err
 	}))
 	patch(`{"claimRef":{"uid":null}}`)
+	// Until Kubernetes has seen that, it would give the claim a new volume.
+	w.UntilKubectl("Available", "get", "persistentvolume", v.Volume, "-o", "jsonpath={.status.phase}")
 	w.Must(w.Client().Create(ctx, claim))
 	w.Start(world.NodeB, v)
 	w.MustHave(v, sum)
