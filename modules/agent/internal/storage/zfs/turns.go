@@ -8,13 +8,16 @@ import (
 )
 
 // poolKey is what the calls of a batch have in common.
-type poolKey struct{ guid, name string }
+type poolKey struct {
+	guid, name string
+	ratio      float64
+}
 
-func (p Pool) key() poolKey { return poolKey{p.GUID, p.Name} }
+func (p Pool) key() poolKey { return poolKey{p.GUID, p.Name, p.OvercommitRatio} }
 
 func (k poolKey) id() string { return k.guid }
 
-func (k poolKey) pool() Pool { return Pool{GUID: k.guid, Name: k.name} }
+func (k poolKey) pool() Pool { return Pool{GUID: k.guid, Name: k.name, OvercommitRatio: k.ratio} }
 
 // onPool runs work as this process's only change of the pool.
 func onPool[T any](ctx context.Context, m *Manager, p Pool, work func(context.Context) (T, error)) (T, error) {
