@@ -1,6 +1,7 @@
 package gpt_test
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/blockdev"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
@@ -99,7 +101,23 @@ func (h *host) loop(t *testing.T, sector string) inventory.Drive {
 	if err != nil || d.SizeBytes != size || strconv.FormatInt(d.BlockBytes, 10) != sector {
 		t.Fatalf("%s is %+v: %v; %+v", path, d, err, scan.BlockDevices)
 	}
+	t.Cleanup(func() { forgetPartitions(t, reader, d) })
 	return d
+}
+
+// forgetPartitions removes them from the kernel, which would show them to the next user of the loop device.
+func forgetPartitions(t *testing.T, reader *inventory.Reader, d inventory.Drive) {
+	var refused error // udev may have one open for a moment
+	err := wait.PollUntilContextTimeout(context.WithoutCancel(t.Context()), 50*time.Millisecond, time.Minute, true, func(context.Context) (bool, error) {
+		parts, err := reader.Partitions(d.Name)
+		for _, p := range parts {
+			refused = ondisk.Host{}.TellKernel(d, ondisk.Delete, ondisk.Entry{Number: p.Number})
+		}
+		return len(parts) == 0, err
+	})
+	if err != nil {
+		t.Error(errors.Join(err, refused))
+	}
 }
 
 // detach frees a loop device without a program.
