@@ -273,6 +273,10 @@ bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write d
 bench-data: $(BIN)/lab ## Measure in the lab I/O, staging and creation beside the same by hand; write docs/performance-data.md (RUN=LVM: some tests)
 	DISTORT_MEASURE=1 $(BIN)/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
 
+.PHONY: bench-cluster
+bench-cluster: $(BIN)/lab ## Compare StorageClasses of any driver in the cluster of KUBECONFIG (CLASSES=a,b; SIZE=1Gi, BURST=30, TURNS=3, RUNTIME=15s, FIO_IMAGE=name)
+	@$(BIN)/lab bench-cluster --classes="$(CLASSES)" $(SIZE:%=--size=%) $(BURST:%=--burst=%) $(TURNS:%=--turns=%) $(RUNTIME:%=--runtime=%) $(FIO_IMAGE:%=--image=%)
+
 .PHONY: page-test
 page-test: $(BIN)/lab ## Lay out the trace page of the demo in a headless Chromium (part of make release-test)
 	$(BIN)/lab prepare --only browser

@@ -52,6 +52,6 @@ func newRoot() *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(newPrepare(), newUp(), newDown(), newStatus(), newExplain(), newShell(), newLogs(), newKubeconfig(), newRelay(), newStandIn(), newCollector(),
-		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newUpstream())
+		newInstall(), newClaim(), newPool(), newSnapshots(), newPower(), newDemo(), newE2E(), newUpstream(), newBenchCluster())
 	return root
 }

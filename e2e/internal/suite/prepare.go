@@ -12,14 +12,15 @@ import (
 
 // steps are what suites need that the lab does not boot from.
 var steps = map[string][]string{
-	"maintenance": {prepare.StepReleased},
-	"outage":      {prepare.StepSystemd},
-	"pools":       {prepare.StepZFS},
-	"replication": {prepare.StepPostgres},
-	"restore":     {prepare.StepZFS},
-	"speed":       {prepare.StepZFS, prepare.StepFio},
-	"upgrade":     {prepare.StepZFS, prepare.StepReleased},
-	"velero":      {prepare.StepVeleroImage, prepare.StepS3},
+	"benchcluster": {prepare.StepFioImage},
+	"maintenance":  {prepare.StepReleased},
+	"outage":       {prepare.StepSystemd},
+	"pools":        {prepare.StepZFS},
+	"replication":  {prepare.StepPostgres},
+	"restore":      {prepare.StepZFS},
+	"speed":        {prepare.StepZFS, prepare.StepFio},
+	"upgrade":      {prepare.StepZFS, prepare.StepReleased},
+	"velero":       {prepare.StepVeleroImage, prepare.StepS3},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.

@@ -32,6 +32,7 @@ const (
 	StepUpstreamImages = "upstream-images"
 	StepSystemd        = "systemd"
 	StepFio            = "fio"
+	StepFioImage       = "fio-image"
 	StepPostgres       = "postgres"
 	StepVelero         = "velero"
 	StepVeleroImage    = "velero-image"
@@ -56,7 +57,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "prometheus", "promtool")),
 		onDemand(packagesStep("sfdisk", "reader of partition tables", []string{"fdisk"})),
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),
-		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})),
+		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})), onDemand(fioImageStep()),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
 		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()),
