@@ -20,18 +20,21 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
+// statedFor is the number of volumes for which the chart's limits of memory are enough.
+const statedFor = 10000
+
 // These tests add their sections to the page that TestMeasure has written.
 
 func TestMeasureAnIdleNode(t *testing.T) {
-	const volumes, most = 1000, .05
+	const volumes = 1000
 	skipUnlessMeasuring(t)
 	b := start(t, volumes/volumesPerDrive, nil)
 	b.attached(volumes)
 	// Go collects garbage each two minutes at least.
 	used := b.rest(time.Minute, 3**idle).perMinute(programs.Agent)
 	writeSection(t, "An idle storage node\n\n"+figures.Table([][]string{
-		{"drives", "attached volumes", "CPU of the agent in a minute", "target", "met"},
-		{strconv.Itoa(volumes / volumesPerDrive), strconv.Itoa(volumes), fmt.Sprintf("%.3f s", used), fmt.Sprintf("%g s", most), figures.Met(used <= most)},
+		{"drives", "attached volumes", "CPU of the agent in a minute"},
+		{strconv.Itoa(volumes / volumesPerDrive), strconv.Itoa(volumes), fmt.Sprintf("%.3f s", used)},
 	}))
 }
 
@@ -41,14 +44,17 @@ func TestMeasureMemoryWithAttachedVolumes(t *testing.T) {
 	b := start(t, statedFor/volumesPerDrive+1, []string{"GOMEMLIMIT=" + strconv.FormatInt(limit, 10)})
 	b.attached(statedFor)
 	mib := func(bytes int64) string { return fmt.Sprintf("%d MiB", bytes>>20) }
-	rows := [][]string{{"program", "while they are created", "while it starts again", "limit of the chart", "met"}}
+	rows := [][]string{{"program", "while they are created", "while it starts again", "limit of the chart"}}
 	for _, program := range []string{programs.Manager, programs.CSI} {
 		filling := b.system.Usage(program).Peak
 		b.system.Restart(program)
 		b.attached(1) // which needs its caches filled
 		b.settle(10 * time.Second)
 		starting := b.system.Usage(program).Peak
-		rows = append(rows, []string{program, mib(filling), mib(starting), mib(limit), figures.Met(max(filling, starting) <= limit)})
+		rows = append(rows, []string{program, mib(filling), mib(starting), mib(limit)})
+		if peak := max(filling, starting); peak > limit {
+			t.Errorf("%s takes %s with %d attached volumes, and the chart limits it to %s", program, mib(peak), statedFor, mib(limit))
+		}
 	}
 	writeSection(t, fmt.Sprintf("Memory with %d attached volumes\n\nThe peak of resident memory. Each volume has a PersistentVolume, and `GOMEMLIMIT` is set as by the chart.\n\n%s",
 		statedFor, figures.Table(rows)))

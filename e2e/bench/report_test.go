@@ -178,8 +178,8 @@ nodes, and has all volumes: what is linear in the volumes of one node is linear 
 	b.WriteString(r.growthTable())
 	b.WriteString("\n## Memory, idleness, restart\n\nThe agent has its drives and its target in memory too. A restart lasts until it has checked every volume.\n\n")
 	b.WriteString(r.sizesTable())
-	b.WriteString("\n## Against the targets\n\n")
-	b.WriteString(r.targets())
+	fmt.Fprintf(&b, "\nAn agent with %d volumes takes %s the memory when other nodes have %d more.\n",
+		volumesPerDrive, times(float64(r.Crowd.Beside)/float64(r.Crowd.Alone)), r.Crowd.Others)
 	return b.String()
 }
 
@@ -269,12 +269,11 @@ func (r restart) String() string {
 	return fmt.Sprintf("%.1f s, %.0f writes", r.Took.Seconds(), r.Requests.writes())
 }
 
-// TestPageSaysWhatWasMeasured, and which target was missed.
 func TestPageSaysWhatWasMeasured(t *testing.T) {
 	sample := func(d time.Duration) measured {
 		return measured{figures.Sample{d, d}, 2 * d, []figures.Sample{{d}, {time.Second}}}
 	}
-	r := &result{Machine: "a machine"}
+	r := &result{Machine: "a machine", Crowd: crowd{Alone: 2, Beside: 3}}
 	for _, volumes := range []int{100, 10000} {
 		for _, phase := range []string{create, publish, unpublish, remove} {
 			r.Rows = append(r.Rows, &row{
@@ -291,28 +290,11 @@ func TestPageSaysWhatWasMeasured(t *testing.T) {
 	}
 	page := r.page()
 	for _, text := range []string{
-		"a machine", "1.00 POST nvmepartitions", "+1.00 (+0.00, +1.00)", "0 in 1m0s", "2.0 s, 1 writes", "10 of 21 are met",
+		"a machine", "1.00 POST nvmepartitions", "+1.00 (+0.00, +1.00)", "0 in 1m0s", "2.0 s, 1 writes", "1.50 × the memory",
 		"1.25 ×", "125.00 ×", "91 MiB", "3.0 ms (2.0 ms)",
 	} {
 		if !strings.Contains(page, text) {
 			t.Errorf("the page does not say %q:\n%s", text, page)
-		}
-	}
-	for text, met := range map[string]string{
-		"p50 ≤ 2.5 × the baseline: CreateVolume, 100 volumes": "yes", "p50 ≤ 2.5 × the baseline: CreateVolume, 10000 volumes": "**no**",
-		"manager's memory": "**no**", "idle ≤ 0.1 s": "yes", "restart ≤ 3 s": "**no**",
-	} {
-		found := false
-		for line := range strings.Lines(page) {
-			if strings.Contains(line, text) {
-				found = true
-				if !strings.Contains(line, "| "+met+" ") {
-					t.Errorf("%s, want met: %s", line, met)
-				}
-			}
-		}
-		if !found {
-			t.Errorf("no target %q", text)
 		}
 	}
 	if svg := r.plot(); !strings.Contains(svg, "create, 1 at a time") {
