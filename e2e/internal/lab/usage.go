@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"slices"
 	"time"
 
 	"github.com/prometheus/procfs"
@@ -8,14 +9,17 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
-// GuestsCPU returns the processor time that the emulators have used.
-func (l *Lab) GuestsCPU() (time.Duration, error) {
+// GuestsCPU returns the processor time that the emulators of these guests have used, or of all if none is named.
+func (l *Lab) GuestsCPU(names ...string) (time.Duration, error) {
 	state, err := l.State()
 	if err != nil {
 		return 0, err
 	}
 	var seconds float64
 	for _, node := range l.Nodes() {
+		if len(names) > 0 && !slices.Contains(names, node.Name) {
+			continue
+		}
 		process, err := procfs.NewProc(state.Processes[node.Name].PID)
 		if err != nil {
 			return 0, err

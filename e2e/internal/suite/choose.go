@@ -25,7 +25,9 @@ type Test struct{ Suite, Name string }
 func (t Test) String() string { return t.Suite + "/" + t.Name }
 
 // Fast reports whether the test runs in the fast lab.
-func (t Test) Fast() bool { return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1 }
+func (t Test) Fast() bool {
+	return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1 || t.Name == "TestBursts"
+}
 
 // ReplicaNodes is how many storage nodes the tests of replicas need.
 const ReplicaNodes = 3

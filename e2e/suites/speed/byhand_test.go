@@ -16,6 +16,8 @@ type tools struct {
 	prepare, fill, prefix string
 	// create makes the volume $n with $bytes, and remove erases and removes it.
 	create, remove string
+	// clone makes the volume $n as a copy of volume 1.
+	clone string
 	// clear removes the layout with all its volumes.
 	clear string
 }
@@ -27,7 +29,7 @@ const (
 	removeLVM   = `lvremove --yes by_hand/v$n`
 	lvmPrefix   = `/dev/by_hand/v`
 	eraseVolume = `blkdiscard --force $prefix$n; `
-	clearLVM    = `vgremove --yes by_hand; blkdiscard --force $drive`
+	clearLVM    = `vgremove --yes by_hand; wipefs --all --force $drive; blkdiscard --force $drive`
 )
 
 var toolsOf = map[v1alpha1.VolumeManager]tools{
@@ -38,7 +40,7 @@ var toolsOf = map[v1alpha1.VolumeManager]tools{
 		create:  `echo "$n : size=$((bytes / 512))" | ` + sfdisk + `--append $drive; partx --update --nr $n $drive`,
 		// udev opens a partition that was written to, for a moment.
 		remove: eraseVolume + `until partx --delete --nr $n $drive; do :; done; ` + sfdisk + `--delete $drive $n`,
-		clear:  `blkdiscard --force $drive; partx --delete $drive || [ ! -e ${drive}p1 ]`,
+		clear:  `wipefs --all --force $drive; blkdiscard --force $drive; partx --delete $drive || [ ! -e ${drive}p1 ]`,
 	},
 	v1alpha1.VolumeManagerLVM: {
 		prepare: prepareLVM, fill: fillLVM + `--size 4m by_hand; done | lvm`, prefix: lvmPrefix,
@@ -48,6 +50,7 @@ var toolsOf = map[v1alpha1.VolumeManager]tools{
 		prepare: prepareLVM + `; lvcreate --extents 90%FREE --monitor n --thinpool pool by_hand`,
 		fill:    fillLVM + `--virtualsize 4m --thinpool pool --monitor n by_hand; done | lvm`, prefix: lvmPrefix,
 		create: `lvcreate --yes --name v$n --virtualsize ${bytes}b --thinpool pool --monitor n by_hand`, remove: removeLVM, clear: clearLVM,
+		clone: `lvcreate --yes --name v$n --snapshot --setactivationskip n --monitor n by_hand/v1`,
 	},
 }
 
@@ -58,7 +61,8 @@ var zfsTools = tools{
 	prefix:  `/dev/zvol/$drive/v/`,
 	create:  `zfs create -V $bytes $drive/v/$n; until [ -b $prefix$n ]; do sleep .01; done`,
 	remove:  `until zfs destroy $drive/v/$n; do :; done`,
-	clear:   `zfs destroy -r $drive/v`,
+	clone:   `zfs snapshot $drive/v/1@$n; zfs clone -o refreservation=auto $drive/v/1@$n $drive/v/$n; until [ -b $prefix$n ]; do sleep .01; done`,
+	clear:   `zfs destroy -R $drive/v`,
 }
 
 // datasetTools have a pool in $drive.
@@ -68,6 +72,7 @@ var datasetTools = tools{
 	prefix:  `/var/tmp/by-hand/`,
 	create:  `zfs create -o refquota=$bytes -o refreservation=$bytes $drive/v/$n`,
 	remove:  zfsTools.remove,
+	clone:   `zfs snapshot $drive/v/1@$n; zfs clone -o refquota=$bytes -o refreservation=$bytes $drive/v/1@$n $drive/v/$n`,
 	clear:   zfsTools.clear,
 }
 
@@ -101,13 +106,13 @@ func (h *hand) run(node, script string, first, last int, bytes int64) float64 {
 	return max(ticks, 1) / 100
 }
 
-// add creates and exports volumes that stay, each tool with all of them at once, and returns the seconds.
-func (h *hand) add(n int) float64 {
+// add creates and exports volumes that stay, each tool with all of them at once.
+func (h *hand) add(n int) {
 	if h.volumes == 0 {
 		h.run(storageNode, h.prepare+"; udevadm settle; "+h.open, 0, 0, 0)
 	}
 	h.volumes += n
-	return h.run(storageNode, h.tools.fill+"\n"+h.export, h.volumes-n+1, h.volumes, 0)
+	h.run(storageNode, h.tools.fill+"\n"+h.export, h.volumes-n+1, h.volumes, 0)
 }
 
 // life takes one volume through the steps.

@@ -35,6 +35,8 @@ type caller struct {
 	clock      clock
 	parameters map[string]string
 	names      int
+	// source is what new volumes are copies of, or nil.
+	source *csi.VolumeContentSource
 	// others are the IDs of the volumes that stay on the drive.
 	others []string
 }
@@ -80,8 +82,9 @@ func (c *caller) create(n int, bytes int64) (volumes []*csi.Volume, calls, agent
 	calls = c.together(n, func(ctx context.Context, i int) error {
 		answer, err := c.controller.CreateVolume(ctx, &csi.CreateVolumeRequest{
 			Name: "pvc-speed-" + strconv.Itoa(c.names+i), CapacityRange: &csi.CapacityRange{RequiredBytes: bytes},
-			VolumeCapabilities: []*csi.VolumeCapability{filesystem},
-			Parameters:         c.parameters,
+			VolumeCapabilities:  []*csi.VolumeCapability{filesystem},
+			Parameters:          c.parameters,
+			VolumeContentSource: c.source,
 		})
 		volumes[i] = answer.GetVolume()
 		return err
@@ -105,13 +108,12 @@ func (c *caller) remove(ids ...string) (calls, agent float64) {
 	return calls, agent
 }
 
-// add creates volumes that stay, all at once, and returns the seconds.
-func (c *caller) add(n int) float64 {
-	volumes, took, _ := c.create(n, smallBytes)
+// add creates volumes that stay, all at once.
+func (c *caller) add(n int) {
+	volumes, _, _ := c.create(n, smallBytes)
 	for _, v := range volumes {
 		c.others = append(c.others, v.GetVolumeId())
 	}
-	return took
 }
 
 // life takes one volume through the steps.

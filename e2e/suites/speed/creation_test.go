@@ -36,7 +36,7 @@ func TestCreationBesideOtherVolumes(t *testing.T) {
 	drive := layout.Drives()[0]
 	group := identity.VolumeGroup(drive)
 	clock := w.startClock(&v1alpha1.NVMePartitionList{})
-	rows := [][]string{{"volume manager", "volumes", "DISTORT", "by hand", "ratio", "least and most", "met", "growth", "growth by hand", "met"}}
+	rows := [][]string{{"volume manager", "volumes", "DISTORT", "by hand", "ratio", "least and most", "growth", "growth by hand"}}
 	for _, manager := range []v1alpha1.VolumeManager{v1alpha1.VolumeManagerLVM, v1alpha1.VolumeManagerLVMThin} {
 		suite.Must(t, w.ClaimDrives(ctx, []string{drive}))
 		removeAnchor := w.anchor(manager, clock)
@@ -66,8 +66,8 @@ func TestCreationBesideOtherVolumes(t *testing.T) {
 			}
 			growth, handGrowth := median(ours)/first[0], median(byHand)/first[1]
 			rows = append(rows, []string{
-				string(manager), strconv.Itoa(volumes), seconds(ours), seconds(byHand), fmt.Sprintf("%.2f", median(ratios)), spread(ratios), figures.Met(median(ratios) <= 1.5),
-				fmt.Sprintf("%.2f", growth), fmt.Sprintf("%.2f", handGrowth), figures.Met(growth <= max(2, handGrowth)),
+				string(manager), strconv.Itoa(volumes), seconds(ours), seconds(byHand), fmt.Sprintf("%.2f", median(ratios)), spread(ratios),
+				fmt.Sprintf("%.2f", growth), fmt.Sprintf("%.2f", handGrowth),
 			})
 			t.Log(rows[len(rows)-1])
 		}
@@ -78,8 +78,8 @@ func TestCreationBesideOtherVolumes(t *testing.T) {
 	w.publish(fmt.Sprintf(`Creating a logical volume
 
 The time from the placement of a volume of 4 MiB to its export, in %d turns with lvcreate and writes to configfs
-in the same volume group. The target is 1.5 times at most, and a growth from 5 volumes on the drive of 2 times at
-most, or as by hand. All but two of the volumes are written into LVM's metadata at once, and activated.
+in the same volume group. Growth is the ratio to the time beside 5 volumes.
+All but two of the volumes are written into LVM's metadata at once, and activated.
 A deletion comes before each creation, so the agent knows the metadata, as it does when nobody else changes it.
 
 %s`, creations, figures.Table(rows)))

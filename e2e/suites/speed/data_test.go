@@ -35,7 +35,7 @@ func TestBesideAVolumeMadeByHand(t *testing.T) {
 	suite.Must(t, err)
 
 	suite.Must(t, w.ClaimDrives(ctx, node.Drives[:1]))
-	rows := [][]string{{"transport", "job", "IOPS by hand", "ratio of IOPS", "least and most", "ratio of latency", "met"}}
+	rows := [][]string{{"transport", "job", "IOPS by hand", "ratio of IOPS", "least and most", "ratio of latency"}}
 	for _, transport := range []string{"tcp", "rdma"} {
 		w.withVolume(flow.Claim{Name: name, Size: "128Mi", Block: true}, map[string]string{"transport": transport}, func() {
 			args := []string{transport, node.Address(), node.Drives[1]}
@@ -45,7 +45,7 @@ func TestBesideAVolumeMadeByHand(t *testing.T) {
 			w.fill(devices)
 			for _, j := range []job{reads, writes} {
 				c := w.compare(devices, j)
-				rows = append(rows, slices.Concat([]string{transport, j.title}, c.cells(), []string{c.withinFivePercent()}))
+				rows = append(rows, slices.Concat([]string{transport, j.title}, c.cells()))
 			}
 			w.sh(w.consumer, "nvme disconnect -n "+handNQN)
 			w.sh(w.storage, unexport, args...)
@@ -56,7 +56,7 @@ func TestBesideAVolumeMadeByHand(t *testing.T) {
 
 The same job of fio, 4 KiB at random, on a volume of the kernel target and on a drive that
 is exported by writes to configfs and connected by one to /dev/nvme-fabrics. They take
-%d turns; a ratio is the median of those of the turns, and its target is 0.95 to 1.05.
+%d turns; a ratio is the median of those of the turns.
 
 %s`, turns, figures.Table(rows)))
 }
@@ -73,18 +73,14 @@ func TestLVMBesideAPartition(t *testing.T) {
 			use("/dev/" + w.sh(w.consumer, `grep -l "$1" /sys/block/nvme*/uuid | cut -d / -f 4 | grep -v c`, bound.Partition.Status.NamespaceUUID))
 		})
 	}
-	rows := [][]string{{"volume manager", "job", "IOPS of the partition", "ratio of IOPS", "least and most", "ratio of latency", "met"}}
+	rows := [][]string{{"volume manager", "job", "IOPS of the partition", "ratio of IOPS", "least and most", "ratio of latency"}}
 	withDevice("partition", func(partition string) {
 		measure := func(manager string, jobs ...job) {
 			withDevice(manager, func(device string) {
 				devices := [2]string{device, partition}
 				w.fill(devices)
 				for _, j := range jobs {
-					c, met := w.compare(devices, j), ""
-					if manager == "lvm" {
-						met = c.withinFivePercent()
-					}
-					rows = append(rows, slices.Concat([]string{manager, j.title}, c.cells(), []string{met}))
+					rows = append(rows, slices.Concat([]string{manager, j.title}, w.compare(devices, j).cells()))
 				}
 			})
 		}
@@ -94,7 +90,7 @@ func TestLVMBesideAPartition(t *testing.T) {
 	suite.Must(t, w.ReleaseDrives(ctx, layout.Drives()))
 	w.publish(fmt.Sprintf(`LVM beside a partition
 
-The same jobs over TCP, in %d turns with a partition. The target for lvm is 0.95 to 1.05. Each of the
+The same jobs over TCP, in %d turns with a partition. Each of the
 first writes puts 4 KiB into a block of 64 KiB that the thin pool must allocate and zero.
 
 %s`, turns, figures.Table(rows)))

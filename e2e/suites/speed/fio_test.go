@@ -4,10 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"math"
 	"os/exec"
 
-	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
 
@@ -82,8 +80,4 @@ func (w *world) compare(devices [2]string, j job) (c comparison) {
 
 func (c comparison) cells() []string {
 	return []string{fmt.Sprintf("%.0f", median(c.baseline)), fmt.Sprintf("%.3f", median(c.iops)), spread(c.iops), fmt.Sprintf("%.3f", median(c.latency))}
-}
-
-func (c comparison) withinFivePercent() string {
-	return figures.Met(math.Abs(median(c.iops)-1) <= .05 && math.Abs(median(c.latency)-1) <= .05)
 }

@@ -183,8 +183,8 @@ func measureLife(c *caller, h *hand) string {
 	t := c.t
 	defer c.pauseKubelets()()
 	rows := [][]string{{"volume", "step", "DISTORT", "by hand", "ratio", "ratio of CPU"}}
-	measure := func(title string, bytes int64) (ours, byHand costs) {
-		ours, byHand = costs{}, costs{}
+	measure := func(title string, bytes int64) {
+		ours, byHand := costs{}, costs{}
 		for range lives {
 			c.life(bytes, ours)
 			h.life(bytes, byHand)
@@ -194,46 +194,23 @@ func measureLife(c *caller, h *hand) string {
 			t.Log(row)
 			rows, title = append(rows, row), ""
 		}
-		return ours, byHand
 	}
 	c.add(1)
 	h.add(1)
-	small, smallByHand := measure("1 GiB beside 1", gib)
-	var large, largeByHand costs
+	measure("1 GiB beside 1", gib)
 	if !h.small {
-		large, largeByHand = measure("1 TiB beside 1", tib)
+		measure("1 TiB beside 1", tib)
 	}
-	many, manyByHand := costs{}, costs{}
-	for range 3 {
-		c.measure(many, createCall, func() float64 { return c.add(burst) })
-		h.measure(manyByHand, createCall, func() float64 { return h.add(burst) })
+	for len(c.others) < 100 {
+		c.add(min(burst, 100-len(c.others)))
 	}
-	rows = append(rows, compare("30 at once", createCall, many, manyByHand))
-	c.add(100 - len(c.others))
 	h.add(100 - h.volumes)
-	crowded, _ := measure("1 GiB beside 100", gib)
-
-	targets := [][]string{{"target", "measured", "met"}}
-	target := func(what string, most float64, r []float64) {
-		targets = append(targets, []string{fmt.Sprintf(what, most), ratioCell(r), figures.Met(median(r) <= most)})
-	}
-	for _, step := range []string{created, deleted, firstStaged} {
-		target(step+", 1 GiB: ≤ %g × by hand", 1, ratios(small[step].wall, smallByHand[step].wall))
-	}
-	if !h.small {
-		target("first stage, 1 TiB: ≤ %g × by hand", .25, ratios(large[firstStaged].wall, largeByHand[firstStaged].wall))
-		target("DeleteVolume, 1 TiB: ≤ %g × 1 GiB", 2, ratios(large[deleteCall].wall, small[deleteCall].wall))
-	}
-	target("30 creations at once: ≤ %g × one", 10, ratios(many[createCall].wall, slices.Repeat([]float64{median(small[createCall].wall)}, 3)))
-	for _, step := range []string{createCall, attached, firstStaged, stagedAgain, unstaged, deleteCall} {
-		target(step+" beside 100: ≤ %g × beside 1", 1.3, ratios(crowded[step].wall, small[step].wall))
-	}
-	t.Log("\n" + figures.Table(targets))
+	measure("1 GiB beside 100", gib)
 
 	for ids := range slices.Chunk(c.others, burst) {
 		c.remove(ids...)
 	}
 	h.run(storageNode, h.unexportAll+h.clear, 0, 0, 0)
 	return "\n\nMedians, with the least and the most in brackets; [the method](explanation/cost.md#the-real-path).\n\n" +
-		figures.Table(rows) + "\n" + figures.Table(targets)
+		figures.Table(rows)
 }

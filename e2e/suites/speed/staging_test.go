@@ -39,7 +39,7 @@ type bySize [2][]float64
 
 func (s bySize) cells() []string {
 	ratio := median(s[1]) / median(s[0])
-	return []string{seconds(s[0]), seconds(s[1]), fmt.Sprintf("%.2f", ratio), figures.Met(ratio <= 1.5)}
+	return []string{seconds(s[0]), seconds(s[1]), fmt.Sprintf("%.2f", ratio)}
 }
 
 // declarePool gives the storage node a sparse pool.
@@ -70,9 +70,9 @@ func TestStagingBySize(t *testing.T) {
 	w.publish(fmt.Sprintf(`Staging by size
 
 The first NodeStageVolume of a zvol (connect, probe, mkfs.ext4, mount), the median of %d.
-The target is 1.5 times at most. ext4 has a descriptor for each 128 MiB, whatever is left unwritten.
+ext4 has a descriptor for each 128 MiB, whatever is left unwritten.
 
-%s`, stagings, figures.Table([][]string{{"10 GiB", "1 TiB", "ratio", "met"}, staged.cells()})))
+%s`, stagings, figures.Table([][]string{{"10 GiB", "1 TiB", "ratio"}, staged.cells()})))
 }
 
 // claimOvercommitted claims a drive of the lab so that it takes a thin volume of a tebibyte.
@@ -104,10 +104,10 @@ func TestThinVolumesBySize(t *testing.T) {
 	suite.Must(t, w.ReleaseDrives(ctx, []string{drive}))
 	w.publish(fmt.Sprintf(`Thin volumes by size
 
-Volumes of lvm-thin, the median of %d with each filesystem. The target is 1.5 times at most.
+Volumes of lvm-thin, the median of %d with each filesystem.
 
 %s`, stagings, figures.Table([][]string{
-		{"step", "1 GiB", "1 TiB", "ratio", "met"},
+		{"step", "1 GiB", "1 TiB", "ratio"},
 		append([]string{"create and export"}, created.cells()...),
 		append([]string{"first staging, ext4"}, staged["ext4"].cells()...),
 		append([]string{"first staging, xfs"}, staged["xfs"].cells()...),

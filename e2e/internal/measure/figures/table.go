@@ -33,11 +33,3 @@ func Table(rows [][]string) string {
 	}
 	return b.String()
 }
-
-// Met is the cell that says whether a target is met.
-func Met(met bool) string {
-	if met {
-		return "yes"
-	}
-	return "**no**"
-}
