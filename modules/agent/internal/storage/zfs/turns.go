@@ -43,7 +43,7 @@ func (m *Manager) count(p Pool) {
 	m.changes[p.GUID]++
 }
 
-// watch returns a function that tells whether the pool has been without a change since. If so, it first calls then,
+// watch returns a function that reports whether the pool has stayed unchanged since this call. If so, it first calls then,
 // and no change begins meanwhile.
 func (m *Manager) watch(p Pool) (unchanged func(then func()) bool) {
 	m.mu.Lock()
