@@ -70,16 +70,24 @@ func TestAnEventSaysWhatToDoAboutANewAddress(t *testing.T) {
 }
 
 // The new node may fail before it exports, for instance until the claim has followed the drive.
+// A new pod may have attached the volume by then.
 func TestAMovedVolumeGetsTheEventAfterAFailure(t *testing.T) {
-	w, a, p := scenario.Exported(t)
-	p.Spec.MovedFrom = "old"
-	w.Must(w.API.Update(t.Context(), p))
-	meta.SetStatusCondition(&p.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDeviceMissing})
-	p.Status.Portals[0].Address = "10.0.0.99"
-	w.Must(w.API.Status().Update(t.Context(), p))
-	a.MustSettle()
-	if got := strings.Join(a.Events(), "\n"); !strings.Contains(got, "no longer at 10.0.0.99; restart the pods") {
-		t.Errorf("the events are %q", got)
+	for _, attached := range []bool{false, true} {
+		w, a, p := scenario.Exported(t)
+		if attached {
+			w.AttachUniquely(p, "a")
+			a.MustSettle()
+			w.Reload(p)
+		}
+		p.Spec.MovedFrom = "old"
+		w.Must(w.API.Update(t.Context(), p))
+		meta.SetStatusCondition(&p.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonDeviceMissing})
+		p.Status.Portals[0].Address = "10.0.0.99"
+		w.Must(w.API.Status().Update(t.Context(), p))
+		a.MustSettle()
+		if got := strings.Join(a.Events(), "\n"); !strings.Contains(got, "no longer at 10.0.0.99; restart the pods") {
+			t.Errorf("attached is %t, and the events are %q", attached, got)
+		}
 	}
 }
 
