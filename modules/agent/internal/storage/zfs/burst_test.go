@@ -12,8 +12,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/uuid"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // slowRunner lets each program take a second of the test's clock, and a listing of the whole pool an hour if stall is set.
@@ -133,6 +139,89 @@ func TestACreationDoesNotWaitForASample(t *testing.T) {
 		began := time.Now()
 		if _, err := m.Create(t.Context(), p, spec); err != nil || time.Since(began) > time.Minute {
 			t.Errorf("after %s: %v", time.Since(began), err)
+		}
+	})
+}
+
+// driverOf returns a function that creates a volume through a Driver.
+func driverOf(t *testing.T, runner func(command.Runner) command.Runner) (create func(zfs.Spec) error) {
+	node := agenttest.NewNode("storage-0", "S1", 1<<30)
+	node.Pools.Import("tank", agenttest.PoolGUID, 1<<30)
+	scheme := runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
+	}
+	api := fake.NewClientBuilder().WithScheme(scheme).WithObjects(node.StorageNode()).Build()
+	d := &zfs.Driver{Owner: zfs.Owner{Client: api, NodeName: "storage-0", ZFS: manager(t, node.Pools, runner(node.Pools.Runner()))}}
+	return func(s zfs.Spec) error {
+		v := node.Volume(s.ID, s.SizeBytes)
+		v.UID = uuid.NewUUID()
+		return errorOf(d.Create(t.Context(), v, nil))
+	}
+}
+
+// beforeEach is a runner that calls a function before each program.
+type beforeEach struct {
+	command.Runner
+	do func(command.Cmd)
+}
+
+func (b beforeEach) Run(ctx context.Context, c command.Cmd) (command.Result, error) {
+	b.do(c)
+	return b.Runner.Run(ctx, c)
+}
+
+func creationsTake(d time.Duration) func(command.Runner) command.Runner {
+	return func(r command.Runner) command.Runner {
+		return beforeEach{r, func(c command.Cmd) {
+			if c.Args[0] == "create" {
+				<-time.After(d)
+			}
+		}}
+	}
+}
+
+func TestABurstGoesOnWhileThePoolDoes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		if failed := burst(driverOf(t, creationsTake(50*time.Second))); len(failed) > 0 {
+			t.Errorf("%d creations failed, the last with %v", len(failed), failed[30])
+		}
+		<-time.After(time.Hour)
+	})
+}
+
+func TestABurstEndsWhenThePoolHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		failed := burst(driverOf(t, creationsTake(time.Hour)))
+		if took := time.Since(began); len(failed) != 31 || !errors.Is(failed[0], context.DeadlineExceeded) || took > 3*time.Minute {
+			t.Errorf("%d creations failed after %s, the first with %v", len(failed), took, failed[0])
+		}
+		<-time.After(24 * time.Hour)
+	})
+}
+
+// ZFS shows a new dataset before it has its properties.
+func TestASampleReadsAgainWhenItMeetsAChange(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h, m, p := world(t)
+		if _, err := m.Create(t.Context(), p, spec); err != nil {
+			t.Fatal(err)
+		}
+		next := zfs.Spec{ID: "vol-2", UID: "uid-2", SizeBytes: 4 * mib}
+		m = manager(t, h, beforeEach{h.Runner(), func(c command.Cmd) {
+			if c.Args[0] == "create" {
+				run(t, h, "create", "-V", "4M", next.On(p))
+				<-time.After(time.Second)
+				run(t, h, "destroy", next.On(p))
+			}
+		}})
+		created := make(chan error)
+		go func() { created <- errorOf(m.Create(t.Context(), p, next)) }()
+		synctest.Wait()
+		s, err := m.Sample(t.Context(), p)
+		if err = errors.Join(err, <-created); err != nil || len(s.Volumes) != 2 || len(s.Others) > 0 {
+			t.Errorf("the sample is %+v, %v", s, err)
 		}
 	})
 }

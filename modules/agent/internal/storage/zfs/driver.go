@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -19,10 +18,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// changeTimeout bounds one call of the Driver. A pool that hangs for longer stays locked, and
-// delays no other pool.
-const changeTimeout = 2 * time.Minute
-
 // Driver stores volumes as zvols and datasets on the pools that this node owns.
 type Driver struct {
 	Owner
@@ -34,6 +29,8 @@ type Driver struct {
 	// may not be in the cache yet.
 	mu      sync.Mutex
 	adopted map[string]types.UID
+	// progress has a count of completed changes for the GUID of each pool.
+	progress sync.Map
 }
 
 var (
@@ -163,7 +160,7 @@ func (d *Driver) activate(ctx context.Context, t target, found Volume) (storage.
 
 // Create implements storage.Driver. For an imported volume it finds the dataset and changes nothing.
 func (d *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Source) (storage.Device, error) {
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := d.untilStalled(ctx, v)
 	defer cancel()
 	t, err := d.locate(ctx, v, true)
 	if err != nil {
@@ -187,7 +184,7 @@ func (d *Driver) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Sou
 
 // Expand implements storage.Driver.
 func (d *Driver) Expand(ctx context.Context, v v1alpha1.Slice) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := d.untilStalled(ctx, v)
 	defer cancel()
 	t, err := d.locateForGrowth(ctx, v)
 	if err != nil {
@@ -199,7 +196,7 @@ func (d *Driver) Expand(ctx context.Context, v v1alpha1.Slice) (int64, error) {
 
 // Modify implements storage.Modifier.
 func (d *Driver) Modify(ctx context.Context, v v1alpha1.Slice, _ storage.Device) error {
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := d.untilStalled(ctx, v)
 	defer cancel()
 	t, err := d.locate(ctx, v, false)
 	if err == nil {
@@ -210,7 +207,7 @@ func (d *Driver) Modify(ctx context.Context, v v1alpha1.Slice, _ storage.Device)
 
 // Delete implements storage.Driver. A dataset that was never recorded is found by its UIDProperty.
 func (d *Driver) Delete(ctx context.Context, v v1alpha1.Slice) error {
-	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
+	ctx, cancel := d.untilStalled(ctx, v)
 	defer cancel()
 	t, err := d.locate(ctx, v, true)
 	if err != nil {

@@ -26,6 +26,7 @@ func (m *Manager) feed(ctx context.Context, stdin []byte, name string, args ...s
 	if err != nil {
 		return nil, &failedError{Classify(err), lines, string(result.Stderr)}
 	}
+	noteProgress(ctx, args[0])
 	return lines, nil
 }
 
