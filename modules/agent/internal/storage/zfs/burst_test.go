@@ -225,3 +225,23 @@ func TestASampleReadsAgainWhenItMeetsAChange(t *testing.T) {
 		}
 	})
 }
+
+func TestASnapshotIsSearchedForOnlyWhenItHasMoved(t *testing.T) {
+	h, m, p := world(t)
+	ctx, snapshot, clone := t.Context(), zfs.SnapshotSpec{ID: "snap-1", UID: "uid-s"}, zfs.Spec{ID: "vol-2", UID: "uid-2", SizeBytes: spec.SizeBytes}
+	searches := func() int {
+		return len(slices.DeleteFunc(h.Runner().Calls(), func(c command.Cmd) bool {
+			return !slices.Contains(c.Args, "-r") || !slices.Contains(c.Args, "snapshot")
+		}))
+	}
+	source, err := m.Create(ctx, p, spec)
+	err = errors.Join(err, errorOf(m.Snapshot(ctx, p, spec, source.GUID, snapshot)), errorOf(m.Clone(ctx, p, snapshot, clone)), m.DestroySnapshot(ctx, p, snapshot))
+	if err != nil || searches() != 1 {
+		t.Fatalf("a clone took %d searches of the pool, %v", searches(), err)
+	}
+	run(t, h, "promote", clone.On(p))
+	run(t, h, "snapshot", spec.On(p)+"@snap-1") // a stranger's, in the old place
+	if got, err := m.FindSnapshot(ctx, p, snapshot); err != nil || got.Name != clone.On(p)+"@snap-1" || searches() != 2 {
+		t.Errorf("after a promotion and %d searches it is %+v, %v", searches(), got, err)
+	}
+}

@@ -23,8 +23,14 @@ func (m *Manager) Clone(ctx context.Context, p Pool, of SnapshotSpec, s Spec) (V
 }
 
 // sources returns a function that finds and checks the source of a creation, if it has one. It reads nothing twice.
-func (m *Manager) sources(ctx context.Context, p Pool) func(creation) (Snapshot, error) {
-	snapshots := sync.OnceValues(func() ([]Snapshot, error) { return m.allSnapshots(ctx, p) })
+func (m *Manager) sources(ctx context.Context, p Pool, calls []*creationCall) func(creation) (Snapshot, error) {
+	var specs []SnapshotSpec
+	for _, c := range calls {
+		if c.In.from != nil {
+			specs = append(specs, *c.In.from)
+		}
+	}
+	snapshots := sync.OnceValues(func() ([]Snapshot, error) { return m.snapshotsFor(ctx, p, specs...) })
 	volumes := map[string]dataset{}
 	return func(c creation) (Snapshot, error) {
 		if c.from == nil {

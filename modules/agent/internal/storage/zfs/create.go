@@ -35,7 +35,7 @@ type creationCall = lock.Call[creation, Volume]
 
 // createAll checks all creations, makes the volumes that are absent, and reads those back.
 func (m *Manager) createAll(ctx context.Context, p Pool, calls []*creationCall) error {
-	find, space, sourceOf := findAll(ctx, m, p, calls), m.budget(), m.sources(ctx, p)
+	find, space, sourceOf := findAll(ctx, m, p, calls), m.budget(), m.sources(ctx, p, calls)
 	var absent, clones []*creationCall
 	for _, c := range calls {
 		in := &c.In

@@ -92,17 +92,11 @@ func (m *Manager) FindSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Sna
 }
 
 func (m *Manager) findSnapshot(ctx context.Context, p Pool, s SnapshotSpec) (Snapshot, error) {
-	all, err := m.allSnapshots(ctx, p)
+	all, err := m.snapshotsFor(ctx, p, s)
 	if err != nil {
 		return Snapshot{}, err
 	}
 	return s.among(p, all)
-}
-
-// allSnapshots reads those of all volumes at once: a promotion moves them from one volume to
-// another.
-func (m *Manager) allSnapshots(ctx context.Context, p Pool) ([]Snapshot, error) {
-	return m.snapshots(ctx, p, "-r", "-t", "snapshot", snapshotProperties, "--", p.Name+root)
 }
 
 // among picks the spec's snapshot. One that says it is the object's comes before others of its name.

@@ -59,17 +59,20 @@ func (m *Manager) takeAll(ctx context.Context, p Pool, calls []*takeCall) error 
 	}
 	m.admitTakes(ctx, p, absent)
 	var names []string
+	var taken []SnapshotSpec
 	// One by one: a transaction group has at most one snapshot of a volume.
 	for _, c := range lock.Going(absent) {
 		if _, c.Err = m.run(c.Ctx, "zfs", c.In.args()...); c.Err == nil {
-			names = append(names, c.In.name())
+			names, taken = append(names, c.In.name()), append(taken, c.In.snapshot)
+			all = append(all, Snapshot{Name: c.In.name()})
 		}
 	}
 	if len(names) == 0 {
 		return nil
 	}
 	if err = m.confirmSnapshots(ctx, p, names); err == nil {
-		all, err = m.allSnapshots(ctx, p)
+		m.noteSnapshots(p, all)
+		all, err = m.snapshotsFor(ctx, p, taken...)
 	}
 	for _, c := range lock.Going(absent) {
 		if c.Err = err; err == nil {
@@ -113,7 +116,11 @@ type discardCall = lock.Call[SnapshotSpec, struct{}]
 func (s Snapshot) leaving() bool { return s.Deferred && len(s.Clones) > 0 }
 
 func (m *Manager) discardAll(ctx context.Context, p Pool, calls []*discardCall) error {
-	all, err := m.allSnapshots(ctx, p)
+	var specs []SnapshotSpec
+	for _, c := range calls {
+		specs = append(specs, c.In)
+	}
+	all, err := m.snapshotsFor(ctx, p, specs...)
 	if err != nil {
 		return err
 	}
@@ -135,7 +142,7 @@ func (m *Manager) discardAll(ctx context.Context, p Pool, calls []*discardCall) 
 	if present = lock.Going(present); len(present) == 0 {
 		return nil
 	}
-	if all, err = m.allSnapshots(ctx, p); err != nil {
+	if all, err = m.snapshotsFor(ctx, p, specs...); err != nil {
 		return fmt.Errorf("read back: %w", err)
 	}
 	for _, c := range present {

@@ -98,6 +98,8 @@ type Manager struct {
 	mu sync.Mutex
 	// changes is raised when a change of a pool begins and when it ends, so it is odd during one.
 	changes map[string]uint64
+	// snapshotNames has the full names that snapshots were last seen with, by the pool's GUID and their ID.
+	snapshotNames map[string]map[string]string
 	// reservedOnly has the GUIDs of the pools whose last sample had no thin volume. Their
 	// space is known without reading each volume.
 	reservedOnly sync.Map
@@ -113,6 +115,7 @@ func New(c Config) (*Manager, error) {
 	m := &Manager{
 		runner: c.Runner, devices: c.Devices, blocks: c.Blocks, wait: c.Wait,
 		pools: lock.New("pool"), audits: lock.New("pool"), opens: lock.New("device"), changes: map[string]uint64{},
+		snapshotNames: map[string]map[string]string{},
 	}
 	m.listPools = lock.Share(lock.New("pool"), func(struct{}) string { return "*" }, m.readPools)
 	m.checkDisks = lock.Share(lock.New("pool"), poolKey.id, func(ctx context.Context, k poolKey) (struct{}, error) { return struct{}{}, m.readDisks(ctx, k.pool()) })
