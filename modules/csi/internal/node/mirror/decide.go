@@ -17,7 +17,9 @@ type member struct {
 	lost string
 }
 
-func (m member) troubled() bool { return m.Away != nil || m.failed || m.Queue.Name == "" }
+func (m member) reachable() bool { return m.Away == nil && m.Queue.Name != "" }
+
+func (m member) troubled() bool { return !m.reachable() || m.failed }
 
 func (v *volume) observe(s *state) (members []member, all devices, err error) {
 	if all, err = v.devicesOf(s); err != nil {

@@ -398,6 +398,20 @@ func TestModelKeepsEveryWrite(t *testing.T) {
 	}
 }
 
+// Writes need two replicas, and the only current one has been full.
+func TestModelRebuildsFromAReplicaThatHasFailedAWrite(t *testing.T) {
+	m := newModel(t, 2, 2, noSabotage)
+	m.plugin()
+	m.replicas["a"].full, m.replicas["b"].full, m.pending = true, true, &request{region: 1, value: 100}
+	err := m.pod()
+	if m.plugin(); err != nil || len(m.current()) != 1 {
+		t.Fatalf("%d replicas are current, %v", len(m.current()), err)
+	}
+	if err := m.heal(); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestModelNoticesAMissingRule(t *testing.T) {
 	for name, s := range map[string]sabotage{
 		"rule 1: stale is not recorded":         staleNotRecorded,

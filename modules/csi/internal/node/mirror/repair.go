@@ -78,7 +78,9 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 	case !v.heldBy(o, s.Holder):
 		return "its attachment has ended", nil
 	}
-	waiting := !slices.ContainsFunc(members, func(m member) bool { return !m.troubled() })
+	// Only a new table makes the kernel forget a failed request, and too few members get none. So they must be
+	// the source of a rebuild as they are.
+	waiting := !slices.ContainsFunc(members, func(m member) bool { return m.reachable() && (!m.failed || !s.serves()) })
 	if waiting {
 		if err := v.repairLinks(ctx, members); err != nil {
 			v.Log.Error(err, "no replica can be reached", "volume", v.Name)
