@@ -111,11 +111,12 @@ func (m *Mirrors) Symptoms(ofLeg func(Leg) string) (map[handle.Handle]string, er
 	return found, err
 }
 
-// ReportFailure has an event on the claim say why a stack has failed. A former holder reports nothing.
+// ReportFailure has an event on the claim say why a stack has failed. A former holder reports nothing,
+// nor does one that has closed the volume in order.
 func (m *Mirrors) ReportFailure(ctx context.Context, h handle.Handle, holder, message string) error {
 	return retryConflicts(func() error {
 		o, err := m.Objects.Get(ctx, h)
-		if err != nil || !m.heldBy(o, holder) {
+		if err != nil || !m.heldBy(o, holder) || !o.Status.Open {
 			return err
 		}
 		o.Status.LastStageFailure = &v1alpha1.StageFailure{Message: clip(message, v1alpha1.MaxStageFailure), Time: metav1.Now()}
