@@ -120,7 +120,7 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	if backend == "spdk" {
 		return errors.New("--backend spdk: this command does not set up SPDK in the lab; set KUBECONFIG to a cluster that has a target")
 	}
-	_, down := l.State()
+	state, down := l.State()
 	p := plan{storageNodes: 1}
 	if backend == "replicated" {
 		p.storageNodes = 2
@@ -146,6 +146,11 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	if err := installCrictl(ctx, l, root); err != nil {
 		return err
 	}
+	values := install.Chart{Values: []string{fewVolumes}}
+	if state.Fast {
+		// Most pods of the suite have an fsGroup, and this lab has no kubelet to apply it.
+		values.Values = append(values.Values, "csiNode.fsGroup=Always")
+	}
 	f, err := newFlow(l)
 	if err != nil {
 		return err
@@ -164,7 +169,7 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 		if err := claimDrives(ctx, out, l); err != nil {
 			return err
 		}
-		return installProduct(ctx, out, l, install.Chart{Values: []string{fewVolumes}})
+		return installProduct(ctx, out, l, values)
 	case "lvm-thin", "replicated":
 		err = claimDrives(ctx, out, l)
 	default:
@@ -173,7 +178,7 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	if err != nil {
 		return err
 	}
-	if err := l.KeepValues(install.Chart{Values: []string{fewVolumes}}); err != nil {
+	if err := l.KeepValues(values); err != nil {
 		return err
 	}
 	return serveSnapshots(ctx, out, l)
