@@ -165,6 +165,10 @@ func (c *connection) serve(r request) outcome {
 func (k *kernel) mirror(d devmapper.Device, r request) outcome {
 	legs, dirty := slices.DeleteFunc(slices.Clone(d.Mirror.Legs[:]), func(n blockdev.Number) bool { return n == blockdev.Number{} }), k.log(d)
 	if r.read != nil || r.region >= 0 && dirty[r.region] {
+		// Once a leg has failed, dm-raid1 also holds the writes to regions that are out of sync (do_writes).
+		if r.read == nil && !d.Mirror.KeepLog && slices.Contains(k.failed[d.Name][:], true) {
+			return waits
+		}
 		return k.submit(legs[0], r)
 	}
 	worst, good := done, false
@@ -173,7 +177,8 @@ func (k *kernel) mirror(d devmapper.Device, r request) outcome {
 		k.failed[d.Name][i] = k.failed[d.Name][i] || result == failed
 		worst, good = max(worst, result), good || !k.failed[d.Name][i]
 	}
-	if worst != done && r.region >= 0 {
+	// A write that waits stays with all legs. The model submits it again, and must not then take the region for out of sync.
+	if r.region >= 0 && (worst == failed || worst == waits && d.Mirror.KeepLog) {
 		dirty[r.region] = true
 	}
 	switch {

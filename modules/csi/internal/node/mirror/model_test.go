@@ -66,6 +66,8 @@ type model struct {
 	pending               *request
 	// unknown are regions whose write was in flight when the holder crashed.
 	unknown [regions]bool
+	// wasFull: the pod has got an error from a full replica. The kernel fails further writes until a repair gives it a new table.
+	wasFull bool
 	// former is the last holder that lost the volume while it was alive.
 	former  *formerHolder
 	history []string
@@ -202,8 +204,8 @@ func (m *model) state() *state { return m.mirrors.stateOf(volumeHandle) }
 func (m *model) plugin() {
 	if view, _ := m.mirrors.Observe(volumeHandle); view.Top.Name == "" {
 		_ = m.mirrors.Up(m.t.Context(), volumeHandle, m.object.Status.Holder.ID, initiator.Params{})
-	} else {
-		_, _ = m.mirrors.Repair(m.t.Context(), volumeHandle)
+	} else if _, err := m.mirrors.Repair(m.t.Context(), volumeHandle); err == nil && !slices.ContainsFunc(m.current(), func(r *replica) bool { return r.cut }) {
+		m.wasFull = false
 	}
 	if v := m.mirrors.volumes[volumeHandle]; v != nil && v.job.Load() != nil {
 		<-v.job.Load().done
@@ -236,7 +238,7 @@ func (m *model) pod() error {
 	case waits:
 		return nil
 	case failed:
-		if !slices.ContainsFunc(m.current(), func(r *replica) bool { return r.full }) {
+		if m.wasFull = m.wasFull || slices.ContainsFunc(m.current(), func(r *replica) bool { return r.full }); !m.wasFull {
 			return errors.New("the pod got an error")
 		}
 		m.unknown[r.region] = true
@@ -393,7 +395,7 @@ func explore(t *testing.T, seed uint64, s sabotage) error {
 func TestModelKeepsEveryWrite(t *testing.T) {
 	for seed := range uint64(*seeds) {
 		if err := explore(t, seed, noSabotage); err != nil {
-			t.Fatal(err)
+			t.Error(err)
 		}
 	}
 }
