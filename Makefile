@@ -270,8 +270,8 @@ bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write d
 	go test -count=1 -v -timeout 3h -run TestMeasure ./e2e/bench -args -measure $(if $(SCALE),-scale=$(SCALE)) $(BENCH_ARGS)
 
 .PHONY: bench-data
-bench-data: $(BIN)/lab ## Measure in the lab I/O, staging and creation beside the same by hand; write docs/performance-data.md (RUN=LVM: some tests)
-	DISTORT_MEASURE=1 $(BIN)/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
+bench-data: $(BIN)/lab ## Measure each backend beside the same by hand, in the fast lab; write docs/performance-data.md (RUN=Replicated: some tests; VOLUMES=100)
+	DISTORT_MEASURE=1 DISTORT_BENCH_VOLUMES=$(VOLUMES) $(BIN)/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
 
 .PHONY: bench-cluster
 bench-cluster: $(BIN)/lab ## Compare StorageClasses of any driver in the cluster of KUBECONFIG (CLASSES=a,b; SIZE=1Gi, BURST=30, TURNS=3, RUNTIME=15s, FIO_IMAGE=name)

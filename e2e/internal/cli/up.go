@@ -28,6 +28,8 @@ type plan struct {
 	// fast is the lab without kubelet.
 	fast         bool
 	storageNodes int
+	// count has the emulators count the guests' instructions.
+	count bool
 	// disk is one of prepare.ImageDisks; empty means the usual one.
 	disk string
 	// chart has values beside those of e2e/values.yaml.
@@ -87,7 +89,11 @@ func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 	if p.fast {
 		images = []string{prepare.StepBaseImages, prepare.StepProduct}
 	}
-	made, err := prepare.Make(ctx, out, prepare.ClusterSteps(images...))
+	steps := prepare.ClusterSteps(images...)
+	if p.count {
+		steps = append(steps, prepare.StepCounter)
+	}
+	made, err := prepare.Make(ctx, out, steps)
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,9 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int, 
 	if err != nil {
 		return err
 	}
+	if _, counts := made[prepare.StepCounter]; counts {
+		accelerator = guest.Emulation // KVM runs no plugin
+	}
 	program, err := os.Executable()
 	if err != nil {
 		return err
@@ -135,6 +138,9 @@ func (l *Lab) startGuest(ctx context.Context, rec *record, node layout.Node, cre
 func (l *Lab) boot(ctx context.Context, rec *record, machine guest.Machine) error {
 	machine.Accelerator = rec.state.Accelerator
 	machine.SPDK = machine.Node.Role == layout.Storage && prepare.HasSPDK(rec.state.Artifacts)
+	if dir, counts := rec.state.Artifacts[prepare.StepCounter]; counts {
+		machine.Counter = filepath.Join(dir, prepare.CounterPlugin)
+	}
 	program, args := machine.Emulator()
 	id, err := l.start(rec, machine.Node.Name, program, args...)
 	if err != nil {

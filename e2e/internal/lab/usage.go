@@ -1,36 +1,30 @@
 package lab
 
 import (
-	"slices"
-	"time"
+	"encoding/binary"
+	"fmt"
+	"os"
 
 	"github.com/prometheus/procfs"
 
+	"github.com/distort-io/distort/e2e/internal/lab/guest"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
-// GuestsCPU returns the processor time that the emulators of these guests have used, or of all if none is named.
-func (l *Lab) GuestsCPU(names ...string) (time.Duration, error) {
-	state, err := l.State()
-	if err != nil {
-		return 0, err
-	}
-	var seconds float64
-	for _, node := range l.Nodes() {
-		if len(names) > 0 && !slices.Contains(names, node.Name) {
-			continue
+// Instructions returns how many these guests have executed, in a lab that was started with prepare.StepCounter.
+func (l *Lab) Instructions(names ...string) (sum uint64, err error) {
+	for _, name := range names {
+		var count uint64
+		data, err := os.ReadFile(guest.In(l.guestDir(name), layout.Node{}, guest.Files{}).Instructions)
+		if err == nil {
+			_, err = binary.Decode(data, binary.NativeEndian, &count)
 		}
-		process, err := procfs.NewProc(state.Processes[node.Name].PID)
 		if err != nil {
-			return 0, err
+			return 0, fmt.Errorf("read the instructions of guest %s, which only the lab of make bench-data counts: %w", name, err)
 		}
-		stat, err := process.Stat()
-		if err != nil {
-			return 0, err
-		}
-		seconds += stat.CPUTime()
+		sum += count
 	}
-	return time.Duration(seconds * float64(time.Second)), nil
+	return sum, nil
 }
 
 // Busy reports whether a guest's emulator computes at this moment, or waits for a processor.

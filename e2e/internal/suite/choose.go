@@ -14,7 +14,7 @@ import (
 const suitesDir = "suites"
 
 // inFullLab are the suites that test kubelet, the container runtime or the lab itself. All others run in the fast lab.
-var inFullLab = []string{"cluster", "kubelet", "mainflow", "spdk", "speed", "teardown", "upgrade"}
+var inFullLab = []string{"cluster", "kubelet", "mainflow", "spdk", "teardown", "upgrade"}
 
 // benchmark runs only when it is named.
 const benchmark = "speed"
@@ -26,8 +26,11 @@ func (t Test) String() string { return t.Suite + "/" + t.Name }
 
 // Fast reports whether the test runs in the fast lab.
 func (t Test) Fast() bool {
-	return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1 || t.Name == "TestBursts"
+	return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1
 }
+
+// IsBenchmark reports whether the test measures.
+func (t Test) IsBenchmark() bool { return t.Suite == benchmark }
 
 // ReplicaNodes is how many storage nodes the tests of replicas need.
 const ReplicaNodes = 3
@@ -54,9 +57,10 @@ func Choose(repo string, wanted []string) ([]Test, error) {
 	var suites, fast, full []string
 	for _, entry := range entries {
 		switch suites = append(suites, entry.Name()); {
+		case entry.Name() == benchmark:
 		case Test{Suite: entry.Name()}.Fast():
 			fast = append(fast, entry.Name())
-		case entry.Name() != benchmark:
+		default:
 			full = append(full, entry.Name())
 		}
 	}

@@ -1,131 +1,91 @@
 package speed
 
 import (
-	"strconv"
+	"fmt"
 
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-// tools are the scripts with which an administrator does the work of a volume manager. They have
-// the drive in $drive.
-type tools struct {
-	// prepare makes the layout, and fill the volumes of the numbers $first to $last, whose
-	// devices are $prefix and the number.
-	prepare, fill, prefix string
-	// create makes the volume $n with $bytes, and remove erases and removes it.
-	create, remove string
-	// clone makes the volume $n as a copy of volume 1.
-	clone string
-	// clear removes the layout with all its volumes.
-	clear string
-}
-
-const (
-	sfdisk      = `sfdisk --quiet --no-reread --no-tell-kernel `
-	prepareLVM  = `vgcreate by_hand $drive`
-	fillLVM     = `for i in $(seq $first $last); do echo lvcreate --yes --name v$i `
-	removeLVM   = `lvremove --yes by_hand/v$n`
-	lvmPrefix   = `/dev/by_hand/v`
-	eraseVolume = `blkdiscard --force $prefix$n; `
-	clearLVM    = `vgremove --yes by_hand; wipefs --all --force $drive; blkdiscard --force $drive`
-)
-
-var toolsOf = map[v1alpha1.VolumeManager]tools{
-	v1alpha1.VolumeManagerPartition: {
-		prepare: `echo label: gpt | ` + sfdisk + `$drive`,
-		fill:    `for i in $(seq $first $last); do echo size=4MiB; done | ` + sfdisk + `--append $drive; partx --update $drive`,
-		prefix:  `${drive}p`,
-		create:  `echo "$n : size=$((bytes / 512))" | ` + sfdisk + `--append $drive; partx --update --nr $n $drive`,
-		// udev opens a partition that was written to, for a moment.
-		remove: eraseVolume + `until partx --delete --nr $n $drive; do :; done; ` + sfdisk + `--delete $drive $n`,
-		clear:  `wipefs --all --force $drive; blkdiscard --force $drive; partx --delete $drive || [ ! -e ${drive}p1 ]`,
-	},
-	v1alpha1.VolumeManagerLVM: {
-		prepare: prepareLVM, fill: fillLVM + `--size 4m by_hand; done | lvm`, prefix: lvmPrefix,
-		create: `lvcreate --yes --name v$n --size ${bytes}b by_hand`, remove: eraseVolume + removeLVM, clear: clearLVM,
-	},
-	v1alpha1.VolumeManagerLVMThin: {
-		prepare: prepareLVM + `; lvcreate --extents 90%FREE --monitor n --thinpool pool by_hand`,
-		fill:    fillLVM + `--virtualsize 4m --thinpool pool --monitor n by_hand; done | lvm`, prefix: lvmPrefix,
-		create: `lvcreate --yes --name v$n --virtualsize ${bytes}b --thinpool pool --monitor n by_hand`, remove: removeLVM, clear: clearLVM,
-		clone: `lvcreate --yes --name v$n --snapshot --setactivationskip n --monitor n by_hand/v1`,
-	},
-}
-
-// zfsTools have a pool in $drive.
-var zfsTools = tools{
-	prepare: `zfs create -o mountpoint=none $drive/v`,
-	fill:    `for i in $(seq $first $last); do zfs create -V 4m $drive/v/$i; done; until [ -b $prefix$last ]; do sleep .01; done`,
-	prefix:  `/dev/zvol/$drive/v/`,
-	create:  `zfs create -V $bytes $drive/v/$n; until [ -b $prefix$n ]; do sleep .01; done`,
-	remove:  `until zfs destroy $drive/v/$n; do :; done`,
-	clone:   `zfs snapshot $drive/v/1@$n; zfs clone -o refreservation=auto $drive/v/1@$n $drive/v/$n; until [ -b $prefix$n ]; do sleep .01; done`,
-	clear:   `zfs destroy -R $drive/v`,
-}
-
-// datasetTools have a pool in $drive.
-var datasetTools = tools{
-	prepare: `zfs create -o mountpoint=$prefix $drive/v`,
-	fill:    `for i in $(seq $first $last); do zfs create -o refquota=4m -o refreservation=4m $drive/v/$i; done`,
-	prefix:  `/var/tmp/by-hand/`,
-	create:  `zfs create -o refquota=$bytes -o refreservation=$bytes $drive/v/$n`,
-	remove:  zfsTools.remove,
-	clone:   `zfs snapshot $drive/v/1@$n; zfs clone -o refquota=$bytes -o refreservation=$bytes $drive/v/1@$n $drive/v/$n`,
-	clear:   zfsTools.clear,
-}
-
-// hand works on a drive of its own, or in the pool.
+// hand is the shell's side. It works on a drive that DISTORT has not claimed, or in the pool.
 type hand struct {
-	*world
-	tools
-	protocol
-	drive string
-	// small says that the drive holds no tebibyte.
-	small bool
-	// volumes is how many stay on the drive.
+	bench
+	tools    tools
+	protocol protocol
+	// variables begins each script.
+	variables string
+	// volumes is how many there are. They have the numbers from 1.
 	volumes int
 }
 
-// run returns the seconds of a script, without those of starting its shell.
-func (h *hand) run(node, script string, first, last int, bytes int64) float64 {
-	h.t.Helper()
+func (w bench) newHand(b suite.Backend) *hand {
 	storage, err := layout.Find(storageNode)
-	suite.Must(h.t, err)
+	w.Must(err)
 	consumer, err := layout.Find(consumerNode)
-	suite.Must(h.t, err)
-	guest := h.storage
-	if node != storageNode {
-		guest = h.consumer
+	w.Must(err)
+	find := "echo " + world.DrivePath(layout.Drives()[1])
+	if b.OnPool {
+		find = "zpool list -H -o name"
 	}
-	script = `drive=$1 address=$2 first=$3 last=$4 n=$4 bytes=$5 host=$6; prefix=` + h.prefix + "\n" + inTarget +
-		"read -r began _ </proc/uptime\n{ " + script + "\n} >&2\nread -r ended _ </proc/uptime; echo $((${ended%.*}${ended#*.} - ${began%.*}${began#*.}))"
-	ticks, err := strconv.ParseFloat(h.sh(guest, script, h.drive, storage.Address(), strconv.Itoa(first), strconv.Itoa(last), strconv.FormatInt(bytes, 10), consumer.Address()), 64)
-	suite.Must(h.t, err)
-	return max(ticks, 1) / 100
+	h := &hand{bench: w, tools: toolsOf[b.Name], protocol: protocolOf(b)}
+	h.variables = fmt.Sprintf("drive=%s address=%s host=%s; prefix=%s", w.On(storageNode, find), storage.Address(), consumer.Address(), h.tools.prefix)
+	h.run(storageNode, 0, h.tools.prepare+"; udevadm settle\n"+h.protocol.open)
+	h.fill(1)
+	return h
 }
 
-// add creates and exports volumes that stay, each tool with all of them at once.
-func (h *hand) add(n int) {
-	if h.volumes == 0 {
-		h.run(storageNode, h.prepare+"; udevadm settle; "+h.open, 0, 0, 0)
-	}
+// run runs a script once for the last n volumes.
+func (h *hand) run(node string, n int, script string) {
+	h.T.Helper()
+	h.On(node, fmt.Sprintf("%s; first=%d last=%d; n=$last; %s%s", h.variables, h.volumes-n+1, h.volumes, inTarget, script))
+}
+
+// inTurn repeats a script for each of the volumes.
+func inTurn(script string) string {
+	return "\nn=$first end=$last; while [ $n -le $end ]; do first=$n last=$n; " + inTarget + script + "\nn=$((n + 1)); done"
+}
+
+func (h *hand) add(n int, bytes int64, script string) {
 	h.volumes += n
-	h.run(storageNode, h.tools.fill+"\n"+h.export, h.volumes-n+1, h.volumes, 0)
+	h.run(storageNode, n, fmt.Sprint("bytes=", bytes, inTurn(script+"\n"+h.protocol.export)))
 }
 
-// life takes one volume through the steps.
-func (h *hand) life(bytes int64, all costs) {
-	do := func(step, node, script string) {
-		h.measure(all, step, func() float64 { return h.run(node, script, h.volumes+1, h.volumes+1, bytes) })
-	}
-	do(created, storageNode, h.create+"\n"+h.export)
-	do(attached, storageNode, h.admit)
-	do(firstStaged, consumerNode, h.firstStage)
-	do(unstaged, consumerNode, h.unstage)
-	do(stagedAgain, consumerNode, h.laterStage)
-	h.run(consumerNode, h.unstage, 0, h.volumes+1, 0)
-	h.run(storageNode, h.revoke, 0, h.volumes+1, 0)
-	do(deleted, storageNode, h.unexport+h.remove)
+func (h *hand) create(n int, bytes int64) { h.add(n, bytes, h.tools.create) }
+
+func (h *hand) clone(n int) { h.add(n, smallBytes, h.tools.clone) }
+
+func (h *hand) fill(n int) {
+	h.volumes += n
+	h.run(storageNode, n, h.tools.fill+"\n"+h.protocol.export)
 }
+
+func (h *hand) remove(n int) {
+	h.run(storageNode, n, inTurn(h.protocol.unexport+h.tools.remove))
+	h.volumes -= n
+}
+
+func (h *hand) use() {
+	h.run(storageNode, 1, h.protocol.admit)
+	h.run(consumerNode, 1, h.protocol.connect+h.protocol.mount)
+}
+
+func (h *hand) useRaw() {
+	h.create(1, largeBytes)
+	h.run(storageNode, 1, h.protocol.admit)
+	h.run(consumerNode, 1, h.protocol.connect)
+}
+
+func (h *hand) release() {
+	h.run(consumerNode, 1, "if grep -q $at /proc/mounts; then umount $at; fi\n"+h.protocol.disconnect)
+	h.run(storageNode, 1, h.protocol.revoke)
+}
+
+func (h *hand) restart() float64 {
+	h.run(storageNode, 0, h.protocol.unexportAll+h.tools.deactivate)
+	return h.count(onStorage, func() {
+		h.run(storageNode, h.volumes, h.tools.activate+"\n"+h.protocol.open+inTurn(h.protocol.export+"\n"+h.protocol.admit))
+	})
+}
+
+func (h *hand) clear() { h.run(storageNode, 0, h.protocol.unexportAll+h.tools.clear) }

@@ -2,162 +2,189 @@ package speed
 
 import (
 	"context"
+	"fmt"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
+	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/driver"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const (
 	stagingPath = "/var/lib/kubelet/plugins/kubernetes.io/csi/" + v1alpha1.DriverName + "/speed/globalmount"
-	smallBytes  = 4 << 20
-	// callTimeout is for a tebibyte that has to be zeroed first.
-	callTimeout = 10 * time.Minute
+	callTimeout = 20 * time.Minute
 )
 
-var filesystem = &csi.VolumeCapability{
-	AccessType: &csi.VolumeCapability_Mount{Mount: &csi.VolumeCapability_MountVolume{FsType: "ext4"}},
-	AccessMode: &csi.VolumeCapability_AccessMode{Mode: csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER},
+func capability(raw bool) *csi.VolumeCapability {
+	c := &csi.VolumeCapability{
+		AccessType: &csi.VolumeCapability_Mount{Mount: &csi.VolumeCapability_MountVolume{}},
+		AccessMode: &csi.VolumeCapability_AccessMode{Mode: csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER},
+	}
+	if raw {
+		c.AccessType = &csi.VolumeCapability_Block{Block: &csi.VolumeCapability_BlockVolume{}}
+	}
+	return c
 }
 
-// caller calls the driver as the sidecars and kubelet do, without their queues and without a pod.
+// caller is DISTORT's side. It calls the driver as the sidecars and kubelet do, without their queues and without a pod.
 type caller struct {
-	*world
+	bench
+	backend    suite.Backend
 	controller csi.ControllerClient
 	node       csi.NodeClient
-	clock      clock
 	parameters map[string]string
-	names      int
-	// source is what new volumes are copies of, or nil.
-	source *csi.VolumeContentSource
-	// others are the IDs of the volumes that stay on the drive.
-	others []string
+	// claim is that of the first volume.
+	claim   *world.Volume
+	volumes []*csi.Volume
+	names   int
 }
 
-func (w *world) newCaller(kind client.ObjectList, parameters map[string]string) *caller {
+func (w bench) newCaller(b suite.Backend) *caller {
 	dial := func(socket driver.Socket) *grpc.ClientConn {
-		conn, err := grpc.NewClient(driver.Target, driver.Options(w.t.Context(), suite.Guest(w.t, w.lab, socket.Node), socket)...)
-		suite.Must(w.t, err)
-		w.t.Cleanup(func() { _ = conn.Close() })
+		conn, err := grpc.NewClient(driver.Target, driver.Options(w.T.Context(), suite.Guest(w.T, w.Lab, socket.Node), socket)...)
+		w.Must(err)
+		w.T.Cleanup(func() { _ = conn.Close() })
 		return conn
 	}
-	socket, err := driver.Controller(w.t.Context(), w.Client())
-	suite.Must(w.t, err)
-	w.sh(w.consumer, `mkdir -p "$1"`, stagingPath)
-	parameters["authentication"] = "off"
-	return &caller{
-		world: w, parameters: parameters, clock: w.startClock(kind),
+	socket, err := driver.Controller(w.T.Context(), w.Client())
+	w.Must(err)
+	c := &caller{
+		bench: w, backend: b, parameters: b.Class("tcp", ""),
 		controller: csi.NewControllerClient(dial(socket)), node: csi.NewNodeClient(dial(driver.Node(consumerNode))),
 	}
+	c.parameters["authentication"] = "off"
+	w.On(consumerNode, "mkdir -p "+stagingPath)
+	// A claim waits until the agent has started, and has the drive prepared.
+	c.claim = w.Bound(w.Request(flow.Claim{Name: name, Size: "4Mi"}, c.parameters))
+	c.volumes = []*csi.Volume{{VolumeId: w.Kubectl("get", "persistentvolume", c.claim.Volume, "-o", "jsonpath={.spec.csi.volumeHandle}")}}
+	return c
 }
 
-// together makes the calls at once, and returns the seconds until the last has answered.
-func (w *world) together(n int, call func(ctx context.Context, i int) error) float64 {
-	w.t.Helper()
-	ctx, cancel := context.WithTimeout(w.t.Context(), callTimeout)
+// each makes a call for each of the last n volumes, as many at once as a burst has.
+func (c *caller) each(n int, call func(ctx context.Context, i int) error) {
+	c.T.Helper()
+	ctx, cancel := context.WithTimeout(c.T.Context(), callTimeout)
 	defer cancel()
-	errs, began := make([]error, n), time.Now()
-	var all sync.WaitGroup
-	for i := range n {
-		all.Go(func() { errs[i] = call(ctx, i) })
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(largestBurst)
+	for i := len(c.volumes) - n; i < len(c.volumes); i++ {
+		group.Go(func() error { return call(ctx, i) })
 	}
-	all.Wait()
-	took := time.Since(began).Seconds()
-	for _, err := range errs {
-		suite.Must(w.t, err)
-	}
-	return took
+	c.Must(group.Wait())
 }
 
-// create returns the volumes, the seconds of the calls, and those of the agent for the last volume.
-func (c *caller) create(n int, bytes int64) (volumes []*csi.Volume, calls, agent float64) {
-	volumes = make([]*csi.Volume, n)
-	calls = c.together(n, func(ctx context.Context, i int) error {
+func (c *caller) add(n int, bytes int64, raw bool, source *csi.VolumeContentSource) {
+	c.names++
+	c.volumes = append(c.volumes, make([]*csi.Volume, n)...)
+	c.each(n, func(ctx context.Context, i int) error {
 		answer, err := c.controller.CreateVolume(ctx, &csi.CreateVolumeRequest{
-			Name: "pvc-speed-" + strconv.Itoa(c.names+i), CapacityRange: &csi.CapacityRange{RequiredBytes: bytes},
-			VolumeCapabilities:  []*csi.VolumeCapability{filesystem},
-			Parameters:          c.parameters,
-			VolumeContentSource: c.source,
+			Name: fmt.Sprintf("pvc-speed-%d-%d", c.names, i), CapacityRange: &csi.CapacityRange{RequiredBytes: bytes},
+			VolumeCapabilities: []*csi.VolumeCapability{capability(raw)}, Parameters: c.parameters, VolumeContentSource: source,
 		})
-		volumes[i] = answer.GetVolume()
+		c.volumes[i] = answer.GetVolume()
 		return err
 	})
-	c.names += n
-	for range n {
-		agent = c.next(c.clock.created)
-	}
-	return volumes, calls, agent
 }
 
-// remove is like create. It returns when the volumes are erased.
-func (c *caller) remove(ids ...string) (calls, agent float64) {
-	calls = c.together(len(ids), func(ctx context.Context, i int) error {
-		_, err := c.controller.DeleteVolume(ctx, &csi.DeleteVolumeRequest{VolumeId: ids[i]})
+func (c *caller) create(n int, bytes int64) { c.add(n, bytes, false, nil) }
+
+func (c *caller) fill(n int) { c.add(n, smallBytes, false, nil) }
+
+func (c *caller) clone(n int) {
+	first := &csi.VolumeContentSource_VolumeSource{VolumeId: c.volumes[0].GetVolumeId()}
+	c.add(n, smallBytes, false, &csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{Volume: first}})
+}
+
+// remove returns when the volumes are erased, which may be after the calls.
+func (c *caller) remove(n int) {
+	c.each(n, func(ctx context.Context, i int) error {
+		_, err := c.controller.DeleteVolume(ctx, &csi.DeleteVolumeRequest{VolumeId: c.volumes[i].GetVolumeId()})
 		return err
 	})
-	for range ids {
-		agent = c.next(c.clock.deleted)
+	c.volumes = c.volumes[:len(c.volumes)-n]
+	kind := "NVMePartitionList"
+	if c.backend.OnPool {
+		kind = "VolumeList"
 	}
-	return calls, agent
-}
-
-// add creates volumes that stay, all at once.
-func (c *caller) add(n int) {
-	volumes, _, _ := c.create(n, smallBytes)
-	for _, v := range volumes {
-		c.others = append(c.others, v.GetVolumeId())
-	}
-}
-
-// life takes one volume through the steps.
-func (c *caller) life(bytes int64, all costs) {
-	measure := func(step string, do func() float64) { c.measure(all, step, do) }
-	one := func(call func(context.Context) error) func() float64 {
-		return func() float64 { return c.together(1, func(ctx context.Context, _ int) error { return call(ctx) }) }
-	}
-	var volume *csi.Volume
-	measure(created, func() float64 {
-		volumes, call, agent := c.create(1, bytes)
-		volume = volumes[0]
-		all.add(createCall, call, 0)
-		return agent
-	})
-	id, published := volume.GetVolumeId(), map[string]string{}
-	measure(attached, one(func(ctx context.Context) error {
-		answer, err := c.controller.ControllerPublishVolume(ctx, &csi.ControllerPublishVolumeRequest{
-			VolumeId: id, NodeId: consumerNode, VolumeCapability: filesystem, VolumeContext: volume.GetVolumeContext(),
-		})
-		published = answer.GetPublishContext()
-		return err
+	c.Must(c.Eventually(c.T.Context(), "the deleted volumes are gone", func(ctx context.Context) (string, error) {
+		list := &metav1.PartialObjectMetadataList{}
+		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind))
+		if err := c.Client().List(ctx, list); err != nil || len(list.Items) == len(c.volumes) {
+			return "", err
+		}
+		return strconv.Itoa(len(list.Items)-len(c.volumes)) + " are left", nil
 	}))
-	stage := one(func(ctx context.Context) error {
-		_, err := c.node.NodeStageVolume(ctx, &csi.NodeStageVolumeRequest{
-			VolumeId: id, StagingTargetPath: stagingPath, VolumeCapability: filesystem, VolumeContext: volume.GetVolumeContext(), PublishContext: published,
+}
+
+func (c *caller) attach(ctx context.Context, i int, raw bool) (*csi.ControllerPublishVolumeResponse, error) {
+	return c.controller.ControllerPublishVolume(ctx, &csi.ControllerPublishVolumeRequest{
+		VolumeId: c.volumes[i].GetVolumeId(), VolumeContext: c.volumes[i].GetVolumeContext(), NodeId: consumerNode, VolumeCapability: capability(raw),
+	})
+}
+
+func (c *caller) detach(ctx context.Context, i int) error {
+	_, err := c.controller.ControllerUnpublishVolume(ctx, &csi.ControllerUnpublishVolumeRequest{VolumeId: c.volumes[i].GetVolumeId(), NodeId: consumerNode})
+	return err
+}
+
+func (c *caller) use() { c.stage(false) }
+
+func (c *caller) useRaw() {
+	c.add(1, largeBytes, true, nil)
+	c.stage(true)
+}
+
+func (c *caller) stage(raw bool) {
+	c.each(1, func(ctx context.Context, i int) error {
+		attached, err := c.attach(ctx, i, raw)
+		if err != nil {
+			return err
+		}
+		_, err = c.node.NodeStageVolume(ctx, &csi.NodeStageVolumeRequest{
+			VolumeId: c.volumes[i].GetVolumeId(), VolumeContext: c.volumes[i].GetVolumeContext(), PublishContext: attached.GetPublishContext(),
+			StagingTargetPath: stagingPath, VolumeCapability: capability(raw),
 		})
 		return err
 	})
-	unstage := one(func(ctx context.Context) error {
-		_, err := c.node.NodeUnstageVolume(ctx, &csi.NodeUnstageVolumeRequest{VolumeId: id, StagingTargetPath: stagingPath})
+}
+
+func (c *caller) release() {
+	c.each(1, func(ctx context.Context, i int) error {
+		if _, err := c.node.NodeUnstageVolume(ctx, &csi.NodeUnstageVolumeRequest{VolumeId: c.volumes[i].GetVolumeId(), StagingTargetPath: stagingPath}); err != nil {
+			return err
+		}
+		return c.detach(ctx, i)
+	})
+}
+
+func (c *caller) restart() float64 {
+	c.each(len(c.volumes), func(ctx context.Context, i int) error {
+		_, err := c.attach(ctx, i, false)
 		return err
 	})
-	measure(firstStaged, stage)
-	measure(unstaged, unstage)
-	measure(stagedAgain, stage)
-	unstage()
-	one(func(ctx context.Context) error {
-		_, err := c.controller.ControllerUnpublishVolume(ctx, &csi.ControllerUnpublishVolumeRequest{VolumeId: id, NodeId: consumerNode})
-		return err
-	})()
-	measure(deleted, func() float64 {
-		call, agent := c.remove(id)
-		all.add(deleteCall, call, 0)
-		return agent
-	})
+	c.stopAgent()
+	_, err := c.Lab.Shutdown(c.T.Context(), storageNode, callTimeout)
+	c.Must(err)
+	c.PowerOn(storageNode)
+	c.Until("the node plugin has started", storageNode, "udevadm settle --timeout 600; ss -lx | grep -c csi.sock || true", "1")
+	before := c.atRest(onStorage)
+	c.Must(c.RunAgent(c.T.Context(), storageNode, true))
+	// One shell waits, since its instructions count too.
+	c.On(storageNode, fmt.Sprintf("n=%d; for try in $(seq 1200); do if %s; then exit; fi; sleep 1; done; exit 1", len(c.volumes), protocolOf(c.backend).servesAll))
+	used := c.instructions(onStorage) - before
+	c.each(len(c.volumes), c.detach)
+	return used
+}
+
+func (c *caller) clear() {
+	c.remove(len(c.volumes) - 1)
+	c.Remove(c.claim)
 }

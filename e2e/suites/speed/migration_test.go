@@ -7,11 +7,11 @@ import (
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/suite"
-	scenario "github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
 // longestGap writes one block after the other while something is done, and returns the most seconds between two.
-func (r replicated) longestGap(v *scenario.Volume, do func()) float64 {
+func (r replicated) longestGap(v *world.Volume, do func()) float64 {
 	r.In(v.Name, `rm -f /tmp/stop; (while dd if=/dev/urandom of=`+flow.DevicePath+` bs=4k count=1 oflag=direct 2>/dev/null; do
 read now _ </proc/uptime; echo $now; [ ! -e /tmp/stop ] || exit; sleep 0.05; done; echo >/tmp/failed) >/tmp/times 2>&1 &`)
 	do()
@@ -31,7 +31,7 @@ func TestReplicatedMigration(t *testing.T) {
 		migrating = append(migrating, r.longestGap(v, func() { r.Distort("migrate", v.Volume, "--apply") }))
 	}
 	r.Finish(v)
-	r.bench.publish(`The pause of a migration
+	r.publish(`The pause of a migration
 
 A pod writes one block after the other, 50 ms apart. This is the longest time between two writes, over the whole of each of
 three migrations. The first of them also puts the mirror under the volume.

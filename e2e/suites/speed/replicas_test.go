@@ -7,25 +7,21 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
-	scenario "github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // replicated is a lab in which two storage nodes have given their first drive.
 type replicated struct {
-	*scenario.World
-	bench  *world
+	bench
 	stores [2]layout.Node
 }
 
 func openReplicated(t *testing.T) replicated {
-	r := replicated{bench: open(t), World: scenario.Open(t, name), stores: [2]layout.Node{layout.Nodes()[0], layout.SecondStorage()}}
+	r := replicated{bench: open(t), stores: [2]layout.Node{layout.Nodes()[0], layout.SecondStorage()}}
 	r.Claim(r.stores[0].Drives[0], r.stores[1].Drives[0])
 	return r
 }
@@ -34,7 +30,7 @@ func openReplicated(t *testing.T) replicated {
 const keepAlive = 5
 
 // start creates raw volumes with two replicas, and gives each a pod.
-func (r replicated) start(manager, size string, claims ...string) (volumes []*scenario.Volume) {
+func (r replicated) start(manager, size string, claims ...string) (volumes []*world.Volume) {
 	class := map[string]string{"transport": "tcp", "replicas": "2", "volume-manager": manager, "authentication": "off"}
 	for _, claim := range claims {
 		v := r.Bound(r.Request(flow.Claim{Name: claim, Size: size, Block: true}, class))
@@ -50,7 +46,7 @@ func (r replicated) start(manager, size string, claims ...string) (volumes []*sc
 	return volumes
 }
 
-func (r replicated) awaitReplicas(volumes []*scenario.Volume) {
+func (r replicated) awaitReplicas(volumes []*world.Volume) {
 	for _, v := range volumes {
 		r.Await(v, "has all its replicas", flow.Replicated)
 	}
@@ -59,69 +55,6 @@ func (r replicated) awaitReplicas(volumes []*scenario.Volume) {
 // mirrors lists the devices of all replicated volumes on the consumer.
 func (r replicated) mirrors() []string {
 	return strings.Fields(r.On(consumerNode, `grep -lx 'distort-mirror-[^.]*' /sys/block/dm-*/dm/name | sed 's|/sys/block|/dev|; s|/dm/name||'`))
-}
-
-// withRAID calls use with an md RAID 1 over the second drives of both nodes, which are exported by hand.
-func (r replicated) withRAID(use func(device string)) {
-	each := func(script string, on func(layout.Node) string) {
-		for _, node := range r.stores {
-			r.On(on(node), fmt.Sprintf("set -- tcp %s %s; %s", node.Address(), node.Drives[1], strings.ReplaceAll(script, handNQN, handNQN+"-"+node.Name)))
-		}
-	}
-	store, consumer := func(n layout.Node) string { return n.Name }, func(layout.Node) string { return consumerNode }
-	each(export, store)
-	each(connect, consumer)
-	const disks = `lsblk -dpno NAME,MODEL | awk '$2 == "Linux" {print $1}'`
-	r.Until("both disks are there", consumerNode, disks+" | wc -l", "2")
-	r.On(consumerNode, "modprobe raid1; mdadm --build /dev/md9 --level=1 --raid-devices=2 --assume-clean $("+disks+")")
-	use("/dev/md9")
-	r.On(consumerNode, "udevadm settle; mdadm --stop /dev/md9")
-	each("nvme disconnect -n "+handNQN, consumer)
-	each(unexport, store)
-}
-
-// versions has the resourceVersions of the objects of all volumes.
-func (r replicated) versions() map[types.UID]string {
-	all := map[types.UID]string{}
-	for _, kind := range []string{"VolumeMirror", "NVMePartition", "NVMeVolumeAttachment"} {
-		list := &metav1.PartialObjectMetadataList{}
-		list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(kind + "List"))
-		r.Must(r.Client().List(r.T.Context(), list))
-		for _, o := range list.Items {
-			all[o.UID] = o.ResourceVersion
-		}
-	}
-	return all
-}
-
-func TestReplicatedBesideRAID(t *testing.T) {
-	r := openReplicated(t)
-	r.Configure("agent.keepWriteCaches=true") // as the drives do that are exported by hand
-	r.bench.installFio()
-	volumes := r.start("partition", "128Mi", name)
-	rows := [][]string{{"job", "IOPS of md", "ratio of IOPS", "least and most", "ratio of latency"}}
-	written := 0
-	r.withRAID(func(raid string) {
-		devices, before := [2]string{r.mirrors()[0], raid}, r.versions()
-		r.bench.fill(devices)
-		for _, pattern := range []string{reads.pattern, writes.pattern} {
-			for _, depth := range []string{"1", "16"} {
-				rows = append(rows, append([]string{pattern + ", " + depth + " at a time"}, r.bench.compare(devices, job{pattern: pattern, depth: depth}).cells()...))
-			}
-		}
-		for uid, version := range r.versions() {
-			if before[uid] != version {
-				written++
-			}
-		}
-	})
-	r.Finish(volumes...)
-	r.bench.publish(fmt.Sprintf(`Two replicas beside md RAID 1
-
-Jobs of fio, 4 KiB at random over TCP, in %d turns on a replicated volume and on an md array without a bitmap. The array's
-legs are drives of the same two storage nodes, exported by hand. Meanwhile %d objects of the volume were written.
-
-%s`, turns, written, figures.Table(rows)))
 }
 
 // pause drops the packets of a storage node, and writes one block to each device at once. It returns how many seconds
@@ -139,7 +72,7 @@ for pid in $pids; do wait $pid; done; read to _ </proc/uptime; iptables -w -D `+
 func TestReplicatedFailover(t *testing.T) {
 	r := openReplicated(t)
 	rows := [][]string{{"volumes", "failovers", "pause", "least and most"}}
-	var volumes []*scenario.Volume
+	var volumes []*world.Volume
 	for _, c := range []struct{ volumes, failovers int }{{1, 5}, {30, 1}} {
 		var claims []string
 		for i := len(volumes); i < c.volumes; i++ {
@@ -155,7 +88,7 @@ func TestReplicatedFailover(t *testing.T) {
 		t.Log(rows[len(rows)-1])
 	}
 	r.Finish(volumes...)
-	r.bench.publish(fmt.Sprintf(`The pause of a failover
+	r.publish(fmt.Sprintf(`The pause of a failover
 
 The node of the pods drops all packets of one storage node, and then writes a block to each volume. The pause ends with the
 last write. The keep-alive is the default of %d s, and the node has one emulated processor.
@@ -165,7 +98,7 @@ last write. The keep-alive is the default of %d s, and the node has one emulated
 
 func TestReplicatedRebuilds(t *testing.T) {
 	r := openReplicated(t)
-	r.bench.installFio()
+	r.installFio()
 	for _, node := range r.stores {
 		r.Must(r.Overcommit(t.Context(), node.Drives[0], 900))
 	}
@@ -173,8 +106,7 @@ func TestReplicatedRebuilds(t *testing.T) {
 	var full float64
 	for _, c := range []struct{ size, stride string }{{"1Gi", "0"}, {"1Ti", "63g"}} {
 		v := r.start("lvm-thin", c.size, name)[0]
-		r.bench.sh(r.bench.consumer, fio, "--name=fill", "--rw=write", "--bs=1m", "--iodepth=4", "--offset=0", "--size=100%", "--io_size=1g",
-			"--zonemode=strided", "--zonesize=64m", "--zoneskip="+c.stride, "--filename="+r.mirrors()[0])
+		r.fio("--name=fill --filename="+r.mirrors()[0], "--offset=0 --size=100% --rw=write --bs=1m --iodepth=4 --io_size=1g --zonemode=strided --zonesize=64m --zoneskip="+c.stride)
 		old := v.Mirror.Status.Replicas[1]
 		r.DeleteReplica(v, old)
 		r.Await(v, "rebuilds a new replica", func(m *v1alpha1.VolumeMirror) bool {
@@ -198,7 +130,7 @@ func TestReplicatedRebuilds(t *testing.T) {
 	read, written := r.Transferred(consumerNode, v.Mirror.Status.Replicas[1])
 	rows = append(rows, []string{"returns, of 1Gi", mib(changed<<20) + " changed", mib(read), mib(written), "", ""})
 	r.Finish(v)
-	r.bench.publish(`Rebuilds
+	r.publish(`Rebuilds
 
 Volumes of lvm-thin with two replicas, one rebuild each. The data of a new replica is in 16 pieces, spread over the volume.
 

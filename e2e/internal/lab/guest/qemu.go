@@ -44,6 +44,8 @@ type Machine struct {
 	Console, Monitor string
 	// SPDK gives it an IOMMU, huge pages and a second CPU.
 	SPDK bool
+	// Counter is the plugin that counts its instructions, or empty. It keeps the count in the file Instructions.
+	Counter, Instructions string
 	// Extra are further arguments of the emulator.
 	Extra []string
 }
@@ -76,6 +78,9 @@ func (m Machine) Arguments() []string {
 		"-device", "virtio-net-pci,netdev=net0,romfile=,mac="+m.Node.MAC(),
 		"-device", "virtio-rng-pci",
 	)
+	if m.Counter != "" {
+		args = append(args, "-plugin", "file="+escape(m.Counter)+",out="+escape(m.Instructions))
+	}
 	args = append(args, virtioDisk("root", serialRoot, m.RootDisk, "qcow2")...)
 	if m.Layers != "" {
 		args = append(args, "-virtfs", "local,security_model=none,readonly=on,mount_tag="+serialImages+",path="+escape(m.Layers))

@@ -33,7 +33,7 @@ func In(dir string, node layout.Node, files Files) Machine {
 		Node: node, Tap: network.Tap(node.Number), Kernel: files.Kernel, LabDisk: files.LabDisk, Layers: files.Layers,
 		Initrd:   filepath.Join(dir, "initrd.cpio"),
 		RootDisk: filepath.Join(dir, "root.qcow2"), ImageDisk: filepath.Join(dir, "images.qcow2"),
-		Console: filepath.Join(dir, "console.log"), Monitor: filepath.Join(dir, "qmp.sock"),
+		Console: filepath.Join(dir, "console.log"), Monitor: filepath.Join(dir, "qmp.sock"), Instructions: filepath.Join(dir, "instructions"),
 		DriveFile: func(serial string) string { return filepath.Join(dir, serial+".img") },
 	}
 }

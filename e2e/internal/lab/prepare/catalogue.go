@@ -31,6 +31,7 @@ const (
 	StepUpstreamSuite  = "upstream-suite"
 	StepUpstreamImages = "upstream-images"
 	StepSystemd        = "systemd"
+	StepCounter        = "counter"
 	StepFio            = "fio"
 	StepFioImage       = "fio-image"
 	StepPostgres       = "postgres"
@@ -53,7 +54,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
 		onDemand(releasedStep()),
 		onDemand(imageDiskStep(StepUpgradeDisk, "disk with the released images too", StepBaseImages, StepProduct, StepReleased)),
-		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()),
+		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()), onDemand(counterStep()),
 		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "prometheus", "promtool")),
 		onDemand(packagesStep("sfdisk", "reader of partition tables", []string{"fdisk"})),
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),

@@ -9,8 +9,6 @@ import (
 // Step is one span of a call, over many traces of that call.
 type Step struct {
 	Service, Name string
-	// Depth is 0 for the call itself.
-	Depth int
 	// Begins counts from the start of the call.
 	Begins, Takes figures.Sample
 }
@@ -27,7 +25,7 @@ func Profile(traces []Trace) []Step {
 	for _, trace := range traces {
 		var call *Span
 		seen := map[place]bool{}
-		trace.Walk(func(s *Span, depth int) {
+		trace.Walk(func(s *Span, _ int) {
 			if call == nil {
 				call = s
 			}
@@ -37,7 +35,7 @@ func Profile(traces []Trace) []Step {
 			}
 			seen[p] = true
 			if !slices.Contains(places, p) {
-				places, steps = append(places, p), append(steps, Step{Service: s.Service, Name: s.Name, Depth: depth})
+				places, steps = append(places, p), append(steps, Step{Service: s.Service, Name: s.Name})
 			}
 			step := &steps[slices.Index(places, p)]
 			step.Begins, step.Takes = append(step.Begins, s.Start.Sub(call.Start)), append(step.Takes, s.Duration())

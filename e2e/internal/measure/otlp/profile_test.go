@@ -18,9 +18,9 @@ func TestAProfileKeepsRepeatedSpansApart(t *testing.T) {
 	}
 	var got []string
 	for _, s := range Profile(Traces(spans)) {
-		got = append(got, fmt.Sprintf("%d %s %v %v", s.Depth, s.Name, s.Begins, s.Takes))
+		got = append(got, fmt.Sprintf("%s %v %v", s.Name, s.Begins, s.Takes))
 	}
-	want := []string{"0 stage [0s 0s] [9s 18s]", "1 probe [1s 2s] [3s 6s]", "1 probe [6s 12s] [1s 2s]"}
+	want := []string{"stage [0s 0s] [9s 18s]", "probe [1s 2s] [3s 6s]", "probe [6s 12s] [1s 2s]"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -1,0 +1,76 @@
+package speed
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+// The guests whose instructions count for a step.
+var (
+	onStorage = []string{storageNode}
+	onBoth    = []string{storageNode, consumerNode}
+)
+
+const (
+	// turns is how often a short step is measured.
+	turns = 4
+	// Guests are at rest after so many checks in a row, with fewer instructions a second than this.
+	restingChecks, restingRate = 3, 8e6
+)
+
+func (w bench) instructions(guests []string) float64 {
+	count, err := w.Lab.Instructions(guests...)
+	w.Must(err)
+	return float64(count)
+}
+
+// atRest waits until the guests do next to nothing, and returns their instructions so far. It runs nothing in them.
+func (w bench) atRest(guests []string) (count float64) {
+	resting, checked := 0, time.Now()
+	w.Must(w.Eventually(w.T.Context(), "the guests are at rest", func(context.Context) (string, error) {
+		before, allowed := count, restingRate*time.Since(checked).Seconds()
+		count, checked = w.instructions(guests), time.Now()
+		if resting++; count-before > allowed {
+			resting = 0
+		}
+		if resting < restingChecks {
+			return fmt.Sprintf("%.0f instructions since the last check", count-before), nil
+		}
+		return "", nil
+	}))
+	return count
+}
+
+// count returns the instructions of a step, with those of what it sets off, such as udev's rules.
+func (w bench) count(guests []string, step func()) float64 {
+	before := w.atRest(guests)
+	step()
+	return w.atRest(guests) - before
+}
+
+// cost has the instructions of each turn of a step.
+type cost []float64
+
+// least is the step's figure: cold caches and periodic work only ever add to a turn.
+func (c cost) least() float64 { return slices.Min(c) }
+
+// againstItself is the ratio between the figures of the odd and of the even turns. One turn has none.
+func (c cost) againstItself() string {
+	if len(c) < 2 {
+		return ""
+	}
+	var halves [2]cost
+	for i, turn := range c {
+		halves[i%2] = append(halves[i%2], turn)
+	}
+	return ratio(halves[1], halves[0])
+}
+
+func ratio(a, b cost) string { return fmt.Sprintf("%.2f", a.least()/b.least()) }
+
+// comparison is the cells of a step, in units of so many instructions.
+func comparison(ours, baseline cost, unit float64) []string {
+	return []string{fmt.Sprintf("%.0f", ours.least()/unit), fmt.Sprintf("%.0f", baseline.least()/unit), ratio(ours, baseline), baseline.againstItself()}
+}
