@@ -50,7 +50,7 @@ func (r *Reconciler) reportNewAddress(s *scope) {
 		return
 	}
 	remedy := "if its pods do not go on within a minute, delete its VolumeAttachments, and then restart them"
-		switch {
+	switch {
 	// A move ends the attachments, and leaves the volume unexported until this node can serve it.
 	// A host that is admitted by then belongs to a new pod.
 	case movedFrom(s.volume) != "" && !meta.IsStatusConditionTrue(s.volume.GetConditions(), v1alpha1.ConditionExported):
@@ -58,7 +58,7 @@ func (r *Reconciler) reportNewAddress(s *scope) {
 	case len(s.exported.Hosts)+len(s.exported.Share.Clients) == 0:
 		return
 	}
-r.Recorder.Eventf(s.volume, nil, corev1.EventTypeWarning, "AddressChanged", "Export",
+	r.Recorder.Eventf(s.volume, nil, corev1.EventTypeWarning, "AddressChanged", "Export",
 		"Volume is served at %s and no longer at %s; %s", s.exported.Portals[0].Address, before[0].Address, remedy)
 }
 
