@@ -240,7 +240,7 @@ func TestASnapshotIsSearchedForOnlyWhenItHasMoved(t *testing.T) {
 		t.Fatalf("a clone took %d searches of the pool, %v", searches(), err)
 	}
 	run(t, h, "promote", clone.On(p))
-	run(t, h, "snapshot", spec.On(p)+"@snap-1") // a stranger's, in the old place
+	run(t, h, "snapshot", spec.On(p)+"@snap-1") // a foreign snapshot, in the old place
 	if got, err := m.FindSnapshot(ctx, p, snapshot); err != nil || got.Name != clone.On(p)+"@snap-1" || searches() != 2 {
 		t.Errorf("after a promotion and %d searches it is %+v, %v", searches(), got, err)
 	}
