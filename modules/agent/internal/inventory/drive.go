@@ -165,9 +165,7 @@ func (s *scan) unknown(f Function, message string) {
 	s.problem(Problem{Source: SourcePCI, Subject: f.Address, Message: message})
 }
 
-// Scan reads all local drives. It does not fail: what could not be read is a
-// Problem.
-func (r *Reader) Scan(ctx context.Context) Scan {
+func (r *Reader) scanDrives(ctx context.Context) Scan {
 	s := &scan{Scan: Scan{Complete: true}, controllers: map[string]bool{}}
 	entries, err := os.ReadDir(r.sys("class", "nvme"))
 	switch {

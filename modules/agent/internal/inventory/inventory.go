@@ -10,6 +10,7 @@
 package inventory
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -71,6 +72,9 @@ type Reader struct {
 	shared        []string
 	// spares has the serial number of each named partition, by its kernel name.
 	spares sync.Map
+
+	drives  func(context.Context) Scan
+	portals func(context.Context) PortalScan
 }
 
 // New returns a Reader. It fails on a configuration that can never work, such as
@@ -122,10 +126,12 @@ func New(c Config) (*Reader, error) {
 	if c.DeviceNumber == nil {
 		c.DeviceNumber = deviceNumber
 	}
-	return &Reader{
+	r := &Reader{
 		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs, rdmaFilter: rdmaFilter, tcpFilter: tcpFilter,
 		shared: c.SharedSerials, node: c.NodeName, blockDevices: c.BlockDevices, deviceNumber: c.DeviceNumber, virtioSerials: &serialCache{byDir: map[string]cachedSerial{}},
-	}, nil
+	}
+	r.drives, r.portals = shareScan(r.scanDrives), shareScan(r.scanPortals)
+	return r, nil
 }
 
 // Source is a part of the host that a scan reads.

@@ -38,9 +38,7 @@ type PortalScan struct {
 	Complete bool
 }
 
-// Portals reads the addresses for targets: those of every active RDMA port, and TCP as
-// configured, as far as the administrator's choice allows them.
-func (r *Reader) Portals(ctx context.Context) PortalScan {
+func (r *Reader) scanPortals(ctx context.Context) PortalScan {
 	s := &portalScan{PortalScan{Complete: true}}
 	r.scanRDMA(ctx, s)
 	s.narrow(0, SourceRDMA, r.rdmaFilter)
