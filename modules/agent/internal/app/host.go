@@ -159,7 +159,7 @@ func openCaches(o Options, run command.Runner) (*writecache.Caches, error) {
 		return nil, err
 	}
 	epoch, err := writecache.OpenEpoch(o.StateDir, strings.TrimSpace(string(boot)))
-	return &writecache.Caches{Host: writecache.Linux{Sys: o.SysfsRoot, Dev: o.DevRoot, Runner: run}, Epoch: epoch, Keep: o.KeepWriteCaches}, err
+	return &writecache.Caches{Host: writecache.Linux{Sys: o.SysfsRoot, Dev: o.DevRoot, Zvols: writecache.NewZvols(run)}, Epoch: epoch, Keep: o.KeepWriteCaches}, err
 }
 
 // loadModules loads the target's modules. One that cannot be loaded is no end: a

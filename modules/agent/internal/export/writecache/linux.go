@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sys/unix"
 	"k8s.io/apimachinery/pkg/util/wait"
 
-	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/host/nvmeadmin"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 )
@@ -21,7 +20,7 @@ import (
 // Linux is the running host.
 type Linux struct {
 	Sys, Dev string
-	Runner   command.Runner
+	Zvols    *Zvols
 }
 
 var _ Host = Linux{}
@@ -117,13 +116,7 @@ func (l Linux) SyncAlways(ctx context.Context, d Disk) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	now, err := l.Runner.Run(ctx, command.New("zfs", "get", "-H", "-o", "value", "sync", dataset))
-	if err != nil || strings.TrimSpace(string(now.Stdout)) == "always" {
-		return err
-	}
-	// This waits for a transaction group, which also holds the writes so far.
-	_, err = l.Runner.Run(ctx, command.New("zfs", "set", "sync=always", dataset))
-	return err
+	return l.Zvols.syncAlways(ctx, dataset)
 }
 
 // Drain implements Host.

@@ -63,7 +63,8 @@ func findAll[In interface{ On(Pool) string }, Out any](ctx context.Context, m *M
 	var stderr string
 	if len(names) > 1 {
 		var err error
-		found, err = m.get(ctx, append([]string{properties, "--"}, names...)...)
+		slices.Sort(names) // the clones of a burst have one source
+		found, err = m.get(ctx, append([]string{properties, "--"}, slices.Compact(names)...)...)
 		if failed, ok := errors.AsType[*failedError](err); ok && errors.Is(err, ErrNotFound) && m.present(ctx, p) == nil {
 			found, _ = parseDatasets(failed.lines)
 			stderr = failed.stderr

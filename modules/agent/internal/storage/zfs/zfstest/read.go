@@ -248,7 +248,7 @@ func (h *Host) get(args []string) (string, error) {
 var native = []string{
 	"name", "type", "guid", "used", "available", "referenced", "volsize", "volblocksize", "refreservation", "reservation", "quota", "refquota",
 	"origin", "clones", "userrefs", "defer_destroy", "mounted", "mountpoint", "canmount", "compression", "volmode", "creation", "logicalused",
-	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation", "recordsize", "written",
+	"keystatus", "encryption", "encryptionroot", "keyformat", "keylocation", "recordsize", "written", "sync",
 }
 
 // property is the value of a dataset's property, and where it comes from.
@@ -351,6 +351,8 @@ func (h *Host) inherited(p *pool, d *dataset, name string) (value, source string
 		return "0", "default"
 	case "compression":
 		return "on", "default"
+	case "sync":
+		return "standard", "default"
 	}
 	return "-", "-"
 }
