@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/prometheus/procfs"
 
@@ -28,12 +29,22 @@ func (l *Lab) Instructions(names ...string) (sum uint64, err error) {
 }
 
 // Busy reports whether a guest's emulator computes at this moment, or waits for a processor.
-func (l *Lab) Busy() bool {
+func (l *Lab) Busy() bool { return l.busy(func(string) bool { return true }) }
+
+// AnyBusy is Busy for these guests.
+func (l *Lab) AnyBusy(names ...string) bool {
+	return l.busy(func(name string) bool { return slices.Contains(names, name) })
+}
+
+func (l *Lab) busy(chosen func(guest string) bool) bool {
 	state, err := l.State()
 	if err != nil {
 		return false
 	}
 	for _, node := range layout.WithStorageNodes(state.StorageNodes) {
+		if !chosen(node.Name) {
+			continue
+		}
 		// A guest that is off has no threads.
 		threads, _ := procfs.AllThreads(state.Processes[node.Name].PID)
 		for _, thread := range threads {

@@ -32,7 +32,8 @@ func (w bench) atRest(guests []string) (count float64) {
 	w.Must(w.Eventually(w.T.Context(), "the guests are at rest", func(context.Context) (string, error) {
 		before, allowed := count, restingRate*time.Since(checked).Seconds()
 		count, checked = w.instructions(guests), time.Now()
-		if resting++; count-before > allowed {
+		// A guest that gets little of a busy host has a low rate too.
+		if resting++; count-before > allowed || w.Lab.AnyBusy(guests...) {
 			resting = 0
 		}
 		if resting < restingChecks {

@@ -60,5 +60,5 @@ until [ -b "$device" ]; do
 done; `
 	unexportAll = `cd $t; rm -f $p/subsystems/* subsystems/*/allowed_hosts/` + handHost + `
 rmdir $p subsystems/` + handNQN + `-*/namespaces/1 subsystems/` + handNQN + `-* hosts/` + handHost + `
-udevadm settle; `
+udevadm settle --timeout 600; `
 )

@@ -37,7 +37,7 @@ var toolsOf = map[string]tools{
 		prefix:  `${drive}p`,
 		create:  `echo "$n : size=$((bytes / 512))" | ` + sfdisk + `--append $drive; partx --update --nr $n $drive`,
 		// udev opens a partition that was written to, for a moment.
-		remove: eraseVolume + `until partx --delete --nr $n $drive; do udevadm settle; done; ` + sfdisk + `--delete $drive $n`,
+		remove: eraseVolume + `until partx --delete --nr $n $drive; do udevadm settle --timeout 600; done; ` + sfdisk + `--delete $drive $n`,
 		clear:  `wipefs --all --force $drive; blkdiscard --force $drive; partx --delete $drive || [ ! -e ${drive}p1 ]`,
 	},
 	suite.LVM.Name: {
@@ -64,7 +64,7 @@ var zfsTools = tools{
 	fill:    `for i in $(seq $first $last); do zfs create -V 4m $drive/v/$i; done; udevadm settle --timeout 600`,
 	prefix:  `/dev/zvol/$drive/v/`,
 	create:  `zfs create -V $bytes $drive/v/$n; ` + awaitZvol,
-	remove:  `until zfs destroy $drive/v/$n; do udevadm settle; done`,
+	remove:  `until zfs destroy $drive/v/$n; do udevadm settle --timeout 600; done`,
 	clone:   `zfs snapshot $drive/v/1@$n; zfs clone -o refreservation=auto $drive/v/1@$n $drive/v/$n; ` + awaitZvol,
 	clear:   `zfs destroy -R $drive/v`,
 }
