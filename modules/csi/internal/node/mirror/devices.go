@@ -136,10 +136,17 @@ func (v *volume) converge(ctx context.Context) error {
 		return d.Name == s.below(roleSet) || d.Name == s.below(roleTracker) || d.Name == s.below(roleError)
 	})
 	parting, loaded := context.WithTimeout(ctx, partingTime)
+	untracked, tracked := context.WithTimeout(ctx, v.Patience/2)
 	err = together(func() error {
 		defer loaded()
-		return v.load(ctx, s, old)
+		defer tracked()
+		return v.load(ctx, s, old, tracked)
 	}, func() error {
+		// The kernel retries the I/O of a queue without a disk in a busy loop. So a leg keeps its disk until
+		// that I/O has a place to go, or the failovers of many volumes would starve each other.
+		if len(s.Dropped) > 0 {
+			<-untracked.Done()
+		}
 		// A leg that only leaves is disconnected last, so that no I/O has to wait.
 		if s.Complete && len(s.Unused) == 0 {
 			<-parting.Done()
@@ -152,8 +159,9 @@ func (v *volume) converge(ctx context.Context) error {
 	return v.removeOld(ctx, s, old)
 }
 
-// load points the top device, the dropped legs and the old devices at this generation.
-func (v *volume) load(ctx context.Context, s *state, old []devmapper.Device) error {
+// load points the top device, the dropped legs and the old devices at this generation. It calls tracked once it
+// has the tracker, or cannot have it.
+func (v *volume) load(ctx context.Context, s *state, old []devmapper.Device, tracked func()) error {
 	var members []devmapper.Device
 	for _, leg := range s.Members {
 		queue, err := v.queueOf(leg)
@@ -171,7 +179,10 @@ func (v *volume) load(ctx context.Context, s *state, old []devmapper.Device) err
 	}
 	// Each load may wait for I/O that only another one releases.
 	var loads []func() error
-	tracker := sync.OnceValues(func() (devmapper.Device, error) { return v.ensureTracker(ctx, s, members) })
+	tracker := sync.OnceValues(func() (devmapper.Device, error) {
+		defer tracked()
+		return v.ensureTracker(ctx, s, members)
+	})
 	withTracker := func(load func(devmapper.Device) error) {
 		loads = append(loads, func() error {
 			t, err := tracker()
