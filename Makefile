@@ -30,6 +30,9 @@ GO_TEST := $(RACE) go test -vet=off $(GO_TEST_FLAGS)
 # Begins a command that needs kube-apiserver and etcd.
 WITH_API_SERVER = KUBEBUILDER_ASSETS=$$($(BIN)/lab prepare --only envtest --print); export KUBEBUILDER_ASSETS;
 
+# Tests with an API server leave a processor idle for minutes, so another target runs beside them.
+TWO_AT_A_TIME = $(MAKE) --no-print-directory --jobs=2
+
 # golangci-lint caches its findings with their absolute paths, and opens those files to apply its exclusions.
 # So checkouts cannot share a cache.
 export GOLANGCI_LINT_CACHE := $(BIN)/.golangci-lint-cache
@@ -198,10 +201,12 @@ verify-security: $(BIN)/golangci-lint $(BIN)/govulncheck
 	hack/vulnerabilities $(VULNDB)
 
 .PHONY: test
-test: fetch unit chart-test lint ## What a contributor runs: unit and API server tests, csi-sanity, the chart and lint
+test: fetch unit ## What a contributor runs: unit and API server tests, csi-sanity, the chart and lint
+	+$(TWO_AT_A_TIME) chart-test lint
 
 .PHONY: release-test
-release-test: fetch standalone install-test compat-test chart-test-helm4 page-test ## What guards a release: standalone builds, go install, compatibility, Helm 4 and a browser
+release-test: fetch page-test ## What guards a release: standalone builds, go install, compatibility, Helm 4 and a browser
+	+$(TWO_AT_A_TIME) chart-test-helm4 standalone install-test compat-test
 
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint, with go vet, on every module
@@ -220,15 +225,21 @@ GOTESTSUM := $(BIN)/gotestsum --format pkgname-and-test-fails
 # Compiler, linker and API server trade memory for less garbage collection.
 unit: export GOGC ?= 200
 
-.PHONY: unit
+# Without this, each test program of the race detector sleeps for a second when it ends.
+unit-race: export GORACE ?= atexit_sleep_ms=0
+
+.PHONY: unit unit-crash unit-race
 unit: $(BIN)/gotestsum $(BIN)/lab ## Run the tests of every module, all but the crash-point tests with the race detector
-	$(BIN)/lab prepare --only sfdisk
+	$(BIN)/lab prepare --only sfdisk,envtest
+	+$(TWO_AT_A_TIME) unit-crash unit-race
+	awk -f hack/crash-points.awk $(BIN)/unit.json $(BIN)/crash.json
+unit-crash:
 	$(WITH_API_SERVER) \
 	$(GOTESTSUM) --jsonfile $(BIN)/crash.json -- -vet=off $(filter-out -race,$(GO_TEST_FLAGS)) -timeout 1h -run '^TestCrashPoints$$' $(CRASH_TESTS)
+unit-race:
 	$(WITH_API_SERVER) \
 	packages=$$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(WORKSPACE:%=./%/...) | grep -vE '/($(NOT_UNIT))$$'); \
 	$(RACE) $(GOTESTSUM) --jsonfile $(BIN)/unit.json -- -vet=off $(GO_TEST_FLAGS) -p $$(($$(nproc) + 2)) -timeout 1h -skip '^TestCrashPoints$$' $(LONG_TESTS:%=./%) $$packages
-	awk -f hack/crash-points.awk $(BIN)/unit.json $(BIN)/crash.json
 
 FUZZTIME ?= 10m
 
@@ -236,10 +247,11 @@ FUZZTIME ?= 10m
 fuzz: ## Run every fuzz target for FUZZTIME (FUZZ=pattern: those whose file or name matches)
 	hack/fuzz $(FUZZTIME) '$(FUZZ)'
 
+# The number of states is bounded, but a slow machine takes over an hour for them.
 .PHONY: fence-model
 fence-model: ## Check the attachment protocol exhaustively, and replicas under random faults, deeper than make test does
-	FENCE_MODEL_DEEP=1 go test -count=1 -v -timeout 60m -run TestFenceModel ./modules/agent/internal/controller/attachment/fencemodel
 	go test -count=1 -v -timeout 60m -run TestModel ./modules/csi/internal/node/mirror -seeds 3000
+	FENCE_MODEL_DEEP=1 go test -count=1 -v -timeout 0 -run TestFenceModel ./modules/agent/internal/controller/attachment/fencemodel
 
 .PHONY: conformance
 ifdef SPDK_DIR
