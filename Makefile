@@ -34,8 +34,8 @@ WITH_API_SERVER = KUBEBUILDER_ASSETS=$$($(BIN)/lab prepare --only envtest --prin
 TWO_AT_A_TIME = $(MAKE) --no-print-directory --jobs=2
 
 # golangci-lint caches its findings with their absolute paths, and opens those files to apply its exclusions.
-# So checkouts cannot share a cache.
-export GOLANGCI_LINT_CACHE := $(BIN)/.golangci-lint-cache
+# So each path of a checkout has its own cache, which a fresh clone at that path finds again.
+export GOLANGCI_LINT_CACHE := $(abspath $(or $(DISTORT_CACHE),$(HOME)/.cache/distort))/lint$(CURDIR)
 
 # The version of Kubernetes in the lab and in the tests with an API server.
 ifdef KUBERNETES

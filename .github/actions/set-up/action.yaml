@@ -19,7 +19,6 @@ runs:
         path: |
           ~/go/pkg/mod
           ~/.cache/go-build
-          bin/.golangci-lint-cache
           ~/.cache/distort/*
           !~/.cache/distort/lab
         key: distort-${{ inputs.cache }}-${{ hashFiles('**/go.sum', 'e2e/internal/lab/prepare/**') }}
