@@ -25,7 +25,7 @@ func (m *Mirrors) Repair(ctx context.Context, h handle.Handle) (failure string, 
 	return failure, err
 }
 
-// errAgain: the object was changed, and the next decision needs its new state.
+// errAgain: the object or a leg has changed, and the next decision needs its new state.
 var errAgain = errors.New("the mirror has changed")
 
 func retryConflicts(do func() error) (err error) {
@@ -89,21 +89,29 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 	if failure, err = v.chooseMembers(ctx, o, members, all); failure != "" || err != nil {
 		return failure, err
 	}
-	if err := v.converge(ctx); err != nil || waiting {
-		return "", err
+	if waiting {
+		return "", v.converge(ctx)
 	}
-	s = v.state.Load()
+	return "", v.whileLegsWork(ctx, members, func(ctx context.Context) error { return v.carryOut(ctx, o, members) })
+}
+
+// carryOut gives the chosen members their devices, and then does what the object asks for.
+func (v *volume) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror, members []member) error {
+	if err := v.converge(ctx); err != nil {
+		return err
+	}
+	s := v.state.Load()
 	if err := v.repairLinks(ctx, slices.DeleteFunc(members, func(m member) bool { return !has(s.Members, m.Name) })); err != nil {
 		v.Log.Error(err, "a connection is degraded", "volume", v.Name)
 	}
 	if err := v.grow(ctx, o); err != nil {
-		return "", err
+		return err
 	}
 	busy, err := v.work(ctx, o)
 	if err == nil && !busy {
 		v.settled = o.ResourceVersion
 	}
-	return "", err
+	return err
 }
 
 // reconcileClosed opens a volume that this node is to rebuild or verify, and removes what is left of any other.
