@@ -68,7 +68,7 @@ func base(node layout.Node, all []layout.Node) guestspec.Spec {
 			{Path: "/etc/resolv.conf", Mode: 0o644, Content: "# the lab has no name server\n"},
 			{Path: "/etc/nvme/hostid", Mode: 0o644, Content: node.HostID() + "\n"},
 			{Path: "/etc/nvme/hostnqn", Mode: 0o644, Content: "nqn.2014-08.org.nvmexpress:uuid:" + node.HostID() + "\n"},
-			// nfs-common starts a program for each new block device, which reads the mount table five times.
+			// nfs-common has udev start nfsrahead for each new block device, which is slow on an emulated node with many mounts.
 			{Path: "/etc/udev/rules.d/99-nfs.rules", Mode: 0o644, Content: "# the lab leaves NFS its default readahead\n"},
 			{Path: tlshdConfig, Mode: 0o644, Content: "[authenticate]\nkeyrings=.nvme\n"},
 			{Path: ipBatch, Mode: 0o644, Content: ipCommands(node, all)},
