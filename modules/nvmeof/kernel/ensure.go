@@ -151,6 +151,10 @@ func (s *session) verify(want nvmeof.Subsystem) error {
 	if err != nil {
 		return err
 	}
+	return matches(sub, want)
+}
+
+func matches(sub *subsystem, want nvmeof.Subsystem) error {
 	if sub == nil {
 		return fmt.Errorf("read back: %w", nvmeof.ErrNotFound)
 	}

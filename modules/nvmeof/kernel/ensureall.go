@@ -40,9 +40,22 @@ func (s *session) openAll(want []nvmeof.Subsystem, errs []error) error {
 			errs[i] = fmt.Errorf("ensure %s: %w", want[i].NQN, err)
 		}
 	}
+	return s.verifyAll(want, errs)
+}
+
+// verifyAll is verify with one read of the ports, which have a link for each subsystem.
+func (s *session) verifyAll(want []nvmeof.Subsystem, errs []error) error {
+	ports, err := s.t.readPorts()
+	if err != nil {
+		return err
+	}
 	for i := range want {
-		if errs[i] == nil {
-			errs[i] = s.verify(want[i])
+		if errs[i] != nil || s.ctx.Err() != nil {
+			continue
+		}
+		var sub *subsystem
+		if sub, errs[i] = s.t.find(want[i].NQN, ports); errs[i] == nil {
+			errs[i] = matches(sub, want[i])
 		}
 	}
 	return s.ctx.Err()

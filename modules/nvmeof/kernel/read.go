@@ -95,31 +95,39 @@ func (t *Target) Names(ctx context.Context) ([]string, error) {
 
 // load reads one subsystem (nil if there is none) and all ports.
 func (t *Target) load(nqn string) (*subsystem, []port, error) {
-	names, err := t.subsystemNames()
-	if err != nil {
-		return nil, nil, err
-	}
 	ports, err := t.readPorts()
 	if err != nil {
 		return nil, nil, err
 	}
-	if _, found := slices.BinarySearch(names, nqn); !found {
-		return nil, ports, nil
-	}
-	sub, err := t.readSubsystem(nqn, ports)
-	if err != nil {
-		return nil, nil, fmt.Errorf("read subsystem %s: %w", nqn, err)
-	}
-	return sub, ports, nil
+	sub, err := t.find(nqn, ports)
+	return sub, ports, err
 }
 
-func (t *Target) subsystemNames() ([]string, error) {
-	names, err := t.fs.ReadDir("subsystems")
+// find reads one subsystem, or returns nil. That the ports were read proves that there is a target.
+func (t *Target) find(nqn string, ports []port) (*subsystem, error) {
+	var sub *subsystem
+	_, err := t.fs.ReadDir(join("subsystems", nqn, "namespaces"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err == nil {
+		sub, err = t.readSubsystem(nqn, ports)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read subsystem %s: %w", nqn, err)
+	}
+	return sub, nil
+}
+
+func (t *Target) subsystemNames() ([]string, error) { return t.topLevel("subsystems") }
+
+// topLevel returns the sorted names in a directory that every target has.
+func (t *Target) topLevel(dir string) ([]string, error) {
+	names, err := t.fs.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w: configfs has no nvmet (module nvmet not loaded, or configfs not mounted): %w", nvmeof.ErrTargetUnavailable, err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read subsystems: %w", err)
+		return nil, fmt.Errorf("read %s: %w", dir, err)
 	}
 	slices.Sort(names)
 	return names, nil
@@ -201,9 +209,12 @@ func (t *Target) connected(nqn string) ([]string, error) {
 // readPorts reads all ports. Others may change them meanwhile, unless they are
 // read inside session.share.
 func (t *Target) readPorts() ([]port, error) {
-	r := reader{from: t.fs}
+	names, err := t.topLevel("ports")
+	if err != nil {
+		return nil, err
+	}
 	var ports []port
-	for _, name := range r.names("ports") {
+	for _, name := range names {
 		p, err := t.readPort(name)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // removed meanwhile
@@ -214,9 +225,6 @@ func (t *Target) readPorts() ([]port, error) {
 		ports = append(ports, p)
 	}
 	slices.SortFunc(ports, func(a, b port) int { return cmp.Compare(a.ID, b.ID) })
-	if r.err != nil {
-		return nil, fmt.Errorf("read ports: %w", r.err)
-	}
 	return ports, nil
 }
 
