@@ -9,9 +9,9 @@ import (
 
 // shareScan lets callers that wait together have one scan, which begins after each of their calls.
 func shareScan[T any](scan func(context.Context) T) func(context.Context) T {
-	shared := lock.Share(lock.New("scan"), func(struct{}) string { return "" }, func(ctx context.Context, _ struct{}) (T, error) { return scan(ctx), nil })
+	shared := lock.Single("scan", func(ctx context.Context) (T, error) { return scan(ctx), nil })
 	return func(ctx context.Context) T {
-		result, err := shared(ctx, struct{}{})
+		result, err := shared(ctx)
 		if err != nil {
 			return scan(ctx) // ctx has ended, so this one says that it was stopped
 		}

@@ -3,6 +3,7 @@ package lock
 import (
 	"cmp"
 	"context"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -53,6 +54,12 @@ func Share[Key comparable, Out any](locks *Locks, id func(Key) string, read func
 	return func(ctx context.Context, key Key) (Out, error) { return q.Do(ctx, key, struct{}{}) }
 }
 
+// Single is Share for a read that has no key. Errors call it by this name.
+func Single[Out any](name string, read func(context.Context) (Out, error)) func(context.Context) (Out, error) {
+	shared := Share(New("read"), func(name string) string { return name }, func(ctx context.Context, _ string) (Out, error) { return read(ctx) })
+	return func(ctx context.Context) (Out, error) { return shared(ctx, name) }
+}
+
 // Do is Join, but returns soon after ctx has ended, as Locks.Do does.
 func (q *Queue[Key, In, Out]) Do(ctx context.Context, key Key, in In) (Out, error) {
 	return await(ctx, q.locks, q.id(key), func() (Out, error) { return q.Join(ctx, key, in) })
@@ -98,6 +105,8 @@ func (q *Queue[Key, In, Out]) lead(key Key, leader *Call[In, Out]) {
 		return
 	default:
 	}
+	// On a busy processor, callers that are ready to run would otherwise each come too late and make a batch of one.
+	runtime.Gosched()
 	q.mu.Lock()
 	calls := q.waiting[key]
 	delete(q.waiting, key)

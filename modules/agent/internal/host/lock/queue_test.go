@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"runtime"
 	"strconv"
 	"sync"
 	"testing"
@@ -79,6 +80,29 @@ func TestABatchGoesOnUntilItsLastCallerGivesUp(t *testing.T) {
 		unlock()
 		all.Wait()
 	})
+}
+
+// The read never blocks, as one of sysfs, so nobody could join it while it runs.
+func TestCallersThatAreReadyToRunShareARead(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	const callers = 30
+	reads := 0
+	read := lock.Single("scan", func(context.Context) (int, error) {
+		reads++
+		return reads, nil
+	})
+	var all sync.WaitGroup
+	for range callers {
+		all.Go(func() {
+			if _, err := read(t.Context()); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	all.Wait()
+	if reads > callers/3 {
+		t.Errorf("%d reads for %d callers on one processor", reads, callers)
+	}
 }
 
 func TestASharedReadIsNeverOlderThanItsCall(t *testing.T) {
