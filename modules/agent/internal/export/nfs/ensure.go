@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -28,8 +29,10 @@ func (s *Server) Ensure(ctx context.Context, v export.Volume) (export.Result, er
 			return err
 		}
 		r.Changes = append(r.Changes, "mounted "+v.DevicePath)
-		// Clients may have asked while it was not mounted.
-		return s.run(ctx, "exportfs", "-f")
+		if len(want) > 0 { // clients may have asked while it was not mounted
+			_, err = s.flush(ctx)
+		}
+		return err
 	})
 	if err != nil {
 		return export.Result{}, fmt.Errorf("export %s at %s: %w", v.DevicePath, dir, err)
@@ -37,22 +40,31 @@ func (s *Server) Ensure(ctx context.Context, v export.Volume) (export.Result, er
 	return r, nil
 }
 
-// EnsureAll implements export.Backend. Clients wait for what is not there yet, so that
-// each can be made by itself.
+// exportsAtOnce bounds the work of EnsureAll.
+const exportsAtOnce = 16
+
+// EnsureAll implements export.Backend. Clients wait for what is not there yet, so the order does not matter.
 func (s *Server) EnsureAll(ctx context.Context, each time.Duration, all []export.Volume) []error {
 	errs := make([]error, len(all))
+	var running sync.WaitGroup
+	slots := make(chan struct{}, exportsAtOnce)
 	for i, v := range all {
-		ctx, cancel := context.WithTimeout(ctx, each)
-		_, errs[i] = s.Ensure(ctx, v)
-		cancel()
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			ctx, cancel := context.WithTimeout(ctx, each)
+			defer cancel()
+			_, errs[i] = s.Ensure(ctx, v)
+		})
 	}
+	running.Wait()
 	return errs
 }
 
 // mount makes sure that the dataset is at its path, and reports whether it was not.
 func (s *Server) mount(ctx context.Context, v export.Volume, want []entry) (mounted bool, err error) {
 	dir := pathOf(v.UID)
-	all, err := s.mounts()
+	all, err := s.mounts(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -97,11 +109,14 @@ func (s *Server) serve(ctx context.Context, dir string, want []entry) (changes [
 	if err := s.record(dir, want); err != nil {
 		return nil, err
 	}
-	live, err := s.exports()
+	live, err := s.exports(ctx)
 	if err != nil {
 		return nil, err
 	}
 	surplus, missing := compare(want, live[dir])
+	if len(surplus) == 0 && len(missing) == 0 {
+		return nil, nil
+	}
 	for _, e := range surplus {
 		if err := s.run(ctx, "exportfs", "-u", "--", e.operand()); err != nil {
 			return nil, err
@@ -114,7 +129,7 @@ func (s *Server) serve(ctx context.Context, dir string, want []entry) (changes [
 		}
 		changes = append(changes, "exported to "+e.client)
 	}
-	if live, err = s.exports(); err != nil {
+	if live, err = s.exports(ctx); err != nil {
 		return nil, err
 	}
 	if wrong := differences(want, live[dir]); len(wrong) > 0 {
@@ -142,7 +157,7 @@ func (s *Server) Remove(ctx context.Context, volume types.UID) error {
 		if _, err := s.serve(ctx, dir, nil); err != nil {
 			return err
 		}
-		all, err := s.mounts()
+		all, err := s.mounts(ctx)
 		if err != nil {
 			return err
 		}

@@ -62,12 +62,24 @@ type Server struct {
 	node Node
 	// paths are locked while a call is in the kernel, also after its caller gave up.
 	paths *lock.Locks
+	// Calls that wait together share one read of these tables, and must not modify it.
+	exports func(context.Context) (map[string][]entry, error)
+	mounts  func(context.Context) (map[string]mount, error)
+	// flush empties the kernel's cache of exports, once for all calls that wait.
+	flush func(context.Context) (command.Result, error)
 }
 
 var _ export.Backend = (*Server)(nil)
 
 // New returns the server of a node.
-func New(node Node) *Server { return &Server{node: node, paths: lock.New("export")} }
+func New(node Node) *Server {
+	s := &Server{node: node, paths: lock.New("export")}
+	s.exports, s.mounts = lock.Single(etab, s.readExports), lock.Single(mountTable, s.readMounts)
+	s.flush = lock.Single("exportfs -f", func(ctx context.Context) (command.Result, error) {
+		return node.Run(ctx, command.New("exportfs", "-f"))
+	})
+	return s
+}
 
 // Name implements export.Backend.
 func (s *Server) Name() v1alpha1.TargetBackend { return v1alpha1.BackendNFS }

@@ -15,11 +15,11 @@ import (
 )
 
 // Observe implements export.Backend.
-func (s *Server) Observe(context.Context) (export.Observation, error) {
+func (s *Server) Observe(ctx context.Context) (export.Observation, error) {
 	o := observation{server: s}
 	var errs [3]error
-	o.exports, errs[0] = s.exports()
-	o.mounts, errs[1] = s.mounts()
+	o.exports, errs[0] = s.exports(ctx)
+	o.mounts, errs[1] = s.mounts(ctx)
 	o.clients, errs[2] = s.clients()
 	if err := errors.Join(errs[:]...); err != nil {
 		return nil, fmt.Errorf("read the exports of nfsd: %w", err)

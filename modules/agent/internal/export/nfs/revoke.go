@@ -39,13 +39,13 @@ func (s *Server) Revoke(ctx context.Context, volume types.UID, host export.Host)
 // evict ends what the kernel keeps for clients of a directory that are not admitted, and
 // says what it saw.
 func (s *Server) evict(ctx context.Context, dir string, admitted []entry) (string, error) {
-	all, err := s.mounts()
+	all, err := s.mounts(ctx)
 	m, there := all[dir]
 	if err != nil || !there {
 		return "it is not mounted", err
 	}
 	// An exportfs that was killed has written etab and not told the kernel.
-	if err := s.run(ctx, "exportfs", "-f"); err != nil {
+	if _, err := s.flush(ctx); err != nil {
 		return "", err
 	}
 	for other, o := range all {

@@ -1,8 +1,7 @@
 package nfs
 
 import (
-	"github.com/moby/sys/mountinfo"
-
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -10,10 +9,12 @@ import (
 	"regexp"
 	"strings"
 	"syscall"
+
+	"github.com/moby/sys/mountinfo"
 )
 
-// exports reads etab, by path.
-func (s *Server) exports() (map[string][]entry, error) {
+// readExports reads etab, by path.
+func (s *Server) readExports(context.Context) (map[string][]entry, error) {
 	text, err := s.read(etab)
 	out := map[string][]entry{}
 	for _, e := range parseEntries(text) {
@@ -31,8 +32,8 @@ type mount struct {
 	device device
 }
 
-// mounts reads those of the node by path, of each the one on top.
-func (s *Server) mounts() (map[string]mount, error) {
+// readMounts reads those of the node by path, of each the one on top.
+func (s *Server) readMounts(context.Context) (map[string]mount, error) {
 	text, err := s.node.ReadFile(mountTable)
 	if err != nil {
 		return nil, err
