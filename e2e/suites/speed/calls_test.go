@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/driver"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
@@ -96,7 +97,12 @@ func (c *caller) add(n int, bytes int64, raw bool, source *csi.VolumeContentSour
 
 func (c *caller) create(n int, bytes int64) { c.add(n, bytes, false, nil) }
 
-func (c *caller) fill(n int) { c.add(n, smallBytes, false, nil) }
+func (c *caller) fill(n int) {
+	if !c.backend.OnPool && len(c.volumes)+n > crowd {
+		c.Claim(layout.Drives()[1]) // a drive has at most 128 partitions
+	}
+	c.add(n, smallBytes, false, nil)
+}
 
 func (c *caller) clone(n int) {
 	first := &csi.VolumeContentSource_VolumeSource{VolumeId: c.volumes[0].GetVolumeId()}
@@ -170,21 +176,19 @@ func (c *caller) restart() float64 {
 		_, err := c.attach(ctx, i, false)
 		return err
 	})
-	c.stopAgent()
-	_, err := c.Lab.Shutdown(c.T.Context(), storageNode, callTimeout)
-	c.Must(err)
-	c.PowerOn(storageNode)
-	c.Until("the node plugin has started", storageNode, "udevadm settle --timeout 600; ss -lx | grep -c csi.sock || true", "1")
-	before := c.atRest(onStorage)
+	c.reboot()
+	if c.backend.OnPool {
+		_, err := c.ImportPool(c.T.Context(), storageNode)
+		c.Must(err)
+	}
+	c.On(storageNode, "udevadm settle --timeout 600")
+	before := c.atRest(c.onStorage())
 	c.Must(c.RunAgent(c.T.Context(), storageNode, true))
 	// One shell waits, since its instructions count too.
 	c.On(storageNode, fmt.Sprintf("n=%d; for try in $(seq 1200); do if %s; then exit; fi; sleep 1; done; exit 1", len(c.volumes), protocolOf(c.backend).servesAll))
-	used := c.instructions(onStorage) - before
+	used := c.instructions(c.onStorage()) - before
 	c.each(len(c.volumes), c.detach)
 	return used
 }
 
-func (c *caller) clear() {
-	c.remove(len(c.volumes) - 1)
-	c.Remove(c.claim)
-}
+func (c *caller) clear() { c.Remove(c.claim) }

@@ -7,14 +7,13 @@ import (
 	"time"
 )
 
-// The guests whose instructions count for a step.
-var (
-	onStorage = []string{storageNode}
-	onBoth    = []string{storageNode, consumerNode}
-)
+// onStorage and onBoth are the guests whose instructions count for a step.
+func (w bench) onStorage() []string { return []string{w.storage} }
+
+func (w bench) onBoth() []string { return []string{w.storage, w.consumer} }
 
 const (
-	// turns is how often a short step is measured.
+	// turns is how often a short step is measured. The shell has as many for each half of its comparison with itself.
 	turns = 4
 	// Guests are at rest after so many checks in a row, with fewer instructions a second than this.
 	restingChecks, restingRate = 3, 8e6
@@ -54,11 +53,19 @@ func (w bench) count(guests []string, step func()) float64 {
 // cost has the instructions of each turn of a step.
 type cost []float64
 
-// least is the step's figure: cold caches and periodic work only ever add to a turn.
+// least is the figure of a step: cold caches and periodic work only ever add to a turn.
 func (c cost) least() float64 { return slices.Min(c) }
 
-// againstItself is the ratio between the figures of the odd and of the even turns. One turn has none.
-func (c cost) againstItself() string {
+// typical is the figure of requests, whose turns scatter in both directions.
+func (c cost) typical() float64 { return median(c) }
+
+// figure makes one number of a cost.
+type figure func(cost) float64
+
+func (f figure) ratio(a, b cost) string { return fmt.Sprintf("%.2f", f(a)/f(b)) }
+
+// againstItself is the ratio between the figures of the even and of the odd turns. One turn has none.
+func (f figure) againstItself(c cost) string {
 	if len(c) < 2 {
 		return ""
 	}
@@ -66,12 +73,10 @@ func (c cost) againstItself() string {
 	for i, turn := range c {
 		halves[i%2] = append(halves[i%2], turn)
 	}
-	return ratio(halves[1], halves[0])
+	return f.ratio(halves[1], halves[0])
 }
 
-func ratio(a, b cost) string { return fmt.Sprintf("%.2f", a.least()/b.least()) }
-
 // comparison is the cells of a step, in units of so many instructions.
-func comparison(ours, baseline cost, unit float64) []string {
-	return []string{fmt.Sprintf("%.0f", ours.least()/unit), fmt.Sprintf("%.0f", baseline.least()/unit), ratio(ours, baseline), baseline.againstItself()}
+func (f figure) comparison(ours, baseline cost, unit float64) []string {
+	return []string{fmt.Sprintf("%.0f", f(ours)/unit), fmt.Sprintf("%.0f", f(baseline)/unit), f.ratio(ours, baseline), f.againstItself(baseline)}
 }

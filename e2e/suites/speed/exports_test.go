@@ -55,8 +55,8 @@ ln -s $all $p/subsystems/`
 	revoke      = `rm $s/allowed_hosts/` + handHost
 	connectOne  = `nvme connect -t tcp -a $address -s ` + handPort + ` -n $nqn -q ` + handHost + ` -I 3d1f0a52-6c1e-4b0f-9a57-0b7a1d2e4c01
 until [ -b "$device" ]; do
+  sleep .5
   for d in /sys/block/nvme*; do case $d in *nvme*c*n*) continue;; esac; read -r name <$d/device/subsysnqn || continue; [ $name != $nqn ] || device=/dev/${d##*/}; done
-  [ -b "$device" ] || sleep .2
 done; `
 	unexportAll = `cd $t; rm -f $p/subsystems/* subsystems/*/allowed_hosts/` + handHost + `
 rmdir $p subsystems/` + handNQN + `-*/namespaces/1 subsystems/` + handNQN + `-* hosts/` + handHost + `

@@ -104,9 +104,9 @@ func TestReplicatedRebuilds(t *testing.T) {
 	}
 	rows := [][]string{{"the replica", "data", "read from it", "written to it", "time", "ratio"}}
 	var full float64
-	for _, c := range []struct{ size, stride string }{{"1Gi", "0"}, {"1Ti", "63g"}} {
+	for _, c := range []struct{ size, stride string }{{"256Mi", "0"}, {"1Ti", "63g"}} {
 		v := r.start("lvm-thin", c.size, name)[0]
-		r.fio("--name=fill --filename="+r.mirrors()[0], "--offset=0 --size=100% --rw=write --bs=1m --iodepth=4 --io_size=1g --zonemode=strided --zonesize=64m --zoneskip="+c.stride)
+		r.fio("--name=fill --filename="+r.mirrors()[0], "--offset=0 --size=100% --rw=write --bs=1m --iodepth=4 --io_size=256m --zonemode=strided --zonesize=16m --zoneskip="+c.stride)
 		old := v.Mirror.Status.Replicas[1]
 		r.DeleteReplica(v, old)
 		r.Await(v, "rebuilds a new replica", func(m *v1alpha1.VolumeMirror) bool {
@@ -117,7 +117,7 @@ func TestReplicatedRebuilds(t *testing.T) {
 		took := time.Since(began).Seconds()
 		full = cmp.Or(full, took)
 		read, written := r.Transferred(consumerNode, v.Mirror.Status.Replicas[1])
-		rows = append(rows, []string{"is new, of " + c.size, mib(1 << 30), mib(read), mib(written), fmt.Sprintf("%.0f s", took), fmt.Sprintf("%.2f", took/full)})
+		rows = append(rows, []string{"is new, of " + c.size, mib(256 << 20), mib(read), mib(written), fmt.Sprintf("%.0f s", took), fmt.Sprintf("%.2f", took/full)})
 		r.Remove(v)
 	}
 

@@ -10,13 +10,13 @@ import (
 const thousand, million = 1e3, 1e6
 
 // table compares the steps that each backend has, in units of so many instructions.
-func table(results []result, unit float64, steps ...string) string {
+func table(results []result, f figure, unit float64, steps ...string) string {
 	rows := [][]string{{"backend", "step", "DISTORT", "by hand", "ratio", "by hand against itself"}}
 	for _, r := range results {
 		title := r.Backend
 		for _, step := range steps {
 			if r.Ours[step] != nil {
-				rows, title = append(rows, append([]string{title, step}, comparison(r.Ours[step], r.ByHand[step], unit)...)), ""
+				rows, title = append(rows, append([]string{title, step}, f.comparison(r.Ours[step], r.ByHand[step], unit)...)), ""
 			}
 		}
 	}
@@ -24,10 +24,11 @@ func table(results []result, unit float64, steps ...string) string {
 }
 
 func growth(results []result) string {
+	f := figure(cost.least)
 	rows := [][]string{{"backend", "DISTORT", "by hand", "ratio", "by hand against itself", "growth", "growth by hand"}}
 	for _, r := range results {
-		row := append([]string{r.Backend}, comparison(r.Ours[crowded], r.ByHand[crowded], million)...)
-		rows = append(rows, append(row, ratio(r.Ours[crowded], r.Ours[created]), ratio(r.ByHand[crowded], r.ByHand[created])))
+		row := append([]string{r.Backend}, f.comparison(r.Ours[crowded], r.ByHand[crowded], million)...)
+		rows = append(rows, append(row, f.ratio(r.Ours[crowded], r.Ours[created]), f.ratio(r.ByHand[crowded], r.ByHand[created])))
 	}
 	return figures.Table(rows)
 }
@@ -48,30 +49,36 @@ func plotBursts(results []result, burst int) string {
 
 // report writes the sections and the plot.
 func (w bench) report(results []result, volumes int) {
-	burst := min(largestBurst, volumes-1)
+	burst := burstOf(volumes)
 	w.Must(os.WriteFile(w.path("docs", "performance-data.svg"), []byte(plotBursts(results, burst)), 0o644))
 	w.publish(`The life of a volume
 
 Millions of instructions for one volume of 1 GiB, with ext4 unless it is a dataset.
 
-` + table(results, million, created, used, released, deleted))
+` + table(results, cost.least, million, created, used, released, deleted))
 	w.publish(fmt.Sprintf(`Many volumes at once
 
 Millions of instructions for %d volumes of 4 MiB with their exports. DISTORT gets all calls at once, and the shell makes one
-change after the other.
+change after the other. Creations begin and deletions end with one volume; clones are made beside the created ones.
 
 ![The table below as bars](performance-data.svg)
 
-%s`, burst, table(results, million, creations, clones, deletions)))
+%s`, burst, table(results, cost.least, million, creations, clones, deletions)))
 	w.publish(fmt.Sprintf(`Beside many volumes
 
 Millions of instructions to create and export one volume beside %d others. Growth is the ratio to the same beside one.
 
-%s`, volumes, growth(results)))
+%s`, min(crowd, volumes), growth(results)))
 	w.publish(fmt.Sprintf(`After a reboot
 
 Millions of instructions from the start of the agent's container until %d attached volumes are served again. The shell
-activates its volumes, exports each and admits the host. It does so without a reboot, so its caches are warm.
+activates its volumes, exports each and admits the host. Both nodes were rebooted, and their pools are imported already.
 
-%s`, volumes, table(results, million, restarted)))
+%s`, volumes, table(results, cost.least, million, restarted)))
+	w.publish(fmt.Sprintf(`Reads and writes
+
+Thousands of instructions on both nodes for one direct request of 4 KiB to a raw volume, as the median of %d turns of %d.
+DISTORT's side includes [the queue](explanation/outages.md) that holds I/O during an outage. Both zvols have %s.
+
+%s`, jobTurns, requests, "`sync=always`", table(results, cost.typical, thousand, reads, writes)))
 }

@@ -1,12 +1,6 @@
 package speed
 
-import (
-	"fmt"
-	"testing"
-
-	"github.com/distort-io/distort/e2e/internal/suite"
-	"github.com/distort-io/distort/e2e/internal/suite/world"
-)
+import "fmt"
 
 const (
 	reads, writes = "read", "write"
@@ -20,7 +14,7 @@ const (
 // work with fio: it calibrates its clock by spinning.
 func (w bench) request(operands string) (c cost) {
 	run := func(n int) float64 {
-		return w.count(onBoth, func() { w.On(consumerNode, fmt.Sprintf("dd bs=4k count=%d %s", n, operands)) })
+		return w.count(w.onBoth(), func() { w.On(w.consumer, fmt.Sprintf("dd bs=4k count=%d %s", n, operands)) })
 	}
 	var start cost
 	for range turns {
@@ -34,24 +28,11 @@ func (w bench) request(operands string) (c cost) {
 
 func (r run) readAndWrite() {
 	r.useRaw()
-	device := r.On(consumerNode, topDevice)
+	device := r.On(r.consumer, topDevice)
 	write := "if=/run/data oflag=direct conv=nocreat of=" + device
-	r.On(consumerNode, "head -c 2M /dev/urandom >/run/data; dd bs=1M "+write) // a thin volume then has its blocks
+	r.On(r.consumer, "head -c 2M /dev/urandom >/run/data; dd bs=1M "+write) // a thin volume then has its blocks
 	r.note(reads, r.request("of=/dev/null iflag=direct if="+device)...)
 	r.note(writes, r.request(write)...)
 	r.release()
-}
-
-func TestReadsAndWrites(t *testing.T) {
-	w := open(t)
-	var results []result
-	world.ForEachBackend(t, name, world.Scenario{Name: "requests", Fits: world.Block, Run: func(part *world.World, b suite.Backend) {
-		results = append(results, bench{part}.compare(b, run.readAndWrite, run.readAndWrite))
-	}})
-	w.publish(`Reads and writes
-
-Thousands of instructions on both nodes for one direct request of 4 KiB to a raw volume, in the best of 12 turns of 320.
-DISTORT's side includes [the queue](explanation/outages.md) that holds I/O during an outage. Both zvols have ` + "`sync=always`" + `.
-
-` + table(results, thousand, reads, writes))
+	r.remove(1)
 }

@@ -21,13 +21,23 @@ const (
 )
 
 // bench is a lab whose emulators count instructions.
-type bench struct{ *world.World }
+type bench struct {
+	*world.World
+	// storage and consumer are the nodes that are measured.
+	storage, consumer string
+}
 
 func open(t *testing.T) bench {
 	if os.Getenv("DISTORT_MEASURE") == "" {
 		t.Skip("`make bench-data` measures")
 	}
-	return bench{world.Open(t, name)}
+	return bench{world.Open(t, name), storageNode, consumerNode}
+}
+
+// in returns the same bench for a subtest.
+func (w bench) in(t *testing.T) bench {
+	w.World = w.For(t)
+	return w
 }
 
 func (w bench) path(dir, file string) string {

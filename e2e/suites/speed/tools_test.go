@@ -5,34 +5,33 @@ import "github.com/distort-io/distort/e2e/internal/suite"
 // tools are the scripts with which an administrator does the work of a volume manager. They have
 // the drive in $drive.
 type tools struct {
-	// prepare makes the layout, and fill the volumes of the numbers $first to $last, whose
+	// prepare makes the layout, for up to $entries volumes, and fill the volumes of the numbers $first to $last, whose
 	// devices are $prefix and the number.
 	prepare, fill, prefix string
 	// create makes the volume $n with $bytes, and remove erases and removes it.
 	create, remove string
 	// clone makes the volume $n as a copy of volume 1.
 	clone string
-	// deactivate leaves all volumes as a boot does, and activate makes them ready for export.
+	// activate makes all volumes ready for export, and deactivate undoes what the boot has done of that.
 	activate, deactivate string
 	// clear removes the layout with all its volumes.
 	clear string
 }
 
 const (
-	sfdisk        = `sfdisk --quiet --no-reread --no-tell-kernel `
-	prepareLVM    = `vgcreate by_hand $drive`
-	fillLVM       = `for i in $(seq $first $last); do echo lvcreate --yes --name v$i `
-	removeLVM     = `lvremove --yes by_hand/v$n`
-	lvmPrefix     = `/dev/by_hand/v`
-	eraseVolume   = `blkdiscard --force $prefix$n; `
-	clearLVM      = deactivateLVM + `; wipefs --all --force $drive; blkdiscard --force $drive`
-	activateLVM   = `vgchange --activate y --monitor n by_hand`
-	deactivateLVM = `vgchange --activate n by_hand`
+	sfdisk      = `sfdisk --quiet --no-reread --no-tell-kernel `
+	prepareLVM  = `vgcreate --setautoactivation n by_hand $drive`
+	fillLVM     = `for i in $(seq $first $last); do echo lvcreate --yes --name v$i `
+	removeLVM   = `lvremove --yes by_hand/v$n`
+	lvmPrefix   = `/dev/by_hand/v`
+	eraseVolume = `blkdiscard --force $prefix$n; `
+	clearLVM    = `vgchange --activate n by_hand; wipefs --all --force $drive; blkdiscard --force $drive`
+	activateLVM = `vgchange --activate y --monitor n by_hand`
 )
 
 var toolsOf = map[string]tools{
 	suite.Partition.Name: {
-		prepare: `echo label: gpt | ` + sfdisk + `$drive`,
+		prepare: `printf "label: gpt\ntable-length: $entries\n" | ` + sfdisk + `$drive`,
 		fill:    `for i in $(seq $first $last); do echo size=4MiB; done | ` + sfdisk + `--append $drive; partx --update $drive`,
 		prefix:  `${drive}p`,
 		create:  `echo "$n : size=$((bytes / 512))" | ` + sfdisk + `--append $drive; partx --update --nr $n $drive`,
@@ -43,14 +42,14 @@ var toolsOf = map[string]tools{
 	suite.LVM.Name: {
 		prepare: prepareLVM, fill: fillLVM + `--size 4m by_hand; done | lvm`, prefix: lvmPrefix,
 		create: `lvcreate --yes --name v$n --size ${bytes}b by_hand`, remove: eraseVolume + removeLVM, clear: clearLVM,
-		activate: activateLVM, deactivate: deactivateLVM,
+		activate: activateLVM,
 	},
 	suite.Thin.Name: {
 		prepare: prepareLVM + `; lvcreate --extents 90%FREE --monitor n --thinpool pool by_hand`,
 		fill:    fillLVM + `--virtualsize 4m --thinpool pool --monitor n by_hand; done | lvm`, prefix: lvmPrefix,
 		create: `lvcreate --yes --name v$n --virtualsize ${bytes}b --thinpool pool --monitor n by_hand`, remove: removeLVM, clear: clearLVM,
-		clone:    `lvcreate --yes --name v$n --snapshot --setactivationskip n --monitor n by_hand/v1`,
-		activate: activateLVM, deactivate: deactivateLVM,
+		clone:    `lvcreate --yes --name v$n --type thin --setactivationskip n --monitor n by_hand/v1`,
+		activate: activateLVM,
 	},
 	suite.Zvol.Name: zfsTools, suite.Dataset.Name: datasetTools,
 }

@@ -106,7 +106,7 @@ func (w *World) Provide(b suite.Backend) {
 		w.hasPool, w.zfs = true, suite.Prepared(w.T, prepare.StepZFS)
 		w.Configure("agent.nfs=true")
 		for _, node := range w.stores {
-			guid, err := w.importPool(w.T.Context(), node.Name)
+			guid, err := w.ImportPool(w.T.Context(), node.Name)
 			w.Must(err)
 			w.Must(w.DeclarePools(w.T.Context(), node.Name, v1alpha1.DefaultNetworkDomain, guid))
 			_, err = w.WaitStorageNode(w.T.Context(), node.Name, v1alpha1.ReasonObservationSucceeded)
@@ -115,8 +115,8 @@ func (w *World) Provide(b suite.Backend) {
 	}
 }
 
-// importPool does what a storage node does at boot, and creates the pool the first time.
-func (w *World) importPool(ctx context.Context, node string) (guid string, err error) {
+// ImportPool does what a storage node does at boot, and creates the pool the first time. It follows a Provide for a pool.
+func (w *World) ImportPool(ctx context.Context, node string) (guid string, err error) {
 	guest, err := w.Lab.Guest(node)
 	if err == nil {
 		err = zpool.Load(ctx, guest, w.zfs)
@@ -140,7 +140,7 @@ func (w *World) PowerOn(node string) {
 func (w *World) Boot(ctx context.Context, node string) error {
 	err := w.Lab.PowerOn(ctx, node)
 	if err == nil && w.hasPool && slices.ContainsFunc(w.stores, func(n layout.Node) bool { return n.Name == node }) {
-		_, err = w.importPool(ctx, node)
+		_, err = w.ImportPool(ctx, node)
 	}
 	return err
 }
