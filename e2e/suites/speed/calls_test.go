@@ -9,6 +9,8 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -86,12 +88,18 @@ func (c *caller) add(n int, bytes int64, raw bool, source *csi.VolumeContentSour
 	c.names++
 	c.volumes = append(c.volumes, make([]*csi.Volume, n)...)
 	c.each(n, func(ctx context.Context, i int) error {
-		answer, err := c.controller.CreateVolume(ctx, &csi.CreateVolumeRequest{
+		request := &csi.CreateVolumeRequest{
 			Name: fmt.Sprintf("pvc-speed-%d-%d", c.names, i), CapacityRange: &csi.CapacityRange{RequiredBytes: bytes},
 			VolumeCapabilities: []*csi.VolumeCapability{capability(raw)}, Parameters: c.parameters, VolumeContentSource: source,
+		}
+		// ZFS frees the space of the last volume a little after its deletion.
+		return c.Eventually(ctx, "there is capacity for "+request.GetName(), func(ctx context.Context) (string, error) {
+			answer, err := c.controller.CreateVolume(ctx, request)
+			if c.volumes[i] = answer.GetVolume(); status.Code(err) == codes.ResourceExhausted {
+				return err.Error(), nil
+			}
+			return "", err
 		})
-		c.volumes[i] = answer.GetVolume()
-		return err
 	})
 }
 
