@@ -12,10 +12,11 @@ import (
 
 // longestGap writes one block after the other while something is done, and returns the most seconds between two.
 func (r replicated) longestGap(v *world.Volume, do func()) float64 {
-	r.In(v.Name, `rm -f /tmp/stop; (while dd if=/dev/urandom of=`+flow.DevicePath+` bs=4k count=1 oflag=direct 2>/dev/null; do
+	r.In(v.Name, `rm -f /tmp/stop /tmp/ended; (trap "echo >/tmp/ended" EXIT; while dd if=/dev/urandom of=`+flow.DevicePath+` bs=4k count=1 oflag=direct 2>/dev/null; do
 read now _ </proc/uptime; echo $now; [ ! -e /tmp/stop ] || exit; sleep 0.05; done; echo >/tmp/failed) >/tmp/times 2>&1 &`)
 	do()
-	gap, err := strconv.ParseFloat(r.In(v.Name, `touch /tmp/stop; [ ! -e /tmp/failed ]
+	// A writer that outlived its turn would write into the times of the next.
+	gap, err := strconv.ParseFloat(r.In(v.Name, `touch /tmp/stop; until [ -e /tmp/ended ]; do sleep 0.1; done; [ ! -e /tmp/failed ]
 awk 'NR > 1 && $1 - last > most {most = $1 - last} {last = $1} END {print most}' /tmp/times`), 64)
 	r.Must(err)
 	return gap
