@@ -26,8 +26,9 @@ func (n slowNode) Run(ctx context.Context, c command.Cmd) (command.Result, error
 	return n.Node.Run(ctx, c)
 }
 
+// Each dataset takes up to four seconds, and 16 are worked on at a time. That leaves six seconds for flushes.
 func TestDatasetsThatAreMountedTogetherShareAFlush(t *testing.T) {
-	for title, c := range map[string]struct{ clients, least, most int }{"attached": {1, 1, 4}, "not attached": {0, 0, 0}} {
+	for title, c := range map[string]struct{ clients, least, most int }{"attached": {1, 1, 6}, "not attached": {0, 0, 0}} {
 		t.Run(title, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				node := slowNode{nfstest.NewNode(func(string, bool) bool { return true })}
