@@ -32,7 +32,7 @@ func (w bench) newHand(b suite.Backend, volumes int) *hand {
 	return h
 }
 
-// findDrive sets the variables, and imports the pool first. Each boot names the drives anew.
+// findDrive sets the variables, and imports the pool first. The name of a drive can change with each boot.
 func (h *hand) findDrive() {
 	storage, err := layout.FindIn(h.Lab.Nodes(), h.storage)
 	h.Must(err)
