@@ -47,7 +47,7 @@ func (h HostDevices) Lookup(_ context.Context, dataset string) (Device, error) {
 	case !node.MatchString(filepath.Base(path)):
 		return Device{}, fmt.Errorf("%s is %s, which is not a zvol", link, path)
 	}
-	f, err := open(path)
+	f, err := zvols.open(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENXIO):
 		return Device{}, fmt.Errorf("%w: %w", ErrNoDevice, err)
@@ -63,10 +63,6 @@ func (h HostDevices) Lookup(_ context.Context, dataset string) (Device, error) {
 		return Device{}, fmt.Errorf("%w: %s leads to %s, which is %s", ErrNoDevice, link, path, name)
 	}
 	return Device{Path: path, SizeBytes: size}, nil
-}
-
-func open(path string) (*os.File, error) {
-	return os.OpenFile(path, unix.O_RDONLY|unix.O_NONBLOCK|unix.O_CLOEXEC, 0) // never O_CREAT
 }
 
 // udevPatience is how long a zvol may be without its link before udev counts as having missed it.
@@ -99,7 +95,7 @@ func (h HostDevices) withoutLink(dataset, links string) (Device, bool) {
 
 // Describe returns the dataset and the size in bytes of the zvol with this device node.
 func Describe(path string) (dataset string, size int64, err error) {
-	f, err := open(path)
+	f, err := zvols.open(path)
 	if err != nil {
 		return "", 0, err
 	}
