@@ -124,7 +124,7 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 		return Host{}, err
 	}
 	host.Keyring = nodekey.KernelKeyring{}
-	host.Placeholders = placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
+	host.Placeholders = &placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
 	if _, err := exec.LookPath("lvm"); err != nil {
 		logger.Info("volume managers lvm and lvm-thin are not available", "reason", err.Error())
 	} else if host.LVM, err = lvm.New(lvm.Config{

@@ -9,12 +9,20 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
 
 // Loops are the placeholders of a host, whose sysfs and device nodes are at these paths.
-type Loops struct{ Sys, Dev string }
+type Loops struct {
+	Sys, Dev string
+
+	mu sync.Mutex
+	// devices has the kernel's names of the placeholders, such as loop3. Only this process creates any, so
+	// all loop devices are read once.
+	devices map[string]string
+}
 
 const filePrefix = "distort-standby-"
 
@@ -23,7 +31,9 @@ const attempts = 16
 
 // Ensure returns the path of the placeholder with this name, and creates it with this size
 // and logical block size in bytes if there is none.
-func (l Loops) Ensure(name string, size, blockSize int64) (string, error) {
+func (l *Loops) Ensure(name string, size, blockSize int64) (string, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if path, err := l.find(name); err != nil || path != "" {
 		return path, err
 	}
@@ -39,16 +49,19 @@ func (l Loops) Ensure(name string, size, blockSize int64) (string, error) {
 	if _, err := unix.FcntlInt(uintptr(file), unix.F_ADD_SEALS, unix.F_SEAL_WRITE); err != nil {
 		return "", fmt.Errorf("seal a memory file: %w", err)
 	}
+	var path string
 	for range attempts {
-		var path string
 		if path, err = l.attach(&unix.LoopConfig{Fd: uint32(file), Size: uint32(blockSize)}); !errors.Is(err, unix.EBUSY) {
-			return path, err
+			break
 		}
 	}
-	return "", err
+	if err == nil {
+		l.devices[name] = filepath.Base(path)
+	}
+	return path, err
 }
 
-func (l Loops) attach(config *unix.LoopConfig) (string, error) {
+func (l *Loops) attach(config *unix.LoopConfig) (string, error) {
 	var number int
 	err := ioctl(filepath.Join(l.Dev, "loop-control"), func(fd int) (err error) {
 		number, err = unix.IoctlRetInt(fd, unix.LOOP_CTL_GET_FREE)
@@ -66,7 +79,9 @@ func (l Loops) attach(config *unix.LoopConfig) (string, error) {
 
 // Remove makes sure that there is no placeholder with this name. One that is open goes when
 // it is closed.
-func (l Loops) Remove(name string) error {
+func (l *Loops) Remove(name string) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	path, err := l.find(name)
 	if err != nil || path == "" {
 		return err
@@ -79,15 +94,31 @@ func (l Loops) Remove(name string) error {
 }
 
 // find returns "" when there is no such placeholder.
-func (l Loops) find(name string) (string, error) {
-	files, err := filepath.Glob(filepath.Join(l.Sys, "block", "loop*", "loop", "backing_file"))
-	for _, file := range files {
-		// A device that is detached meanwhile cannot be read, and is none.
-		if text, _ := os.ReadFile(file); strings.TrimSpace(string(text)) == "/memfd:"+filePrefix+name+" (deleted)" {
-			return filepath.Join(l.Dev, filepath.Base(filepath.Dir(filepath.Dir(file)))), nil
+func (l *Loops) find(name string) (string, error) {
+	if l.devices == nil {
+		dirs, err := filepath.Glob(filepath.Join(l.Sys, "block", "loop*"))
+		if err != nil {
+			return "", err
+		}
+		l.devices = map[string]string{}
+		for _, dir := range dirs {
+			l.devices[l.nameOf(filepath.Base(dir))] = filepath.Base(dir)
 		}
 	}
-	return "", err
+	if device, known := l.devices[name]; known && l.nameOf(device) == name {
+		return filepath.Join(l.Dev, device), nil
+	}
+	delete(l.devices, name)
+	return "", nil
+}
+
+// nameOf returns "" for a loop device that is no placeholder.
+func (l *Loops) nameOf(device string) string {
+	text, _ := os.ReadFile(filepath.Join(l.Sys, "block", device, "loop", "backing_file")) // a detached device has none
+	if name, ours := strings.CutPrefix(string(text), "/memfd:"+filePrefix); ours {
+		return strings.TrimSuffix(name, " (deleted)\n")
+	}
+	return ""
 }
 
 func ioctl(path string, call func(fd int) error) error {

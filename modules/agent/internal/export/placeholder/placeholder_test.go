@@ -1,9 +1,12 @@
 package placeholder_test
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -11,12 +14,18 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
 )
 
-func TestAPlaceholderHasItsGeometryAndTakesNoWrite(t *testing.T) {
+// newLoops returns those of a process that has just started.
+func newLoops(t *testing.T) *placeholder.Loops {
+	t.Helper()
 	if err := unix.Access("/dev/loop-control", unix.W_OK); err != nil {
 		t.Skipf("needs loop devices: %v", err)
 	}
+	return &placeholder.Loops{Sys: "/sys", Dev: "/dev"}
+}
+
+func TestAPlaceholderHasItsGeometryAndTakesNoWrite(t *testing.T) {
 	const size, blockSize = 2 << 40, 4096
-	loops, name := placeholder.Loops{Sys: "/sys", Dev: "/dev"}, fmt.Sprint("test-", os.Getpid())
+	loops, name := newLoops(t), fmt.Sprint("test-", os.Getpid())
 	path, err := loops.Ensure(name, size, blockSize)
 	if err != nil {
 		t.Fatal(err)
@@ -28,8 +37,10 @@ func TestAPlaceholderHasItsGeometryAndTakesNoWrite(t *testing.T) {
 			}
 		}
 	})
-	if again, err := loops.Ensure(name, size, blockSize); err != nil || again != path {
-		t.Errorf("asked again: %s, %v; want %s", again, err, path)
+	for process, l := range map[string]*placeholder.Loops{"the same": loops, "the next": newLoops(t)} {
+		if again, err := l.Ensure(name, size, blockSize); err != nil || again != path {
+			t.Errorf("%s process asked again: %s, %v; want %s", process, again, err, path)
+		}
 	}
 	device, err := os.OpenFile(path, os.O_RDWR|os.O_SYNC, 0)
 	if err != nil {
@@ -44,5 +55,22 @@ func TestAPlaceholderHasItsGeometryAndTakesNoWrite(t *testing.T) {
 	}
 	if _, err := device.WriteAt(make([]byte, blockSize), 0); err == nil {
 		t.Error("a write succeeded")
+	}
+}
+
+func TestALoopDeviceThatHasAnotherFileNowIsLeftAlone(t *testing.T) {
+	loops, other := newLoops(t), newLoops(t)
+	first, second := fmt.Sprint("first-", os.Getpid()), fmt.Sprint("second-", os.Getpid())
+	_, created := loops.Ensure(first, 1<<20, 512)
+	if err := errors.Join(created, other.Remove(first)); err != nil {
+		t.Fatal(err)
+	}
+	path, err := other.Ensure(second, 1<<20, 512)
+	if err := errors.Join(err, loops.Remove(first)); err != nil {
+		t.Error(err)
+	}
+	file, err := os.ReadFile(filepath.Join("/sys/block", filepath.Base(path), "loop/backing_file"))
+	if err := errors.Join(err, other.Remove(second)); err != nil || !strings.Contains(string(file), second) {
+		t.Errorf("%s has the file %q: %v", path, file, err)
 	}
 }
