@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -171,10 +172,11 @@ func (r *Restore) together(ctx context.Context, backend Backend, transport v1alp
 	if err != nil {
 		return err
 	}
-	volumes := make([]*Volume, len(all))
-	errs := each(all, func(i int, c *candidate) (err error) {
-		volumes[i], err = r.exportOf(ctx, backend, c, seen, at)
-		return err
+	volumes, errs := make([]*Volume, len(all)), make([]error, len(all))
+	lock.Each(all, restoreConcurrency, func(i int, c *candidate) {
+		if volumes[i], errs[i] = r.exportOf(ctx, backend, c, seen, at); errs[i] != nil {
+			errs[i] = fmt.Errorf("%s: %w", objects.Name(c.Slice), errs[i])
+		}
 	})
 	var ready []Volume
 	for _, v := range volumes {
@@ -229,7 +231,7 @@ func (r *Restore) candidates(ctx context.Context, backend Backend, transport v1a
 	// Volumes that can stand by share one limit: those on a drive that hangs delay the others once.
 	shared, cancel := context.WithTimeout(ctx, restoreTimeout)
 	defer cancel()
-	each(out, func(_ int, c *candidate) error {
+	lock.Each(out, restoreConcurrency, func(_ int, c *candidate) {
 		switch {
 		case c.device != "":
 		case blockSizeOf(c.Slice) > 0:
@@ -237,7 +239,6 @@ func (r *Restore) candidates(ctx context.Context, backend Backend, transport v1a
 		default:
 			c.device, c.missing = r.find(ctx, c.Slice)
 		}
-		return nil
 	})
 	return out, nil
 }
@@ -268,22 +269,4 @@ func (r *Restore) find(ctx context.Context, s v1alpha1.Slice) (string, error) {
 		return "", err
 	}
 	return path, nil
-}
-
-// each runs do for all candidates, some at once, and returns its errors with their names.
-func each(all []*candidate, do func(int, *candidate) error) []error {
-	errs := make([]error, len(all))
-	var group sync.WaitGroup
-	slots := make(chan struct{}, restoreConcurrency)
-	for i, c := range all {
-		slots <- struct{}{}
-		group.Go(func() {
-			defer func() { <-slots }()
-			if err := do(i, c); err != nil {
-				errs[i] = fmt.Errorf("%s: %w", objects.Name(c.Slice), err)
-			}
-		})
-	}
-	group.Wait()
-	return errs
 }

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 )
 
 // Ensure implements export.Backend.
@@ -46,18 +46,11 @@ const exportsAtOnce = 16
 // EnsureAll implements export.Backend. Clients wait for what is not there yet, so the order does not matter.
 func (s *Server) EnsureAll(ctx context.Context, each time.Duration, all []export.Volume) []error {
 	errs := make([]error, len(all))
-	var running sync.WaitGroup
-	slots := make(chan struct{}, exportsAtOnce)
-	for i, v := range all {
-		slots <- struct{}{}
-		running.Go(func() {
-			defer func() { <-slots }()
-			ctx, cancel := context.WithTimeout(ctx, each)
-			defer cancel()
-			_, errs[i] = s.Ensure(ctx, v)
-		})
-	}
-	running.Wait()
+	lock.Each(all, exportsAtOnce, func(i int, v export.Volume) {
+		ctx, cancel := context.WithTimeout(ctx, each)
+		defer cancel()
+		_, errs[i] = s.Ensure(ctx, v)
+	})
 	return errs
 }
 

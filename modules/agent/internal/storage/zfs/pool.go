@@ -55,14 +55,14 @@ func ValidGUID(s string) bool {
 
 // Pools lists all imported pools. It reads no disk.
 func (m *Manager) Pools(ctx context.Context) ([]Pool, error) {
-	pools, err := m.listPools(ctx, struct{}{})
+	pools, err := m.listPools(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list pools: %w", err)
 	}
 	return slices.Clone(pools), nil
 }
 
-func (m *Manager) readPools(ctx context.Context, _ struct{}) (out []Pool, _ error) {
+func (m *Manager) readPools(ctx context.Context) (out []Pool, _ error) {
 	lines, err := m.run(ctx, "zpool", "list", "-Hp", "-o", "name,guid,health,readonly")
 	if err != nil {
 		return nil, err

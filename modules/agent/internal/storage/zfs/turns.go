@@ -2,7 +2,6 @@ package zfs
 
 import (
 	"context"
-	"sync"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 )
@@ -65,14 +64,5 @@ const programsAtOnce = 16
 
 // atOnce does a step of each call that has not failed. ZFS commits changes that come together in one transaction group.
 func atOnce[In, Out any](calls []*lock.Call[In, Out], step func(*lock.Call[In, Out]) error) {
-	var running sync.WaitGroup
-	slots := make(chan struct{}, programsAtOnce)
-	for _, c := range lock.Going(calls) {
-		slots <- struct{}{}
-		running.Go(func() {
-			c.Err = step(c)
-			<-slots
-		})
-	}
-	running.Wait()
+	lock.Each(lock.Going(calls), programsAtOnce, func(_ int, c *lock.Call[In, Out]) { c.Err = step(c) })
 }

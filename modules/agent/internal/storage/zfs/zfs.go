@@ -87,7 +87,7 @@ type Manager struct {
 	// pools is for changes and audits for periodic reads, both by the pool's GUID. opens is by the path of a vdev or zvol.
 	pools, audits, opens *lock.Locks
 	// Calls that wait together share their reads.
-	listPools  func(context.Context, struct{}) ([]Pool, error)
+	listPools  func(context.Context) ([]Pool, error)
 	checkDisks func(context.Context, poolKey) (struct{}, error)
 	finds      *lock.Queue[poolKey, Spec, Volume]
 	creations  *lock.Queue[poolKey, creation, Volume]
@@ -117,7 +117,7 @@ func New(c Config) (*Manager, error) {
 		pools: lock.New("pool"), audits: lock.New("pool"), opens: lock.New("device"), changes: map[string]uint64{},
 		snapshotNames: map[string]map[string]string{},
 	}
-	m.listPools = lock.Share(lock.New("pool"), func(struct{}) string { return "*" }, m.readPools)
+	m.listPools = lock.Single("zpool list", m.readPools)
 	m.checkDisks = lock.Share(lock.New("pool"), poolKey.id, func(ctx context.Context, k poolKey) (struct{}, error) { return struct{}{}, m.readDisks(ctx, k.pool()) })
 	m.finds = lock.NewQueue(lock.New("pool"), poolKey.id, m.findEach)
 	m.creations, m.deletions = changeQueue(m, m.createAll), changeQueue(m, m.destroyAll)
