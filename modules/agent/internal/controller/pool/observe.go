@@ -201,10 +201,10 @@ func (r *Reporter) begin(guid v1alpha1.PoolGUID, published int64, volumes []v1al
 	return next
 }
 
-// volumes are those that this node owns.
+// volumes are those that this node owns. They share their fields with the cache.
 func (r *Reporter) volumes(ctx context.Context) ([]v1alpha1.Volume, error) {
 	var all v1alpha1.VolumeList
-	if err := r.Client.List(ctx, &all); err != nil {
+	if err := r.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list volumes of this node: %w", err)
 	}
 	return slices.DeleteFunc(all.Items, func(v v1alpha1.Volume) bool { return v.Spec.OwnerNode != r.NodeName }), nil
