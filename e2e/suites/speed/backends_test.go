@@ -29,8 +29,7 @@ func TestVolumes(t *testing.T) {
 
 	// The shell has nodes of its own, so that both sides can work at the same time.
 	shell := bench{w.World, layout.SecondStorage().Name, world.NodeA}
-	w.Must(w.RunAgent(t.Context(), shell.storage, false))
-	w.Until("the agent has ended", shell.storage, "pgrep -c distort-agent || true", "0")
+	shell.stopAgent()
 	w.Configure("agent.extraArgs=null") // the lab's agent scans more often than the default
 	results, file := w.resume(volumes)
 	measure := world.Scenario{Name: "steps", Run: func(part *world.World, b suite.Backend) {
@@ -63,6 +62,11 @@ func (w bench) compare(shell bench, b suite.Backend, volumes int) result {
 		w.T.FailNow()
 	}
 	return r
+}
+
+func (w bench) stopAgent() {
+	w.Must(w.RunAgent(w.T.Context(), w.storage, false))
+	w.Until("the agent has ended", w.storage, "pgrep -c distort-agent || true", "0")
 }
 
 // reboot leaves the storage node without an agent. One that runs sees the shutdown, and flushes thin pools.

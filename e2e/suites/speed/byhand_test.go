@@ -93,6 +93,8 @@ func (h *hand) release() {
 	h.run(h.storage, 1, h.protocol.revoke)
 }
 
+func (*hand) withoutAgent(measure func()) { measure() }
+
 func (h *hand) restart() float64 {
 	h.reboot()
 	h.findDrive()

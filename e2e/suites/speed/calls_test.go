@@ -179,6 +179,12 @@ func (c *caller) release() {
 	})
 }
 
+func (c *caller) withoutAgent(measure func()) {
+	c.stopAgent()
+	measure()
+	c.Must(c.RunAgent(c.T.Context(), c.storage, true))
+}
+
 func (c *caller) restart() float64 {
 	c.each(len(c.volumes), func(ctx context.Context, i int) error {
 		_, err := c.attach(ctx, i, false)

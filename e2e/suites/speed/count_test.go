@@ -43,9 +43,18 @@ func (w bench) atRest(guests []string) (count float64) {
 	return count
 }
 
+// settle gives each step the same beginning, and returns the instructions so far. Otherwise two timers fall into some steps:
+// udev ends its idle workers after three seconds, and ZFS commits after five. A new property ends the workers now.
+func (w bench) settle(guests []string) float64 {
+	for _, guest := range guests {
+		w.On(guest, "udevadm settle --timeout 600; udevadm control --property=SETTLED=1; [ ! -e /dev/zfs ] || zpool sync")
+	}
+	return w.atRest(guests)
+}
+
 // count returns the instructions of a step, with those of what it sets off, such as udev's rules.
 func (w bench) count(guests []string, step func()) float64 {
-	before := w.atRest(guests)
+	before := w.settle(guests)
 	step()
 	return w.atRest(guests) - before
 }
@@ -56,16 +65,10 @@ type cost []float64
 // least is the figure of a step: cold caches and periodic work only ever add to a turn.
 func (c cost) least() float64 { return slices.Min(c) }
 
-// typical is the figure of requests, whose turns scatter in both directions.
-func (c cost) typical() float64 { return median(c) }
-
-// figure makes one number of a cost.
-type figure func(cost) float64
-
-func (f figure) ratio(a, b cost) string { return fmt.Sprintf("%.2f", f(a)/f(b)) }
+func (c cost) ratio(to cost) string { return fmt.Sprintf("%.2f", c.least()/to.least()) }
 
 // againstItself is the ratio between the figures of the even and of the odd turns. One turn has none.
-func (f figure) againstItself(c cost) string {
+func (c cost) againstItself() string {
 	if len(c) < 2 {
 		return ""
 	}
@@ -73,10 +76,10 @@ func (f figure) againstItself(c cost) string {
 	for i, turn := range c {
 		halves[i%2] = append(halves[i%2], turn)
 	}
-	return f.ratio(halves[1], halves[0])
+	return halves[1].ratio(halves[0])
 }
 
 // comparison is the cells of a step, in units of so many instructions.
-func (f figure) comparison(ours, baseline cost, unit float64) []string {
-	return []string{fmt.Sprintf("%.0f", f(ours)/unit), fmt.Sprintf("%.0f", f(baseline)/unit), f.ratio(ours, baseline), f.againstItself(baseline)}
+func (c cost) comparison(baseline cost, unit float64) []string {
+	return []string{fmt.Sprintf("%.0f", c.least()/unit), fmt.Sprintf("%.0f", baseline.least()/unit), c.ratio(baseline), baseline.againstItself()}
 }

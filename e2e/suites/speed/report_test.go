@@ -10,13 +10,13 @@ import (
 const thousand, million = 1e3, 1e6
 
 // table compares the steps that each backend has, in units of so many instructions.
-func table(results []result, f figure, unit float64, steps ...string) string {
+func table(results []result, unit float64, steps ...string) string {
 	rows := [][]string{{"backend", "step", "DISTORT", "by hand", "ratio", "by hand against itself"}}
 	for _, r := range results {
 		title := r.Backend
 		for _, step := range steps {
 			if r.Ours[step] != nil {
-				rows, title = append(rows, append([]string{title, step}, f.comparison(r.Ours[step], r.ByHand[step], unit)...)), ""
+				rows, title = append(rows, append([]string{title, step}, r.Ours[step].comparison(r.ByHand[step], unit)...)), ""
 			}
 		}
 	}
@@ -24,11 +24,10 @@ func table(results []result, f figure, unit float64, steps ...string) string {
 }
 
 func growth(results []result) string {
-	f := figure(cost.least)
 	rows := [][]string{{"backend", "DISTORT", "by hand", "ratio", "by hand against itself", "growth", "growth by hand"}}
 	for _, r := range results {
-		row := append([]string{r.Backend}, f.comparison(r.Ours[crowded], r.ByHand[crowded], million)...)
-		rows = append(rows, append(row, f.ratio(r.Ours[crowded], r.Ours[created]), f.ratio(r.ByHand[crowded], r.ByHand[created])))
+		row := append([]string{r.Backend}, r.Ours[crowded].comparison(r.ByHand[crowded], million)...)
+		rows = append(rows, append(row, r.Ours[crowded].ratio(r.Ours[created]), r.ByHand[crowded].ratio(r.ByHand[created])))
 	}
 	return figures.Table(rows)
 }
@@ -55,7 +54,7 @@ func (w bench) report(results []result, volumes int) {
 
 Millions of instructions for one volume of 1 GiB, with ext4 unless it is a dataset.
 
-` + table(results, cost.least, million, created, used, released, deleted))
+` + table(results, million, created, used, released, deleted))
 	w.publish(fmt.Sprintf(`Many volumes at once
 
 Millions of instructions for %d volumes of 4 MiB with their exports. DISTORT gets all calls at once, and the shell makes one
@@ -63,7 +62,7 @@ change after the other. Creations begin and deletions end with one volume; clone
 
 ![The table below as bars](performance-data.svg)
 
-%s`, burst, table(results, cost.least, million, creations, clones, deletions)))
+%s`, burst, table(results, million, creations, clones, deletions)))
 	w.publish(fmt.Sprintf(`Beside many volumes
 
 Millions of instructions to create and export one volume beside %d others. Growth is the ratio to the same beside one.
@@ -74,11 +73,12 @@ Millions of instructions to create and export one volume beside %d others. Growt
 Millions of instructions from the start of the agent's container until %d attached volumes are served again. The shell
 activates its volumes, exports each and admits the host. Both nodes were rebooted, and their pools are imported already.
 
-%s`, volumes, table(results, cost.least, million, restarted)))
+%s`, volumes, table(results, million, restarted)))
 	w.publish(fmt.Sprintf(`Reads and writes
 
-Thousands of instructions on both nodes for one direct request of 4 KiB to a raw volume, as the median of %d turns of %d.
-DISTORT's side includes [the queue](explanation/outages.md) that holds I/O during an outage. Both zvols have %s.
+Thousands of instructions on both nodes for one direct request of 4 KiB to a raw volume, as the lowest of %d turns of %d.
+DISTORT's side includes [the queue](explanation/outages.md) that holds I/O during an outage. No request passes the agent, which
+is stopped meanwhile. Both zvols have %s, and the lab does not flush the file that holds their pool.
 
-%s`, jobTurns, requests, "`sync=always`", table(results, cost.typical, thousand, reads, writes)))
+%s`, jobTurns, requests, "`sync=always`", table(results, thousand, reads, writes)))
 }

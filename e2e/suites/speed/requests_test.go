@@ -3,18 +3,21 @@ package speed
 import "fmt"
 
 const (
-	reads, writes = "read", "write"
-	// A job has many short turns, because now and then a guest spins while it waits for its emulator.
-	jobTurns, requests = 12, 320
+	reads, writes      = "read", "write"
+	jobTurns, requests = 8, 800
 	// topDevice prints the device that a pod would get of the consumer's only volume.
 	topDevice = `disk=$(ls /sys/block | grep -x 'nvme[0-9]*n[0-9]*'); top=$(ls /sys/block/$disk/holders); echo /dev/${top:-$disk}`
+	// A pool's disk is a sparse file. Its flush would be most of a zvol's write, and costs more where the file has holes.
+	setPoolCaches = `for d in /sys/block/loop*/loop; do [ ! -d $d ] || echo %q >${d%%/*}/queue/write_cache; done`
 )
 
 // request returns the cost of one request of dd. That of starting it is measured and taken off, which would not
 // work with fio: it calibrates its clock by spinning.
 func (w bench) request(operands string) (c cost) {
 	run := func(n int) float64 {
-		return w.count(w.onBoth(), func() { w.On(w.consumer, fmt.Sprintf("dd bs=4k count=%d %s", n, operands)) })
+		before := w.instructions(w.onBoth())
+		w.On(w.consumer, fmt.Sprintf("dd bs=4k count=%d %s", n, operands))
+		return w.instructions(w.onBoth()) - before
 	}
 	var start cost
 	for range turns {
@@ -30,9 +33,16 @@ func (r run) readAndWrite() {
 	r.useRaw()
 	device := r.On(r.consumer, topDevice)
 	write := "if=/run/data oflag=direct conv=nocreat of=" + device
-	r.On(r.consumer, "head -c 2M /dev/urandom >/run/data; dd bs=1M "+write) // a thin volume then has its blocks
-	r.note(reads, r.request("of=/dev/null iflag=direct if="+device)...)
-	r.note(writes, r.request(write)...)
+	r.On(r.consumer, "head -c 4M /dev/urandom >/run/data; dd bs=1M "+write) // a thin volume then has its blocks
+	r.withoutAgent(func() {
+		r.settle(r.onBoth())
+		r.On(r.storage, fmt.Sprintf(setPoolCaches, "write through"))
+		r.On(r.consumer, "udevadm control --stop-exec-queue") // udev would read the device after each dd
+		r.note(reads, r.request("of=/dev/null iflag=direct if="+device)...)
+		r.note(writes, r.request(write)...)
+		r.On(r.consumer, "udevadm control --start-exec-queue")
+		r.On(r.storage, fmt.Sprintf(setPoolCaches, "write back"))
+	})
 	r.release()
 	r.remove(1)
 }

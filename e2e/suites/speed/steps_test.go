@@ -15,6 +15,9 @@ type side interface {
 	use()
 	useRaw()
 	release()
+	// withoutAgent leaves out the agent's periodic work. It would count as a part of each request, since the lab makes only
+	// 200 a second.
+	withoutAgent(measure func())
 	// restart returns the instructions for serving all volumes to a host again, on a node that serves none.
 	restart() float64
 	// clear removes the first volume. The shell also removes all others.

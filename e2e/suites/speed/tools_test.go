@@ -36,7 +36,7 @@ var toolsOf = map[string]tools{
 		prefix:  `${drive}p`,
 		create:  `echo "$n : size=$((bytes / 512))" | ` + sfdisk + `--append $drive; partx --update --nr $n $drive`,
 		// udev opens a partition that was written to, for a moment.
-		remove: eraseVolume + `until partx --delete --nr $n $drive; do udevadm settle --timeout 600; done; ` + sfdisk + `--delete $drive $n`,
+		remove: eraseVolume + `udevadm settle --timeout 600; until partx --delete --nr $n $drive; do udevadm settle --timeout 600; done; ` + sfdisk + `--delete $drive $n`,
 		clear:  `wipefs --all --force $drive; blkdiscard --force $drive; partx --delete $drive || [ ! -e ${drive}p1 ]`,
 	},
 	suite.LVM.Name: {
