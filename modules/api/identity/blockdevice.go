@@ -35,3 +35,7 @@ func SlotSerial(node, pciAddress string, nsid int64) string {
 func PartitionSerial(disk string, start int64) string {
 	return "part-" + hex32(purposeSpare, disk, strconv.FormatInt(start, 10))[:15]
 }
+
+// DiskSerial is the serial number of a drive that can have no other. It derives from the identifier of a layout
+// whose serial number nobody remembers, or from a serial number that another drive has kept.
+func DiskSerial(id string) string { return "disk-" + hex32(purposeDiskSerial, id)[:15] }

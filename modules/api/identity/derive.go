@@ -34,6 +34,7 @@ const (
 	purposePath            purpose = "path-serial"
 	purposeNamespaceSerial purpose = "namespace-serial"
 	purposeSlot            purpose = "slot-serial"
+	purposeDiskSerial      purpose = "disk-serial"
 	purposeSpare           purpose = "partition-serial"
 )
 

@@ -25,6 +25,7 @@ func TestIdentitiesNeverChange(t *testing.T) {
 		"SubsystemSerial":      {SubsystemSerial(uid), "ced9a9cd742268d85589"},
 		"PartitionUUID":        {PartitionUUID(uid), "69c9033e-da3c-8116-a345-54880b3a3f55"},
 		"FilesystemUUID":       {FilesystemUUID(uid), "cd5b6d35-caf6-889a-845c-fb22e4356425"},
+		"DiskSerial":           {DiskSerial("6f68c81b-627b-8490-8180-7c5b13413d70"), "disk-da249ef74108abf"},
 		"DiskGUID":             {DiskGUID("S4EMNX0R123456"), "6f68c81b-627b-8490-8180-7c5b13413d70"},
 		"DeviceName":           {DeviceName("storage-a", "S4EMNX0R123456"), "storage-a-9f5b82bda423d9e2"},
 		"VolumeName of others": {VolumeName("A name, not a label"), "csi-49cae2e995edfbbcb60110e53717dc23"},

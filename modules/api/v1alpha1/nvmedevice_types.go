@@ -126,6 +126,16 @@ type NVMeDeviceSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=20
 	SerialNumber string `json:"serialNumber"`
+	// DetectedSerialNumber is set for a drive that has kept its serial number through a change of its node's name, its
+	// slot or the agent's settings. It is the one that the drive would get if it were new.
+	// +kubebuilder:validation:MaxLength=20
+	// +optional
+	DetectedSerialNumber string `json:"detectedSerialNumber,omitempty"`
+	// CopyOf is the serial number of another drive whose layout this one has. The copy may be outdated, so it does
+	// not take that drive's place while this object exists.
+	// +kubebuilder:validation:MaxLength=20
+	// +optional
+	CopyOf string `json:"copyOf,omitempty"`
 	// Model is the drive's model number.
 	// +kubebuilder:validation:MaxLength=40
 	// +optional

@@ -103,6 +103,18 @@ spec:
                 maxLength: 512
                 pattern: ^/dev/[!-~]+$
                 type: string
+              copyOf:
+                description: |-
+                  CopyOf is the serial number of another drive whose layout this one has. The copy may be outdated, so it does
+                  not take that drive's place while this object exists.
+                maxLength: 20
+                type: string
+              detectedSerialNumber:
+                description: |-
+                  DetectedSerialNumber is set for a drive that has kept its serial number through a change of its node's name, its
+                  slot or the agent's settings. It is the one that the drive would get if it were new.
+                maxLength: 20
+                type: string
               logicalBlockSize:
                 description: LogicalBlockSize is the size of its sectors in bytes.
                 format: int64
