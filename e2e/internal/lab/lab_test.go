@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
@@ -38,7 +39,21 @@ func TestStateIsReadBack(t *testing.T) {
 	rec := &record{path: filepath.Join(l.Dir(), stateFile), state: State{
 		Created: time.Unix(1700000000, 0).UTC(), Artifacts: map[string]string{"a": "/x"}, Processes: map[string]process.Identity{},
 	}}
-	if err := rec.started("etcd", process.Identity{PID: 7, Start: 8, Boot: "b"}); err != nil {
+	if err := rec.save(rec.state); err != nil {
+		t.Fatal(err)
+	}
+	// Guests that are powered on at once each open the record.
+	var boots errgroup.Group
+	for pid, guest := range []string{"a", "b", "c", "d", "e"} {
+		id := process.Identity{PID: pid, Start: 8, Boot: "b"}
+		rec.state.Processes[guest] = id
+		own, err := l.open()
+		if err != nil {
+			t.Fatal(err)
+		}
+		boots.Go(func() error { return own.started(guest, id) })
+	}
+	if err := boots.Wait(); err != nil {
 		t.Fatal(err)
 	}
 	got, err := l.State()

@@ -10,8 +10,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
@@ -50,16 +51,31 @@ type State struct {
 
 // record is a State that is saved whenever it changes.
 type record struct {
-	mutex sync.Mutex
-	path  string
+	path string
+	// state is as it was when the record was opened.
 	state State
 }
 
+// change applies a change to the saved state. Several records, also of other processes, may do so at once.
 func (r *record) change(change func(*State)) error {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	change(&r.state)
-	data, err := json.MarshalIndent(r.state, "", "  ")
+	dir, err := os.Open(filepath.Dir(r.path))
+	if err != nil {
+		return fmt.Errorf("record the lab's state: %w", err)
+	}
+	defer dir.Close() // which unlocks
+	if err := unix.Flock(int(dir.Fd()), unix.LOCK_EX); err != nil {
+		return fmt.Errorf("lock the lab's state: %w", err)
+	}
+	state, err := readState(r.path)
+	if err != nil {
+		return err
+	}
+	change(&state)
+	return r.save(state)
+}
+
+func (r *record) save(state State) error {
+	data, err := json.MarshalIndent(state, "", "  ")
 	if err != nil {
 		return fmt.Errorf("record the lab's state: %w", err)
 	}
@@ -79,8 +95,10 @@ func (r *record) started(name string, id process.Identity) error {
 }
 
 // State reads the record of the lab.
-func (l *Lab) State() (State, error) {
-	data, err := os.ReadFile(filepath.Join(l.dir, stateFile))
+func (l *Lab) State() (State, error) { return readState(filepath.Join(l.dir, stateFile)) }
+
+func readState(path string) (State, error) {
+	data, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return State{}, ErrNotUp
 	}

@@ -43,7 +43,7 @@ func (l *Lab) Up(ctx context.Context, made prepare.Artifacts, storageNodes int, 
 		Created: time.Now(), Artifacts: made, StorageNodes: storageNodes, Accelerator: accelerator, Fast: fast, Program: program,
 		Processes: map[string]process.Identity{},
 	}}
-	if err := rec.change(func(*State) {}); err != nil {
+	if err := rec.save(rec.state); err != nil {
 		return err
 	}
 	if err := l.createNetwork(ctx); err != nil {
