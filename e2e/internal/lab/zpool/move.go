@@ -9,9 +9,11 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 )
 
+// When losetup closes the disk, udev may have the kernel scan it again, which removes the partition for a moment.
+// It does not while somebody holds a lock on the disk, and the lock waits for a scan that has begun.
 const adopt = `set -e
 disk=$(losetup --find --show --partscan "/var/tmp/$1.pool")
-zpool import -f -N -o cachefile=none -d "${disk}p1" -- "$1"`
+flock --shared "$disk" zpool import -f -N -o cachefile=none -d "${disk}p1" -- "$1"`
 
 // Import imports a pool whose disk the guest has, whoever had it last.
 func Import(ctx context.Context, guest *guestexec.Client, name string) error {

@@ -77,7 +77,7 @@ truncate -s "$2" "/var/tmp/$1.pool"
 disk=$(losetup --find --show --partscan "/var/tmp/$1.pool")
 echo 'start=1MiB' | sfdisk -q --label gpt "$disk"
 udevadm settle
-zpool create -o cachefile=none -o ashift=12 -O mountpoint=none -O canmount=off -- "$1" "${disk}p1"
+flock --shared "$disk" zpool create -o cachefile=none -o ashift=12 -O mountpoint=none -O canmount=off -- "$1" "${disk}p1"
 sync
 zpool list -Hp -o guid -- "$1"`
 
