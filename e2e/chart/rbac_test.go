@@ -136,6 +136,7 @@ func TestRights(t *testing.T) {
 		{"agent", "delete", ours, "nvmepartitions", namespace, "", false},
 		{"agent", "create", ours, "nvmevolumeattachments", namespace, "", false},
 		{"agent", "list", ours, "nvmepartitions", "default", "", false},
+		{"agent", "list", ours, "nvmedeviceclaims", "", "", true},
 		{"agent", "patch", ours, "nvmedeviceclaims", namespace, "", false},
 		{"agent", "watch", ours, "volumes", "", "", true},
 		{"agent", "patch", ours, "volumes", "", "", true},

@@ -125,6 +125,10 @@ rules:
   - apiGroups: [storage.distort.io]
     resources: [nvmedevices/status, rdmastoragenodes/status]
     verbs: [patch]
+  # The serial number that a drive had in another slot or node.
+  - apiGroups: [storage.distort.io]
+    resources: [nvmedeviceclaims]
+    verbs: [list]
   - apiGroups: [storage.distort.io]
     resources: [volumes, snapshots]
     verbs: [list, watch, patch]

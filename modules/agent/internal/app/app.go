@@ -128,6 +128,9 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	if host.Health != nil {
 		host.Health.Changed = uevents.Poke
 	}
+	if host.Namer != nil {
+		host.Namer.Cache, host.Namer.Live = mgr.GetClient(), mgr.GetAPIReader()
+	}
 	node, err := NewBackends(host, o, mgr.GetClient(), mgr.GetAPIReader())
 	if err != nil {
 		return nil, err
@@ -244,7 +247,7 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 		return err
 	}
 	if host.Wiper != nil {
-		if err := (&wipe.Reconciler{Wiper: *host.Wiper, Client: mgr.GetClient()}).SetupWithManager(mgr); err != nil {
+		if err := (&wipe.Reconciler{Wiper: *host.Wiper, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Namespace: o.Namespace}).SetupWithManager(mgr); err != nil {
 			return fmt.Errorf("set up the wiper: %w", err)
 		}
 	}

@@ -30,6 +30,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/agent/internal/storage/lvm"
+	"github.com/distort-io/distort/modules/agent/internal/storage/naming"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
@@ -45,7 +46,8 @@ type Hardware interface {
 // Host is everything of the node that the agent reads and changes. Tests bring
 // one of their own.
 type Host struct {
-	// Wiper and Zeroing may be nil.
+	// Namer, Wiper and Zeroing may be nil. New gives the Namer its clients.
+	Namer   *naming.Namer
 	Wiper   *wipe.Wiper
 	Zeroing func(inventory.Drive) string
 	// History may be nil.
@@ -80,11 +82,12 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	if err := checkTarget(nvmet); err != nil {
 		return Host{}, err
 	}
+	namer := &naming.Namer{Node: o.NodeName, Read: naming.ReadLayout}
 	reader, err := inventory.New(inventory.Config{
 		Roots: inventory.Roots{Sys: o.SysfsRoot, Proc: o.ProcfsRoot, Dev: o.DevRoot},
 		Deny:  o.DeviceDeny, TCPInterface: o.TCPInterface, TCPAddresses: o.TCPAddresses,
 		RDMAInterfaces: o.RDMAInterfaces, RDMANetworks: o.RDMANetworks, TCPNetworks: o.TCPNetworks,
-		BlockDevices: o.BlockDevices, SharedSerials: o.SharedSerials, NodeName: o.NodeName,
+		BlockDevices: o.BlockDevices, SharedSerials: o.SharedSerials, NodeName: o.NodeName, Namer: namer,
 	})
 	if err != nil {
 		return Host{}, err
@@ -103,8 +106,8 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	if err != nil {
 		return Host{}, err
 	}
-	host := Host{Hardware: reader, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
-	host.Wiper = &wipe.Wiper{Drives: reader, Prober: prober, Runner: run, Open: blockdev.Host{}.Writer}
+	host := Host{Hardware: reader, Namer: namer, Media: prober, Manager: manager, ZFS: pools, Target: target, SPDK: withSPDK}
+	host.Wiper = &wipe.Wiper{Drives: reader, Prober: prober, Runner: run, Blocks: blockdev.Host{}, Target: target, Layout: naming.ReadLayout}
 	host.Zeroing = func(d inventory.Drive) string { return blockdev.Zeroing(o.SysfsRoot, d) }
 	if host.Key, err = openKey(o.StateDir); err != nil {
 		return Host{}, err

@@ -35,6 +35,19 @@ type Drive struct {
 	NamespaceID int64
 	// IsPartition is true for a named partition, which cannot have partitions itself.
 	IsPartition bool
+	// DetectedSerial is set if the drive has kept another serial number than the one that was detected.
+	DetectedSerial string
+	// Adopted is set if the identifier of the drive's layout does not derive from Serial.
+	Adopted LayoutID
+	// CopyOf is set if the drive has DISTORT's layout for a serial number that it cannot take.
+	CopyOf string
+}
+
+func (d Drive) source() Source {
+	if d.NamedPath != "" {
+		return SourceBlock
+	}
+	return SourceNVMe
 }
 
 // StateLive is the state of a controller that serves I/O.
@@ -147,7 +160,8 @@ func addressesOf(drives []Drive) []string {
 // scan collects what one read finds.
 type scan struct {
 	Scan
-	controllers map[string]bool // PCI addresses of functions that have a controller
+	controllers map[string]bool   // PCI addresses of functions that have a controller
+	unshared    map[string]string // Detected.Unshared by serial number
 }
 
 func (s *scan) problem(p Problem) { s.Problems = append(s.Problems, p) }
@@ -166,7 +180,7 @@ func (s *scan) unknown(f Function, message string) {
 }
 
 func (r *Reader) scanDrives(ctx context.Context) Scan {
-	s := &scan{Scan: Scan{Complete: true}, controllers: map[string]bool{}}
+	s := &scan{Scan: Scan{Complete: true}, controllers: map[string]bool{}, unshared: map[string]string{}}
 	entries, err := os.ReadDir(r.sys("class", "nvme"))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -185,6 +199,8 @@ func (r *Reader) scanDrives(ctx context.Context) Scan {
 	}
 	r.scanFunctions(s)
 	r.scanBlockDevices(s)
+	r.nameDrives(ctx, s)
+	r.noteSpares(s.Drives)
 	s.settle()
 	return s.Scan
 }
@@ -241,6 +257,7 @@ func (r *Reader) scanController(s *scan, name string) {
 	}
 	for _, nsid := range slices.Sorted(maps.Keys(heads)) {
 		d := r.namespaceOf(d, nsid)
+		s.unshared[d.Serial] = unsharedSerial(serial, nsid)
 		switch err := r.readNamespace(heads[nsid], nsid, &d); {
 		case r.deny[d.Serial]:
 			s.Denied = append(s.Denied, d)
@@ -273,11 +290,7 @@ func (s *scan) settle() {
 			j++
 		}
 		if same := s.Drives[i:j]; len(same) > 1 {
-			source := SourceNVMe
-			if same[0].NamedPath != "" {
-				source = SourceBlock
-			}
-			s.problem(Problem{Source: source, Subject: strings.Join(addressesOf(same), " and "), Serial: same[0].Serial,
+			s.problem(Problem{Source: same[0].source(), Subject: strings.Join(addressesOf(same), " and "), Serial: same[0].Serial,
 				Message: fmt.Sprintf("these drives report the same serial number %q, so it identifies none of them; all are refused", same[0].Serial)})
 		}
 		i = j

@@ -45,8 +45,8 @@ func (r *Reader) holders(of []member) ([]Use, error) {
 func (r *Reader) foreignHolder(d member, holder string) bool {
 	own := identity.VolumeGroupPrefix
 	_, err := os.Stat(r.sys("block", d.name))
-	if serial, spare := r.spares.Load(d.name); spare {
-		own, err = identity.VolumeGroup(serial.(string))+"-", nil
+	if group, spare := r.spares.Load(d.name); spare {
+		own, err = group.(string)+"-", nil
 	}
 	if err != nil || strings.HasPrefix(d.name, "dm-") || strings.HasPrefix(d.name, "zd") || !strings.HasPrefix(holder, "dm-") {
 		return true

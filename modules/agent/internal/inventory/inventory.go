@@ -41,6 +41,8 @@ type Config struct {
 	// NodeName makes derived serial numbers unique across nodes; required with
 	// BlockDevices.
 	NodeName string
+	// Namer may be nil. Drives then have the serial numbers that are detected.
+	Namer Namer
 	// DeviceNumber returns the number of the block device that a path leads to;
 	// nil means the host's.
 	DeviceNumber func(path string) (DevNum, error)
@@ -70,7 +72,8 @@ type Reader struct {
 	deviceNumber  func(path string) (DevNum, error)
 	virtioSerials *serialCache
 	shared        []string
-	// spares has the serial number of each named partition, by its kernel name.
+	namer         Namer
+	// spares has the volume group of each named partition, by its kernel name.
 	spares sync.Map
 
 	drives  func(context.Context) Scan
@@ -127,7 +130,7 @@ func New(c Config) (*Reader, error) {
 		c.DeviceNumber = deviceNumber
 	}
 	r := &Reader{
-		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs, rdmaFilter: rdmaFilter, tcpFilter: tcpFilter,
+		roots: c.Roots, deny: deny, tcp: tcp, addrs: addrs, rdmaFilter: rdmaFilter, tcpFilter: tcpFilter, namer: c.Namer,
 		shared: c.SharedSerials, node: c.NodeName, blockDevices: c.BlockDevices, deviceNumber: c.DeviceNumber, virtioSerials: &serialCache{byDir: map[string]cachedSerial{}},
 	}
 	r.drives, r.portals = shareScan(r.scanDrives), shareScan(r.scanPortals)

@@ -19,9 +19,16 @@ func (r *Reader) namespaceOf(d Drive, nsid int64) Drive {
 	case slices.ContainsFunc(r.shared, func(pattern string) bool { matches, _ := path.Match(pattern, d.Serial); return matches }):
 		d.Serial, d.NamespaceID = identity.SlotSerial(r.node, d.PCIAddress, nsid), nsid
 	case nsid != 1:
-		d.Serial, d.NamespaceID = identity.NamespaceSerial(d.Serial, nsid), nsid
+		d.Serial, d.NamespaceID = unsharedSerial(d.Serial, nsid), nsid
 	}
 	return d
+}
+
+func unsharedSerial(controller string, nsid int64) string {
+	if nsid == 1 {
+		return controller
+	}
+	return identity.NamespaceSerial(controller, nsid)
 }
 
 // readNamespace fills in what the block device of a namespace says.

@@ -35,8 +35,15 @@ func (r *Reader) readSpare(s *scan, dir string, d Drive) (Drive, error) {
 	case r.deny[d.Serial]:
 		return d, refusedError("is on the deny-list as " + d.Serial)
 	}
-	r.spares.Store(d.Name, d.Serial)
 	return d, nil
+}
+
+func (r *Reader) noteSpares(drives []Drive) {
+	for _, d := range drives {
+		if d.IsPartition {
+			r.spares.Store(d.Name, d.VolumeGroup())
+		}
+	}
 }
 
 // diskOf returns the disk that has a named partition.

@@ -63,6 +63,7 @@ func (s *observation) spec(node string) v1alpha1.NVMeDeviceSpec {
 	d := s.drives[0]
 	spec := v1alpha1.NVMeDeviceSpec{
 		NodeName: node, PCIAddress: d.PCIAddress, BlockDevicePath: d.NamedPath, SerialNumber: d.Serial, Model: d.Model,
+		DetectedSerialNumber: d.DetectedSerial, CopyOf: d.CopyOf,
 		TotalCapacity: capacity.Allocatable(d.SizeBytes), NamespaceID: d.NamespaceID, LogicalBlockSize: d.BlockBytes,
 	}
 	spec.TotalText = capacity.Text(spec.TotalCapacity)

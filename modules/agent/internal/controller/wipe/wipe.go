@@ -25,7 +25,9 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
+	"github.com/distort-io/distort/modules/agent/internal/storage/naming"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/nvmeof"
 )
 
 const (
@@ -47,7 +49,15 @@ type Wiper struct {
 		Probe(context.Context, inventory.Drive) media.Finding
 	}
 	Runner command.Runner
-	Open   func(path string) (blockdev.Writer, error)
+	Blocks interface {
+		Writer(path string) (blockdev.Writer, error)
+		Number(path string) (inventory.DevNum, error)
+	}
+	// Target is the kernel's.
+	Target interface {
+		List(context.Context) ([]nvmeof.State, error)
+	}
+	Layout func(inventory.Drive) (naming.Layout, error)
 }
 
 // Reconciler answers the requests of one node.
@@ -55,6 +65,9 @@ type Reconciler struct {
 	Wiper
 	// Client reads from a cache that holds only this node's objects, with objects.Indexes.
 	Client client.Client
+	// Live reads the volumes of all nodes, which are in Namespace.
+	Live      client.Reader
+	Namespace string
 }
 
 // SetupWithManager registers the reconciler.
@@ -113,6 +126,9 @@ func (r *Reconciler) wipe(ctx context.Context, device *v1alpha1.NVMeDevice, seen
 			return fmt.Errorf("its partition %s is a drive of its own", p.Name)
 		}
 	}
+	if err := cmp.Or(r.checkNoVolume(ctx, d), r.checkNoExport(ctx, d, parts)); err != nil {
+		return err
+	}
 	return r.erase(ctx, d)
 }
 
@@ -121,7 +137,7 @@ func (w Wiper) erase(ctx context.Context, d inventory.Drive) error {
 	if _, err := w.Runner.Run(ctx, command.New("wipefs", "--all", "--", d.Path)); err != nil {
 		return err
 	}
-	open, err := w.Open(d.Path)
+	open, err := w.Blocks.Writer(d.Path)
 	if err != nil {
 		return err
 	}

@@ -31,7 +31,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
 	"github.com/distort-io/distort/modules/api/capacity"
-	"github.com/distort-io/distort/modules/api/identity"
 )
 
 // Prober says what is on a drive.
@@ -191,7 +190,7 @@ func (w *work) init(ctx context.Context) error {
 	}
 	// An unknown old signature is never wiped: there is none, and never means never.
 	cmd := command.New("sfdisk", "--no-reread", "--no-tell-kernel", "--wipe", "never", "--quiet", "--", d.Path).
-		WithStdin("label: gpt\nlabel-id: " + identity.DiskGUID(d.Serial) + "\n")
+		WithStdin("label: gpt\nlabel-id: " + d.DiskGUID() + "\n")
 	if _, err := m.run.Run(ctx, cmd); err != nil {
 		return fmt.Errorf("drive %q: write partition table: %w", d.Serial, err)
 	}

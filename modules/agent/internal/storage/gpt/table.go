@@ -15,7 +15,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt/ondisk"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry/steps"
-	"github.com/distort-io/distort/modules/api/identity"
 )
 
 // TypeGUID is the partition type of DISTORT's volumes. With a type of their own,
@@ -92,7 +91,7 @@ func (m *Manager) read(ctx context.Context, d inventory.Drive) (table, error) {
 	if err := t.check(); err != nil {
 		return table{}, fmt.Errorf("drive %q: %w: %w", d.Serial, storage.ErrDamaged, err)
 	}
-	if own := identity.DiskGUID(d.Serial); t.guid != own {
+	if own := d.DiskGUID(); t.guid != own {
 		return table{}, fmt.Errorf("drive %q: %w: its table is %s, not %s", d.Serial, storage.ErrForeign, t.guid, own)
 	}
 	return t, nil

@@ -10,7 +10,6 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/capacity"
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -56,7 +55,7 @@ func (s *session) createGroup(ctx context.Context, manager v1alpha1.VolumeManage
 		return fmt.Errorf("%w %q: %d bytes are too few for a volume group", storage.ErrNoSpace, d.Serial, d.SizeBytes)
 	}
 	err := s.Tables.Replace(ctx, d, func() error {
-		return s.change(ctx, "pvcreate", "--uuid", identity.PhysicalVolumeUUID(d.Serial), "--norestorefile", "--metadatasize", bytesArg(firstExtent-1<<20),
+		return s.change(ctx, "pvcreate", "--uuid", d.PhysicalVolumeUUID(), "--norestorefile", "--metadatasize", bytesArg(firstExtent-1<<20),
 			"--dataalignment", bytesArg(firstExtent), "--setphysicalvolumesize", s.usedSize(), "--yes", "--", d.Path)
 	})
 	if err != nil {

@@ -29,7 +29,6 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/extent"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive/media"
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -145,7 +144,7 @@ type session struct {
 }
 
 func (h *Host) on(d inventory.Drive) *session {
-	return &session{Host: h, drive: d, group: identity.VolumeGroup(d.Serial)}
+	return &session{Host: h, drive: d, group: d.VolumeGroup()}
 }
 
 // locked runs do as the only change of the drive.

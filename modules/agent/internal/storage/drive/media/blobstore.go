@@ -12,22 +12,25 @@ import (
 // drive is blank.
 const blobstore = "SPDKBLOB"
 
-// storeName reads the attribute "name" of the super blob, which is in the page of metadata that the
+// StoreName reads the attribute "name" of the super blob, which is in the page of metadata that the
 // low half of its ID numbers. No volume covers that page. It is empty if anything is not as expected.
-func (p *Prober) storeName(d inventory.Drive, head []byte) string {
+func StoreName(blocks Blocks, d inventory.Drive, head []byte) string {
 	const (
 		superBlobAt, firstPageAt, pageSizeAt = 20, 48, 92 // in the super block
 		minPage, descriptorsAt               = 4096, 16
 		attribute                            = 2 // a type of descriptor
 		headerBytes, lengthsBytes            = 5, 4
 	)
+	if !bytes.HasPrefix(head, []byte(blobstore)) {
+		return ""
+	}
 	le := binary.LittleEndian
 	pageSize := int64(cmp.Or(le.Uint32(head[pageSizeAt:]), minPage))
 	number := int64(le.Uint32(head[firstPageAt:])) + int64(le.Uint32(head[superBlobAt:]))
 	if pageSize%minPage != 0 || number >= d.SizeBytes/pageSize {
 		return ""
 	}
-	page, err := p.blocks.Read(d.Path, number*pageSize, minPage)
+	page, err := blocks.Read(d.Path, number*pageSize, minPage)
 	if err != nil {
 		return ""
 	}

@@ -114,7 +114,7 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 		return unreadable(err)
 	}
 	// blkid does not say where it finds something, so on a drive with volumes only wipefs counts.
-	own := lowLevel{ptType: "gpt", ptUUID: identity.DiskGUID(d.Serial)}
+	own := lowLevel{ptType: "gpt", ptUUID: d.DiskGUID()}
 	low := own
 	if guid, _ := tableGUID(head, d); guid != own.ptUUID && !HasOwnLabel(head, d) || d.IsPartition {
 		if low, err = p.blkid(ctx, d.Path); err != nil {
@@ -151,7 +151,7 @@ func (p *Prober) Probe(ctx context.Context, d inventory.Drive) Finding {
 	}
 	found := judge(d, low, sigs, parts)
 	if found.Verdict == Blobstore {
-		found.StoreName = p.storeName(d, head)
+		found.StoreName = StoreName(p.blocks, d, head)
 	}
 	return found
 }
@@ -173,7 +173,7 @@ func judge(d inventory.Drive, low lowLevel, sigs []Signature, parts []inventory.
 		all = append(all, Signature{Type: low.ptType, Offset: -1, UUID: low.ptUUID})
 	}
 	f := Finding{Signatures: all}
-	own := identity.DiskGUID(d.Serial)
+	own := d.DiskGUID()
 	switch {
 	case len(all) == 0 && !low.ambiguous && len(parts) == 0:
 		f.Verdict = Blank
@@ -187,6 +187,9 @@ func judge(d inventory.Drive, low lowLevel, sigs []Signature, parts []inventory.
 	case low.ambiguous || low.fsType != "" || low.ptType != "gpt" || !strings.EqualFold(low.ptUUID, own) || !onlyTable(sigs):
 		f.Verdict = Foreign
 		f.Message = "the drive carries what DISTORT did not write: " + describe(all, low)
+		if d.CopyOf != "" {
+			f.Message = fmt.Sprintf("the drive has the layout that DISTORT wrote for serial number %q: %s", d.CopyOf, describe(all, low))
+		}
 		for _, p := range parts[:min(len(parts), maxNamed)] {
 			f.Message += fmt.Sprintf(", partition %d of %s", p.Number, capacity.Text(p.SizeBytes))
 		}
