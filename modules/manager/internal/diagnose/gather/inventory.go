@@ -157,10 +157,15 @@ func (i *Inventory) ClaimOf(p v1alpha1.Slice) (client.ObjectKey, bool) {
 	return client.ObjectKey{Namespace: v.Spec.ClaimRef.Namespace, Name: v.Spec.ClaimRef.Name}, true
 }
 
+// Released reports whether the claim of a PersistentVolume was deleted. Another claim may have that name now.
+func Released(v *corev1.PersistentVolume) bool {
+	return v.Status.Phase == corev1.VolumeReleased || v.Status.Phase == corev1.VolumeFailed
+}
+
 // PodsOf are the pods that use a volume's claim and have not ended.
 func (i *Inventory) PodsOf(p v1alpha1.Slice) []*corev1.Pod {
 	claim, ok := i.ClaimOf(p)
-	if !ok {
+	if !ok || Released(i.VolumeOf(p)) {
 		return nil
 	}
 	var pods []*corev1.Pod

@@ -9,6 +9,13 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
+// outages are what pods notice when no current replica is available any more.
+var outages = map[Outcome]string{
+	Lost:  "for good: the data is on this drive alone",
+	Waits: "I/O waits for the replica that is away",
+	Stale: "I/O waits until you choose another replica",
+}
+
 // RemoveDevice foretells that a drive is taken out for good.
 func RemoveDevice(i *gather.Inventory, serial string) (*Plan, error) {
 	var devices []*v1alpha1.NVMeDevice
@@ -23,9 +30,12 @@ func RemoveDevice(i *gather.Inventory, serial string) (*Plan, error) {
 	p := plan(i, "remove-device", serial)
 	for _, d := range devices {
 		volumes := stored(i, d.Spec.NodeName, serial)
-		for _, v := range volumes {
-			p.affect(i, v, Stored, i.PodsOf(v), withoutReplica(i, v, "for good: the data is on this drive alone"))
+		outcomes := Outcomes(volumes, i.Slices(), i.Mirrors)
+		for j, v := range volumes {
+			p.affect(i, v, Stored, i.PodsOf(v), withoutReplica(i, v, outages[outcomes[j]]))
+			p.Volumes[len(p.Volumes)-1].Outcome = outcomes[j]
 		}
+		p.Notes = append(p.Notes, Advice(outcomes)...)
 		p.release(d, volumes)
 		if eligibility.Absent(d) {
 			p.Notes = append(p.Notes, fmt.Sprintf("the drive is not in node %s now", d.Spec.NodeName))

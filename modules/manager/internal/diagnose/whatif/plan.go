@@ -52,6 +52,8 @@ type Impact struct {
 	Pods  []string `json:"pods,omitempty"`
 	// Outage is what the pods notice.
 	Outage string `json:"outage"`
+	// Outcome is set if the drive is removed for good.
+	Outcome Outcome `json:"outcome,omitempty"`
 }
 
 // Refusal is something that stands in the way.
@@ -72,7 +74,7 @@ func (p *Plan) refuse(object, format string, args ...any) {
 // affect adds a volume. Without pods nobody notices.
 func (p *Plan) affect(i *gather.Inventory, v v1alpha1.Slice, role Role, pods []*corev1.Pod, outage string) {
 	impact := Impact{Partition: path.Join(v.GetNamespace(), v.GetName()), Bytes: max(v.GetSize(), v.GetActualSize()), Role: role, Outage: outage}
-	if claim, ok := i.ClaimOf(v); ok {
+	if claim, ok := i.ClaimOf(v); ok && !gather.Released(i.VolumeOf(v)) {
 		impact.Claim = claim.String()
 	}
 	for _, pod := range pods {

@@ -132,7 +132,8 @@ func TestPlans(t *testing.T) {
 
 		"a full drive is pulled": {
 			func(*gather.Inventory) {}, pull("SN-A"),
-			[]string{"stored demo/one [demo/lone]: for good"}, []string{"NVMeDeviceClaim d/drive-a: is not released while partitions are on the drive: pvc-one"}, nil,
+			[]string{"stored demo/one [demo/lone]: for good"}, []string{"NVMeDeviceClaim d/drive-a: is not released while partitions are on the drive: pvc-one"},
+			[]string{"Lost: no other copy"},
 		},
 		"an empty drive is pulled": {func(*gather.Inventory) {}, pull("SN-C"), nil, nil, []string{"delete NVMeDeviceClaim d/drive-c first"}},
 		"a drive without a claim is pulled": {

@@ -54,12 +54,13 @@ Pods may use the volume meanwhile. No data is changed. Exit code 1 when they dif
 func newUseReplica(o *options) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "use-replica CLAIM|VOLUME [--apply REPLICA]",
-		Short: "List the replicas of a volume, or go on with one that is not current",
+		Short: "List the replicas of a volume, or rebuild the others from one of them",
 		Long: `List the replicas of a volume, and what each may lack.
 
 With --apply, declare the named replica current and rebuild all others from it. Writes
-that it lacks are lost, and pods that use the volume must be restarted. This is refused
-while a current replica is available.`,
+that it lacks are lost, and pods that use the volume must be restarted. A stale replica is
+refused while a current one is available. A current one, such as one whose filesystem you
+have repaired, is refused while a node uses the volume.`,
 		Args: oneOf("claim or volume"),
 	}
 	chosen := command.Flags().String("apply", "", "the replica to go on with")

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/storagenode"
 )
 
@@ -97,8 +98,10 @@ func newAbandon(o *options) *cobra.Command {
 		Long: `Show what a storage node has: volumes, snapshots, attachments, drive claims and inventory.
 
 With --apply --powered-off, remove those objects without the node's agent. Nothing is
-erased, and "recover" finds the data should the drives come back. I/O on the volumes
-fails from then on, and their pods and PersistentVolumeClaims can be deleted.`,
+erased, and "recover" finds the data should the drives come back.
+
+Each volume is shown with its outcome. Only a Lost volume has no other copy, and its I/O
+fails from then on. Keep the claims of all others: they have replicas on other nodes.`,
 	}, nodeCommand.abandon)
 }
 
@@ -132,10 +135,21 @@ func (c nodeCommand) abandon(ctx context.Context) error {
 
 func (p *printer) volumes(all []storagenode.Volume) {
 	rows := [][]cell{{{"VOLUME", head}, {"SIZE", head}, {"CLAIM", head}, {"ATTACHED TO", head}}}
+	var outcomes []whatif.Outcome
 	for _, v := range all {
-		rows = append(rows, []cell{plain(v.Name), plain(capacity.Text(v.Bytes)), plain(v.Claim), plain(strings.Join(v.AttachedTo, ", "))})
+		row := []cell{plain(v.Name), plain(capacity.Text(v.Bytes)), plain(v.Claim), plain(strings.Join(v.AttachedTo, ", "))}
+		if v.Outcome != "" {
+			row, outcomes = append(row, plain(string(v.Outcome))), append(outcomes, v.Outcome)
+		}
+		rows = append(rows, row)
+	}
+	if len(outcomes) > 0 {
+		rows[0] = append(rows[0], cell{"OUTCOME", head})
 	}
 	if len(all) > 0 {
 		p.table("  ", rows)
+	}
+	for _, line := range whatif.Advice(outcomes) {
+		p.printf("  %s.\n", line)
 	}
 }

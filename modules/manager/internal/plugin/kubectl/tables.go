@@ -130,6 +130,9 @@ func (p *printer) plan(plan *whatif.Plan) {
 	p.printf("%s: %d volumes affected, %d refusals\n", p.paint(cell{plan.Action + " " + plan.Subject, head}), len(plan.Volumes), len(plan.Refusals))
 	if len(plan.Volumes) > 0 {
 		rows := [][]cell{titles("VOLUME", "SIZE", "ROLE", "PODS", "OUTAGE")}
+		if plan.Volumes[0].Outcome != "" {
+			rows[0] = titles("VOLUME", "SIZE", "OUTCOME", "PODS", "OUTAGE")
+		}
 		for _, v := range plan.Volumes {
 			name, pods := v.Claim, strings.Join(v.Pods, ",")
 			if name == "" {
@@ -138,7 +141,7 @@ func (p *printer) plan(plan *whatif.Plan) {
 			if pods == "" {
 				pods = "-"
 			}
-			rows = append(rows, []cell{plain(name), plain(capacity.Text(v.Bytes)), plain(string(v.Role)), plain(pods), plain(v.Outage)})
+			rows = append(rows, []cell{plain(name), plain(capacity.Text(v.Bytes)), plain(cmp.Or(string(v.Outcome), string(v.Role))), plain(pods), plain(v.Outage)})
 		}
 		p.printf("\n")
 		p.table("  ", rows)

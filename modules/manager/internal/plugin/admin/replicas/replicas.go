@@ -54,13 +54,17 @@ func Verify(ctx context.Context, c client.Client, m *v1alpha1.VolumeMirror) (*v1
 	return m.Status.Verification, err
 }
 
-// Refusal says why a replica may not be declared current; it is empty if it may.
+// Refusal says why a replica may not be declared the only current one; it is empty if it may.
 func Refusal(m *v1alpha1.VolumeMirror, name string) string {
 	switch r := m.Status.Replica(name); {
 	case r == nil || r.State == v1alpha1.ReplicaRemoving:
 		return fmt.Sprintf("replica %q: must be one that kubectl distort use-replica %s lists", name, m.Name)
+	case r.State == v1alpha1.ReplicaCurrent && r.AwaySince != nil:
+		return "replica " + name + " is current already, and is unavailable"
+	case r.State == v1alpha1.ReplicaCurrent && m.Status.Holder != nil:
+		return "replica " + name + " is current already, and node " + m.Status.Holder.NodeID + " uses the volume"
 	case r.State == v1alpha1.ReplicaCurrent:
-		return "replica " + name + " is current already"
+		return "" // an administrator has repaired it on its storage node
 	case meta.IsStatusConditionTrue(m.Status.Conditions, v1alpha1.ConditionExported):
 		return "a current replica is available, and the others are rebuilt from it"
 	}

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -59,9 +60,11 @@ func (c Cluster) PlanAbandonment(ctx context.Context, node string) (*Abandonment
 	for _, o := range slices.Concat(a.held, a.inventory, a.last) {
 		a.Others = append(a.Others, admin.Name(o))
 	}
-	for _, v := range s.Volumes {
-		if v.GetTargetNode() == node && held(v) {
-			a.Volumes, a.held = append(a.Volumes, describe(s, v)), slices.Insert(a.held, 0, client.Object(v))
+	gone := slices.DeleteFunc(slices.Clone(s.Volumes), func(v v1alpha1.Slice) bool { return v.GetTargetNode() != node })
+	for i, outcome := range whatif.Outcomes(gone, s.Volumes, s.Mirrors) {
+		if v := describe(s, gone[i]); held(v.object) {
+			v.Outcome = outcome
+			a.Volumes, a.held = append(a.Volumes, v), slices.Insert(a.held, 0, client.Object(v.object))
 		}
 	}
 	answers, err := c.agentAnswers(ctx, node)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
@@ -60,13 +61,15 @@ type Volume struct {
 	Claim string `json:"claim,omitempty"`
 	// AttachedTo are the nodes whose pods lose it.
 	AttachedTo []string `json:"attachedTo,omitempty"`
+	// Outcome is set if its node is abandoned.
+	Outcome whatif.Outcome `json:"outcome,omitempty"`
 
 	object v1alpha1.Slice
 }
 
 func describe(s *admin.State, v v1alpha1.Slice) Volume {
 	out := Volume{Kind: v.GetReference().Kind, Name: v.GetName(), Bytes: max(v.GetSize(), v.GetActualSize()), object: v}
-	if pv := s.PersistentVolume(gather.FrontHandle(v)); pv != nil && pv.Spec.ClaimRef != nil {
+	if pv := s.PersistentVolume(gather.FrontHandle(v)); pv != nil && pv.Spec.ClaimRef != nil && !gather.Released(pv) {
 		out.Claim = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	}
 	for _, a := range s.Attachments {
