@@ -17,8 +17,7 @@ import (
 )
 
 // toolRuns are command lines that must succeed in each base, in this order, on
-// the empty files /disk and /xfs. The agent's exportfs, mount and umount are
-// those of the host, and the CSI driver mounts with system calls.
+// the empty files /disk and /xfs. The CSI driver mounts with system calls.
 var toolRuns = map[string][]string{
 	"agent": {
 		"sfdisk /disk", "sfdisk --json /disk", "partx --show /disk", "blkid -p /disk", "wipefs -J /disk",
@@ -29,6 +28,9 @@ var toolRuns = map[string][]string{
 		"mkfs.xfs /xfs", "xfs_repair -n /xfs", "xfs_growfs -V", "modprobe --version",
 	},
 }
+
+// hostTools are run in the namespaces of the host, and are in no image.
+var hostTools = map[string][]string{"agent": {"exportfs", "mount", "umount"}}
 
 // TestToolsWorkInTheirBases needs the Debian mirror unless the bases are cached.
 func TestToolsWorkInTheirBases(t *testing.T) {
@@ -101,7 +103,7 @@ func TestEveryToolOfTheProgramsIsTried(t *testing.T) {
 			for _, match := range toolName.FindAllStringSubmatch(string(text), -1) {
 				found++
 				tool := match[1] + match[2]
-				if !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, tool+" ") }) {
+				if !slices.Contains(hostTools[module], tool) && !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, tool+" ") }) {
 					t.Errorf("modules/%s/%s runs %s: add it to toolRuns, and its package to the recipe", module, name, tool)
 				}
 			}
