@@ -54,6 +54,8 @@ type Node struct {
 	Keyring *nodekey.MemoryKeyring
 	// Sites collects where in the code effects came from; it may be nil.
 	Sites *Sites
+	// Effects may be nil.
+	Effects *EffectLog
 	// BeforeScan, if set, may hold up every scan of the drives.
 	BeforeScan func()
 
@@ -86,10 +88,10 @@ func NewNode(name, serial string, size int64) *Node {
 		},
 	}
 	n.LVM, n.VolumeManager = lvmtest.NewHost(n.Drive), v1alpha1.VolumeManagerPartition
-	n.Drive.Runner().Observe(func() { n.Sites.note() })
-	n.Pools.Runner().Observe(func() { n.Sites.note() })
+	n.Drive.Runner().Observe(func() { n.note(DriveProgram) })
+	n.Pools.Runner().Observe(func() { n.note(ZFSProgram) })
 	n.NFS = nfstest.NewNode(n.Pools.SetMounted)
-	n.NFS.Observe(func() { n.Sites.note() })
+	n.NFS.Observe(func() { n.note(NFSChange) })
 	return n
 }
 

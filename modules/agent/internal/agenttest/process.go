@@ -43,8 +43,7 @@ type Process struct {
 	ZFS      *zfs.Manager
 	Target   export.KernelTarget
 
-	node  *Node
-	sites *Sites
+	node *Node
 
 	mu     sync.Mutex
 	dead   bool
@@ -57,7 +56,7 @@ type Process struct {
 // Boot starts an agent on the node, with this client as its API server and cache.
 func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	t.Helper()
-	p := &Process{writes: map[string]int{}, node: n, sites: n.Sites}
+	p := &Process{writes: map[string]int{}, node: n}
 	p.Target = kernel.New(&configfs{FS: n.Kernel, PrivateFS: n.Kernel, process: p}, kernel.WithDebugFS(n.Kernel.Debug()))
 	tables := n.Drive.Manager(t)
 	p.Manager = &manager{Partitioner: tables, node: n, process: p}
@@ -218,7 +217,7 @@ func (p *Process) write(what string, do func() error) error {
 	if last && !after {
 		return ErrDead
 	}
-	p.sites.note()
+	p.node.note(APIWrite)
 	if err := do(); err != nil || !last {
 		return err
 	}
@@ -289,7 +288,7 @@ type configfs struct {
 }
 
 func (f *configfs) MakePrivate(path string) error {
-	return f.do(func() error { return f.PrivateFS.MakePrivate(path) })
+	return f.effect(func() error { return f.PrivateFS.MakePrivate(path) })
 }
 
 func (f *configfs) do(op func() error) error {
@@ -308,7 +307,7 @@ func (f *configfs) effect(op func() error) error {
 	return f.do(func() error {
 		err := op()
 		if !errors.Is(err, nvmeoftest.ErrKilled) {
-			f.process.sites.note()
+			f.process.node.note(ConfigfsChange)
 		}
 		return err
 	})

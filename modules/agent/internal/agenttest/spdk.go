@@ -41,7 +41,7 @@ func NewSPDKNode(t testing.TB, name, serial string, size int64, opts ...spdkfake
 	}
 	n.Sysfs = pcitest.New()
 	n.Sysfs.Add(n.address, "0x010802", pci.NVMe, "7")
-	n.Sysfs.Observe(func() { n.Sites.note() })
+	n.Sysfs.Observe(func() { n.note(SysfsChange) })
 	n.SPDK.AddDrive(spdkfake.Drive{Address: n.address, Serial: serial, Model: "Fake", Bytes: uint64(size), Bound: func() bool {
 		driver := n.Sysfs.Driver(n.address)
 		return driver == pci.VFIO || driver == pci.UIO

@@ -31,6 +31,8 @@ type crash struct {
 	// beyond them. The order of writes would not do: controllers run side by side.
 	tried map[string]int
 	after bool
+	// spared are places at which it does not die.
+	spared map[string]bool
 	// within begins the places at which it may die.
 	within string
 	dead   chan struct{}
@@ -56,7 +58,7 @@ func (c *crash) wrap(next http.RoundTripper) http.RoundTripper {
 			effect = caller()
 			c.writes[effect]++
 		}
-		if c.writes[effect] <= c.tried[effect] || !strings.HasPrefix(effect, c.within) {
+		if c.writes[effect] <= c.tried[effect] || c.spared[effect] || !strings.HasPrefix(effect, c.within) {
 			c.mu.Unlock()
 			return next.RoundTrip(request)
 		}
@@ -371,38 +373,22 @@ func sorted(reservations ...v1alpha1.Reservation) []v1alpha1.Reservation {
 
 // TestCrashPoints lets a manager die before and after every write of every flow,
 // starts another one, and compares all objects in the end. It fails when the
-// code has a write at which no manager died.
+// code has a write at which no manager died. With -short, a manager dies once after each write in the code.
 func TestCrashPoints(t *testing.T) {
-	reached := map[string]bool{}
-	for _, f := range slices.Concat(flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow)) {
-		t.Run(f.name, func(t *testing.T) {
-			points, leaks, doubleUses := 0, 0, 0
-			for _, after := range []bool{false, true} {
-				tried := map[string]int{}
-				for at := 1; ; at++ {
-					c := &crash{tried: maps.Clone(tried), writes: map[string]int{}, after: after, within: f.within, dead: make(chan struct{})}
-					var found findings
-					if !t.Run(fmt.Sprintf("write %d, after it %v", at, after), func(t *testing.T) { f.dies(t, c, &found) }) {
-						t.Logf("died at %s", c.effect)
-					}
-					if c.effect == "" {
-						break // the flow has no more writes
-					}
-					reached[c.effect] = true
-					tried[c.effect]++
-					points, leaks, doubleUses = points+1, leaks+len(found.leaks), doubleUses+len(found.doubleUses)
-				}
-			}
-			t.Logf("crash-points: manager flow=%s points=%d leaks=%d doubleUses=%d", f.name, points, leaks, doubleUses)
-			if points == 0 {
-				t.Error("the flow has no writes")
-			}
-		})
+	reached, effects := map[string]bool{}, effectsInCode(t)
+	// Controllers run side by side, so a single run of a flow can miss a write.
+	const rounds = 4
+	for range rounds {
+		for _, f := range slices.Concat(flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow)) {
+			t.Run(f.name, func(t *testing.T) { f.crash(t, reached) })
+		}
+		if t.Failed() {
+			return
+		}
+		if !testing.Short() || !slices.ContainsFunc(effects, func(effect string) bool { return !reached[effect] }) {
+			break
+		}
 	}
-	if t.Failed() {
-		return
-	}
-	effects := effectsInCode(t)
 	for _, effect := range effects {
 		if !reached[effect] {
 			t.Errorf("no manager died at %s", effect)
@@ -412,6 +398,38 @@ func TestCrashPoints(t *testing.T) {
 		if !slices.Contains(effects, effect) {
 			t.Errorf("a manager died at %s, which is no write that the code was searched for", effect)
 		}
+	}
+}
+
+// crash repeats the flow until it has no more crash points, and notes the places in the code where a manager has died.
+func (f flow) crash(t *testing.T, reached map[string]bool) {
+	points, leaks, doubleUses := 0, 0, 0
+	moments := []bool{false, true}
+	if testing.Short() {
+		moments = []bool{true}
+	}
+	for _, after := range moments {
+		tried := map[string]int{}
+		for at := 1; ; at++ {
+			c := &crash{tried: maps.Clone(tried), writes: map[string]int{}, after: after, within: f.within, dead: make(chan struct{})}
+			if testing.Short() {
+				c.spared = maps.Clone(reached)
+			}
+			var found findings
+			if !t.Run(fmt.Sprintf("write %d, after it %v", at, after), func(t *testing.T) { f.dies(t, c, &found) }) {
+				t.Logf("died at %s", c.effect)
+			}
+			if c.effect == "" {
+				break // the flow has no more writes
+			}
+			reached[c.effect] = true
+			tried[c.effect]++
+			points, leaks, doubleUses = points+1, leaks+len(found.leaks), doubleUses+len(found.doubleUses)
+		}
+	}
+	t.Logf("crash-points: manager flow=%s points=%d leaks=%d doubleUses=%d", f.name, points, leaks, doubleUses)
+	if points == 0 && !testing.Short() {
+		t.Error("the flow has no writes")
 	}
 }
 

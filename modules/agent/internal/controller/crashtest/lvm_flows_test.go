@@ -12,7 +12,7 @@ import (
 )
 
 // lvmKillers leave out what LVM has no part in.
-var lvmKillers = map[string]func(w *scenario.World, a *scenario.Agent, n int){
+var lvmKillers = map[string]killer{
 	"before a program": killers["before a program"], "after a program": killers["after a program"],
 	"before an API write": killers["before an API write"], "after an API write": killers["after an API write"],
 }
