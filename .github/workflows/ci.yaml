@@ -3,7 +3,8 @@ name: CI
 on:
   pull_request:
   push:
-    branches: [main]
+    branches: [main, "release-*", "release/**"] # a tag is published only if this has passed for its commit
+  workflow_dispatch: # for a branch with another name
 permissions:
   contents: read
 concurrency:

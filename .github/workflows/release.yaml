@@ -26,8 +26,8 @@ jobs:
       - name: CI has passed for this commit
         run: |
           commit=$(git rev-parse HEAD)
-          passed=$(gh run list --workflow ci.yaml --commit "$commit" --event push --status success --json databaseId --jq length)
-          [ "$passed" -gt 0 ] || { echo "CI has not passed for $commit: run this workflow again when it has" >&2; exit 1; }
+          passed=$(gh run list --workflow ci.yaml --commit "$commit" --status success --json event --jq 'map(select(.event != "pull_request")) | length')
+          [ "$passed" -gt 0 ] || { echo "CI has not passed for $commit: push it to main or release-X.Y, or start CI by hand, and run this workflow again" >&2; exit 1; }
         env:
           GH_TOKEN: ${{ github.token }}
       - run: make release-verify TAG="$GITHUB_REF_NAME"
