@@ -58,6 +58,11 @@ ifdef FROM
 export DISTORT_RELEASE := $(FROM)
 endif
 
+# The soak's seed, also where it runs among other suites.
+ifdef SEED
+export DISTORT_SOAK_SEED := $(SEED)
+endif
+
 # A built or installed SPDK, for the images, the lab and the conformance suite.
 ifdef SPDK_DIR
 export DISTORT_SPDK_DIR := $(shell realpath -m "$(SPDK_DIR:~/%=$(HOME)/%)")
@@ -90,7 +95,7 @@ e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no 
 
 .PHONY: soak
 soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, BACKENDS=partition,zvol)
-	DISTORT_SOAK_SEED=$(SEED) DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
+	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: e2e-upstream
 e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|replicated|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
@@ -204,42 +209,59 @@ verify-security: $(BIN)/golangci-lint $(BIN)/govulncheck
 test: fetch unit ## What a contributor runs: unit and API server tests, csi-sanity, the chart and lint
 	+$(TWO_AT_A_TIME) chart-test lint
 
+.PHONY: test-all
+test-all: fetch unit-all page-test ## As make test, with the race detector everywhere, every crash point, Helm 4 and a browser
+	+$(TWO_AT_A_TIME) chart-test chart-test-helm4 lint
+
 .PHONY: release-test
-release-test: fetch page-test ## What guards a release: standalone builds, go install, compatibility, Helm 4 and a browser
-	+$(TWO_AT_A_TIME) chart-test-helm4 standalone install-test compat-test
+release-test: fetch ## What guards a release: standalone builds, go install and compatibility
+	+$(TWO_AT_A_TIME) standalone install-test compat-test
 
 .PHONY: lint
 lint: $(BIN)/golangci-lint ## Run golangci-lint, with go vet, on every module
 	hack/progress "golangci-lint reads all modules" $(BIN)/golangci-lint run $(WORKSPACE:%=./%/...)
 
-# The crash-point tests start their program hundreds of times. The race detector makes them several times
-# slower, and watches the same code in the other tests. make crash-points runs them with it.
+# These have nothing to run without a lab, or without the tools of chart-test. make lint checks that they compile.
+NOT_UNIT := e2e/suites/.*|e2e/chart|e2e/alerts
+# These take longest. They start first, and the others are linked and run meanwhile.
 CRASH_TESTS := ./modules/manager/internal/app ./modules/agent/internal/controller/crashtest
-# These have nothing to run without a lab, without the tools of chart-test, or beside their crash points.
-# make lint checks that they compile.
-NOT_UNIT := e2e/suites/.*|e2e/chart|e2e/alerts|crashtest
-# These mostly wait for an API server. They start first, and the others are linked and run meanwhile.
-LONG_TESTS := modules/manager/internal/app modules/csi/internal/app e2e/traces
-GOTESTSUM := $(BIN)/gotestsum --format pkgname-and-test-fails
+# $(call packages,KIND) are those that hack/packages lists.
+packages = $$(hack/packages $(1) $(WORKSPACE:%=./%/...) | grep -vE '/($(NOT_UNIT))$$')
+# No result comes from Go's cache, which knows neither the programs that a test builds nor the files of other modules.
+GOTESTSUM = $(BIN)/gotestsum --format pkgname-and-test-fails --jsonfile $(BIN)/$@.json -- -count=1 -vet=off -timeout 1h -p $$(($$(nproc) + 1))
+NO_RACE_FLAGS := $(filter-out -race,$(GO_TEST_FLAGS))
+# The race detector compiles every library once more. That is faster without debug information, and without inlining in generated code.
+FAST_COMPILE := -gcflags=all=-dwarf=false $(foreach p,api client-go,'-gcflags=k8s.io/$(p)/...=-dwarf=false -l')
 
-# Compiler, linker and API server trade memory for less garbage collection.
-unit: export GOGC ?= 200
+# Compiler, linker, linter and API server trade memory for less garbage collection.
+unit unit-all lint chart-test $(BIN)/lab: export GOGC ?= 200
 
 # Without this, each test program of the race detector sleeps for a second when it ends.
-unit-race: export GORACE ?= atexit_sleep_ms=0
+unit-concurrent unit-race: export GORACE ?= atexit_sleep_ms=0
 
-.PHONY: unit unit-crash unit-race
-unit: $(BIN)/gotestsum $(BIN)/lab ## Run the tests of every module, all but the crash-point tests with the race detector
-	$(BIN)/lab prepare --only sfdisk,envtest
+.PHONY: unit unit-all unit-tools unit-sequential unit-concurrent unit-crash unit-race
+unit: unit-tools ## Run the tests of every module: concurrent packages with the race detector, and one crash for each call site
+	+$(TWO_AT_A_TIME) unit-sequential unit-concurrent
+	awk -f hack/crash-points.awk $(BIN)/unit-sequential.json $(BIN)/unit-concurrent.json
+unit-all: unit-tools
 	+$(TWO_AT_A_TIME) unit-crash unit-race
-	awk -f hack/crash-points.awk $(BIN)/unit.json $(BIN)/crash.json
+	awk -f hack/crash-points.awk $(BIN)/unit-crash.json
+unit-tools: $(BIN)/gotestsum $(BIN)/lab
+	$(BIN)/lab prepare --only sfdisk,envtest
+unit-sequential:
+	$(WITH_API_SERVER) packages=$(call packages,sequential); \
+	$(GOTESTSUM) $(NO_RACE_FLAGS) -short $(CRASH_TESTS) $$packages
+unit-concurrent:
+	$(WITH_API_SERVER) packages=$(call packages,concurrent); \
+	$(RACE) $(GOTESTSUM) $(GO_TEST_FLAGS) $(if $(RACE),$(FAST_COMPILE)) -short $$packages
+# The crash-point tests start their program thousands of times. The race detector makes them several times
+# slower, and watches the same code in the other tests. make crash-points runs them with it.
 unit-crash:
 	$(WITH_API_SERVER) \
-	$(GOTESTSUM) --jsonfile $(BIN)/crash.json -- -vet=off $(filter-out -race,$(GO_TEST_FLAGS)) -timeout 1h -run '^TestCrashPoints$$' $(CRASH_TESTS)
+	$(GOTESTSUM) $(NO_RACE_FLAGS) -run '^TestCrashPoints$$' $(CRASH_TESTS)
 unit-race:
-	$(WITH_API_SERVER) \
-	packages=$$(go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(WORKSPACE:%=./%/...) | grep -vE '/($(NOT_UNIT))$$'); \
-	$(RACE) $(GOTESTSUM) --jsonfile $(BIN)/unit.json -- -vet=off $(GO_TEST_FLAGS) -p $$(($$(nproc) + 2)) -timeout 1h -skip '^TestCrashPoints$$' $(LONG_TESTS:%=./%) $$packages
+	$(WITH_API_SERVER) packages=$(call packages,all); \
+	$(RACE) $(GOTESTSUM) $(GO_TEST_FLAGS) -skip '^TestCrashPoints$$' $(CRASH_TESTS) $$packages
 
 FUZZTIME ?= 10m
 
@@ -273,7 +295,7 @@ trace-test: $(BIN)/lab ## Take a volume through its life with the real programs 
 .PHONY: jaeger-test
 jaeger-test: $(BIN)/lab $(BIN)/jaeger-$(JAEGER_VERSION) ## Export the programs' spans to a real Jaeger, and read them back with kubectl distort trace
 	$(WITH_API_SERVER) \
-	DISTORT_JAEGER=$< $(GO_TEST) -count=1 -v -run Jaeger ./e2e/traces
+	DISTORT_JAEGER=$(BIN)/jaeger-$(JAEGER_VERSION) $(GO_TEST) -count=1 -v -run Jaeger ./e2e/traces
 
 .PHONY: bench
 bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write docs/performance.md (SCALE=100,10k,100k existing volumes)
@@ -290,7 +312,7 @@ bench-cluster: $(BIN)/lab ## Compare StorageClasses of any driver in the cluster
 	@$(BIN)/lab bench-cluster --classes="$(CLASSES)" $(SIZE:%=--size=%) $(BURST:%=--burst=%) $(TURNS:%=--turns=%) $(RUNTIME:%=--runtime=%) $(FIO_IMAGE:%=--image=%)
 
 .PHONY: page-test
-page-test: $(BIN)/lab ## Lay out the trace page of the demo in a headless Chromium (part of make release-test)
+page-test: $(BIN)/lab ## Lay out the trace page of the demo in a headless Chromium (part of make test-all)
 	$(BIN)/lab prepare --only browser
 	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/measure/otlp
 
@@ -349,10 +371,10 @@ compat-test: ## Fail when Go API, fields, flags, parameters, metrics, chart valu
 .PHONY: chart-test chart-test-helm4
 chart-test: $(BIN)/helm $(BIN)/promtool ## Lint, render, install, upgrade and uninstall the chart on a real API server, and fire its alerts
 	$(WITH_API_SERVER) \
-	DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool $(GO_TEST) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
-chart-test-helm4: $(BIN)/helm4 ## The chart's tests with Helm 4 (part of make release-test)
+	DISTORT_HELM=$(BIN)/helm DISTORT_PROMTOOL=$(BIN)/promtool go test -vet=off $(NO_RACE_FLAGS) -count=1 -timeout 20m ./e2e/chart ./e2e/alerts
+chart-test-helm4: $(BIN)/helm4 ## The chart's tests with Helm 4 (part of make test-all)
 	$(WITH_API_SERVER) \
-	DISTORT_HELM=$(BIN)/helm4 $(GO_TEST) -count=1 -timeout 20m ./e2e/chart
+	DISTORT_HELM=$(BIN)/helm4 go test -vet=off $(NO_RACE_FLAGS) -count=1 -timeout 20m ./e2e/chart
 
 ##@ Release
 
@@ -361,7 +383,7 @@ release-list: ## List what is released by itself: version, last tag, and whether
 	@go run ./hack/tools/cmd/release list
 
 .PHONY: release-verify
-release-verify: ## Fail when boundaries are crossed, pins are stale, or versions, chart, changelogs and tags disagree (TAG=modules/api/v0.1.0: check that tag too)
+release-verify: ## Fail when boundaries are crossed, pins are stale, or versions, chart, changelogs and tags disagree (TAG=modules/api/v0.2.0: check that tag too)
 	go run ./hack/tools/cmd/release verify$(if $(TAG), --tag=$(TAG))
 
 .PHONY: release-apidiff

@@ -14,10 +14,14 @@ jobs:
           - {cache: lab, make: e2e-fast}
           - {cache: lab, make: e2e LAB=full}
           - {cache: lab, make: e2e SUITES=upgrade FROM=0.0.1}
+          - {cache: lab, make: "e2e SUITES=upgrade,maintenance FROM=0.0.2"}
+          - {cache: lab, make: soak FAULTS=100}
+          - {cache: lab, make: soak FAULTS=100 REPLICAS=2}
+          - {cache: lab, make: soak FAULTS=40 REPLICAS=3}
           - {cache: lab, make: demo}
           - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL=6.1"}
           - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL_ARGS=nvme_core.multipath=N"}
-          - {cache: checks, make: verify test release-test standalone-test crash-points fence-model}
+          - {cache: checks, make: verify test-all release-test jaeger-test standalone-test crash-points fence-model}
     name: make ${{ matrix.make }}
     runs-on: ubuntu-24.04
     container:
@@ -34,3 +38,6 @@ jobs:
         with:
           cache: ${{ matrix.cache }}
       - run: make ${{ matrix.make }}
+        env:
+          # A new seed each night, and the same one when a run is repeated. The soak prints it.
+          SEED: ${{ github.run_id }}

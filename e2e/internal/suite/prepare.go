@@ -10,17 +10,18 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
-// steps are what suites need that the lab does not boot from.
+// steps are what suites or single tests need that the lab does not boot from.
 var steps = map[string][]string{
 	"benchcluster": {prepare.StepFioImage},
-	"maintenance":  {prepare.StepReleased},
 	"outage":       {prepare.StepSystemd},
 	"pools":        {prepare.StepZFS},
-	"replication":  {prepare.StepPostgres},
 	"restore":      {prepare.StepZFS},
 	"speed":        {prepare.StepZFS, prepare.StepFio},
 	"upgrade":      {prepare.StepZFS, prepare.StepReleased},
 	"velero":       {prepare.StepVeleroImage, prepare.StepS3},
+
+	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
+	"replication/TestPostgreSQLOutlivesEachStorageNode":              {prepare.StepPostgres},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
@@ -52,7 +53,7 @@ func needs(tests []Test) ([]string, error) {
 	}
 	var needed []string
 	for _, test := range tests {
-		needed = append(needed, steps[test.Suite]...)
+		needed = slices.Concat(needed, steps[test.Suite], steps[test.String()])
 		if slices.Contains(ofScenarios, test.Suite) && slices.ContainsFunc(backends, func(b Backend) bool { return b.OnPool }) {
 			needed = append(needed, prepare.StepZFS)
 		}
