@@ -19,6 +19,9 @@ type Release struct {
 	Commit  string `json:"commit"`
 }
 
+// HasMirrors reports whether the release can replicate and migrate volumes.
+func (r Release) HasMirrors() bool { return !strings.HasPrefix(r.Version, "v0.0.") }
+
 // Released returns the release that EnvRelease names, or the last one.
 func Released(root string) (Release, error) {
 	path := filepath.Join(root, "releases.yaml")

@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab"
 	"github.com/distort-io/distort/e2e/internal/lab/install"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
+	"github.com/distort-io/distort/e2e/internal/repo"
 )
 
 // Upgrade upgrades the lab's chart with the values that the given one has beside
@@ -46,4 +47,14 @@ func patientChart(t *testing.T, released string) string {
 	Must(t, err)
 	Must(t, os.WriteFile(path, bytes.ReplaceAll(text, []byte("initialDelaySeconds: 10\n"), []byte("initialDelaySeconds: 600\n")), 0o644))
 	return dir
+}
+
+// Release is the one that InstallReleased installs.
+func Release(t *testing.T) repo.Release {
+	t.Helper()
+	root, err := repo.Root()
+	Must(t, err)
+	release, err := repo.Released(root)
+	Must(t, err)
+	return release
 }

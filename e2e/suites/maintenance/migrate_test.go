@@ -1,7 +1,6 @@
 package maintenance
 
 import (
-	"strconv"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -96,9 +95,7 @@ func TestAMigrationIsInterrupted(t *testing.T) {
 		interrupt(w, first, world.NodeA)
 		w.Must(w.WaitRestarted(w.T.Context(), v.Name))
 		w.MustHave(v, sum)
-		if lines, err := strconv.Atoi(w.In(v.Name, "wc -l <"+flow.DataDir+"/log")); err != nil || lines < written {
-			w.T.Errorf("it has %d of %d writes that were flushed: %v", lines, written, err)
-		}
+		w.MustHaveWrites(v, written)
 	})
 	w.Finish(v)
 }
@@ -136,8 +133,12 @@ func TestAReleasedPartitionBecomesAReplicatedThinVolume(t *testing.T) {
 	w.EnableSnapshots() // which upgrades
 
 	migrate(w, v, "--backend", "lvm-thin", "--wait=false")
-	_, err := w.WaitEvent(t.Context(), "PersistentVolumeClaim", v.Claim, v1alpha1.ReasonRestartRequired)
-	w.Must(err)
+	if suite.Release(t).HasMirrors() {
+		mustSettleOn(w, v, second, third)
+	} else {
+		_, err := w.WaitEvent(t.Context(), "PersistentVolumeClaim", v.Claim, v1alpha1.ReasonRestartRequired)
+		w.Must(err)
+	}
 	check(w)
 	sum := w.Write(v)
 	w.Must(w.DeletePod(t.Context(), v.Name))

@@ -4,7 +4,6 @@ package replication
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -63,10 +62,8 @@ func resume(w *world.World, node string, written map[*world.Volume]int) {
 	w.T.Helper()
 	w.Start(node, slices.Collect(maps.Keys(written))...)
 	for v, count := range written {
-		w.MustHaveEveryWrite(v)
-		if lines, err := strconv.Atoi(w.In(v.Name, "wc -l <"+flow.DataDir+"/log; rm "+flow.DataDir+"/log")); err != nil || lines < count {
-			w.T.Errorf("%s has %d of %d writes that were flushed: %v", v.Claim, lines, count, err)
-		}
+		w.MustHaveWrites(v, count)
+		w.In(v.Name, "rm "+flow.DataDir+"/log")
 		w.KeepWriting(v)
 	}
 }

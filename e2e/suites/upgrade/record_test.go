@@ -35,7 +35,13 @@ func (w *world) record(t *testing.T) {
 		suite.Must(t, err)
 		suite.Must(t, run.Pipe(ctx, strings.NewReader(archive), nil, "tar", "-C", dir, "-x", "--no-overwrite-dir"))
 	}
+}
 
+func (w *world) recordDrives(t *testing.T) {
+	if os.Getenv(envRecord) == "" {
+		return
+	}
+	ctx, run := t.Context(), command.Runner{}
 	dir, scratch := w.fixtures(t, "modules/agent/internal/storage/gpt"), t.TempDir()
 	w.recordObjects(t, dir, "nvmepartitions")
 	// Only the real LVM reads its drives, which this suite shows.
@@ -57,7 +63,7 @@ func (w *world) fixtures(t *testing.T, pkg string) string {
 	t.Helper()
 	root, err := repo.Root()
 	suite.Must(t, err)
-	dir := filepath.Join(root, pkg, "testdata", "released", w.from.Commit[:7])
+	dir := filepath.Join(root, pkg, "testdata", "released", w.from.Commit[:7]+w.fixtureSuffix)
 	suite.Must(t, os.RemoveAll(dir))
 	suite.Must(t, os.MkdirAll(dir, 0o755))
 	return dir

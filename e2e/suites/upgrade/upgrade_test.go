@@ -36,6 +36,9 @@ const (
 // features are the values of the chart that both versions get.
 var features = []string{"snapshots.enabled=true", "agent.nfs=true"}
 
+// nodesHeld are the values that leave agents and node plugins as they are.
+var nodesHeld = []string{"agent.updateStrategy.type=OnDelete", "csiNode.updateStrategy.type=OnDelete"}
+
 // onConsumers keeps emulated controllers off the storage node, whose one CPU the agent needs.
 var onConsumers = ".nodeSelector." + strings.ReplaceAll(layout.RoleLabel, ".", `\.`) + "=" + string(layout.Consumer)
 
@@ -49,6 +52,8 @@ type world struct {
 	from   repo.Release
 	kinds  []kind
 	values []string
+	// fixtureSuffix ends the names of the directories that record writes.
+	fixtureSuffix string
 }
 
 // TestUpgrade has the released version create two sets of volumes. One is moved, expanded
@@ -59,11 +64,8 @@ func TestUpgrade(t *testing.T) {
 	released := suite.Prepared(t, prepare.StepReleased)
 	state, err := l.State()
 	suite.Must(t, err)
-	root, err := repo.Root()
-	suite.Must(t, err)
 	w := &world{Flow: suite.Flow(t, l, namespace), lab: l, released: released, checkout: state.Artifacts[prepare.StepProduct], kinds: kinds, values: features}
-	w.from, err = repo.Released(root)
-	suite.Must(t, err)
+	w.from = suite.Release(t)
 	t.Logf("from %s, commit %.7s", w.from.Version, w.from.Commit)
 	keys := w.from.Version != firstVersion
 	if !keys {
@@ -92,10 +94,10 @@ func TestUpgrade(t *testing.T) {
 			w.startWriters(t, late, early)
 			w.snapshot(t, late, early)
 			w.record(t)
+			w.recordDrives(t)
 		}},
 		{"the controllers are upgraded without an I/O error", func(t *testing.T) {
-			held := []string{"agent.updateStrategy.type=OnDelete", "csiNode.updateStrategy.type=OnDelete"}
-			suite.Upgrade(t, l, install.Chart{Values: append(held, w.values...)})
+			suite.Upgrade(t, l, install.Chart{Values: append(nodesHeld, w.values...)})
 			w.mustRun(t, w.checkout, w.released)
 			w.mustBeProtected(t)
 			w.mustWriteOn(t, late, early)

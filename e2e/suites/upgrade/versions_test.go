@@ -49,6 +49,9 @@ func (w *world) mustRun(t *testing.T, controllers, nodes string) {
 		seen := map[string]bool{}
 		for _, pod := range pods.Items {
 			owner := metav1.GetControllerOf(&pod).Kind
+			if wanted[owner] == nil {
+				continue // the manager has created it, to guard a node against drains
+			}
 			seen[owner] = true
 			if !slices.ContainsFunc(pod.Spec.Containers, func(c corev1.Container) bool { return slices.Contains(wanted[owner], c.Image) }) {
 				return fmt.Sprintf("pod %s runs none of %v", pod.Name, wanted[owner]), nil

@@ -223,6 +223,15 @@ func (w *World) MustHaveEveryWrite(v *Volume) {
 	}
 }
 
+// MustHaveWrites is MustHaveEveryWrite for a new pod, which must find as many as Written has counted for the old one.
+func (w *World) MustHaveWrites(v *Volume, written int) {
+	w.T.Helper()
+	w.MustHaveEveryWrite(v)
+	if lines, err := strconv.Atoi(w.In(v.Name, "wc -l <"+flow.DataDir+"/log")); err != nil || lines < written {
+		w.T.Errorf("%s has %d of %d writes that were flushed: %v", v.Claim, lines, written, err)
+	}
+}
+
 // DrivePath is a shell expression for the device of a drive.
 func DrivePath(serial string) string {
 	return "/dev/$(lsblk -dno NAME,SERIAL | awk '$2 == \"" + serial + "\" {print $1}')"
