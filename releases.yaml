@@ -7,3 +7,6 @@
 - version: v0.0.2
   commit: 4367b39a34471cb446b2b3ea1e49281d0e6630ef
   format: 1
+- version: v0.1.0
+  commit: b761cd96838d63f3845a90d97ff20456bc495e76
+  format: 1

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -41,6 +42,9 @@ func TestObjectsOfReleasedCommitsOpenWhole(t *testing.T) {
 			})
 		}
 		want := []string{"NVMeDevice", "NVMeDeviceClaim", "NVMePartition", "NVMeVolumeAttachment", "RDMAStorageNode", "Snapshot", "StorageNode", "Volume"}
+		if strings.HasSuffix(filepath.Dir(file), "-mirrors") {
+			want = []string{"NVMeDevice", "NVMeDeviceClaim", "NVMePartition", "NVMeVolumeAttachment", "RDMAStorageNode", "VolumeMirror"}
+		}
 		if diff := cmp.Diff(want, slices.Sorted(maps.Keys(kinds))); diff != "" {
 			t.Errorf("%s: kinds (-want +got):\n%s", file, diff)
 		}

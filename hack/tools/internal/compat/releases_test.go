@@ -5,7 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/mod/semver"
+
 	"github.com/distort-io/distort/hack/tools/internal/git/gittest"
+	trains "github.com/distort-io/distort/hack/tools/internal/release"
 	"github.com/distort-io/distort/hack/tools/internal/repo"
 )
 
@@ -35,5 +38,21 @@ func TestListAndDocumentAgree(t *testing.T) {
 				t.Errorf("error %v, want %q", err, c.refused)
 			}
 		})
+	}
+}
+
+// A release need not have a tag, so nothing else keeps the next one from having the same number.
+func TestTheChartIsNewerThanEveryRelease(t *testing.T) {
+	tree, err := repo.Open("../../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all, unlisted := releases(tree)
+	chart, err := trains.Find(tree, "charts/distort")
+	if unlisted != nil || err != nil {
+		t.Fatal(unlisted, err)
+	}
+	if last := all[len(all)-1]; semver.Compare(chart.Version, last.Version) <= 0 {
+		t.Errorf("versions.yaml: the chart is %s, and commit %s was released as %s: bump it", chart.Version, last.short(), last.Version)
 	}
 }
