@@ -225,6 +225,7 @@ lint: $(BIN)/golangci-lint ## Run golangci-lint, with go vet, on every module
 NOT_UNIT := e2e/suites/.*|e2e/chart|e2e/alerts
 # These take longest. They start first, and the others are linked and run meanwhile.
 CRASH_TESTS := ./modules/manager/internal/app ./modules/agent/internal/controller/crashtest
+CSI_TESTS := $(addprefix ./modules/csi/internal/,controller node app)
 # $(call packages,KIND) are those that hack/packages lists.
 packages = $$(hack/packages $(1) $(WORKSPACE:%=./%/...) | grep -vE '/($(NOT_UNIT))$$')
 # No result comes from Go's cache, which knows neither the programs that a test builds nor the files of other modules.
@@ -253,7 +254,7 @@ unit-sequential:
 	$(GOTESTSUM) $(NO_RACE_FLAGS) -short $(CRASH_TESTS) $$packages
 unit-concurrent:
 	$(WITH_API_SERVER) packages=$(call packages,concurrent); \
-	$(RACE) $(GOTESTSUM) $(GO_TEST_FLAGS) $(if $(RACE),$(FAST_COMPILE)) -short $$packages
+	$(RACE) $(GOTESTSUM) $(GO_TEST_FLAGS) $(if $(RACE),$(FAST_COMPILE)) -short $(CSI_TESTS) $$packages
 # The crash-point tests start their program thousands of times. The race detector makes them several times
 # slower, and watches the same code in the other tests. make crash-points runs them with it.
 unit-crash:

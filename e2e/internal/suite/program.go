@@ -82,7 +82,7 @@ func buildTests(t *testing.T, p Program) []byte {
 	root, err := repo.Root()
 	Must(t, err)
 	path := filepath.Join(t.TempDir(), p.Module+".test")
-	cmd := exec.CommandContext(t.Context(), "go", "test", "-c", "-trimpath", "-o", path, p.Package)
+	cmd := exec.CommandContext(t.Context(), "go", "test", "-c", "-vet=off", "-trimpath", "-o", path, p.Package)
 	cmd.Dir = filepath.Join(root, "modules", p.Module)
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -85,7 +85,7 @@ func TestListsNameSuitesAndStepsThatExist(t *testing.T) {
 	catalogue, err := prepare.Catalogue("")
 	Must(t, err)
 	for _, name := range slices.Concat(slices.Collect(maps.Keys(steps)), ofScenarios, inFullLab) {
-		if _, err := os.Stat(filepath.Join("..", "..", suitesDir, name)); err != nil {
+		if _, err := Choose("../../..", []string{name}); err != nil {
 			t.Error(err)
 		}
 		if _, err := prepare.Plan(catalogue, steps[name]); err != nil {

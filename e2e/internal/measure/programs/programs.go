@@ -144,8 +144,9 @@ func build(t *testing.T) string {
 	for _, args := range [][]string{
 		{"build", "-o", filepath.Join(dir, "distort-manager"), "./modules/manager/cmd/distort-manager"},
 		{"build", "-o", filepath.Join(dir, "distort-csi"), "./modules/csi/cmd/distort-csi"},
-		{"test", "-c", "-o", filepath.Join(dir, "agent.test"), "./modules/agent/internal/app"},
+		{"test", "-c", "-vet=off", "-o", filepath.Join(dir, "agent.test"), "./modules/agent/internal/app"},
 	} {
+		args = slices.Insert(args, 1, "-ldflags=-w") // debug information makes the link slow
 		if raceDetector {
 			args = append([]string{args[0], "-race"}, args[1:]...)
 		}
