@@ -50,6 +50,11 @@ ifdef KERNEL_ARGS
 export DISTORT_KERNEL_ARGS := $(KERNEL_ARGS)
 endif
 
+# The processors of each guest: 1 or 2.
+ifdef CPUS
+export DISTORT_CPUS := $(CPUS)
+endif
+
 # The backends that the lab's scenarios run for, and the release that the suite upgrade starts from.
 ifdef BACKENDS
 export DISTORT_BACKENDS := $(BACKENDS)
@@ -94,7 +99,7 @@ e2e-fast: LAB = fast
 e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no kubelet
 
 .PHONY: soak
-soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, BACKENDS=partition,zvol)
+soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, CPUS=2, BACKENDS=partition,zvol)
 	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: e2e-upstream

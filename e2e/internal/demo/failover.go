@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite/ledger"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -31,38 +31,6 @@ func Replicated() Way {
 	}}
 }
 
-const (
-	// writer appends the time to a file each second, forces it to the volume, and stops at the first error.
-	writer = `: >/tmp/times; (while date +%s | dd conv=fsync >>` + flow.DataDir + `/log 2>/tmp/dd; do date +%s >>/tmp/times; sleep 1; done; mv /tmp/dd /tmp/failed) >/dev/null 2>&1 &`
-	// times prints when each write had ended, and fails if one has failed.
-	times = `! cat /tmp/failed 2>/dev/null && cat /tmp/times`
-)
-
-// awaitWrite waits for a write that begins after the call, and returns the longest time between two writes in seconds.
-func (d *Demo) awaitWrite(ctx context.Context, pod string) (longest int, err error) {
-	before := -1
-	var ends []string
-	err = d.Flow.Eventually(ctx, "pod "+pod+" writes", func(ctx context.Context) (string, error) {
-		text, err := d.Flow.Exec(ctx, pod, "sh", "-c", times)
-		if err != nil {
-			return "", fmt.Errorf("ask for its writes: %w: %s", err, text)
-		}
-		if ends = strings.Fields(text); before < 0 {
-			before = len(ends)
-		}
-		if len(ends) < before+2 {
-			return fmt.Sprintf("%d writes", len(ends)), nil
-		}
-		return "", nil
-	})
-	for i := 1; i < len(ends); i++ {
-		from, badFrom := strconv.Atoi(ends[i-1])
-		to, badTo := strconv.Atoi(ends[i])
-		longest, err = max(longest, to-from), errors.Join(err, badFrom, badTo)
-	}
-	return longest, err
-}
-
 // replicate gives the second storage node a drive, and returns the name of a volume that is on both nodes and is being written.
 func (d *Demo) replicate(ctx context.Context, s *shown) (string, error) {
 	since := time.Now()
@@ -78,10 +46,10 @@ func (d *Demo) replicate(ctx context.Context, s *shown) (string, error) {
 		s.sum, err = d.Flow.WriteFile(ctx, s.pod(), file, fileMiB)
 	}
 	if err == nil {
-		_, err = d.Flow.Exec(ctx, s.pod(), "sh", "-c", writer)
+		err = ledger.Start(ctx, d.Flow, s.pod())
 	}
 	if err == nil {
-		_, err = d.awaitWrite(ctx, s.pod())
+		_, err = ledger.AwaitRound(ctx, d.Flow, s.pod())
 	}
 	return bound.Volume, err
 }
@@ -100,7 +68,7 @@ func (d *Demo) loseNode(ctx context.Context, s *shown, volume string) (string, e
 	if err := d.Lab.PowerOff(ctx, d.Second.Name); err != nil {
 		return "", err
 	}
-	pause, err := d.awaitWrite(ctx, s.pod())
+	log, err := ledger.AwaitRound(ctx, d.Flow, s.pod())
 	if err == nil {
 		err = d.Flow.DropCaches(ctx, d.Nodes[0])
 	}
@@ -112,7 +80,7 @@ func (d *Demo) loseNode(ctx context.Context, s *shown, volume string) (string, e
 		return "", err
 	}
 	replicas, err := d.replicas(ctx, volume, "has lost a replica", func(m *v1alpha1.VolumeMirror) bool { return !flow.Replicated(m) })
-	return fmt.Sprintf("no write failed, and the longest pause was %ds (keep-alive %ss); %s; %s", pause, keepAlive, same, replicas), err
+	return fmt.Sprintf("no write failed, and the longest pause was %.0fs (keep-alive %ss); %s; %s", log.Longest.Seconds(), keepAlive, same, replicas), err
 }
 
 // heal boots that node, and compares the replicas when both are current.
@@ -130,6 +98,6 @@ func (d *Demo) heal(ctx context.Context, s *shown, volume string) (string, error
 	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || result.Error != "" || result.DifferentBytes > 0 {
 		return "", errors.Join(fmt.Errorf("kubectl distort verify: %s", out.String()), err)
 	}
-	_, err = d.awaitWrite(ctx, s.pod())
+	_, err = ledger.AwaitRound(ctx, d.Flow, s.pod())
 	return replicas + "; kubectl distort verify finds them equal", err
 }

@@ -12,16 +12,15 @@ import (
 
 // steps are what suites or single tests need that the lab does not boot from.
 var steps = map[string][]string{
-	"benchcluster": {prepare.StepFioImage},
-	"outage":       {prepare.StepSystemd},
-	"pools":        {prepare.StepZFS},
-	"restore":      {prepare.StepZFS},
-	"speed":        {prepare.StepZFS, prepare.StepFio},
-	"upgrade":      {prepare.StepZFS, prepare.StepReleased},
-	"velero":       {prepare.StepVeleroImage, prepare.StepS3},
+	"outage":  {prepare.StepSystemd},
+	"pools":   {prepare.StepZFS},
+	"restore": {prepare.StepZFS},
+	"speed":   {prepare.StepZFS, prepare.StepApplications},
+	"upgrade": {prepare.StepZFS, prepare.StepReleased},
+	"velero":  {prepare.StepVeleroImage, prepare.StepS3},
 
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
-	"replication/TestPostgreSQLOutlivesEachStorageNode":              {prepare.StepPostgres},
+	"replication/TestPostgreSQL":                                     {prepare.StepPostgres},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.

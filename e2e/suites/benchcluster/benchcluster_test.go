@@ -20,8 +20,6 @@ import (
 
 func TestClassesAreCompared(t *testing.T) {
 	w, ctx := world.Open(t, "benchcluster"), t.Context()
-	_, err := w.Lab.Push(ctx, prepare.StepFioImage, prepare.Artifacts{prepare.StepFioImage: suite.Prepared(t, prepare.StepFioImage)})
-	w.Must(err)
 	w.Provide(suite.Partition)
 	w.Must(w.CreateClass(ctx, flow.Class{Name: "plain", Parameters: suite.Partition.Class("tcp", "ext4")}))
 	w.Must(w.Client().Create(ctx, &storagev1.StorageClass{
@@ -31,7 +29,7 @@ func TestClassesAreCompared(t *testing.T) {
 	t.Setenv("KUBECONFIG", w.Lab.Kubeconfig())
 	run := func(flags ...string) (code int, stdout, stderr string) {
 		var out, errOut strings.Builder
-		args := []string{"bench-cluster", "--classes=plain, retained", "--size=32Mi", "--burst=3", "--turns=1", "--runtime=1s", "--image=" + prepare.FioImage}
+		args := []string{"bench-cluster", "--classes=plain, retained", "--size=32Mi", "--burst=3", "--turns=1", "--runtime=1s", "--image=" + prepare.WorkloadImage}
 		code = cli.Run(ctx, append(args, flags...), nil, &out, &errOut)
 		if left := w.Kubectl("get", "namespaces,persistentvolumes"); strings.Contains(left, "storage-benchmark") {
 			t.Fatalf("%v has left:\n%s\n%s", flags, left, &errOut)

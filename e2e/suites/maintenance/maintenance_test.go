@@ -47,7 +47,7 @@ func onFirst(w *world.World, class map[string]string, claims ...flow.Claim) (all
 func write(w *world.World, v *world.Volume) (check func(*world.World)) {
 	w.T.Helper()
 	sum := w.Write(v)
-	w.KeepWriting(v)
+	w.RunWorkload(v)
 	return func(w *world.World) {
 		w.T.Helper()
 		w.MustWriteOn(v)

@@ -20,6 +20,7 @@ func TestAVolumeMigratesUnderItsPod(t *testing.T) {
 		w.T.Log(migrate(w, v, "--to", second))
 		mustSettleOn(w, v, second)
 		check(w)
+		w.Must(w.Kernels.Check()) // no fault explains any error
 	})
 	w.Part("it expands afterwards, with a new plugin", func(w *world.World) {
 		w.On(world.NodeA, "pkill -9 -x distort-csi")
@@ -96,6 +97,7 @@ func TestAMigrationIsInterrupted(t *testing.T) {
 		w.Must(w.WaitRestarted(w.T.Context(), v.Name))
 		w.MustHave(v, sum)
 		w.MustHaveWrites(v, written)
+		w.RunWorkload(v)
 	})
 	w.Finish(v)
 }

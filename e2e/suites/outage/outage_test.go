@@ -129,14 +129,14 @@ func TestAPodGoesOnWhenTheKernelGivesItsConnectionUp(t *testing.T) {
 	w.Provide(suite.Partition)
 	plain := w.Create(suite.Partition, "plain", "tcp", "ext4", "64Mi")
 	w.Start(nodeA, plain)
-	w.KeepWriting(plain)
+	w.RunWorkload(plain)
 	w.Part("after two short losses of the link", func(w *world.World) {
 		w.On(nodeA, secondLoss)
 		w.MustWriteOn(plain)
 	})
 	encrypted := w.Bound(w.Request(flow.Claim{Name: "encrypted", Size: "64Mi"}, w.Encrypted(suite.Partition.Class("rdma", "ext4"))))
 	w.Start(nodeA, encrypted)
-	w.KeepWriting(encrypted)
+	w.RunWorkload(encrypted)
 	w.Part("after its controller was removed", func(w *world.World) {
 		for _, v := range []*world.Volume{plain, encrypted} {
 			w.On(nodeA, suite.Disconnect(v.Partition.Status.NQN))

@@ -38,7 +38,7 @@ func TestTheManualsStepsLoseNothing(t *testing.T) {
 	w.Part("that replica's drive is lost", func(w *world.World) {
 		single := create(w, "single", class(b, map[string]string{"replicas": "", "node-selector": "kubernetes.io/hostname=" + replica.Node}))
 		drive := w.DriveOf(replica.Node)
-		w.KeepWriting(v)
+		w.RunWorkload(v)
 		w.Must(w.Lab.Unplug(replica.Node, drive))
 		w.Await(v, "has a new replica", func(m *v1alpha1.VolumeMirror) bool {
 			return flow.Replicated(m) && m.Status.Replica(replica.Name) == nil

@@ -29,9 +29,7 @@ func TestFailover(t *testing.T) {
 		volumes = append(volumes, create(w, b.Name, class(b, variant)))
 	}
 	w.Start(world.NodeA, volumes...)
-	for _, v := range volumes {
-		w.KeepWriting(v)
-	}
+	w.RunWorkload(volumes...)
 	w.Part("a healthy volume writes no object", func(w *world.World) {
 		v := volumes[0]
 		w.Await(v, "has all its replicas", flow.Replicated)
@@ -102,7 +100,7 @@ func TestADriveFailsOrFills(t *testing.T) {
 	w.Provide(b)
 	v := create(w, "data", class(b, nil))
 	w.Start(world.NodeA, v)
-	w.KeepWriting(v)
+	w.RunWorkload(v)
 	w.Part("a drive is pulled", func(w *world.World) {
 		w.Must(w.Lab.Unplug(first, w.DriveOf(first)))
 		w.Await(v, "gives a replica up", func(m *v1alpha1.VolumeMirror) bool { return on(m, first).State != v1alpha1.ReplicaCurrent })
@@ -140,9 +138,7 @@ func TestANodeDiesWithAPodAReplicaAndTheManager(t *testing.T) {
 	var managers corev1.PodList
 	w.Must(w.Client().List(ctx, &managers, client.MatchingLabels{"app.kubernetes.io/component": "manager"}))
 	dead := managers.Items[0].Spec.NodeName
-	for _, v := range volumes {
-		w.KeepWriting(v)
-	}
+	w.RunWorkload(volumes...)
 	at := slices.Index(nodes, dead)
 	moved, others := volumes[at], slices.Delete(slices.Clone(volumes), at, at+1)
 	written := map[*world.Volume]int{moved: w.Written(moved)}

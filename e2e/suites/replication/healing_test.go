@@ -44,7 +44,7 @@ dd if=/dev/urandom of=/dev/${d##*/} bs=4k seek=77 count=2 oflag=direct conv=notr
 	w.Part("writes wait for the least number of replicas", func(w *world.World) {
 		v := create(w, "strict", class(b, map[string]string{"min-current-replicas": "2"}))
 		w.Start(world.NodeA, v)
-		w.KeepWriting(v)
+		w.RunWorkload(v)
 		heal := w.Cut(world.NodeA, second)
 		w.Await(v, "has too few replicas", func(m *v1alpha1.VolumeMirror) bool {
 			return meta.FindStatusCondition(m.Status.Conditions, v1alpha1.ConditionReplicated).Reason == v1alpha1.ReasonTooFewReplicas
@@ -68,7 +68,7 @@ dd if=/dev/urandom of=/dev/${d##*/} bs=4k seek=77 count=2 oflag=direct conv=notr
 		w.Start(world.NodeA, attached, detached)
 		sum := w.Write(detached)
 		w.Stop(detached)
-		w.KeepWriting(attached)
+		w.RunWorkload(attached)
 
 		w.Must(w.Lab.PowerOff(ctx, second))
 		w.Remove(deleted)

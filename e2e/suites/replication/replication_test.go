@@ -64,7 +64,7 @@ func resume(w *world.World, node string, written map[*world.Volume]int) {
 	for v, count := range written {
 		w.MustHaveWrites(v, count)
 		w.In(v.Name, "rm "+flow.DataDir+"/log")
-		w.KeepWriting(v)
+		w.RunWorkload(v)
 	}
 }
 

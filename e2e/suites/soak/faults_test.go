@@ -31,6 +31,8 @@ type soak struct {
 	// targets has a mutex for each guest, and for whatever else takes one fault at a time.
 	targets   sync.Map
 	snapshots atomic.Int64
+	// disturbed is when an outage last began or ended.
+	disturbed moment
 
 	mu   sync.Mutex
 	lost crashes
@@ -51,6 +53,7 @@ func (s *soak) crashes() crashes {
 }
 
 func (s *soak) count(node string) {
+	s.disturbed.set()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.lost == nil {
@@ -121,10 +124,13 @@ func (s *soak) draw(random *rand.Rand) fault {
 			return s.shell(ctx, node, "pkill -9 -x 'distort-(agent|csi)'; true")
 		})
 	case kind < 11:
-		return on("api", fmt.Sprintf("stop the API server for %s", short), func(ctx context.Context) error { return s.Lab.Pause(ctx, controlplane.APIServer, short) })
+		return on("api", fmt.Sprintf("stop the API server for %s", short), func(ctx context.Context) error {
+			defer s.disturbed.set()
+			return s.Lab.Pause(ctx, controlplane.APIServer, short)
+		})
 	case kind < 12 && !w.backend.Is(suite.Partition): // which has its neighbour in the way
 		return on(w.Claim, "expand "+w.Claim, func(ctx context.Context) error {
-			return s.GrowClaim(ctx, w.Claim, fmt.Sprintf("%dMi", 64+w.sizeMiB.Add(8)))
+			return s.GrowClaim(ctx, w.Claim, fmt.Sprintf("%dMi", w.sizeMiB.Add(8)))
 		})
 	case kind < 13 && w.backend.Snapshots:
 		return on(w.Claim, "snapshot "+w.Claim, func(ctx context.Context) error {
@@ -179,7 +185,9 @@ func (s *soak) migrate(ctx context.Context, w *writer) error {
 	return err
 }
 
+// shell runs a script that begins or ends an outage.
 func (s *soak) shell(ctx context.Context, node, script string) error {
+	s.disturbed.set()
 	guest, err := s.Lab.Guest(node)
 	if err == nil {
 		_, err = guest.Output(ctx, "sh", "-c", script)

@@ -1,10 +1,11 @@
-// Package soak keeps a writer on a filesystem and on a raw volume of each backend, while a seeded
+// Package soak keeps the workload on a filesystem and on a raw volume of each backend, while a seeded
 // schedule of overlapping faults runs.
 package soak
 
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"strconv"
@@ -37,14 +38,21 @@ func TestSoak(t *testing.T) {
 	seed, count := number(t, envSeed, "1"), number(t, envFaults, "8")
 	s := &soak{World: world.Open(t, "e2e-soak"), replicas: number(t, suite.EnvSoakReplicas, "1")}
 	s.stores = s.UseAllStorageNodes()
-	var volumes []*world.Volume
+	var volumes, filesystems []*world.Volume
 	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 }) {
 		s.Provide(b)
-		transports := []string{"tcp", "rdma"}
-		s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.create(b, b.Name+"-files", transports[i%2], "ext4", "64Mi")})
-		if b.Block {
-			s.writers = append(s.writers, &writer{soak: s, backend: b, Volume: s.create(b, b.Name+"-raw", transports[1-i%2], "", "16Mi")})
+		transports := []string{"tcp", "rdma", "tcp"}[i%2:]
+		filesystem, mib := "ext4", int64(32)
+		if b.Is(suite.Thin) {
+			// A rebuild of this smallest xfs copies only its data. Over soft-RoCE, mkfs would miss the I/O timeout.
+			filesystem, mib, transports = "xfs", 304, []string{"tcp", "rdma"}
 		}
+		files := s.add(b, b.Name+"-files", transports[0], filesystem, mib)
+		if b.Block {
+			filesystems = append(filesystems, files)
+			s.Bound(s.add(b, b.Name+"-raw", transports[1], "", 16))
+		}
+		s.Bound(files)
 		if b.Snapshots {
 			s.EnableSnapshots()
 		}
@@ -52,30 +60,48 @@ func TestSoak(t *testing.T) {
 	supervisors, ctx := errgroup.WithContext(t.Context())
 	for i, w := range s.writers {
 		w.Node, w.orders, volumes = s.consumers()[i/2%2], make(chan order), append(volumes, w.Volume)
+		w.began.Store(&crashes{})
+		w.progressed.set()
 		supervisors.Go(func() error { return w.supervise(ctx) })
 	}
-	supervisors.Go(func() error { return s.run(ctx, seed, count) })
+	watching, stop := context.WithCancel(ctx)
+	supervisors.Go(func() error { return s.watch(watching) })
+	supervisors.Go(func() error {
+		defer stop()
+		return s.run(ctx, seed, count)
+	})
 	if err := supervisors.Wait(); err != nil {
 		t.Fatalf("with SEED=%d FAULTS=%d: %v", seed, count, err)
 	}
+	t.Log("the pods have ended; checking replicas and filesystems")
 	if s.replicas > 1 {
 		s.MustHeal(volumes...)
 	}
+	s.MustBeClean(filesystems...)
+	if s.Must(s.checkKernels()); t.Failed() {
+		return
+	}
 	for _, w := range s.writers {
-		t.Logf("%s: %d pods, %d writes checked, %d pods with a permitted error", w.Claim, w.pod, w.checked, w.failures)
+		t.Logf("%s: %d pods, %d writes checked, %d transactions, %d pods with a permitted error", w.Claim, w.pod.Load(), w.checked, w.committed, w.failures)
 	}
 	t.Logf("seed %d: %d faults without a violation", seed, count)
 	s.Finish(volumes...)
 }
 
-// create creates a volume whose keep-alive is three times the kernel's. That is also the time that the target allows
+// add requests the volume of a new writer. Its keep-alive is three times the kernel's. That is also the time that the target allows
 // for each step of an authentication, which an emulated guest with several connects at once exceeds.
-func (s *soak) create(b suite.Backend, name, transport, filesystem, size string) *world.Volume {
+func (s *soak) add(b suite.Backend, name, transport, filesystem string, mib int64) *world.Volume {
 	class := b.Class(transport, filesystem)
 	if b.Block {
 		class["keep-alive-tmo"], class["replicas"] = "15", strconv.FormatUint(s.replicas, 10)
 	}
-	return s.Bound(s.Request(flow.Claim{Name: name, Size: size, Block: filesystem == ""}, class))
+	if b.Is(suite.Partition) && filesystem != "" {
+		class = s.Encrypted(class)
+	}
+	w := &writer{soak: s, backend: b, Volume: s.Request(flow.Claim{Name: name, Size: fmt.Sprint(mib, "Mi"), Block: filesystem == ""}, class)}
+	w.sizeMiB.Store(mib)
+	s.writers = append(s.writers, w)
+	return w.Volume
 }
 
 // run lets the faults happen, and then has one more pod read each volume.
@@ -88,6 +114,7 @@ func (s *soak) run(ctx context.Context, seed, count uint64) error {
 	faults.SetLimit(overlap)
 	for i := range count {
 		f := s.draw(random)
+		s.awaitOverdue(during)
 		faults.Go(func() error {
 			if during.Err() != nil {
 				return nil //nolint:nilerr // the fault that has failed says why

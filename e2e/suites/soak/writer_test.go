@@ -22,7 +22,7 @@ import (
 type order int
 
 const (
-	// write waits for a flush that begins from now on.
+	// write waits for a flush that begins from now on, and for a round.
 	write order = iota
 	// move replaces the pod by one on the other node.
 	move
@@ -40,8 +40,12 @@ type writer struct {
 	sizeMiB atomic.Int64
 
 	// pod is the number of the present one, and began the count of crashes before it was created.
-	pod   int
-	began crashes
+	pod   atomic.Int64
+	began atomic.Pointer[crashes]
+	// progressed is when a pod last ended a round, and failed when one last ended that was permitted to fail.
+	progressed, failed moment
+	// committed is the last transaction that SQLite has acknowledged to any pod.
+	committed int
 	// last is the latest earlier pod that got to read the volume.
 	last              *ended
 	checked, failures int
@@ -94,22 +98,34 @@ func (w *writer) supervise(ctx context.Context) (err error) {
 }
 
 func (w *writer) start(ctx context.Context) error {
-	w.pod++
-	w.Name, w.began = fmt.Sprintf("%s-%d", w.Claim, w.pod), w.crashes()
-	pod := w.Pod(w.Name, w.Node)
-	pod.Command = []string{"sh", "-c", ledger.Script, "sh", world.File, strconv.Itoa(w.pod)}
-	if w.Block {
-		pod.Command = []string{"sh", "-c", ledger.Script, "sh", flow.DevicePath, strconv.Itoa(w.pod), "oflag=direct"}
+	w.began.Store(new(w.crashes()))
+	number, path := int(w.pod.Add(1)), flow.DataDir
+	if w.Name = w.podName(number); w.Block {
+		path = flow.DevicePath
 	}
+	pod := w.Pod(w.Name, w.Node)
+	pod.Command = []string{"workload", path, strconv.Itoa(number)}
 	return w.CreatePod(ctx, pod)
 }
 
+// podName is that of no earlier run, whose logs the lab still has.
+func (w *writer) podName(number int) string {
+	return fmt.Sprintf("%s-%.4s-%d", w.Claim, strings.TrimPrefix(w.Bound.Volume, "pvc-"), number)
+}
+
+// lostCache reports whether a power loss may have taken acknowledged writes, which only a thin pool allows.
+func (w *writer) lostCache(since crashes) bool {
+	now := w.crashes()
+	return w.backend.Is(suite.Thin) && slices.ContainsFunc(w.stores, func(node string) bool { return now.since(since, node) })
+}
+
 func (w *writer) log() (ledger.Log, error) {
-	text, err := w.Lab.PodOutput(w.Namespace, w.Name)
+	number := int(w.pod.Load())
+	text, err := w.Lab.PodOutput(w.Namespace, w.podName(number))
 	if err != nil {
 		return ledger.Log{}, err
 	}
-	return ledger.Parse(w.pod, text)
+	return ledger.Parse(number, text)
 }
 
 // keepRunning replaces a pod that has ended, and returns the log of the present one.
@@ -124,7 +140,7 @@ func (w *writer) keepRunning(ctx context.Context) (ledger.Log, error) {
 			return ledger.Log{}, err
 		}
 	}
-	return w.log()
+	return w.permittedLog()
 }
 
 func (w *writer) awaitFlush(ctx context.Context) error {
@@ -134,7 +150,7 @@ func (w *writer) awaitFlush(ctx context.Context) error {
 	}
 	return w.Eventually(ctx, w.Claim+" is written and flushed", func(ctx context.Context) (string, error) {
 		now, err := w.keepRunning(ctx)
-		if err != nil || now.Flushed > 0 && (now.Pod > from.Pod || now.Flushed > from.Wrote) {
+		if err != nil || now.Flushed > 0 && now.Rounds > 0 && (now.Pod > from.Pod || now.Flushed > from.Wrote && now.Rounds > from.Rounds) {
 			return "", err
 		}
 		return fmt.Sprintf("%s has made %d writes", w.Name, now.Wrote), nil
@@ -149,35 +165,49 @@ func (w *writer) replace(ctx context.Context, node string) error {
 	return w.start(ctx)
 }
 
+// permittedLog is log, and fails for an error of the pod that no fault permits.
+func (w *writer) permittedLog() (ledger.Log, error) {
+	log, err := w.log()
+	if err == nil && log.Error != "" && !w.lostCache(*w.began.Load()) {
+		err = fmt.Errorf("its I/O failed on %s after %d writes, although its class waits for ever: %s", w.Node, log.Wrote, log.Error)
+	}
+	return log, err
+}
+
 // stop deletes the pod, and checks its log.
 func (w *writer) stop(ctx context.Context) error {
+	// A pod that has failed stays for the diagnosis.
+	if _, err := w.permittedLog(); err != nil {
+		return err
+	}
 	if err := w.DeletePod(ctx, w.Name); err != nil {
 		return err
 	}
-	log, err := w.log()
+	log, err := w.permittedLog()
 	if err != nil {
 		return err
 	}
-	now := w.crashes()
-	// Only a thin pool acknowledges writes that a power loss can take.
-	lostCache := func(since crashes) bool {
-		return w.backend.Is(suite.Thin) && slices.ContainsFunc(w.stores, func(node string) bool { return now.since(since, node) })
+	now, began := w.crashes(), *w.began.Load()
+	if w.lostCache(began) {
+		w.failed.set()
 	}
-	if log.Failed {
-		if w.failures++; !lostCache(w.began) {
-			return fmt.Errorf("its I/O failed after %d writes, although its class waits for ever", log.Wrote)
-		}
+	if log.Error != "" {
+		w.failures++
 	}
+	if log.Recovered != nil && *log.Recovered < w.committed {
+		return fmt.Errorf("SQLite finds %d of %d committed transactions", *log.Recovered, w.committed)
+	}
+	w.committed = max(w.committed, log.Committed)
 	if log.Found == nil {
 		return nil
 	}
 	if last := w.last; last != nil {
-		orderly := !last.Failed && !now.since(last.began, last.node) && !lostCache(last.began)
+		orderly := last.Error == "" && !now.since(last.began, last.node) && !w.lostCache(last.began)
 		if violations := ledger.Check(last.Log, log, orderly); len(violations) > 0 {
 			return fmt.Errorf("%d violations:\n%s", len(violations), strings.Join(violations, "\n"))
 		}
 		w.checked += last.Wrote
 	}
-	w.last = &ended{Log: log, node: w.Node, began: w.began}
+	w.last = &ended{Log: log, node: w.Node, began: began}
 	return nil
 }

@@ -42,7 +42,7 @@ func createMirrors(w *scenario.World) *mirrors {
 	w.Start(scenario.NodeB, m.migrated)
 	for _, v := range m.all() {
 		m.sums[v] = w.Write(v)
-		w.KeepWriting(v)
+		w.RunWorkload(v)
 	}
 	return m
 }

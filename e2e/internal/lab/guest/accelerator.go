@@ -36,7 +36,7 @@ func (a Accelerator) arguments() []string {
 	if a == KVM {
 		cpu = "host"
 	}
-	return []string{"-accel", string(a), "-machine", "q35", "-cpu", cpu, "-smp", cpus, "-nographic", "-no-reboot", "-nodefaults"}
+	return []string{"-accel", string(a), "-machine", "q35", "-cpu", cpu, "-smp", cpus(), "-nographic", "-no-reboot", "-nodefaults"}
 }
 
 // Boots returns an error unless the guests' kernel starts its first process in time.

@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"cmp"
 	"os"
 	"slices"
 	"strconv"
@@ -12,7 +13,8 @@ import (
 // emulator is the program that runs a guest.
 const emulator = "qemu-system-x86_64"
 
-// cpus of each guest. With two, emulated in parallel, a guest's kernel can die
+// cpus of each guest: one, unless DISTORT_CPUS is 2.
+// With two, emulated in parallel, a guest's kernel can die
 // of a breakpoint while it patches its own code (int3 at a static key), because
 // the other CPU still runs the translation of the old code. Two host CPUs are
 // kept busy by three guests anyway.
@@ -22,7 +24,7 @@ const emulator = "qemu-system-x86_64"
 // 7.2, tcg_gen_mb), as if its own I/O ran on that CPU too. It does not: now and then
 // each of driver and device waits for the other, and a drive answers nothing until
 // its driver resets it, a minute later.
-const cpus = "1,maxcpus=2"
+func cpus() string { return cmp.Or(os.Getenv("DISTORT_CPUS"), "1") + ",maxcpus=2" }
 
 // Machine is all that the emulator needs to know.
 type Machine struct {

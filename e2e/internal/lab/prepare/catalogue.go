@@ -32,8 +32,7 @@ const (
 	StepUpstreamImages = "upstream-images"
 	StepSystemd        = "systemd"
 	StepCounter        = "counter"
-	StepFio            = "fio"
-	StepFioImage       = "fio-image"
+	StepApplications   = "applications"
 	StepPostgres       = "postgres"
 	StepVelero         = "velero"
 	StepVeleroImage    = "velero-image"
@@ -58,7 +57,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "prometheus", "promtool")),
 		onDemand(packagesStep("sfdisk", "reader of partition tables", []string{"fdisk"})),
 		onDemand(packagesStep("browser", "headless browser", browserPackages)),
-		onDemand(packagesStep(StepFio, "load for the data path", []string{"fio"})), onDemand(fioImageStep()),
+		packagesStep(StepApplications, "fio and SQLite", applications),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
 		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()),

@@ -31,10 +31,10 @@ const ImageSuffix = ".oci.tar"
 // baseStep makes the images that are not the product's.
 func baseStep() Step {
 	return Step{
-		Name: StepBaseImages, Summary: "images of sidecars, pause and workloads", Needs: []string{"guest-tree", StepSidecars}, Lane: LaneCompile, Keep: 3,
+		Name: StepBaseImages, Summary: "images of sidecars, pause and workloads", Needs: []string{"guest-tree", StepSidecars, StepApplications}, Lane: LaneCompile, Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("base-images 3")
-			for _, dir := range []string{"cmd/pause", "cmd/fenceio", "internal/flow/fenceio"} {
+			key := cache.NewKey("base-images 4").Strings("applications", applications)
+			for _, dir := range []string{"cmd/pause", "cmd/fenceio", "internal/flow/fenceio", "cmd/workload", "internal/workload"} {
 				key.Tree(filepath.Join(w.Repo, "e2e", dir), "*.go")
 			}
 			if err := w.AddArtifacts(key, "guest-tree", StepSidecars); err != nil {
@@ -49,12 +49,19 @@ func baseStep() Step {
 func buildBaseImages(ctx context.Context, w *Workshop, dir string) error {
 	own := filepath.Join(dir, "programs")
 	defer os.RemoveAll(own)
-	for _, program := range []string{"pause", "fenceio"} {
+	for _, program := range []string{"pause", "fenceio", "workload"} {
 		if err := w.buildProgram(ctx, filepath.Join(own, program), "./e2e/cmd/"+program); err != nil {
 			return err
 		}
 	}
-	workload, err := busyboxImage(ctx, w, WorkloadImage, oci.Entry{Path: "/bin/fenceio", Source: filepath.Join(own, "fenceio")}, oci.Entry{Path: "/data"})
+	entries, err := applicationEntries(ctx, w)
+	if err != nil {
+		return err
+	}
+	for _, program := range []string{"fenceio", "workload"} {
+		entries = append(entries, oci.Entry{Path: "/bin/" + program, Source: filepath.Join(own, program)})
+	}
+	workload, err := busyboxImage(ctx, w, WorkloadImage, append(entries, oci.Entry{Path: "/data"})...)
 	if err != nil {
 		return err
 	}

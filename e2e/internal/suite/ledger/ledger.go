@@ -1,37 +1,26 @@
 // Package ledger checks what a series of pods finds on one volume against what they were told about their writes.
 //
-// Each pod runs Script. It prints the slots that it finds, and then overwrites them in turn. It reads back what each
-// flush has covered, because a lost write would otherwise be overwritten before the next pod looks.
+// Each pod runs package workload, whose output is its log.
 package ledger
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
+
+	"github.com/distort-io/distort/e2e/internal/workload"
 )
 
-const slots, perFlush = 60, 12
+const slots, perFlush = workload.Slots, workload.PerFlush
 
-// Script takes the file or device, the number of the pod, and a flag of dd for its writes. A slot has 64 KiB, which is
-// a block of a thin pool. It ends at its first error.
-const Script = `f=$1; fail() { echo error; exit 1; }
-[ -e $f ] || dd if=/dev/null of=$f bs=64k seek=60 conv=fsync 2>/dev/null || fail
-command exec 3<>$f || fail
-dd if=$f of=/tmp/slots bs=64k count=60 iflag=direct 2>/dev/null || fail
-tr -d '\000' </tmp/slots | sed 's/^/has /'; echo begun
-i=0
-while :; do
-  echo $((i % 60)) $2 $i | dd of=$f bs=4k seek=$((i % 60 * 16)) conv=sync,notrunc $3 2>/dev/null || fail
-  echo wrote $i
-  if [ $((i % 12)) = 11 ]; then
-    dd if=/dev/null conv=fsync >&3 2>/dev/null || fail
-    echo flushed $i
-    dd if=$f of=/tmp/slots bs=64k skip=$((i % 60 - 11)) count=12 iflag=direct 2>/dev/null || fail
-    echo reads $(tr -d '\000' </tmp/slots)
-  fi
-  i=$((i + 1)); sleep 1
-done`
+// StallLimit is how long a workload may stand still when nothing keeps its volume from serving.
+const StallLimit = 3 * time.Minute
+
+// ErrStalled is the end of StallLimit.
+var ErrStalled = fmt.Errorf("the workload has stalled for %s", StallLimit)
 
 // Write is the nth of a pod. The zero value is a slot that was never written; pods count from 1.
 type Write struct{ Pod, N int }
@@ -43,10 +32,17 @@ type Log struct {
 	Found []Write
 	// Wrote and Flushed count its writes that were acknowledged, and those that a flush has covered.
 	Wrote, Flushed int
-	Failed         bool
+	// Recovered is the last transaction that SQLite found, nil if it did not get so far. Committed is the last that it made.
+	Recovered *int
+	Committed int
+	// Rounds counts how often every kind of I/O has made a step, and Longest is the most time that this took after the first.
+	Rounds  int
+	Longest time.Duration
+	// Error is what has ended it.
+	Error string
 }
 
-// Parse reads the output of Script. A last line that is cut off is left out.
+// Parse reads the output of the workload. A last line that is cut off is left out.
 func Parse(pod int, text string) (Log, error) {
 	l, found := Log{Pod: pod}, make([]Write, slots)
 	for line := range strings.Lines(text) {
@@ -73,7 +69,17 @@ func Parse(pod int, text string) (Log, error) {
 				return l, fmt.Errorf("pod %d has flushed the writes %q (slot, pod, number), and reads back %q", pod, want, rest)
 			}
 		case word == "error":
-			l.Failed = true
+			l.Error = cmp.Or(l.Error, rest, word)
+		case word == "corrupt", word == "panic:", word == "fatal":
+			return l, fmt.Errorf("pod %d: %s", pod, line)
+		case word == "recovered":
+			l.Recovered = &n
+		case word == "committed":
+			l.Committed = n
+		case word == "round":
+			if l.Rounds++; l.Rounds > 1 {
+				l.Longest = max(l.Longest, time.Duration(n)*time.Millisecond)
+			}
 		}
 	}
 	return l, nil

@@ -44,3 +44,12 @@ func TestAWriteThatIsLostUnderARunningPodIsFound(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFirstErrorIsKeptAndWrongDataIsAViolation(t *testing.T) {
+	if log, err := ledger.Parse(1, "round 9000\nround 4000\nerror fio: EIO\nerror exit status 1\n"); err != nil || log.Error != "fio: EIO" || log.Rounds != 2 {
+		t.Errorf("got %+v, %v", log, err)
+	}
+	if _, err := ledger.Parse(1, "corrupt cold reads: wrong data\n"); err == nil {
+		t.Error("wrong data is accepted")
+	}
+}

@@ -32,13 +32,15 @@ func (w *World) Cut(node, storage string) (heal func()) {
 // Encrypted adds LUKS to the parameters of a class.
 func (w *World) Encrypted(parameters map[string]string) map[string]string {
 	w.T.Helper()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: PassphraseSecret}, StringData: map[string]string{"passphrase": "lab"}}
+	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: PassphraseSecret}, StringData: map[string]string{"passphrase": passphrase}}
 	w.Must(client.IgnoreAlreadyExists(w.Client().Create(w.T.Context(), secret)))
 	maps.Copy(parameters, map[string]string{
 		"encrypted": "true", "csi.storage.k8s.io/node-stage-secret-name": PassphraseSecret, "csi.storage.k8s.io/node-stage-secret-namespace": w.Namespace,
 	})
 	return parameters
 }
+
+const passphrase = "lab"
 
 // PassphraseSecret is the Secret that Encrypted names, and creates unless it is there.
 const PassphraseSecret = "luks"

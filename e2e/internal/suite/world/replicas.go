@@ -1,7 +1,9 @@
 package world
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -45,13 +47,19 @@ func (w *World) Await(v *Volume, what string, done func(*v1alpha1.VolumeMirror) 
 // Compare returns in how many bytes the replicas of a volume differ, as kubectl distort verify says.
 func (w *World) Compare(v *Volume) int64 {
 	w.T.Helper()
+	different, err := w.compare(w.T.Context(), v)
+	w.Must(err)
+	return different
+}
+
+func (w *World) compare(ctx context.Context, v *Volume) (int64, error) {
 	var out strings.Builder
 	var result v1alpha1.Verification
-	err := w.Lab.Plugin(w.T.Context(), &out, "verify", "-n", w.Namespace, v.Claim, "-o", "json")
+	err := w.Lab.Plugin(ctx, &out, "verify", "-n", w.Namespace, v.Claim, "-o", "json")
 	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || len(result.Replicas) != int(v.Mirror.Spec.Replicas) {
-		w.T.Fatalf("verify %s: %v: %s", v.Claim, err, out.String())
+		return 0, errors.Join(fmt.Errorf("verify %s: %s", v.Claim, out.String()), err)
 	}
-	return result.DifferentBytes
+	return result.DifferentBytes, nil
 }
 
 // MustHeal waits until all replicas of the volumes are current, and checks that they are equal.
@@ -60,11 +68,13 @@ func (w *World) MustHeal(volumes ...*Volume) {
 	for _, v := range volumes {
 		w.Await(v, "has all its replicas", flow.Replicated)
 	}
-	for _, v := range volumes {
-		if different := w.Compare(v); different != 0 {
+	w.together(volumes, func(ctx context.Context, v *Volume) error {
+		different, err := w.compare(ctx, v)
+		if different != 0 {
 			w.T.Errorf("the replicas of %s differ in %d bytes", v.Claim, different)
 		}
-	}
+		return err
+	})
 }
 
 // Transferred counts the bytes that a node has read from and written to a replica under its present attachment.

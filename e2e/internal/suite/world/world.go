@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/ledger"
 )
 
 // World is the lab as one test uses it.
@@ -25,6 +26,8 @@ type World struct {
 	*flow.Flow
 	T   *testing.T
 	Lab *lab.Lab
+	// Kernels has what they have logged since the test began.
+	Kernels *lab.KernelLogs
 	*provided
 }
 
@@ -44,7 +47,9 @@ type provided struct {
 // Open returns the running lab, with a namespace for the test.
 func Open(t *testing.T, namespace string) *World {
 	l := suite.Open(t)
-	return &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l, provided: &provided{stores: layout.Nodes()[:1]}}
+	w := &World{Flow: suite.Flow(t, l, namespace), T: t, Lab: l, Kernels: l.KernelLogs(), provided: &provided{stores: layout.Nodes()[:1]}}
+	t.Cleanup(w.keepKernelLogs)
+	return w
 }
 
 // Must ends the test at an error.
@@ -74,7 +79,8 @@ func (w *World) Finish(volumes ...*Volume) {
 // Remove deletes the volumes, with their pods and classes.
 func (w *World) Remove(volumes ...*Volume) {
 	w.T.Helper()
-	w.together(volumes, func(ctx context.Context, v *Volume) error { return w.DeletePod(ctx, v.Name) })
+	w.together(volumes, w.deletePod)
+	w.checkAfterWorkload(volumes)
 	w.together(volumes, func(ctx context.Context, v *Volume) error {
 		return errors.Join(w.DeleteClaim(ctx, v.Claim), w.DeleteClass(ctx, w.Namespace+"-"+v.Claim))
 	})
@@ -84,11 +90,18 @@ func (w *World) Remove(volumes ...*Volume) {
 func (w *World) Stop(volumes ...*Volume) {
 	w.T.Helper()
 	w.together(volumes, func(ctx context.Context, v *Volume) error {
-		if err := w.DeletePod(ctx, v.Name); err != nil {
+		if err := w.deletePod(ctx, v); err != nil {
 			return err
 		}
 		return w.WaitDetached(ctx, v.Claim)
 	})
+}
+
+func (w *World) deletePod(ctx context.Context, v *Volume) error {
+	if err := w.endWorkload(ctx, v); err != nil {
+		return err
+	}
+	return w.DeletePod(ctx, v.Name)
 }
 
 func (w *World) together(volumes []*Volume, do func(context.Context, *Volume) error) {
@@ -134,6 +147,8 @@ type Volume struct {
 	// Node is where Start has put the pod.
 	Node string
 	flow.Bound
+	// hasWorkload is set while the present pod runs it, and hadWorkload if any has.
+	hasWorkload, hadWorkload bool
 }
 
 // Request creates a claim with a class of its own, without waiting.
@@ -174,7 +189,7 @@ func (v *Volume) Pod(name, node string) flow.Pod {
 func (w *World) Start(node string, volumes ...*Volume) {
 	w.T.Helper()
 	for _, v := range volumes {
-		v.Node = node
+		v.Node, v.hasWorkload = node, false
 		w.Must(w.CreatePod(w.T.Context(), v.Pod(v.Name, node)))
 	}
 	for _, v := range volumes {
@@ -207,6 +222,10 @@ func (w *World) Written(v *Volume) int {
 func (w *World) MustWriteOn(v *Volume) {
 	w.T.Helper()
 	before := w.Written(v)
+	if v.hasWorkload {
+		_, err := ledger.AwaitRound(w.T.Context(), w.Flow, v.Name)
+		w.Must(err)
+	}
 	w.Must(w.Eventually(w.T.Context(), v.Name+" goes on writing", func(context.Context) (string, error) {
 		if now := w.Written(v); now < before+2 {
 			return fmt.Sprintf("%d writes, %d before", now, before), nil

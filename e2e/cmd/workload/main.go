@@ -1,0 +1,13 @@
+// Command workload uses a volume as applications do, until its first error.
+package main
+
+import (
+	"os"
+
+	"github.com/distort-io/distort/e2e/internal/workload"
+)
+
+func main() {
+	workload.Main(os.Args[1:], os.Stdout)
+	os.Exit(1)
+}

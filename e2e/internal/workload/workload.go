@@ -1,0 +1,96 @@
+// Package workload uses a volume as applications do, and checks all that it reads. It runs in a pod,
+// and package ledger reads its output.
+//
+// Guests are emulated, so it does little of each kind of I/O, and starts fio and SQLite only once.
+package workload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// errCorrupt is a read that succeeds with the wrong data. No fault explains it.
+var errCorrupt = errors.New("wrong data")
+
+// part runs until its first error, and calls done after each step.
+type part func(ctx context.Context, done func()) error
+
+// Main takes a directory or a device, and the number of the pod. It returns when it has printed an error.
+func Main(args []string, out io.Writer) {
+	word, err := "error", run(args, out)
+	if errors.Is(err, errCorrupt) {
+		word = "corrupt"
+	}
+	fmt.Fprintln(out, word, strings.Join(strings.Fields(err.Error()), " "))
+}
+
+func run(args []string, out io.Writer) error {
+	if len(args) != 2 {
+		return errors.New("usage: workload DIRECTORY|DEVICE POD")
+	}
+	pod, err := strconv.Atoi(args[1])
+	if err != nil {
+		return err
+	}
+	info, err := os.Stat(args[0])
+	if err != nil {
+		return err
+	}
+	v := &volume{path: args[0], raw: !info.IsDir(), pod: pod, out: out}
+	parts := map[string]part{"ledger": v.keepLedger, "cold reads": v.readCold, "reads of changed data": v.readChanged, "fio": v.fio}
+	if v.raw {
+		parts["discards"] = v.discardBlocks
+	} else {
+		parts["files"] = v.useFiles
+	}
+	return inRounds(parts, out)
+}
+
+// inRounds runs the parts beside each other. A round ends when each has made a step, and is printed with its duration.
+// It returns the first error without waiting for the other parts, which may hang.
+func inRounds(parts map[string]part, out io.Writer) error {
+	steps, failed := make(chan string), make(chan error)
+	for name, p := range parts {
+		go func() { failed <- fmt.Errorf("%s: %w", name, p(context.Background(), func() { steps <- name })) }()
+	}
+	for {
+		began := time.Now()
+		for stepped := map[string]bool{}; len(stepped) < len(parts); {
+			select {
+			case err := <-failed:
+				return err
+			case name := <-steps:
+				stepped[name] = true
+			}
+		}
+		fmt.Fprintln(out, "round", time.Since(began).Milliseconds())
+	}
+}
+
+// every repeats a step until it fails.
+func every(pace time.Duration, done func(), step func(n int) error) error {
+	ticker := time.NewTicker(pace)
+	defer ticker.Stop()
+	for n := 0; ; n++ {
+		if err := step(n); err != nil {
+			return err
+		}
+		done()
+		<-ticker.C
+	}
+}
+
+// child is a program that ends with this one.
+func child(ctx context.Context, stderr io.Writer, name string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, name, args...)
+	cmd.Stderr, cmd.SysProcAttr = stderr, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	return cmd
+}
