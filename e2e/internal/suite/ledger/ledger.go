@@ -68,7 +68,7 @@ func Parse(pod int, text string) (Log, error) {
 			if want := l.lastFlushed(); rest != want {
 				return l, fmt.Errorf("pod %d has flushed the writes %q (slot, pod, number), and reads back %q", pod, want, rest)
 			}
-		case word == "error":
+		case word == "error", word == "fio:" && strings.Contains(rest, "err="): // fio itself ends only when all its jobs can
 			l.Error = cmp.Or(l.Error, rest, word)
 		case word == "corrupt", word == "panic:", word == "fatal":
 			return l, fmt.Errorf("pod %d: %s", pod, line)
