@@ -75,16 +75,15 @@ func inRounds(parts map[string]part, out io.Writer) error {
 	}
 }
 
-// every repeats a step until it fails.
+// every repeats a step until it fails. It rests longer after a slow step, or a busy host would have no time left for DISTORT.
 func every(pace time.Duration, done func(), step func(n int) error) error {
-	ticker := time.NewTicker(pace)
-	defer ticker.Stop()
 	for n := 0; ; n++ {
+		began := time.Now()
 		if err := step(n); err != nil {
 			return err
 		}
 		done()
-		<-ticker.C
+		<-time.After(max(pace, min(5*time.Since(began), 5*time.Second)))
 	}
 }
 

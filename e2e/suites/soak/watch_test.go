@@ -38,8 +38,12 @@ func (s *soak) watch(ctx context.Context) error {
 				seen[w] = now
 				w.progressed.set()
 			}
-			if still := w.progressed.age(); min(still, s.disturbed.age()) > ledger.StallLimit {
-				return fmt.Errorf("%s, pod %d: %w without a fault, and for %s in all", w.Claim, log.Pod, ledger.ErrStalled, still.Round(time.Second))
+			limit := ledger.StallLimit
+			if log.Rounds == 0 { // Kubernetes backs off from an attachment or a mount that has failed
+				limit *= 2
+			}
+			if still := w.progressed.age(); min(still, s.disturbed.age()) > limit {
+				return fmt.Errorf("%s, pod %d: it has stalled for %s without a fault, and for %s in all", w.Claim, log.Pod, limit, still.Round(time.Second))
 			}
 		}
 		if err := s.checkKernels(); err != nil {
