@@ -136,7 +136,7 @@ func TestOnlyADeadConnectionWithoutAttachmentIsEnded(t *testing.T) {
 		"live":                {"live", true, nil, devmapper.Multipath},
 		"storage is away":     {"connecting", false, nil, devmapper.Multipath},
 		"API server is away":  {"connecting", true, errors.New("no answer"), devmapper.Multipath},
-		"attachment is ended": {"connecting", true, nil, devmapper.Error},
+		"attachment is ended": {"connecting", true, nil, devmapper.Dead},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHost(t)
@@ -144,7 +144,7 @@ func TestOnlyADeadConnectionWithoutAttachmentIsEnded(t *testing.T) {
 			h.must(h.kernel.SetState(nqnOf(uid), c.state))
 			h.api.Ended, h.api.err = c.ended, c.err
 			failure, connected := h.repair(), h.kernel.Controllers(nqnOf(uid)) == 1
-			if ended := c.want == devmapper.Error; h.queue().Target != c.want || connected == ended || (failure != "") != ended {
+			if ended := c.want == devmapper.Dead; h.queue().Target != c.want || connected == ended || (failure != "") != ended {
 				t.Errorf("device %+v, connected %t, failure %q", h.queue(), connected, failure)
 			}
 			h.api.Ended, h.api.err = true, nil
@@ -285,7 +285,7 @@ func TestALostWriteCacheFailsThePodAndNotTheNext(t *testing.T) {
 	h.must(h.kernel.Export(refusing))
 	h.removeController()
 	h.api.LostCache = "cache"
-	if failure := h.repair(); !strings.Contains(failure, "may have lost writes") || h.queue().Target != devmapper.Error || h.api.accepted != "" {
+	if failure := h.repair(); !strings.Contains(failure, "may have lost writes") || h.queue().Target != devmapper.Dead || h.api.accepted != "" {
 		t.Fatalf("failure %q, device %+v, accepted %q", failure, h.queue(), h.api.accepted)
 	}
 	h.must(h.unpublish())

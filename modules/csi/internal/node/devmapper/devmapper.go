@@ -22,13 +22,22 @@ const (
 	Linear Target = "linear"
 	// Multipath has Paths paths to the same device, and uses one at a time. A path fails at an error that another
 	// might not have; errors such as "no space" or a medium error are passed back. Without a path it queues all I/O.
-	// The kernel lets only Multipath or Error replace it.
+	// The kernel lets neither Linear nor Mirror replace it.
 	Multipath Target = "multipath"
 	// Mirror writes to all its legs, and reads from the first that has not failed.
 	Mirror Target = "mirror"
-	// Error fails all I/O.
-	Error Target = "error"
+	// Dead fails all I/O. It is the kernel's multipath without a path, because its target "error" reports
+	// success for a flush. Earlier versions used that one, which is read as Dead too.
+	Dead Target = "dead"
 )
+
+// inKernel is the kernel's name of the target.
+func (t Target) inKernel() string {
+	if t == Dead {
+		return string(Multipath)
+	}
+	return string(t)
+}
 
 // Paths is how many the target Multipath has. It forbids the device below to retry, so I/O that is in flight when a
 // link is lost fails a path. On the next path that I/O waits in the device. So the kernel rides out this many
@@ -38,7 +47,7 @@ const Paths = 8
 // Table is one target for the whole device.
 type Table struct {
 	Target Target
-	// Backing is zero for the targets Error and Mirror.
+	// Backing is zero for the targets Dead and Mirror.
 	Backing blockdev.Number
 	Mirror  MirrorTable
 	// Size is in bytes.
@@ -87,6 +96,8 @@ func (t Table) parameters() string {
 		return t.Backing.String() + " 0"
 	case Mirror:
 		return t.Mirror.parameters()
+	case Dead:
+		return "2 queue_mode bio 0 0 0"
 	case Multipath:
 		return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", Paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", Paths)
 	}
@@ -101,6 +112,7 @@ func (d *Device) parse(table, status string) (err error) {
 	fields := strings.Fields(table)
 	at := slices.IndexFunc(fields, func(f string) bool { return strings.Contains(f, ":") })
 	if at < 0 {
+		d.Target = Dead
 		return nil
 	}
 	d.Queueing = slices.Contains(fields, "queue_if_no_path")

@@ -64,7 +64,7 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	released()
 	must(t, m.SetQueueing(name, false))
 	want(d.Table, false, 0)
-	load(devmapper.Table{Target: devmapper.Error, Size: size})
+	load(devmapper.Table{Target: devmapper.Dead, Size: size})
 	must(t, errors.Join(m.Remove(name), m.Remove(name)))
 	if all, err := m.List(name); err != nil || len(all) > 0 {
 		t.Errorf("left are %+v, %v", all, err)

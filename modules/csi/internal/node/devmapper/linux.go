@@ -143,7 +143,7 @@ func (l Linux) Create(name string) error {
 // so a process that is killed leaves no device suspended.
 func (l Linux) Load(name string, t Table) error {
 	spec := unix.DmTargetSpec{Length: uint64(t.Size / sectorSize)}
-	copy(spec.Target_type[:], t.Target)
+	copy(spec.Target_type[:], t.Target.inKernel())
 	data, err := binary.Append(nil, binary.NativeEndian, spec)
 	if err == nil {
 		_, _, err = l.ioctl(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: 1}, append(data, t.parameters()...))

@@ -24,7 +24,7 @@ func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
 		if err := v.flush(ctx, view.Top); err != nil {
 			return err
 		}
-		if _, err := v.ensure(ctx, view.Top.Name, devmapper.Table{Target: devmapper.Error, Size: view.Top.Size}); err != nil {
+		if _, err := v.ensure(ctx, view.Top.Name, devmapper.Table{Target: devmapper.Dead, Size: view.Top.Size}); err != nil {
 			return err
 		}
 		return retryConflicts(func() error {
@@ -83,9 +83,9 @@ func (v *volume) down(ctx context.Context) error {
 	// Each load may wait for I/O that only another one releases.
 	ends := []func() error{func() error { return forEach(legs, func(leg *Leg) error { return v.Links.Remove(ctx, *leg) }) }}
 	for _, d := range all {
-		if d.Target != "" && d.Target != devmapper.Error {
+		if d.Target != "" && d.Target != devmapper.Dead {
 			ends = append(ends, func() error {
-				_, err := v.ensure(ctx, d.Name, devmapper.Table{Target: devmapper.Error, Size: d.Size})
+				_, err := v.ensure(ctx, d.Name, devmapper.Table{Target: devmapper.Dead, Size: d.Size})
 				return err
 			})
 		}
@@ -105,7 +105,7 @@ func isTop(d devmapper.Device) bool { return !strings.Contains(d.Name, ".") }
 func (m *Mirrors) Release(h handle.Handle, shown func(node string) bool) error {
 	all, err := m.Mapper.List(prefixOf(h.UID))
 	for _, d := range all {
-		if isTop(d) && d.Target == devmapper.Error && !shown(d.Node()) {
+		if isTop(d) && d.Target == devmapper.Dead && !shown(d.Node()) {
 			err = errors.Join(err, m.Mapper.Remove(d.Name))
 		}
 	}

@@ -292,7 +292,7 @@ func (v *volume) ensureTracker(ctx context.Context, s *state, members []devmappe
 	if copying {
 		second, err = v.queueOf(s.Joining.Leg)
 	} else {
-		second, err = v.ensure(ctx, s.below(roleError), devmapper.Table{Target: devmapper.Error, Size: s.Size})
+		second, err = v.ensure(ctx, s.below(roleError), devmapper.Table{Target: devmapper.Dead, Size: s.Size})
 	}
 	if err != nil {
 		return tracker, err

@@ -53,7 +53,7 @@ func (v *volume) ensureFront(ctx context.Context, s *state, top devmapper.Device
 		return nil
 	}
 	front, err := v.device(s.Front)
-	if err == nil && front.Target != "" && front.Target != devmapper.Error {
+	if err == nil && front.Target != "" && front.Target != devmapper.Dead {
 		_, err = v.ensure(ctx, s.Front, devmapper.Table{Target: front.Target, Backing: top.Number, Size: s.Size})
 	}
 	return err

@@ -137,7 +137,7 @@ func (k *kernel) submit(to blockdev.Number, r request) outcome {
 		return k.submit(d.Backing, r)
 	case devmapper.Mirror:
 		return k.mirror(d, r)
-	case devmapper.Error:
+	case devmapper.Dead:
 		if r.region < 0 && !isTop(d) {
 			return done // it has no cache
 		}
@@ -319,5 +319,5 @@ func (l links) Remove(_ context.Context, leg Leg) error {
 	if l.named(queueName(leg)).Name == "" {
 		return nil
 	}
-	return l.Load(queueName(leg), devmapper.Table{Target: devmapper.Error})
+	return l.Load(queueName(leg), devmapper.Table{Target: devmapper.Dead})
 }

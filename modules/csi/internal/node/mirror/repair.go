@@ -64,7 +64,7 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		return "", err
 	case !slices.ContainsFunc(members, func(m member) bool { return m.Queue.Name != "" }) && len(all) == 0:
 		return "", v.down(ctx) // the node was rebooted
-	case all[s.Top].Target == devmapper.Error:
+	case all[s.Top].Target == devmapper.Dead:
 		return "it was disconnected", nil
 	case watched != nil && watched.ResourceVersion == settled && !slices.ContainsFunc(members, member.troubled) && !v.closing.Load():
 		v.settled = settled

@@ -41,13 +41,13 @@ func (m *Mirrors) Observe(h handle.Handle) (view View, err error) {
 	s := m.stateOf(h)
 	all, err := m.Mapper.List(prefixOf(h.UID))
 	for _, d := range all {
-		if s.open() && d.Name == s.Top && d.Target != "" && d.Target != devmapper.Error {
+		if s.open() && d.Name == s.Top && d.Target != "" && d.Target != devmapper.Dead {
 			view.Top = d
 		}
 	}
 	if err != nil || view.Top.Name == "" {
 		view.Away = fmt.Errorf("%w: the volume has no mirror on this node", ErrAway)
-		view.Ended = slices.ContainsFunc(all, func(d devmapper.Device) bool { return isTop(d) && d.Target == devmapper.Error })
+		view.Ended = slices.ContainsFunc(all, func(d devmapper.Device) bool { return isTop(d) && d.Target == devmapper.Dead })
 		return view, err
 	}
 	if view.Degraded, view.Away = !s.Complete, s.tooFew(); view.Away == nil && len(s.Dropped) > 0 {

@@ -17,7 +17,7 @@ import (
 // a target says "do not retry", which a target also does after a second outage in the middle of a reconnect.
 // For a class that waits for ever, the device then queues I/O until it has a new namespace.
 //
-// A device belongs to one attachment. One that has ended has the target Error for good, so its queue never lands.
+// A device belongs to one attachment. One that has ended has the target Dead for good, so its queue never lands.
 type queue struct{ *Stack }
 
 // A device is named <queuePrefix><volume UID>-<attachment ID>-<number>.
@@ -42,7 +42,7 @@ func (q queue) list() ([]devmapper.Device, error) {
 	return q.Mapper.List(q.queuePrefix())
 }
 
-func working(d devmapper.Device) bool { return d.Target != "" && d.Target != devmapper.Error }
+func working(d devmapper.Device) bool { return d.Target != "" && d.Target != devmapper.Dead }
 
 func (q queue) observe(st *State) error {
 	all, err := q.list()
@@ -51,7 +51,7 @@ func (q queue) observe(st *State) error {
 	}
 	i := slices.IndexFunc(all, working)
 	if i < 0 {
-		if len(st.blocks) == 0 && slices.ContainsFunc(all, func(d devmapper.Device) bool { return d.Target == devmapper.Error }) {
+		if len(st.blocks) == 0 && slices.ContainsFunc(all, func(d devmapper.Device) bool { return d.Target == devmapper.Dead }) {
 			st.fail("it was disconnected")
 		}
 		return nil
@@ -243,7 +243,7 @@ func (q queue) down(ctx context.Context) error {
 	}
 	for _, d := range all {
 		if working(d) {
-			if err := q.load(ctx, d.Name, devmapper.Table{Target: devmapper.Error, Size: d.Size}); err != nil {
+			if err := q.load(ctx, d.Name, devmapper.Table{Target: devmapper.Dead, Size: d.Size}); err != nil {
 				return err
 			}
 		}
