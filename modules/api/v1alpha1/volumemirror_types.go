@@ -40,7 +40,7 @@ const (
 	ReasonNoCurrentReplica = "NoCurrentReplica"
 )
 
-// VolumeMirrorSpec is written by distort-csi. An administrator may change replicas, backend, migration and verify.
+// VolumeMirrorSpec is written by distort-csi. An administrator may change replicas, backend, migration, verify and skipUnreadable.
 // +kubebuilder:validation:XValidation:rule="has(self.partition) != has(self.volume)",message="exactly one of partition and volume must be set"
 // +kubebuilder:validation:XValidation:rule="has(self.partition) == has(oldSelf.partition)",message="the kind of the replicas is immutable"
 // +kubebuilder:validation:XValidation:rule="self.minCurrentReplicas == oldSelf.minCurrentReplicas",message="minCurrentReplicas is immutable"
@@ -86,6 +86,10 @@ type VolumeMirrorSpec struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Verify string `json:"verify,omitempty"`
+	// SkipUnreadable is the ID of unreadable data without which a rebuild may finish. Written by `kubectl distort skip-unreadable`.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	SkipUnreadable string `json:"skipUnreadable,omitempty"`
 }
 
 // ReplicaState says whether a replica has the volume's data.
@@ -156,6 +160,23 @@ type Replica struct {
 	// Leaving asks the holder to stop using it, since enough other replicas are current.
 	// +optional
 	Leaving bool `json:"leaving,omitempty"`
+	// Unreadable is present while its rebuild lacks only data that no current replica can read.
+	// +optional
+	Unreadable *UnreadableData `json:"unreadable,omitempty"`
+}
+
+// UnreadableData names bad blocks.
+type UnreadableData struct {
+	// ID changes with the blocks.
+	// +kubebuilder:validation:MaxLength=64
+	ID string `json:"id"`
+	// Bytes is the size of all of them.
+	Bytes int64 `json:"bytes"`
+	// Ranges are the first of them. The offsets count from the start of the replica.
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	Ranges []ByteRange `json:"ranges"`
 }
 
 // MirrorHolder is the one node that may use the replicas.
@@ -221,7 +242,7 @@ type VolumeMirrorStatus struct {
 	// current replicas may differ in writes that were not acknowledged.
 	// +optional
 	Open bool `json:"open,omitempty"`
-	// NeedsRestart is written by a holder whose pods use the first replica in a way that no mirror can be put under.
+	// NeedsRestart is written by a holder whose pods use a device that no new mirror can be put under.
 	// +optional
 	NeedsRestart bool `json:"needsRestart,omitempty"`
 	// Replicas are the volume's, with those that replace others.

@@ -68,7 +68,7 @@ spec:
             type: object
           spec:
             description: VolumeMirrorSpec is written by distort-csi. An administrator
-              may change replicas, backend, migration and verify.
+              may change replicas, backend, migration, verify and skipUnreadable.
             properties:
               authentication:
                 description: Authentication is that of a node which rebuilds the volume
@@ -557,6 +557,11 @@ spec:
                 maximum: 3
                 minimum: 1
                 type: integer
+              skipUnreadable:
+                description: SkipUnreadable is the ID of unreadable data without which
+                  a rebuild may finish. Written by `kubectl distort skip-unreadable`.
+                maxLength: 64
+                type: string
               verify:
                 description: Verify asks for a comparison of the current replicas,
                   once for each new value. Written by `kubectl distort verify`.
@@ -1196,8 +1201,8 @@ spec:
                 - time
                 type: object
               needsRestart:
-                description: NeedsRestart is written by a holder whose pods use the
-                  first replica in a way that no mirror can be put under.
+                description: NeedsRestart is written by a holder whose pods use a
+                  device that no new mirror can be put under.
                 type: boolean
               networkDomain:
                 description: NetworkDomain is that of all replicas.
@@ -1314,6 +1319,47 @@ spec:
                         the object exists.
                       maxLength: 36
                       type: string
+                    unreadable:
+                      description: Unreadable is present while its rebuild lacks only
+                        data that no current replica can read.
+                      properties:
+                        bytes:
+                          description: Bytes is the size of all of them.
+                          format: int64
+                          type: integer
+                        id:
+                          description: ID changes with the blocks.
+                          maxLength: 64
+                          type: string
+                        ranges:
+                          description: Ranges are the first of them. The offsets count
+                            from the start of the replica.
+                          items:
+                            description: ByteRange is a part of a volume.
+                            properties:
+                              length:
+                                description: Length in bytes.
+                                format: int64
+                                minimum: 1
+                                type: integer
+                              offset:
+                                description: Offset of its first byte.
+                                format: int64
+                                minimum: 0
+                                type: integer
+                            required:
+                            - length
+                            - offset
+                            type: object
+                          maxItems: 64
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-type: atomic
+                      required:
+                      - bytes
+                      - id
+                      - ranges
+                      type: object
                   required:
                   - name
                   - since
