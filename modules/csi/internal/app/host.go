@@ -59,9 +59,9 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
 		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev"},
 		Keyring:     nodekey.KernelKeyring{},
-		Mapper:      devmapper.Linux{Dev: "/dev"},
+		Mapper:      devmapper.Linux{Sys: "/sys", Dev: "/dev"},
 		Quiesce:     quiesce.Linux{Mapper: devmapper.Linux{Dev: "/dev"}},
-		Disks:       mirror.LinuxDisks{Linux: loop.Linux{Sys: "/sys", Dev: "/dev"}},
+		Disks:       mirror.LinuxDisks{},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, log) },
 
 		CanAuthenticate: initiator.CanAuthenticate,

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -70,7 +69,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	}
 	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)
 	var mirrors mirror.Options
-	if mapper && host.Disks != nil && !slices.ContainsFunc(devmapper.MirrorModules, func(m string) bool { return !host.HasModule(ctx, m) }) {
+	if mapper && host.Disks != nil && host.HasModule(ctx, devmapper.MirrorModule) {
 		objects, err := mirror.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
 		if err != nil {
 			return nil, err

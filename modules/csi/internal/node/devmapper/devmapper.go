@@ -2,6 +2,7 @@
 package devmapper
 
 import (
+	"context"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -24,6 +25,8 @@ const (
 	// might not have; errors such as "no space" or a medium error are passed back. Without a path it queues all I/O.
 	// The kernel lets neither Linear nor Mirror replace it.
 	Multipath Target = "multipath"
+	// Gate is Multipath with one path. So the first error closes it, and all I/O then waits until it is reinstated.
+	Gate Target = "gate"
 	// Mirror writes to all its legs, and reads from the first that has not failed.
 	Mirror Target = "mirror"
 	// Dead fails all I/O. It is the kernel's multipath without a path, because its target "error" reports
@@ -33,7 +36,7 @@ const (
 
 // inKernel is the kernel's name of the target.
 func (t Target) inKernel() string {
-	if t == Dead {
+	if t == Dead || t == Gate {
 		return string(Multipath)
 	}
 	return string(t)
@@ -60,11 +63,18 @@ type Device struct {
 	Name, Path string
 	Number     blockdev.Number
 	Table
-	// FailedPaths and Queueing are the state of the target Multipath.
+	// FailedPaths and Queueing are the state of the targets Multipath and Gate.
 	FailedPaths int
 	Queueing    bool
 	MirrorStatus
+	// Suspended: it has no I/O in flight, and new I/O waits.
+	Suspended bool
+	// Interrupted: a Load has not finished, and has left its table beside the live one.
+	Interrupted bool
 }
+
+// Works reports whether the device has a table that can pass I/O on.
+func (d Device) Works() bool { return d.Target != "" && d.Target != Dead }
 
 // Node is the kernel's name, such as dm-3.
 func (d Device) Node() string { return filepath.Base(d.Path) }
@@ -76,12 +86,26 @@ type Mapper interface {
 	// Create creates a device without a table.
 	Create(name string) error
 	// Load replaces the table in one step. It waits for I/O that has reached the backing device.
-	// I/O that is queued goes to the new table.
+	// I/O that is queued goes to the new table, and read-ahead that arrives meanwhile fails.
+	//
+	// If the process is killed during that wait, a Multipath or Gate has stopped queueing. A Mirror goes on
+	// working, but its next Load or Remove never returns.
 	Load(name string, t Table) error
 	// SetQueueing says whether the target Multipath queues I/O while it has no path, or fails it.
 	SetQueueing(name string, on bool) error
 	// Reinstate makes the target Multipath use its failed paths again.
 	Reinstate(d Device) error
+	// Hold fails all paths of a Multipath or Gate, so that new I/O waits in it.
+	Hold(d Device) error
+	// Activity reads the statistics of a device.
+	Activity(n blockdev.Number) (Activity, error)
+	// CountWrites makes a device count writes over its whole size, unless it does. To begin, it waits for the I/O in flight.
+	CountWrites(d Device) error
+	// Writes and ClearWrites fail unless the device counts writes over its whole size.
+	Writes(d Device) (Writes, error)
+	ClearWrites(d Device) error
+	// Watch calls changed when a path or a mirror's leg has failed, and at some other times, until ctx ends.
+	Watch(ctx context.Context, changed func()) error
 	// Remove removes a device, or has the kernel do so when its last user is gone. No such device is success.
 	Remove(name string) error
 }
@@ -98,10 +122,16 @@ func (t Table) parameters() string {
 		return t.Mirror.parameters()
 	case Dead:
 		return "2 queue_mode bio 0 0 0"
+	case Gate:
+		return t.queueParameters(1)
 	case Multipath:
-		return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", Paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", Paths)
+		return t.queueParameters(Paths)
 	}
 	return ""
+}
+
+func (t Table) queueParameters(paths int) string {
+	return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", paths)
 }
 
 // parse reads the target's parts of the lines that `dmsetup table` and `dmsetup status` show.
@@ -114,6 +144,9 @@ func (d *Device) parse(table, status string) (err error) {
 	if at < 0 {
 		d.Target = Dead
 		return nil
+	}
+	if strings.Count(table, "round-robin") == 1 {
+		d.Target = Gate
 	}
 	d.Queueing = slices.Contains(fields, "queue_if_no_path")
 	d.FailedPaths = strings.Count(status, " "+fields[at]+" F ")

@@ -2,12 +2,16 @@ package devmapper_test
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -43,7 +47,7 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	load := func(table devmapper.Table) devmapper.Device {
 		t.Helper()
 		must(t, m.Load(name, table))
-		return want(table, table.Target == devmapper.Multipath, 0)
+		return want(table, table.Target == devmapper.Multipath || table.Target == devmapper.Gate, 0)
 	}
 	must(t, m.Create(name))
 	want(devmapper.Table{}, false, 0)
@@ -64,10 +68,27 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	released()
 	must(t, m.SetQueueing(name, false))
 	want(d.Table, false, 0)
+	for _, size := range []int64{size / 2, size} {
+		d = load(devmapper.Table{Target: devmapper.Gate, Backing: second, Size: size})
+		if err := m.ClearWrites(d); !errors.Is(err, devmapper.ErrNotCounted) {
+			t.Errorf("cleared the counters of %d bytes before they exist: %v", size, err)
+		}
+		must(t, errors.Join(m.CountWrites(d), m.CountWrites(d)))
+		mustHaveCounted(t, m, load(d.Table), make([]uint64, size>>20)...)
+	}
+	must(t, m.Hold(d))
+	want(d.Table, true, 1)
 	load(devmapper.Table{Target: devmapper.Dead, Size: size})
 	must(t, errors.Join(m.Remove(name), m.Remove(name)))
 	if all, err := m.List(name); err != nil || len(all) > 0 {
 		t.Errorf("left are %+v, %v", all, err)
+	}
+}
+
+func mustHaveCounted(t *testing.T, m devmapper.Mapper, d devmapper.Device, want ...uint64) {
+	t.Helper()
+	if w, err := m.Writes(d); err != nil || w.Area != 1<<20 || !slices.Equal(w.Counts, want) {
+		t.Errorf("the writes are %+v, %v; want %v", w, err, want)
 	}
 }
 
@@ -83,7 +104,8 @@ func TestOnTheRunningHost(t *testing.T) {
 	first, firstImage := loopDevice(t)
 	second, secondImage := loopDevice(t)
 	written := make(chan error, 1)
-	life(t, devmapper.Linux{Dev: "/dev"}, first, second, func(d devmapper.Device) {
+	m := devmapper.Linux{Sys: "/sys", Dev: "/dev"}
+	life(t, m, first, second, func(d devmapper.Device) {
 		must(t, exec.Command("dmsetup", "message", name, "0", "fail_path", d.Backing.String()).Run())
 		dd := exec.Command("dd", "of="+d.Path, "bs=4096", "conv=sync,fsync", "oflag=direct")
 		dd.Stdin = strings.NewReader("queued")
@@ -95,6 +117,44 @@ func TestOnTheRunningHost(t *testing.T) {
 		if content, err := os.ReadFile(image); err != nil || bytes.HasPrefix(content, []byte("queued")) != want {
 			t.Errorf("%s has the queued write: %t, %v", image, !want, err)
 		}
+	}
+	withIO(t, m, first)
+}
+
+// withIO checks what only a device that carries I/O can show.
+func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
+	must(t, errors.Join(m.Create(name), m.Load(name, devmapper.Table{Target: devmapper.Gate, Backing: backing, Size: size})))
+	defer func() { must(t, m.Remove(name)) }()
+	all, err := m.List(name)
+	must(t, err)
+	d := all[0]
+	must(t, m.CountWrites(d))
+	f, err := os.OpenFile(d.Path, os.O_WRONLY, 0)
+	must(t, err)
+	defer f.Close()
+	_, err = f.WriteAt(make([]byte, 4096), 1<<20)
+	must(t, errors.Join(err, f.Sync()))
+	mustHaveCounted(t, m, d, 0, 1)
+	if a, err := m.Activity(d.Number); err != nil || a.BytesWritten != 4096 || a.Writes == 0 {
+		t.Errorf("the activity is %+v, %v", a, err)
+	}
+	must(t, errors.Join(m.ClearWrites(d), exec.Command("blkdiscard", "-f", "-l", "65536", d.Path).Run()))
+	mustHaveCounted(t, m, d, 1, 0)
+
+	ctx, changed := context.WithCancel(t.Context())
+	defer changed()
+	var failing sync.WaitGroup
+	failing.Go(func() {
+		for ctx.Err() == nil && m.Hold(d) == nil && m.Reinstate(d) == nil {
+			<-time.After(10 * time.Millisecond)
+		}
+	})
+	must(t, m.Watch(ctx, changed))
+	failing.Wait()
+
+	must(t, m.Load(name, devmapper.Table{Target: devmapper.Dead, Size: size}))
+	if err := f.Sync(); !errors.Is(err, unix.EIO) {
+		t.Errorf("the flush of a dead device: %v", err)
 	}
 }
 

@@ -2,6 +2,7 @@ package devmapper
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -16,7 +17,7 @@ import (
 )
 
 // Linux is the Mapper of the running kernel. It uses the ioctls of linux/dm-ioctl.h and starts no program.
-type Linux struct{ Dev string }
+type Linux struct{ Sys, Dev string }
 
 var _ Mapper = Linux{}
 
@@ -32,12 +33,24 @@ func (l Linux) Check() error {
 
 // ioctl makes one request, and returns the header and the data of the answer.
 func (l Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
+	control, err := l.openControl()
+	if err != nil {
+		return header, nil, err
+	}
+	defer unix.Close(control)
+	return request(control, command, name, header, data)
+}
+
+func (l Linux) openControl() (int, error) {
 	path := filepath.Join(l.Dev, "mapper", "control")
 	control, err := unix.Open(path, unix.O_RDWR|unix.O_CLOEXEC, 0) // package os would add it to its poller
 	if err != nil {
-		return header, nil, &fs.PathError{Op: "open", Path: path, Err: err}
+		return 0, &fs.PathError{Op: "open", Path: path, Err: err}
 	}
-	defer unix.Close(control)
+	return control, nil
+}
+
+func request(control int, command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
 	copy(header.Name[:len(header.Name)-1], name)
 	header.Version, header.Data_start = [3]uint32{unix.DM_VERSION_MAJOR}, unix.SizeofDmIoctl
 	for size := max(4096+len(data), int(header.Data_size)); ; size *= 4 {
@@ -108,12 +121,16 @@ func (l Linux) read(name string) (Device, error) {
 		return d, err
 	}
 	d.Target, d.Size = targetOf(table), int64(spec.Length)*sectorSize
-	_, status, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG}, nil)
+	header, status, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG}, nil)
 	if err != nil {
 		return d, err
 	}
 	if targetOf(status) != d.Target {
 		return l.read(name) // it got another table between the two calls
+	}
+	d.Suspended, d.Interrupted = header.Flags&unix.DM_SUSPEND_FLAG != 0, header.Flags&unix.DM_INACTIVE_PRESENT_FLAG != 0
+	if d.Target == Mirror {
+		d.Events = int(header.Event_nr)
 	}
 	text := func(data []byte) string {
 		return unix.ByteSliceToString(data[min(unix.SizeofDmTargetSpec, len(data)):])
@@ -190,10 +207,44 @@ func (l Linux) Reinstate(d Device) error {
 	return l.message(d.Name, "reinstate_path "+d.Backing.String())
 }
 
+// Hold implements Mapper.
+func (l Linux) Hold(d Device) error { return l.message(d.Name, "fail_path "+d.Backing.String()) }
+
 func (l Linux) message(name, text string) error {
+	_, err := l.ask(name, text)
+	return err
+}
+
+// ask sends a message, and returns the answer.
+func (l Linux) ask(name, text string) (string, error) {
 	const sector = "\x00\x00\x00\x00\x00\x00\x00\x00" // of the target that gets the message
-	if _, _, err := l.ioctl(unix.DM_TARGET_MSG, name, unix.DmIoctl{}, []byte(sector+text)); err != nil {
-		return fmt.Errorf("send %q to %s: %w", text, name, err)
+	header, answer, err := l.ioctl(unix.DM_TARGET_MSG, name, unix.DmIoctl{}, []byte(sector+text))
+	if err != nil {
+		return "", fmt.Errorf("send %q to %s: %w", text, name, err)
+	}
+	if header.Flags&unix.DM_DATA_OUT_FLAG == 0 {
+		return "", nil
+	}
+	return unix.ByteSliceToString(answer), nil
+}
+
+// Watch implements Mapper.
+func (l Linux) Watch(ctx context.Context, changed func()) error {
+	const pollMilliseconds = 5000
+	control, err := l.openControl()
+	if err != nil {
+		return err
+	}
+	defer unix.Close(control)
+	for ctx.Err() == nil {
+		ready, err := unix.Poll([]unix.PollFd{{Fd: int32(control), Events: unix.POLLIN}}, pollMilliseconds)
+		if ready > 0 {
+			_, _, err = request(control, unix.DM_DEV_ARM_POLL, "", unix.DmIoctl{}, nil)
+			changed()
+		}
+		if err != nil && !errors.Is(err, unix.EINTR) {
+			return fmt.Errorf("wait for events of the device mapper: %w", err)
+		}
 	}
 	return nil
 }

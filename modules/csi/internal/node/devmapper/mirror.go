@@ -1,7 +1,6 @@
 package devmapper
 
 import (
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,49 +8,54 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 )
 
-// MirrorModules are those that the target Mirror and its log need besides Modules.
-var MirrorModules = []string{"dm-mirror", "loop"}
+// MirrorModule is the one that the target Mirror needs.
+const MirrorModule = "dm-mirror"
 
 // MaxLegs is how many a mirror can have.
-const MaxLegs = 4
+const MaxLegs = 6
 
-// MirrorTable is the part of a Table for the target Mirror.
+// MirrorTable is the part of a Table for the target Mirror. The kernel takes its legs for equal, and copies nothing.
+// It holds a write or flush that only some legs have failed, until it gets another table.
 type MirrorTable struct {
 	// Legs end at the first that is zero.
 	Legs [MaxLegs]blockdev.Number
-	// Log has a bit for each region, which is clear while the legs may differ there. The kernel copies such regions
-	// from the first leg, and writes only to that leg until then. Without a log the legs count as equal.
-	Log blockdev.Number
 	// RegionSize is in bytes, and a power of two.
 	RegionSize int64
-	// KeepLog acknowledges a write that has failed on some legs, and clears its bit. Without it such a write
-	// is held until the next table.
-	KeepLog bool
+	// Tracks is only ever read. Version 0.1.0 logged writes by a mirror with a dead leg, which holds none.
+	Tracks bool
 }
+
+// Used returns the legs that are not zero.
+func (m MirrorTable) Used() []blockdev.Number {
+	return slices.DeleteFunc(m.Legs[:], func(n blockdev.Number) bool { return n == blockdev.Number{} })
+}
+
+// Health is the worst that a leg has done to a mirror.
+type Health int
+
+// A leg that has failed in any way still gets writes, but no reads.
+const (
+	Healthy Health = iota
+	FailedRead
+	FailedWrite
+)
 
 // MirrorStatus is the state of the target Mirror.
 type MirrorStatus struct {
-	// Failed says for each leg whether it has answered with an error.
-	Failed [MaxLegs]bool
-	// Equal of all Regions are the same on all legs.
+	Health [MaxLegs]Health
+	// Equal of all Regions have had no write that failed. A flush belongs to no region.
 	Equal, Regions int64
+	// Events counts how often a leg has failed in a new way, and how often all were declared Healthy.
+	// The kernel does that when the mirror starts, and at the next write after a failed flush.
+	Events int
 }
 
 func (m MirrorTable) parameters() string {
-	log, features := fmt.Sprintf("core 2 %d nosync", m.RegionSize/sectorSize), "1 handle_errors"
-	if m.Log != (blockdev.Number{}) {
-		log = fmt.Sprintf("disk 2 %s %d", m.Log, m.RegionSize/sectorSize)
-	}
-	if m.KeepLog {
-		features = "2 handle_errors keep_log"
-	}
 	var legs []string
-	for _, leg := range m.Legs {
-		if leg != (blockdev.Number{}) {
-			legs = append(legs, leg.String()+" 0")
-		}
+	for _, leg := range m.Used() {
+		legs = append(legs, leg.String()+" 0")
 	}
-	return fmt.Sprintf("%s %d %s %s", log, len(legs), strings.Join(legs, " "), features)
+	return fmt.Sprintf("core 2 %d nosync %d %s 1 handle_errors", m.RegionSize/sectorSize, len(legs), strings.Join(legs, " "))
 }
 
 // parseMirror reads a table such as "disk 2 7:0 2048 2 253:1 0 253:2 0 1 handle_errors",
@@ -65,32 +69,21 @@ func (d *Device) parseMirror(table, status string) (err error) {
 	}
 	m, region := &d.Mirror, t[logAt]
 	if t[0] == "disk" {
-		if m.Log, err = blockdev.ParseNumber(t[logAt]); err != nil {
-			return err
-		}
 		region = t[logAt+1]
 	}
 	for i := range legs {
 		if m.Legs[i], err = blockdev.ParseNumber(t[legsAt+2*i]); err != nil {
 			return err
 		}
-		d.Failed[i] = s[legs+3][i] != 'A'
+		switch s[legs+3][i] {
+		case 'A':
+		case 'R':
+			d.Health[i] = FailedRead
+		default:
+			d.Health[i] = FailedWrite
+		}
 	}
 	_, err = fmt.Sscanf(region+" "+s[legs+1], "%d %d/%d", &m.RegionSize, &d.Equal, &d.Regions)
-	m.RegionSize, m.KeepLog = m.RegionSize*sectorSize, slices.Contains(t, "keep_log")
+	m.RegionSize, m.Tracks = m.RegionSize*sectorSize, slices.Contains(t, "keep_log")
 	return err
-}
-
-// NewLog returns the content of a mirror's log in which only the first region differs.
-func NewLog(regions int64) []byte {
-	const magic, version, bitsAt, blockSize = 0x4d695272, 2, 1024, 4096
-	content := make([]byte, (bitsAt+regions/8)/blockSize*blockSize+2*blockSize)
-	binary.LittleEndian.PutUint32(content, magic)
-	binary.LittleEndian.PutUint32(content[4:], version)
-	binary.LittleEndian.PutUint64(content[8:], uint64(regions))
-	for i := range content[bitsAt:] {
-		content[bitsAt+i] = 0xff
-	}
-	content[bitsAt] &^= 1
-	return content
 }

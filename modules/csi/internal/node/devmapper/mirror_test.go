@@ -20,16 +20,24 @@ func TestMirrorsAreReadAsTheyAreWritten(t *testing.T) {
 		},
 		{
 			"disk 2 7:0 2048 2 253:2 0 253:0 0 2 handle_errors keep_log", "2 253:2 253:0 45/48 1 AD 3 disk 7:0 A",
-			MirrorTable{Legs: [MaxLegs]blockdev.Number{dm(2), dm(0)}, Log: blockdev.Number{Major: 7}, RegionSize: 1 << 20, KeepLog: true},
-			MirrorStatus{Failed: [MaxLegs]bool{1: true}, Equal: 45, Regions: 48},
+			MirrorTable{Legs: [MaxLegs]blockdev.Number{dm(2), dm(0)}, RegionSize: 1 << 20, Tracks: true},
+			MirrorStatus{Health: [MaxLegs]Health{1: FailedWrite}, Equal: 45, Regions: 48},
 		},
 	} {
 		d := Device{Table: Table{Target: Mirror}}
-		if err := d.parse(c.table, c.status); err != nil || d.Mirror != c.want || d.MirrorStatus != c.state || d.parameters() != c.table {
+		if err := d.parse(c.table, c.status); err != nil || d.Mirror != c.want || d.MirrorStatus != c.state || !c.want.Tracks && d.parameters() != c.table {
 			t.Errorf("%s is read as %+v and written as %s: %v", c.table, d, d.parameters(), err)
 		}
 		if err := d.parse(c.table, c.status[:10]); err == nil {
 			t.Errorf("the status %q is accepted", c.status[:10])
+		}
+	}
+}
+
+func TestCountersStayWithinTheirMemory(t *testing.T) {
+	for _, c := range []struct{ size, processors, wantMiB int64 }{{4096, 1, 1}, {16 << 30, 1, 1}, {100 << 30, 16, 44}, {1 << 40, 64, 1697}} {
+		if got := areaSize(c.size, c.processors); got != c.wantMiB<<20 {
+			t.Errorf("%+v: areas of %d MiB", c, got>>20)
 		}
 	}
 }

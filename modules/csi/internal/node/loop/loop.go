@@ -54,7 +54,7 @@ func (l Linux) Attach(owner string, backing blockdev.Number) (Device, error) {
 			return fmt.Errorf("read the block size: %w", err)
 		}
 		config := &unix.LoopConfig{Fd: uint32(fd), Size: blockSize, Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_READ_ONLY | unix.LO_FLAGS_DIRECT_IO}}
-		device, err := l.configureFree(config, os.O_RDONLY)
+		device, err := l.configureFree(config)
 		if err != nil {
 			return err
 		}
@@ -67,8 +67,8 @@ func (l Linux) Attach(owner string, backing blockdev.Number) (Device, error) {
 	return l.read(filepath.Base(path), backing)
 }
 
-// configureFree returns the new loop device, open in this mode.
-func (l Linux) configureFree(config *unix.LoopConfig, mode int) (*os.File, error) {
+// configureFree returns the new loop device, open.
+func (l Linux) configureFree(config *unix.LoopConfig) (*os.File, error) {
 	for attempt := 1; ; attempt++ {
 		var number int
 		err := withFile(filepath.Join(l.Dev, "loop-control"), 0, func(fd int) (err error) {
@@ -78,7 +78,7 @@ func (l Linux) configureFree(config *unix.LoopConfig, mode int) (*os.File, error
 		if err != nil {
 			return nil, fmt.Errorf("find a free one (is the module loop loaded?): %w", err)
 		}
-		device, err := os.OpenFile(filepath.Join(l.Dev, fmt.Sprintf("loop%d", number)), mode, 0)
+		device, err := os.Open(filepath.Join(l.Dev, fmt.Sprintf("loop%d", number)))
 		if err != nil {
 			return nil, err
 		}

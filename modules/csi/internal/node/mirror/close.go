@@ -1,11 +1,11 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
@@ -21,10 +21,13 @@ func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
 		}
 		ctx, cancel := context.WithTimeout(ctx, 2*v.Patience)
 		defer cancel()
-		if err := v.flush(ctx, view.Top); err != nil {
+		if err := v.withDisk(ctx, view.Top.Path, Disk.Sync); err != nil {
 			return err
 		}
-		if _, err := v.ensure(ctx, view.Top.Name, devmapper.Table{Target: devmapper.Dead, Size: view.Top.Size}); err != nil {
+		if all, err := v.devicesOf(v.state.Load()); err != nil || all.contain(troubled) {
+			return cmp.Or(err, errors.New("a replica has just failed a request"))
+		}
+		if err := v.ensure(ctx, view.Top.Name, dead(view.Top)); err != nil {
 			return err
 		}
 		return retryConflicts(func() error {
@@ -38,20 +41,8 @@ func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
 	})
 }
 
-func (v *volume) flush(ctx context.Context, d devmapper.Device) error {
-	disk, err := v.Disks.Open(d.Path, false)
-	if err != nil {
-		return err
-	}
-	// A flush that began earlier does not cover the writes since.
-	done := make(chan error, 1)
-	go func() { done <- errors.Join(disk.Sync(), disk.Close()) }()
-	select {
-	case err = <-done:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+func dead(d devmapper.Device) devmapper.Table {
+	return devmapper.Table{Target: devmapper.Dead, Size: d.Size}
 }
 
 // Down fails all I/O of the volume for good, and disconnects it. Its top device stays until Release.
@@ -76,30 +67,45 @@ func (v *volume) down(ctx context.Context) error {
 	if err := forEach(legs, func(leg *Leg) error { return v.Links.Disconnect(ctx, *leg) }); err != nil {
 		return err
 	}
-	all, err := v.Mapper.List(prefixOf(v.UID))
-	if err != nil {
-		return err
-	}
-	// Each load may wait for I/O that only another one releases.
-	ends := []func() error{func() error { return forEach(legs, func(leg *Leg) error { return v.Links.Remove(ctx, *leg) }) }}
-	for _, d := range all {
-		if d.Target != "" && d.Target != devmapper.Dead {
-			ends = append(ends, func() error {
-				_, err := v.ensure(ctx, d.Name, devmapper.Table{Target: devmapper.Dead, Size: d.Size})
-				return err
-			})
-		}
-	}
-	if err := together(ends...); err != nil {
-		return err
-	}
-	if err := v.remove(ctx, slices.DeleteFunc(all, isTop)); err != nil {
+	if err := v.endDevices(ctx, cmp.Or(v.state.Load(), &state{}), legs); err != nil {
 		return err
 	}
 	return v.save(nil)
 }
 
-func isTop(d devmapper.Device) bool { return !strings.Contains(d.Name, ".") }
+// endDevices fails the I/O that waits in the devices, from the bottom up, and removes all but the top ones.
+func (v *volume) endDevices(ctx context.Context, s *state, legs []Leg) error {
+	all, err := v.list(prefixOf(v.UID), s)
+	if err != nil {
+		return err
+	}
+	all = slices.DeleteFunc(all, stuck)
+	tops := slices.DeleteFunc(slices.Clone(all), func(d devmapper.Device) bool { return !isTop(d) || d.Target == devmapper.Dead })
+	below := slices.DeleteFunc(all, isTop)
+	// Each load may wait for I/O that only another one releases.
+	ends := []func() error{func() error { return forEach(legs, func(leg *Leg) error { return v.Links.Remove(ctx, *leg) }) }}
+	for _, d := range below {
+		if d.Target == devmapper.Mirror && len(tops) > 0 {
+			ends = append(ends, func() error { return v.replaceMirror(ctx, s, d, dead(d)) })
+		}
+	}
+	if err := together(ends...); err != nil {
+		return err
+	}
+	for _, d := range tops {
+		if !d.Works() {
+			below = append(below, d) // it never had a table
+			continue
+		}
+		if d.Queueing {
+			err = v.Mapper.SetQueueing(d.Name, false) // an earlier call may wait for what is queued
+		}
+		if err := errors.Join(err, v.ensure(ctx, d.Name, dead(d))); err != nil {
+			return err
+		}
+	}
+	return v.remove(ctx, below)
+}
 
 // Release removes the top devices that have ended, unless a pod still has their node.
 func (m *Mirrors) Release(h handle.Handle, shown func(node string) bool) error {

@@ -5,21 +5,34 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
 // member is a leg as it was observed.
 type member struct {
 	Leg
 	Link
-	// failed: it has answered with an error that its queue passes on, such as "no space" or a medium error.
-	failed bool
+	// health shows the errors that its queue passes on, such as "no space" or a medium error.
+	health devmapper.Health
+	// refuses: its queue holds a request that it fails again and again, while it serves others.
+	refuses bool
 	// lost is why it may never be used again. It is known only after an attempt to repair the link.
 	lost string
 }
 
 func (m member) reachable() bool { return m.Away == nil && m.Queue.Name != "" }
 
-func (m member) troubled() bool { return !m.reachable() || m.failed }
+func (m member) failed() bool { return m.health != devmapper.Healthy }
+
+func (m member) troubled() bool { return !m.reachable() || m.failed() }
+
+// absence takes the errors that its queue has kept from the mirror for failed writes.
+func (m member) absence() absence {
+	if m.Queue.FailedPaths == devmapper.Paths {
+		m.health = devmapper.FailedWrite
+	}
+	return absence{WriteCache: m.WriteCache, Health: m.health}
+}
 
 func (v *volume) observe(s *state) (members []member, all devices, err error) {
 	if all, err = v.devicesOf(s); err != nil {
@@ -35,9 +48,10 @@ func (v *volume) observe(s *state) (members []member, all devices, err error) {
 	return members, all, nil
 }
 
-func (m *Mirrors) observeLeg(leg Leg, all devices) (member, error) {
-	link, err := m.Links.Observe(leg)
-	return member{Leg: leg, Link: link, failed: link.Queue.Name != "" && all.failed(link.Queue.Number)}, err
+func (v *volume) observeLeg(leg Leg, all devices) (member, error) {
+	link, err := v.Links.Observe(leg)
+	link.Away = cmp.Or(link.Away, v.pace.slow(leg))
+	return member{Leg: leg, Link: link, health: all.health(link.Queue.Number)}, err
 }
 
 // decision says which members stay. Each of them has all acknowledged writes, so any choice is safe
@@ -71,13 +85,14 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 			d.reasons[m.Name], d.failure = m.lost, "replica "+m.Name+": "+m.lost
 		case m.Away != nil:
 			d.reasons[m.Name], usable = m.Away.Error(), append(usable, m)
-		case m.failed:
+		case m.failed():
 			d.reasons[m.Name], usable = "it has failed a request", append(usable, m)
 		default:
 			d.reasons[m.Name], usable, working = "that node is going down", append(usable, m), append(working, m)
 		}
 	}
 	keep := working
+	intact := slices.IndexFunc(usable, func(m member) bool { return (m.Away == nil || m.refuses) && m.health != devmapper.FailedWrite })
 	staying := slices.DeleteFunc(slices.Clone(working), func(m member) bool { return o.Status.Replica(m.Name).Leaving })
 	switch {
 	case len(staying) < len(working) && len(staying) >= int(o.Spec.Replicas):
@@ -88,12 +103,31 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 	case len(working) > 1 && leaving != "":
 		keep = working[max(0, slices.IndexFunc(working, func(m member) bool { return m.Node != leaving })):][:1]
 	case len(working) > 0, len(usable) == 0:
+	case intact >= 0:
+		keep, d.reset = usable[intact:][:1], true
 	case slices.ContainsFunc(usable, func(m member) bool { return m.Away != nil }):
 		// I/O waits. Whichever comes back first goes on, so all stay current until then.
 		keep = slices.DeleteFunc(slices.Clone(members), func(m member) bool { return !current(o, m.Leg) || m.Queue.Name == "" })
 	default:
 		keep, d.reset = usable[:1], true
 	}
+	return d.keeping(o, members, keep)
+}
+
+// decideDiverged keeps the one member that has all writes, even if it is away.
+func decideDiverged(o *v1alpha1.VolumeMirror, members []member, reader member) decision {
+	d := decision{reasons: map[string]string{}, failure: "the replica that has all writes cannot be used any more"}
+	members = slices.Clone(members)
+	for i, m := range members {
+		d.reasons[m.Name], members[i].health = "a replica has failed a flush, and this one may lack writes", devmapper.FailedWrite
+	}
+	if !current(o, reader.Leg) {
+		return d
+	}
+	return d.keeping(o, members, []member{reader})
+}
+
+func (d decision) keeping(o *v1alpha1.VolumeMirror, members, keep []member) decision {
 	for _, m := range members {
 		if slices.ContainsFunc(keep, func(kept member) bool { return kept.Name == m.Name }) {
 			d.keep = append(d.keep, m.Leg)

@@ -1,111 +1,187 @@
 package mirror
 
 import (
-	"context"
-	"io"
-	"sync"
+	"errors"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
-// signalling closes a channel at its first and only disconnect.
-type signalling struct {
-	Links
-	disconnected chan struct{}
-}
-
-func (s signalling) Disconnect(ctx context.Context, leg Leg) error {
-	close(s.disconnected)
-	return s.Links.Disconnect(ctx, leg)
-}
-
-// slowTracker delays the creation of a tracker until a leg is disconnected, for at most its limit.
-type slowTracker struct {
-	Disks
-	limit        time.Duration
-	disconnected chan struct{}
-	// overtaken: the disconnect came first.
-	overtaken bool
-}
-
-func (s *slowTracker) InMemory(name string, content []byte) (blockdev.Number, io.Closer, error) {
-	select {
-	case <-s.disconnected:
-		s.overtaken = true
-	case <-time.After(s.limit):
-	}
-	return s.Disks.InMemory(name, content)
-}
-
-func TestALostLegIsDisconnectedWhenItsTrackerIsReadyOrOverdue(t *testing.T) {
-	for name, c := range map[string]struct {
-		patience, tracker time.Duration
-		overtaken         bool
-	}{
-		"ready":   {patience: time.Hour, tracker: 100 * time.Millisecond},
-		"overdue": {patience: 2 * time.Second, tracker: time.Minute, overtaken: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := newModel(t, 2, 1, noSabotage)
-			m.plugin()
-			slow := &slowTracker{Disks: m.mirrors.Disks, limit: c.tracker, disconnected: make(chan struct{})}
-			m.mirrors.Disks, m.mirrors.Links, m.mirrors.Patience = slow, signalling{m.mirrors.Links, slow.disconnected}, c.patience
-			m.replicas["b"].cut = true
-			m.plugin()
-			select {
-			case <-slow.disconnected:
-			default:
-				t.Fatal("the lost leg was not disconnected")
-			}
-			if slow.overtaken != c.overtaken {
-				t.Errorf("disconnected before the tracker was ready: %t, want %t", slow.overtaken, c.overtaken)
-			}
-		})
+// scenario begins with a whole volume that has data in each region.
+func scenario(t *testing.T, replicas, minCurrent int32, run func(m *model, a, b *replica)) {
+	t.Helper()
+	if err := sabotaged(t, replicas, minCurrent, noSabotage, run); err != nil {
+		t.Error(err)
 	}
 }
 
-// lostDuringLoad loses a replica while the first table is loaded into the top device. As in the kernel, that load
-// then waits for I/O until the replica is disconnected.
-type lostDuringLoad struct {
-	*kernel
-	top          string
-	lost         *replica
-	once         sync.Once
-	disconnected chan struct{}
-}
-
-func (l *lostDuringLoad) Load(name string, t devmapper.Table) error {
-	if name == l.top {
-		l.once.Do(func() {
-			l.mu.Lock()
-			l.lost.cut = true
-			l.mu.Unlock()
-			<-l.disconnected
-		})
-	}
-	return l.kernel.Load(name, t)
-}
-
-func TestAFailoverDoesNotWaitForALoadThatTheLostReplicaHoldsUp(t *testing.T) {
-	m := newModel(t, 2, 1, noSabotage)
-	m.plugin()
-	m.replicas["b"].cut = true
-	m.plugin()
-	m.replicas["b"].cut = false
-	l := &lostDuringLoad{kernel: m.kernel, top: m.state().Top, lost: m.replicas["b"], disconnected: make(chan struct{})}
-	m.mirrors.Mapper, m.mirrors.Links = l, signalling{m.mirrors.Links, l.disconnected}
-	for steps := 0; !l.lost.cut; steps++ { // the load comes when the rebuild has ended
-		if steps == 60 {
-			t.Fatalf("the rebuild does not end: %+v", m.state())
+func sabotaged(t *testing.T, replicas, minCurrent int32, s sabotage, run func(m *model, a, b *replica)) error {
+	return simulate(t, replicas, minCurrent, s, func(m *model) {
+		m.heal()
+		for region := range regions {
+			m.request(write, region)
 		}
-		m.manage()
-		m.recoverRegion()
-		m.plugin()
+		m.history = nil
+		run(m, m.replicas["a"], m.replicas["b"])
+	})
+}
+
+func (m *model) expect(holds bool, format string, args ...any) {
+	if !holds {
+		_ = m.violate(format, args...)
 	}
-	if s := m.state(); len(m.current()) != 1 || len(s.Members) != 1 || len(s.Dropped) > 0 {
-		t.Errorf("the repair that met the loss has not failed over: %d replicas are current, %+v", len(m.current()), s)
+}
+
+func (m *model) awaitOnly(r *replica) {
+	m.until("the pod goes on with "+r.name, func() bool {
+		return m.idle() && slices.Equal(m.current(), []*replica{r}) && len(m.state().Members) == 1
+	})
+}
+
+func (m *model) did(prefix string) int {
+	return len(slices.DeleteFunc(slices.Clone(m.history), func(effect string) bool { return !strings.HasPrefix(effect, prefix) }))
+}
+
+func TestOneTableReleasesEveryKindOfRequest(t *testing.T) {
+	for _, replicas := range []int32{2, 3} {
+		scenario(t, replicas, 1, func(m *model, a, _ *replica) {
+			a.cut = true
+			for op := range flush + 1 {
+				m.request(op, int(op)%regions)
+			}
+			m.until("the requests end", m.idle)
+			m.expect(m.did("load") == 1 && m.did("create") == 0, "it took %d tables and %d devices", m.did("load"), m.did("create"))
+			m.heal()
+		})
+	}
+}
+
+func TestThePluginIsKilledAtAnyMoment(t *testing.T) {
+	for _, fault := range []ailment{sound, full, badFlush} {
+		for moment := range time.Duration(30) {
+			scenario(t, 2, 1, func(m *model, a, b *replica) {
+				a.cut, a.ailment = fault == sound, fault
+				m.request(write, 0)
+				m.request(flush, 0)
+				b.lagging = true
+				m.request(write, 1)
+				m.pass(moment * effectTime)
+				m.request(readAhead, 2)
+				m.plugin.kill()
+				m.pass(effectTime)
+				m.request(readAhead, 3)
+				m.start(m.plugin.kernel)
+				b.lagging = false
+				m.awaitOnly(b)
+			})
+		}
+	}
+}
+
+func TestWhicheverReturnsFirstGoesOn(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		a.cut, b.cut, b.unnoticed = true, true, true
+		m.pass(10 * time.Second)
+		a.cut, b.unnoticed = false, false
+		m.request(write, 0)
+		m.awaitOnly(a)
+	})
+}
+
+// The leg that has failed a flush looks healthy and is behind, and the one with all writes loses its link.
+func TestTheLegThatIsBehindIsNeverServed(t *testing.T) {
+	for _, s := range []sabotage{noSabotage, flushHidden} {
+		for _, firstFails := range []bool{false, true} {
+			err := sabotaged(t, 2, 1, s, func(m *model, good, bad *replica) {
+				if firstFails {
+					good, bad = bad, good
+				}
+				bad.ailment = badFlush
+				m.request(flush, 0)
+				m.request(write, 1)
+				m.request(write, 1)
+				m.expect(m.pending[1] == nil && bad.data != good.data, "the legs have not diverged")
+				bad.ailment, good.cut = sound, true
+				m.until("one is given up", func() bool { return len(m.current()) == 1 })
+				m.heal()
+			})
+			if (err != nil) != (s == flushHidden) {
+				t.Errorf("with sabotage %d: %v", s, err)
+			}
+		}
+	}
+}
+
+func TestABadBlockDoesNotStopAFailover(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		a.cut, b.bad[0] = true, true
+		m.request(write, 1)
+		m.awaitOnly(b)
+	})
+}
+
+func TestThePodGetsTheErrorOfTheLastReplica(t *testing.T) {
+	for _, fault := range []ailment{full, refusing} {
+		scenario(t, 2, 1, func(m *model, a, b *replica) {
+			a.ailment, b.ailment = fault, fault
+			m.request(write, 1)
+			m.awaitOnly(a)
+			m.heal()
+			m.request(write, 1)
+			m.expect(m.failed == 1 && m.idle(), "%d requests have failed", m.failed)
+		})
+	}
+}
+
+// inherit makes the top device a mirror, as version 0.1.0 has staged it.
+func (m *model) inherit() *device {
+	m.plugin.kill()
+	top, below := m.plugin.top(), m.plugin.kernel.named(m.state().mirror())
+	top.resume(&below.Table)
+	top.counts, top.Events, below.removing = nil, 5, true
+	m.start(m.plugin.kernel)
+	return top
+}
+
+func TestAnInheritedMirrorIsConvertedInPlace(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, _ *replica) {
+		top := m.inherit()
+		m.heal()
+		m.expect(top.Target == devmapper.Gate && m.did("record") == 0, "the top device is %+v", top.Device)
+	})
+}
+
+func TestAnInheritedMirrorThatIsStuckFailsOverAndAsksForARestart(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		top := m.inherit()
+		top.suspend()
+		top.resume(nil)
+		m.until("it asks", func() bool { return m.object.Status.NeedsRestart })
+		a.cut = true
+		m.request(write, 0)
+		m.awaitOnly(b)
+		m.keepFormer()
+		m.takeOver()
+		m.heal()
+		m.expect(m.former.mirrors.stateOf(volumeHandle) == nil, "the old stack is not taken down")
+	})
+}
+
+// The monitor may look at a volume between Close and Down, and then finds its device ended.
+func TestAVolumeThatWasClosedInOrderReportsNoFailure(t *testing.T) {
+	for _, closed := range []bool{false, true} {
+		scenario(t, 2, 1, func(m *model, _, _ *replica) {
+			var err error
+			if m.mu.Unlock(); closed {
+				err = m.plugin.mirrors.Close(m.t.Context(), volumeHandle)
+			}
+			err = errors.Join(err, m.plugin.mirrors.ReportFailure(m.t.Context(), volumeHandle, m.plugin.holder, "it was disconnected"))
+			m.mu.Lock()
+			got := m.object.Status.LastStageFailure
+			m.expect(err == nil && (got == nil) == closed, "closed is %t, and the failure is %+v, %v", closed, got, err)
+		})
 	}
 }

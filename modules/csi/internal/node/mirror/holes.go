@@ -15,7 +15,7 @@ import (
 )
 
 // holes has those of each replica that a job compares. Where all of them have one, they are equal. What pods write
-// there after the holes were asked for goes to all members, and to the log.
+// there after the holes were asked for goes to all of them.
 type holes [][]v1alpha1.ByteRange
 
 // skip returns the first chunk from this one on in which a replica may have data.

@@ -45,12 +45,12 @@ func TestScanSkipsOnlyWhatNoReplicaHas(t *testing.T) {
 			var mu sync.Mutex
 			var got []int64
 			v, j := &volume{Mirrors: &Mirrors{Options: Options{Objects: answers{holes: c.holes}}}}, &job{}
-			err := v.scan(t.Context(), j, []Leg{{Name: "a"}, {Name: "b"}}, c.chunks*chunkSize, func(offset int64, _, _ []byte) error {
+			err := v.scan(t.Context(), j, scan{legs: []Leg{{Name: "a"}, {Name: "b"}}, size: c.chunks * chunkSize, visit: func(offset int64, _, _ []byte) error {
 				mu.Lock()
 				defer mu.Unlock()
 				got = append(got, offset/chunkSize)
 				return nil
-			})
+			}})
 			if slices.Sort(got); err != nil || !slices.Equal(got, c.want) || j.offset.Load() != c.chunks*chunkSize {
 				t.Errorf("%s: it read chunks %v up to byte %d (%v), want %v", name, got[:min(len(got), 20)], j.offset.Load(), err, c.want)
 			}

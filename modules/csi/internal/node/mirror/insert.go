@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/distort-io/distort/modules/api/handle"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 )
 
@@ -45,18 +44,6 @@ func (v *volume) checkFront(ctx context.Context, name string, leg Leg, size int6
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
 	return v.Links.Grow(ctx, leg, size)
-}
-
-// ensureFront points the front at the top device, unless it has ended.
-func (v *volume) ensureFront(ctx context.Context, s *state, top devmapper.Device) error {
-	if s.Front == "" {
-		return nil
-	}
-	front, err := v.device(s.Front)
-	if err == nil && front.Target != "" && front.Target != devmapper.Dead {
-		_, err = v.ensure(ctx, s.Front, devmapper.Table{Target: front.Target, Backing: top.Number, Size: s.Size})
-	}
-	return err
 }
 
 // Front names the device that the open mirror of this holder was put under; it is empty if there is none.

@@ -1,323 +1,305 @@
 package mirror
 
 import (
-	"context"
-	"encoding/binary"
-	"errors"
-	"io"
 	"slices"
-	"sync"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper/devmappertest"
 )
 
-// A volume of the model has a few regions, and each holds one number.
-const regions = 4
+// This file simulates the device mapper of Linux 6.12: dm.c, dm-mpath.c, dm-raid1.c and dm-stats.c.
 
-type content [regions]uint64
-
-// replica is one on its storage node.
-type replica struct {
-	name string
-	// data is what it reads, and durable what is left of that after a power loss.
-	data, durable content
-	// cut: the holder does not reach it. full: it fails writes with an error that a queue passes on.
-	cut, full bool
-	// silent: its agent does not reach the API server, so it goes on serving the attachment that it has.
-	silent bool
-	// cache names its write cache. admitted is the attachment that it serves, and admittedWith the cache at that time.
-	cache, admitted, admittedWith string
-	written                       int
-}
-
-func (r *replica) lostCache() bool { return r.admittedWith != r.cache }
-
-// connection is the namespace of one leg.
-type connection struct {
-	*replica
-	attachment string
-	closed     bool
-	// former: its node has lost the volume, and reaches the replicas that the holder is cut off from, too.
-	// unfenced: the target has failed to end it.
-	former, unfenced bool
-}
-
-func (c *connection) works() bool {
-	return !c.closed && (c.former || !c.cut) && (c.unfenced || c.admitted == c.attachment) && !c.lostCache()
-}
-
-// The major numbers of namespaces and logs.
-const namespaceMajor, logMajor = 259, 7
-
-// kernel is that of the holder. It implements Mapper, Links and Disks, and carries I/O through the tables.
-type kernel struct {
-	devmappertest.Mapper
-	replicas map[string]*replica
-	// effect is asked before each change that a program makes.
-	effect func() error
-
-	mu          sync.Mutex
-	connections []*connection
-	dirty       []*[regions]bool
-	failed      map[string]*[devmapper.MaxLegs]bool
-}
-
-func (k *kernel) named(name string) devmapper.Device {
-	return k.find(func(d devmapper.Device) bool { return d.Name == name })
-}
-
-func (k *kernel) find(is func(devmapper.Device) bool) devmapper.Device {
-	all, _ := k.Mapper.List("")
-	if i := slices.IndexFunc(all, is); i >= 0 {
-		return all[i]
-	}
-	return devmapper.Device{}
-}
-
-func (k *kernel) List(prefix string) ([]devmapper.Device, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	all, err := k.Mapper.List(prefix)
-	for i := range all {
-		if d := &all[i]; d.Target == devmapper.Mirror {
-			d.MirrorStatus = devmapper.MirrorStatus{Failed: *k.failed[d.Name], Regions: regions}
-			for _, dirty := range k.log(*d) {
-				if !dirty {
-					d.Equal++
-				}
-			}
-		}
-	}
-	return all, err
-}
-
-func (k *kernel) log(d devmapper.Device) *[regions]bool {
-	if d.Mirror.Log.Major == logMajor {
-		return k.dirty[d.Mirror.Log.Minor]
-	}
-	return &[regions]bool{}
-}
-
-func (k *kernel) Load(name string, t devmapper.Table) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	before := k.named(name).Table
-	err := k.Mapper.Load(name, t)
-	if err == nil || k.named(name).Table != before {
-		k.failed[name] = &[devmapper.MaxLegs]bool{1: t.Mirror.KeepLog}
-	}
-	return err
-}
-
-// outcome of a request; a greater one prevails.
-type outcome int
+type operation int
 
 const (
-	done outcome = iota
-	failed
-	waits
+	read operation = iota
+	readAhead
+	write
+	discard
+	flush
 )
 
-// request is a write, or with a negative region a flush, or with read set a read.
-type request struct {
+type status int
+
+const (
+	done status = iota
+	ioError
+	mediumError
+	// requeued: the device is being suspended, and keeps the request for its next table.
+	requeued
+)
+
+type bio struct {
+	op     operation
 	region int
-	value  uint64
-	read   *uint64
+	// elsewhere: it does not touch the region's first block.
+	elsewhere bool
+	value     *uint64
+	end       func(status)
 }
 
-// submit carries a request as far as it gets. It is called with the lock.
-func (k *kernel) submit(to blockdev.Number, r request) outcome {
-	if to.Major == namespaceMajor {
-		return k.connections[to.Minor].serve(r)
-	}
-	switch d := k.find(func(d devmapper.Device) bool { return d.Number == to }); d.Target {
-	case devmapper.Linear, devmapper.Multipath:
-		return k.submit(d.Backing, r)
-	case devmapper.Mirror:
-		return k.mirror(d, r)
-	case devmapper.Dead:
-		if r.region < 0 && !isTop(d) {
-			return done // it has no cache
-		}
-	}
-	return failed
+func (b *bio) reads() bool { return b.op <= readAhead }
+
+func (b *bio) clone(end func(status)) *bio {
+	c := *b
+	c.end = end
+	return &c
 }
 
-func (c *connection) serve(r request) outcome {
-	switch {
-	case !c.works():
-		return waits
-	case r.read != nil:
-		*r.read = c.data[r.region]
-	case r.region < 0:
-		c.durable = c.data
-	case c.full:
-		return failed
-	default:
-		c.data[r.region] = r.value
-		c.written++
-	}
-	return done
+// The major numbers.
+const mapperMajor, namespaceMajor = 253, 259
+
+// kernel is that of one holder. All of it is used under the model's lock.
+type kernel struct {
+	devices     []*device
+	connections []*connection
 }
 
-func (k *kernel) mirror(d devmapper.Device, r request) outcome {
-	legs, dirty := slices.DeleteFunc(slices.Clone(d.Mirror.Legs[:]), func(n blockdev.Number) bool { return n == blockdev.Number{} }), k.log(d)
-	if r.read != nil || r.region >= 0 && dirty[r.region] {
-		// Once a leg has failed, dm-raid1 also holds the writes to regions that are out of sync (do_writes).
-		if r.read == nil && !d.Mirror.KeepLog && slices.Contains(k.failed[d.Name][:], true) {
-			return waits
-		}
-		return k.submit(legs[0], r)
-	}
-	worst, good := done, false
-	for i, leg := range legs {
-		result := k.submit(leg, r)
-		k.failed[d.Name][i] = k.failed[d.Name][i] || result == failed
-		worst, good = max(worst, result), good || !k.failed[d.Name][i]
-	}
-	// A write that waits stays with all legs. The model submits it again, and must not then take the region for out of sync.
-	if r.region >= 0 && (worst == failed || worst == waits && d.Mirror.KeepLog) {
-		dirty[r.region] = true
-	}
-	switch {
-	case worst != failed || !good:
-		return worst
-	case d.Mirror.KeepLog:
-		return done
-	}
-	return waits
+type device struct {
+	devmapper.Device
+	kernel   *kernel
+	activity devmapper.Activity
+	// counts is nil unless it counts writes.
+	counts []uint64
+	// suspending: a load waits for the I/O in flight.
+	suspending, removing bool
+	// deferred wait for the next table, and held are in flight in this one.
+	deferred, held []*bio
+	raid
 }
 
-// recoverRegion lets each mirror with a log copy one region.
-func (k *kernel) recoverRegion() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	all, _ := k.Mapper.List(Prefix)
+// raid is the state of a mirror's table.
+type raid struct {
+	primary int
+	// stopped: a suspend has begun. A second one would never end.
+	stopped                bool
+	outOfSync, flushFailed bool
+	failures               [devmapper.MaxLegs][devmapper.FailedWrite + 1]bool
+	// unequal are the regions in which a write has failed. Writes to those in primaryOnly go to one leg.
+	unequal, primaryOnly [regions]bool
+}
+
+// live returns the devices that exist. A removal takes effect when no table uses the device.
+func (k *kernel) live() []*device {
+	all := slices.DeleteFunc(slices.Clone(k.devices), func(d *device) bool { return d == nil })
 	for _, d := range all {
-		region, value := slices.Index(k.log(d)[:], true), uint64(0)
-		if region < 0 || d.Mirror.KeepLog || k.submit(d.Mirror.Legs[0], request{region: region, read: &value}) != done {
-			continue
+		if d.removing && !slices.ContainsFunc(all, func(user *device) bool {
+			return user.Backing == d.Number || slices.Contains(user.Mirror.Legs[:], d.Number)
+		}) {
+			k.devices[d.Number.Minor] = nil
+			return k.live()
 		}
-		result := k.submit(d.Mirror.Legs[1], request{region: region, value: value})
-		k.log(d)[region], k.failed[d.Name][1] = result != done, k.failed[d.Name][1] || result == failed
 	}
+	return all
 }
 
-func (k *kernel) InMemory(string, []byte) (blockdev.Number, io.Closer, error) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.dirty = append(k.dirty, &[regions]bool{0: true})
-	return blockdev.Number{Major: logMajor, Minor: uint32(len(k.dirty) - 1)}, io.NopCloser(nil), nil
-}
-
-type disk struct {
-	*kernel
-	number blockdev.Number
-}
-
-func (k *kernel) Open(path string, _ bool) (Disk, error) {
-	d, _ := k.Resolve(path)
-	return disk{k, d.Number}, nil
-}
-
-var errIO = errors.New("no answer")
-
-func (d disk) do(r request) error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.submit(d.number, r) != done {
-		return errIO
+func (k *kernel) named(name string) *device {
+	for _, d := range k.live() {
+		if d.Name == name {
+			return d
+		}
 	}
 	return nil
 }
 
-func (d disk) ReadAt(p []byte, offset int64) (int, error) {
-	var value uint64
-	err := d.do(request{region: int(offset / chunkSize), read: &value})
-	binary.LittleEndian.PutUint64(p, value)
-	return len(p), err
+func (k *kernel) create(name string) *device {
+	number := blockdev.Number{Major: mapperMajor, Minor: uint32(len(k.devices))}
+	k.devices = append(k.devices, &device{kernel: k, Device: devmapper.Device{Name: name, Number: number, Path: number.String()}})
+	return k.devices[number.Minor]
 }
 
-func (d disk) WriteAt(p []byte, offset int64) (int, error) {
-	return len(p), d.do(request{region: int(offset / chunkSize), value: binary.LittleEndian.Uint64(p)})
-}
-
-func (d disk) Sync() error           { return d.do(request{region: -1}) }
-func (disk) Close() error            { return nil }
-func (disk) BlockSize() (int, error) { return 512, nil }
-
-// links are the kernel as Links, whose Remove is not that of the Mapper.
-type links struct{ *kernel }
-
-func queueName(leg Leg) string { return "queue-" + leg.AttachmentID + ".leg" }
-
-func (l links) Observe(leg Leg) (Link, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	queue := l.named(queueName(leg))
+func (k *kernel) submit(to blockdev.Number, b *bio) {
 	switch {
-	case queue.Target != devmapper.Multipath:
-		return Link{Away: errIO}, nil
-	case queue.Backing.Major != namespaceMajor || !l.connections[queue.Backing.Minor].works():
-		return Link{Queue: queue, Away: errIO}, nil
+	case to.Major == namespaceMajor:
+		k.connections[to.Minor].submit(b)
+	case k.devices[to.Minor] == nil:
+		b.end(ioError)
+	default:
+		k.devices[to.Minor].submit(b)
 	}
-	return Link{Queue: queue}, nil
 }
 
-func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
-	l.mu.Lock()
-	c := &connection{replica: l.replicas[leg.Name], attachment: leg.AttachmentID}
-	l.connections = append(l.connections, c)
-	number, works := blockdev.Number{Major: namespaceMajor, Minor: uint32(len(l.connections) - 1)}, c.works()
-	l.mu.Unlock()
-	var err error
-	if !works {
-		return Link{}, errIO
-	} else if l.named(queueName(*leg)).Name == "" {
-		err = l.Create(queueName(*leg))
+// retry lets the requests go on that wait for a replica.
+func (k *kernel) retry() {
+	for _, c := range k.connections {
+		take(&c.waiting, c.submit)
 	}
-	if err == nil {
-		err = l.Load(queueName(*leg), devmapper.Table{Target: devmapper.Multipath, Backing: number, Size: regions * chunkSize})
-	}
-	link, _ := l.Observe(*leg)
-	return link, err
 }
 
-func (l links) Repair(_ context.Context, leg *Leg) (string, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if r := l.replicas[leg.Name]; !r.cut && (r.admitted != leg.AttachmentID || r.lostCache()) {
-		return "it has ended", nil
+func take(list *[]*bio, each func(*bio)) {
+	all := *list
+	*list = nil
+	for _, b := range all {
+		each(b)
 	}
-	return "", nil
 }
 
-func (links) Grow(context.Context, Leg, int64) error { return nil }
-
-func (l links) Disconnect(_ context.Context, leg Leg) error {
-	if err := l.effect(); err != nil {
-		return err
+func (d *device) submit(b *bio) {
+	switch {
+	case d.suspending && b.op == readAhead:
+		b.end(ioError)
+		return
+	case d.suspending:
+		d.deferred = append(d.deferred, b)
+		return
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, c := range l.connections {
-		c.closed = c.closed || c.name == leg.Name
-	}
-	return nil
+	d.activity.InFlight++
+	d.dispatch(b.clone(func(result status) {
+		if d.activity.InFlight--; b.reads() {
+			d.activity.Reads++
+		} else if d.activity.Writes++; d.counts != nil && b.op != flush {
+			d.counts[b.region]++
+		}
+		if result == requeued {
+			d.deferred = append(d.deferred, b)
+		} else {
+			b.end(result)
+		}
+	}))
 }
 
-func (l links) Redirect(_ context.Context, leg Leg, to devmapper.Device) error {
-	if l.named(queueName(leg)).Target != devmapper.Multipath {
-		return nil
-	}
-	return l.Load(queueName(leg), devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size})
+func (d *device) paths() int {
+	return map[devmapper.Target]int{devmapper.Multipath: devmapper.Paths, devmapper.Gate: 1}[d.Target]
 }
 
-func (l links) Remove(_ context.Context, leg Leg) error {
-	if l.named(queueName(leg)).Name == "" {
-		return nil
+func (d *device) dispatch(b *bio) {
+	switch path := d.FailedPaths; {
+	case d.Target == devmapper.Linear:
+		d.kernel.submit(d.Backing, b)
+	case d.Target == devmapper.Mirror && b.reads():
+		d.mirrorRead(b)
+	case d.Target == devmapper.Mirror:
+		d.mirrorWrite(b)
+	case path < d.paths():
+		d.kernel.submit(d.Backing, b.clone(func(result status) {
+			if result != ioError {
+				b.end(result)
+				return
+			}
+			d.FailedPaths = max(d.FailedPaths, path+1)
+			d.dispatch(b)
+		}))
+	default:
+		d.hold(b, d.Queueing)
 	}
-	return l.Load(queueName(leg), devmapper.Table{Target: devmapper.Dead})
+}
+
+func (d *device) hold(b *bio, may bool) {
+	switch {
+	case may:
+		d.held = append(d.held, b)
+	case d.suspending:
+		b.end(requeued)
+	default:
+		b.end(ioError)
+	}
+}
+
+func (d *device) suspend() {
+	d.suspending, d.Queueing, d.stopped = true, false, d.Target == devmapper.Mirror
+	take(&d.held, func(b *bio) { b.end(requeued) })
+}
+
+// resume without a table is what a kill during the suspend does.
+func (d *device) resume(t *devmapper.Table) {
+	if d.suspending, d.Interrupted = false, t == nil; t != nil {
+		d.Table, d.FailedPaths, d.raid, d.MirrorStatus = *t, 0, raid{}, devmapper.MirrorStatus{}
+		if d.Queueing = d.paths() > 0; t.Target == devmapper.Mirror {
+			d.Equal, d.Regions, d.Events = regions, regions, int(d.Number.Minor%2)
+		}
+	}
+	take(&d.deferred, d.submit)
+}
+
+func (d *device) firstHealthy() int {
+	return slices.Index(d.Health[:len(d.Mirror.Used())], devmapper.Healthy)
+}
+
+func (d *device) failLeg(leg int, how devmapper.Health) {
+	if d.Health[leg] = max(d.Health[leg], how); d.failures[leg][how] {
+		return
+	}
+	d.failures[leg][how] = true
+	if d.Events++; leg == d.primary && !d.outOfSync && d.firstHealthy() >= 0 {
+		d.primary = d.firstHealthy()
+	}
+}
+
+func (d *device) mirrorRead(b *bio) {
+	legs, leg := d.Mirror.Used(), d.primary
+	for i := 1; i < len(legs) && !d.unequal[b.region] && d.Health[leg] != devmapper.Healthy; i++ {
+		leg = (leg + len(legs) - 1) % len(legs)
+	}
+	if d.Health[leg] != devmapper.Healthy || b.op == readAhead && d.unequal[b.region] {
+		b.end(ioError)
+		return
+	}
+	d.kernel.submit(legs[leg], b.clone(func(result status) {
+		if result != done && b.op == read {
+			if d.failLeg(leg, devmapper.FailedRead); d.firstHealthy() >= 0 {
+				d.mirrorRead(b.clone(func(again status) { b.end(min(again, ioError)) }))
+				return
+			}
+		}
+		b.end(result)
+	}))
+}
+
+func (d *device) mirrorWrite(original *bio) {
+	if d.outOfSync && d.Equal == regions {
+		d.outOfSync, d.Events = false, d.Events+1
+		clear(d.Health[:])
+		clear(d.failures[:])
+	}
+	b := original.clone(func(result status) {
+		if original.op == write && d.flushFailed {
+			d.primaryOnly[original.region] = true
+		}
+		original.end(result)
+	})
+	switch {
+	case b.op != write || !d.primaryOnly[b.region]:
+		d.writeToAll(b)
+	case slices.Max(d.Health[:]) != devmapper.Healthy:
+		d.writeFailed(b)
+	default:
+		d.kernel.submit(d.Mirror.Legs[d.primary], b)
+	}
+}
+
+func (d *device) writeToAll(b *bio) {
+	var failed []int
+	left := len(d.Mirror.Used())
+	for i, leg := range d.Mirror.Used() {
+		d.kernel.submit(leg, b.clone(func(result status) {
+			if left--; result != done {
+				failed = append(failed, i)
+			}
+			switch {
+			case left > 0:
+			case len(failed) == 0:
+				b.end(done)
+			case b.op == discard:
+				b.end(mediumError)
+			default:
+				for _, leg := range slices.Sorted(slices.Values(failed)) {
+					d.failLeg(leg, devmapper.FailedWrite)
+				}
+				d.writeFailed(b)
+			}
+		}))
+	}
+}
+
+func (d *device) writeFailed(b *bio) {
+	if d.outOfSync = true; b.op == flush {
+		d.flushFailed = true
+	} else if !d.unequal[b.region] {
+		d.unequal[b.region], d.primaryOnly[b.region], d.Equal = true, true, d.Equal-1
+	}
+	if d.firstHealthy() < 0 {
+		b.end(ioError)
+	} else {
+		d.hold(b, !d.stopped)
+	}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
@@ -54,6 +53,9 @@ type Leg struct {
 type Link struct {
 	// Queue is zero if the leg has none, or one that has ended.
 	Queue devmapper.Device
+	// Disk is the device node of the namespace, if there is one. This program's own I/O goes there, because the
+	// queue may be pointed at another replica.
+	Disk string
 	// Away is why I/O does not reach the replica now.
 	Away error
 }
@@ -66,6 +68,8 @@ type Links interface {
 	Up(context.Context, *Leg) (Link, error)
 	// Repair connects a leg again under its queue. It returns why that may never be done, or "".
 	Repair(context.Context, *Leg) (lost string, err error)
+	// Probe reads from the replica, to see that it answers now.
+	Probe(context.Context, Leg) error
 	// Grow waits until the queue has at least so many bytes.
 	Grow(ctx context.Context, leg Leg, atLeast int64) error
 	// Disconnect ends all connections to the replica. The leg's I/O waits in its queue.
@@ -102,6 +106,9 @@ type Disk interface {
 	io.WriterAt
 	io.Closer
 	Sync() error
+	Discard(offset, length int64) error
+	// Lock waits until nobody else has the device locked. The lock ends when it is closed and has no I/O in flight.
+	Lock() error
 	// BlockSize is the least that can be written, in bytes.
 	BlockSize() (int, error)
 }
@@ -109,8 +116,6 @@ type Disk interface {
 // Disks opens devices; LinuxDisks is one.
 type Disks interface {
 	Open(path string, write bool) (Disk, error)
-	// InMemory creates a device with this content, which lasts while anything has it open.
-	InMemory(name string, content []byte) (blockdev.Number, io.Closer, error)
 }
 
 // Options configure Mirrors. All but Log and Patience are required, unless Objects is nil: the node then holds no mirror.
@@ -134,12 +139,13 @@ type Mirrors struct {
 	calls detach.Group
 	// closing: the node is going down.
 	closing atomic.Bool
+	changed chan struct{}
 
 	mu      sync.Mutex
 	volumes map[handle.Handle]*volume
 }
 
-// volume is one mirror. Only state and job may be read without its lock.
+// volume is one mirror. Its lock guards refusals and settled, and each change of state and job.
 type volume struct {
 	*Mirrors
 	handle.Handle
@@ -148,6 +154,11 @@ type volume struct {
 	// state is nil while nothing is set up. It is replaced, and never modified.
 	state atomic.Pointer[state]
 	job   atomic.Pointer[job]
+	pace  pace
+	// blinding: the queue of the joining leg fails on purpose.
+	blinding atomic.Bool
+	// refusals has, by attachment ID, how many repairs in a row have found that a member answers and fails a request.
+	refusals map[string]int
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.
 	settled string
 }
@@ -157,7 +168,7 @@ func New(o Options) (*Mirrors, error) {
 	if o.Patience <= 0 {
 		o.Patience = 15 * time.Second
 	}
-	m := &Mirrors{Options: o, volumes: map[handle.Handle]*volume{}}
+	m := &Mirrors{Options: o, changed: make(chan struct{}, 1), volumes: map[handle.Handle]*volume{}}
 	if o.Objects == nil {
 		m.Objects = none{}
 		return m, nil
@@ -212,4 +223,19 @@ func forEach(legs []Leg, do func(*Leg) error) error {
 		all = append(all, func() error { return do(&legs[i]) })
 	}
 	return together(all...)
+}
+
+// poll calls done with growing pauses, until it returns true or an error.
+func poll(ctx context.Context, done func() (bool, error)) error {
+	const firstPause, longestPause = 10 * time.Millisecond, 200 * time.Millisecond
+	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pause):
+		}
+	}
 }

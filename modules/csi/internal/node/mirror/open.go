@@ -109,7 +109,7 @@ func (v *volume) prepare(ctx context.Context, o *v1alpha1.VolumeMirror, params i
 		}
 	}
 	old := v.state.Load()
-	if old == nil || old.open() || slices.ContainsFunc(old.Unused, func(leg Leg) bool { return !is(o, leg, v1alpha1.ReplicaCurrent) }) {
+	if old == nil || old.Generation > 0 || slices.ContainsFunc(old.Unused, func(leg Leg) bool { return !is(o, leg, v1alpha1.ReplicaCurrent) }) {
 		if err := v.down(ctx); err != nil {
 			return err
 		}
@@ -184,7 +184,6 @@ func is(o *v1alpha1.VolumeMirror, leg Leg, state v1alpha1.ReplicaState) bool {
 // complete reports whether the members are all the replicas that the volume has or should have.
 func complete(o *v1alpha1.VolumeMirror, members []Leg) bool {
 	return len(members) >= int(o.Spec.Replicas) && !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool {
-		// A replacement may wait long for a place, and the log would slow writes down meanwhile.
 		return r.State == v1alpha1.ReplicaSyncing || r.State == v1alpha1.ReplicaStale && r.Node != "" && !r.Leaving
 	})
 }

@@ -59,14 +59,21 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		return "", v.reconcileClosed(ctx, watched)
 	}
 	members, all, err := v.observe(s)
+	if err == nil {
+		err = v.setGate(s, all)
+	}
+	well := !slices.ContainsFunc(members, member.troubled) && !all.contain(troubled)
+	if well {
+		v.refusals = nil
+	}
 	switch {
 	case err != nil:
 		return "", err
 	case !slices.ContainsFunc(members, func(m member) bool { return m.Queue.Name != "" }) && len(all) == 0:
 		return "", v.down(ctx) // the node was rebooted
-	case all[s.Top].Target == devmapper.Dead:
+	case all[s.Top].Target == devmapper.Dead, s.Front != "" && !all[s.Front].Works():
 		return "it was disconnected", nil
-	case watched != nil && watched.ResourceVersion == settled && !slices.ContainsFunc(members, member.troubled) && !v.closing.Load():
+	case watched != nil && watched.ResourceVersion == settled && well && !v.closing.Load():
 		v.settled = settled
 		return "", v.repairLinks(ctx, members)
 	}
@@ -80,29 +87,35 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 	}
 	// Only a new table makes the kernel forget a failed request, and too few members get none. So they must be
 	// the source of a rebuild as they are.
-	waiting := !slices.ContainsFunc(members, func(m member) bool { return m.reachable() && (!m.failed || !s.serves()) })
+	waiting := !slices.ContainsFunc(members, func(m member) bool { return m.reachable() && (!m.failed() || !s.serves()) })
 	if waiting {
-		if err := v.repairLinks(ctx, members); err != nil {
+		if err := v.revive(ctx, all[s.top()], members); err != nil {
 			v.Log.Error(err, "no replica can be reached", "volume", v.Name)
 		}
 	}
-	if failure, err = v.chooseMembers(ctx, o, members, all); failure != "" || err != nil {
+	if failure, err = v.chooseMembers(ctx, o, members, all); errors.Is(err, ErrAway) {
+		return "", errors.Join(err, v.repairLinks(ctx, members), v.converge(ctx))
+	} else if failure != "" || err != nil {
 		return failure, err
 	}
 	if waiting {
-		return "", v.converge(ctx)
+		return "", v.whileUnchanged(ctx, members, all, v.converge)
 	}
-	return "", v.whileLegsWork(ctx, members, func(ctx context.Context) error { return v.carryOut(ctx, o, members) })
+	return "", v.whileUnchanged(ctx, members, all, func(ctx context.Context) error { return v.carryOut(ctx, o, members) })
 }
 
 // carryOut gives the chosen members their devices, and then does what the object asks for.
 func (v *volume) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror, members []member) error {
-	if err := v.converge(ctx); err != nil {
+	err := v.converge(ctx)
+	if err != nil && !errors.Is(err, errStuck) {
 		return err
 	}
 	s := v.state.Load()
 	if err := v.repairLinks(ctx, slices.DeleteFunc(members, func(m member) bool { return !has(s.Members, m.Name) })); err != nil {
 		v.Log.Error(err, "a connection is degraded", "volume", v.Name)
+	}
+	if err != nil {
+		return v.askForRestart(ctx, o)
 	}
 	if err := v.grow(ctx, o); err != nil {
 		return err
@@ -112,6 +125,18 @@ func (v *volume) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror, members
 		v.settled = o.ResourceVersion
 	}
 	return err
+}
+
+// askForRestart is for a top device that is stuck. It can lose legs, but get none.
+func (v *volume) askForRestart(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	if o.Status.NeedsRestart {
+		return nil
+	}
+	o.Status.NeedsRestart = true
+	for _, r := range o.Status.In(v1alpha1.ReplicaSyncing) {
+		endRebuild(r, nil, time.Now())
+	}
+	return v.Objects.Update(ctx, o)
 }
 
 // reconcileClosed opens a volume that this node is to rebuild or verify, and removes what is left of any other.
@@ -155,78 +180,28 @@ func (v *volume) repairLinks(ctx context.Context, members []member) error {
 	return err
 }
 
-// chooseMembers records the replicas that are given up as stale, and only then begins a generation without them.
-func (v *volume) chooseMembers(ctx context.Context, o *v1alpha1.VolumeMirror, members []member, all devices) (failure string, err error) {
-	s := v.state.Load().clone()
-	promoted := s.Joining != nil && current(o, s.Joining.Leg)
-	if promoted {
-		m, err := v.observeLeg(s.Joining.Leg, all)
-		if err != nil {
-			return "", err
-		}
-		members, s.Joining = append(slices.Clone(members), m), nil
-	}
-	d := decide(o, members, v.lastResort(s))
-	if len(d.keep) == 0 || !s.Published && len(d.keep) < len(members) {
-		return d.failure, nil
-	}
-	renew := promoted || len(d.drop) > 0 || d.reset && s.serves() || complete(o, d.keep) != s.Complete
-	abort, why := v.joinTrouble(o, s, all, renew)
-	if err := v.recordStale(ctx, o, s, d, abort, why); err != nil || !renew && !abort {
-		return "", err
-	}
-	if abort || promoted {
-		if err := v.stopJob(ctx); err != nil {
-			return "", err
+// maxRefusals is how many repairs in a row try a request again that a member fails with an unspecific error.
+const maxRefusals = 3
+
+// revive is for a volume none of whose members works. It marks those that will never serve a request that waits.
+func (v *volume) revive(ctx context.Context, top devmapper.Device, members []member) (err error) {
+	probing, cancel := context.WithTimeout(ctx, v.Patience)
+	defer cancel()
+	earlier := v.refusals
+	v.refusals = map[string]int{}
+	for i := range members {
+		if m := &members[i]; m.Queue.FailedPaths == devmapper.Paths && v.Links.Probe(probing, m.Leg) == nil {
+			v.refusals[m.AttachmentID] = earlier[m.AttachmentID] + 1
+			m.refuses = earlier[m.AttachmentID] >= maxRefusals
 		}
 	}
-	if abort {
-		renew = renew || s.Joining.Copying // the log has been cleared for it
-		s.Unused, s.Joining = append(s.Unused, s.Joining.Leg), nil
+	if len(members) == 1 && members[0].refuses {
+		v.refusals, err = nil, v.failWaiting(top, members[0].Queue)
 	}
-	if renew {
-		s.Generation, s.Members, s.Complete, s.Covered = s.Generation+1, d.keep, complete(o, d.keep), map[string]string{}
-		s.Aborted = abort || s.Aborted && len(all.below(s)) > 0
-		for _, m := range d.drop {
-			if s.Dropped = append(s.Dropped, m.Leg); !m.failed {
-				s.Covered[m.UID] = m.WriteCache
-			}
-		}
-	}
-	return "", v.save(s)
+	return errors.Join(err, v.repairLinks(ctx, members))
 }
 
-// lastResort is the node whose replica goes first when this node is going down; it is empty otherwise.
-func (v *volume) lastResort(s *state) string {
-	if v.closing.Load() && s.Published && s.MinCurrent == 1 {
-		return v.NodeID
-	}
-	return ""
-}
-
-// recordStale writes the object if a replica that is given up is recorded as current or as being rebuilt. That
-// also keeps a promotion from landing whose answer was lost.
-func (v *volume) recordStale(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, d decision, abort bool, why error) error {
-	changed, now := false, time.Now()
-	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
-		if s.Published && !has(d.keep, r.Name) {
-			v.Log.Info("giving up a replica", "volume", v.Name, "replica", r.Name, "reason", d.reasons[r.Name])
-			r.Set(v1alpha1.ReplicaStale, "node "+v.NodeID+" gave it up: "+d.reasons[r.Name], now)
-			changed = true
-		}
-	}
-	if abort && is(o, s.Joining.Leg, v1alpha1.ReplicaSyncing) {
-		endRebuild(o.Status.Replica(s.Joining.Name), why, now)
-		v.Log.Info("a rebuild has ended early", "volume", v.Name, "replica", s.Joining.Name, "reason", o.Status.Replica(s.Joining.Name).Message)
-		changed = true
-	}
-	if !changed {
-		return nil
-	}
-	return v.Objects.Update(ctx, o)
-}
-
-// grow follows an expansion. The log does not grow, so a replica that is away is compared as a whole.
+// grow follows an expansion. The counters begin again, so a replica that is away is compared as a whole.
 func (v *volume) grow(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	s := v.state.Load().clone()
 	if o.Status.Size <= s.Size {
@@ -243,10 +218,8 @@ func (v *volume) grow(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	if err := v.stopJob(ctx); err != nil {
 		return err
 	}
-	if s.Joining != nil {
-		s.Unused, s.Joining = append(s.Unused, s.Joining.Leg), nil
-	}
-	s.Generation, s.Size, s.Covered = s.Generation+1, o.Status.Size, nil
+	s.endJoin()
+	s.Generation, s.Size, s.Absent = s.Generation+1, o.Status.Size, nil
 	if err := v.save(s); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,8 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 )
 
@@ -21,41 +24,80 @@ type state struct {
 	Holder    string           `json:"holder"`
 	Published bool             `json:"published,omitempty"`
 	Params    initiator.Params `json:"params"`
-	// Top is the name of the device that pods use.
+	// Top is the name of the device that pods use, unless there is a Front. It begins the names of the mirrors.
 	Top        string `json:"top"`
 	Generation int    `json:"generation"`
 	Size       int64  `json:"size"`
 	MinCurrent int    `json:"minCurrent"`
-	// Front is the device that pods had before the mirror was put under it, if any.
+	// Front is the device that pods had before the mirror was put under it, if any. It serves as the top device.
 	Front string `json:"front,omitempty"`
-	// Complete: no replica is missing, so changes need no log.
+	// Complete: no replica is missing.
 	Complete bool `json:"complete,omitempty"`
-	// Aborted: this generation began with the end of a rebuild, whose tracker may hold writes.
-	Aborted bool `json:"aborted,omitempty"`
+	// Judged are the mirrors that have diverged, and whose legs that may be behind are given up.
+	Judged []string `json:"judged,omitempty"`
 	// Members are the legs of the current replicas. There are none until the mirror is open.
 	Members []Leg `json:"members,omitempty"`
-	// Dropped were members. The I/O that waits for them goes to the tracker.
+	// Dropped were legs of a mirror. The I/O that waits for them goes to the members.
 	Dropped []Leg `json:"dropped,omitempty"`
 	// Unused never were members, or are not yet. Their I/O fails.
 	Unused []Leg `json:"unused,omitempty"`
-	// Covered are the replicas that lack only what this generation's log has, provided that they still have
-	// this write cache. The key is their UID.
-	Covered map[string]string `json:"covered,omitempty"`
-	Joining *joining          `json:"joining,omitempty"`
+	// Absent are the former members since whose loss all writes were counted. The key is their UID.
+	Absent  map[string]absence `json:"absent,omitempty"`
+	Joining *joining           `json:"joining,omitempty"`
+}
+
+// absence is how a replica was when it was given up. If it was healthy and still has that write cache,
+// it lacks only what was written since.
+type absence struct {
+	WriteCache string           `json:"writeCache,omitempty"`
+	Health     devmapper.Health `json:"health,omitempty"`
 }
 
 // joining is the replica that is being rebuilt.
 type joining struct {
 	Leg
-	// Compared is the offset below which it lacks only what the log has.
-	Compared int64 `json:"compared"`
-	// Copying: it is a leg of the tracker, and the kernel copies what the log has.
-	Copying bool `json:"copying,omitempty"`
+	// Connected: it has a queue, and gets all writes of the pods.
+	Connected bool     `json:"connected,omitempty"`
+	Progress  progress `json:"progress"`
+	// CopiedByKernel was set by version 0.1.0. Such a rebuild is ended, and begins again.
+	CopiedByKernel bool `json:"copying,omitempty"`
+}
+
+// progress is how far a rebuild need not be repeated.
+type progress struct {
+	// Offset is the one below which the replica is equal to the members, except in Unreadable.
+	Offset int64 `json:"offset"`
+	// Unreadable is what no member could read, in ascending order.
+	Unreadable []v1alpha1.ByteRange `json:"unreadable,omitempty"`
+}
+
+// top names the device that pods use.
+func (s *state) top() string { return cmp.Or(s.Front, s.Top) }
+
+// joined reports whether the replica that is being rebuilt is a leg of the mirror.
+func (s *state) joined() bool { return s.Joining != nil && s.Joining.Connected && s.serves() }
+
+// active are the legs that get the writes of the pods, in the mirror's order.
+func (s *state) active() []Leg {
+	if s.joined() {
+		return append([]Leg{s.Joining.Leg}, s.Members...)
+	}
+	return s.Members
+}
+
+// endJoin gives up the leg of the replica that is being rebuilt.
+func (s *state) endJoin() {
+	if s.joined() {
+		s.Generation, s.Dropped = s.Generation+1, append(s.Dropped, s.Joining.Leg)
+	} else if s.Joining != nil {
+		s.Unused = append(s.Unused, s.Joining.Leg)
+	}
+	s.Joining = nil
 }
 
 func (s *state) open() bool { return s != nil && len(s.Members) > 0 }
 
-// serves reports whether writes may be acknowledged. Otherwise no log is needed to rebuild a replica.
+// serves reports whether writes may be acknowledged.
 func (s *state) serves() bool { return s.Published && len(s.Members) >= s.MinCurrent }
 
 func (s *state) legs() []Leg {
@@ -68,7 +110,7 @@ func (s *state) legs() []Leg {
 
 func (s *state) clone() *state {
 	c := *s
-	c.Members, c.Dropped, c.Unused, c.Covered = slices.Clone(s.Members), slices.Clone(s.Dropped), slices.Clone(s.Unused), maps.Clone(s.Covered)
+	c.Members, c.Dropped, c.Unused, c.Absent = slices.Clone(s.Members), slices.Clone(s.Dropped), slices.Clone(s.Unused), maps.Clone(s.Absent)
 	if s.Joining != nil {
 		c.Joining = new(*s.Joining)
 	}
@@ -84,7 +126,7 @@ func (v *volume) save(s *state) (err error) {
 			err = nil
 		}
 	} else {
-		err = write(v.file(), s)
+		err = writeState(v.file(), s)
 	}
 	if err != nil {
 		return fmt.Errorf("save the state of mirror %s: %w", v.Name, err)
@@ -93,7 +135,7 @@ func (v *volume) save(s *state) (err error) {
 	return nil
 }
 
-func write(path string, s *state) error {
+func writeState(path string, s *state) error {
 	text, err := json.Marshal(s)
 	if err == nil {
 		err = os.MkdirAll(filepath.Dir(path), 0o700)

@@ -5,29 +5,28 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 )
 
 // formerValue is what the pod of a former holder writes.
 const formerValue = math.MaxUint64
 
-// formerHolder is a node that was cut off from the API server and has lost the volume. Its pod goes on.
-type formerHolder struct {
-	*kernel
-	mirrors      *Mirrors
-	top          blockdev.Number
-	acknowledged bool
-}
-
-func (f *formerHolder) write(region int) {
-	f.acknowledged = f.submit(f.top, request{region: region, value: formerValue}) == done
+func (m *model) writeAsFormer(region int) {
+	if top := m.former.top(); top != nil {
+		top.submit(&bio{op: write, region: region, value: new(uint64(formerValue)), end: func(result status) {
+			if m.checkCurrent(); result == done {
+				_ = m.violate("a write of the former holder was acknowledged")
+			}
+		}})
+	}
 }
 
 // keepFormer lets the holder's kernel and plugin live on beside the next ones.
 func (m *model) keepFormer() {
-	view, _ := m.mirrors.Observe(volumeHandle)
-	m.former, m.dir = &formerHolder{kernel: m.kernel, mirrors: m.mirrors, top: view.Top.Number}, m.t.TempDir()
-	for _, c := range m.connections {
+	if m.former != nil {
+		m.former.kill()
+	}
+	m.former = m.plugin
+	for _, c := range m.former.kernel.connections {
 		c.former, c.unfenced = true, m.sabotage == notFenced
 	}
 }
@@ -40,7 +39,7 @@ func (m *model) takeOver() {
 		}
 	}
 	// The next pod may find any state since the last flush.
-	m.unknown, m.pending = [regions]bool{true, true, true, true}, nil
+	m.pod = pod{flushed: m.flushed, unknown: [regions]bool{true, true, true, true}}
 	m.object.ResourceVersion = m.next()
-	m.boot(m.replicas)
+	m.boot()
 }

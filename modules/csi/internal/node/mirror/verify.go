@@ -50,12 +50,12 @@ func (v *volume) countDifferences(ctx context.Context, j *job, s *state) error {
 		return err
 	}
 	defer closeAll(disks)
-	return v.scan(ctx, j, s.Members, s.Size, func(offset int64, a, b []byte) error {
+	return v.scan(ctx, j, scan{legs: s.Members, size: s.Size, visit: func(offset int64, a, b []byte) error {
 		found := map[int]bool{}
 		for _, other := range disks[1:] {
 			blocks, err := lastingDifferences(ctx, disks[0], other, offset, a, b)
 			if err != nil {
-				return err
+				return fmt.Errorf("in the MiB at offset %d: %w", offset, err)
 			}
 			for _, at := range blocks {
 				found[at] = true
@@ -63,7 +63,7 @@ func (v *volume) countDifferences(ctx context.Context, j *job, s *state) error {
 		}
 		j.different.Add(int64(len(found)) * blockSize)
 		return nil
-	})
+	}})
 }
 
 const (

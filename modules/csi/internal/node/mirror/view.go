@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -39,9 +41,9 @@ func (m *Mirrors) stateOf(h handle.Handle) *state {
 // Observe sends no I/O, and cannot hang.
 func (m *Mirrors) Observe(h handle.Handle) (view View, err error) {
 	s := m.stateOf(h)
-	all, err := m.Mapper.List(prefixOf(h.UID))
+	all, err := m.list(prefixOf(h.UID), s)
 	for _, d := range all {
-		if s.open() && d.Name == s.Top && d.Target != "" && d.Target != devmapper.Dead {
+		if s.open() && d.Name == s.top() && d.Works() {
 			view.Top = d
 		}
 	}
@@ -50,8 +52,11 @@ func (m *Mirrors) Observe(h handle.Handle) (view View, err error) {
 		view.Ended = slices.ContainsFunc(all, func(d devmapper.Device) bool { return isTop(d) && d.Target == devmapper.Dead })
 		return view, err
 	}
-	if view.Degraded, view.Away = !s.Complete, s.tooFew(); view.Away == nil && len(s.Dropped) > 0 {
-		view.Away = fmt.Errorf("%w: replica %s is being given up", ErrAway, s.Dropped[0].Name)
+	view.Degraded, view.Away = !s.Complete, s.tooFew()
+	for _, leg := range s.Dropped {
+		if view.Away == nil && !leg.Disconnected {
+			view.Away = fmt.Errorf("%w: replica %s is being given up", ErrAway, leg.Name)
+		}
 	}
 	for _, leg := range s.Members {
 		link, err := m.Links.Observe(leg)
@@ -74,8 +79,9 @@ func (m *Mirrors) Idle() bool {
 }
 
 // Symptoms returns a text for each mirror that this node has or holds. It changes whenever Repair may have work.
-// ofLeg returns those of a leg's link.
-func (m *Mirrors) Symptoms(ofLeg func(Leg) string) (map[handle.Handle]string, error) {
+// It must be called every few seconds, since it also measures how fast the legs are. The fronts are among
+// queues. ofLeg returns the symptoms of a leg's link, and its queue if it has a path that serves.
+func (m *Mirrors) Symptoms(queues []devmapper.Device, ofLeg func(Leg) (string, devmapper.Device)) (map[handle.Handle]string, error) {
 	found := map[handle.Handle]string{}
 	for h, o := range m.Objects.Held() {
 		found[h] = "version " + o.ResourceVersion
@@ -87,28 +93,36 @@ func (m *Mirrors) Symptoms(ofLeg func(Leg) string) (map[handle.Handle]string, er
 		return found, nil
 	}
 	all, err := m.Mapper.List(Prefix)
+	all = append(all, queues...)
 	for _, v := range volumes {
-		s := v.state.Load()
-		if s == nil {
-			continue
+		if s := v.state.Load(); s != nil {
+			found[v.Handle] += "; " + v.symptoms(s, s.pick(all), ofLeg)
 		}
-		symptoms := []string{found[v.Handle], fmt.Sprint(s.Generation, len(s.Dropped), len(s.Unused))}
-		for _, leg := range s.legs() {
-			symptoms = append(symptoms, ofLeg(leg))
-		}
-		for _, d := range all {
-			if strings.HasPrefix(d.Name, s.Top) && d.Target == devmapper.Mirror {
-				if symptoms = append(symptoms, fmt.Sprint(d.Failed)); s.Joining != nil && s.Joining.Copying {
-					symptoms = append(symptoms, fmt.Sprint(100*d.Equal/max(1, d.Regions)))
-				}
-			}
-		}
-		if j := v.job.Load(); j != nil {
-			symptoms = append(symptoms, fmt.Sprint(j.ended(), 100*j.offset.Load()/max(1, s.Size)))
-		}
-		found[v.Handle] = strings.Join(symptoms, "; ")
 	}
 	return found, err
+}
+
+func (v *volume) symptoms(s *state, all devices, ofLeg func(Leg) (string, devmapper.Device)) string {
+	symptoms, samples := []string{fmt.Sprint(s.Generation, len(s.Dropped), len(s.Unused))}, map[string]devmapper.Activity{}
+	for _, leg := range s.legs() {
+		text, queue := ofLeg(leg)
+		if symptoms = append(symptoms, text); queue.Works() && len(s.active()) > 1 {
+			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
+				samples[leg.AttachmentID] = activity
+			}
+		}
+	}
+	v.pace.note(s, time.Now(), samples)
+	for _, leg := range s.active() {
+		symptoms = append(symptoms, strconv.FormatBool(v.pace.slow(leg) != nil))
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		symptoms = append(symptoms, fmt.Sprint(all[name].MirrorStatus, all[name].FailedPaths))
+	}
+	if j := v.job.Load(); j != nil {
+		symptoms = append(symptoms, fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size)))
+	}
+	return strings.Join(symptoms, "; ")
 }
 
 // ReportFailure has an event on the claim say why a stack has failed. A former holder reports nothing,

@@ -6,23 +6,26 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
 // watchPeriod is how often the legs are observed while a change of the mirror waits.
 const watchPeriod = time.Second
 
-// whileLegsWork runs a change that may wait for I/O. If a leg is lost after the members were observed, only its
-// failover can release that I/O. So the change is abandoned, and the error is errAgain.
-func (v *volume) whileLegsWork(ctx context.Context, observed []member, change func(context.Context) error) error {
-	s := v.state.Load()
-	legs := slices.DeleteFunc(slices.Clone(s.Members), func(leg Leg) bool {
-		return slices.ContainsFunc(observed, func(m member) bool { return m.Name == leg.Name && !m.reachable() })
-	})
-	if s.Joining != nil && s.Joining.Copying {
-		legs = append(legs, s.Joining.Leg)
+// whileUnchanged runs a change that may wait for I/O. If a leg fails or returns after it was observed, only
+// another decision can release that I/O. So the change is abandoned, and the error is errAgain.
+func (v *volume) whileUnchanged(ctx context.Context, members []member, all devices, change func(context.Context) error) error {
+	s, wasAway := v.state.Load(), map[string]bool{}
+	for _, m := range members {
+		wasAway[m.Name] = m.Away != nil
 	}
-	if len(legs) < 2 {
-		return change(ctx) // nothing could take its place
+	changed := func() bool {
+		now, _ := v.devicesOf(s) // the change reports that error
+		return now.contain(func(d devmapper.Device) bool { return troubled(d) && !troubled(all[d.Name]) }) ||
+			slices.ContainsFunc(s.active(), func(leg Leg) bool {
+				return v.isAway(leg) != wasAway[leg.Name] && (has(s.Members, leg.Name) || !v.blinding.Load())
+			})
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watcher sync.WaitGroup
@@ -35,7 +38,7 @@ func (v *volume) whileLegsWork(ctx context.Context, observed []member, change fu
 				return
 			case <-time.After(watchPeriod):
 			}
-			if slices.ContainsFunc(legs, v.isAway) {
+			if changed() {
 				cancel(errAgain)
 			}
 		}
@@ -48,7 +51,30 @@ func (v *volume) whileLegsWork(ctx context.Context, observed []member, change fu
 }
 
 // isAway is false for a leg that cannot be observed.
-func (m *Mirrors) isAway(leg Leg) bool {
-	link, err := m.Links.Observe(leg)
-	return err == nil && link.Away != nil
+func (v *volume) isAway(leg Leg) bool {
+	m, err := v.observeLeg(leg, nil)
+	return err == nil && m.Away != nil
+}
+
+// Changes returns a channel that gets a value when Symptoms may have changed in a way that should not wait.
+func (m *Mirrors) Changes(ctx context.Context) <-chan struct{} {
+	if _, cannotMirror := m.Objects.(none); !cannotMirror {
+		go func() {
+			if err := m.Mapper.Watch(ctx, m.wake); err != nil {
+				m.Log.Error(err, "a replica that fails a request is noticed only after seconds")
+			}
+		}()
+	}
+	return m.changed
+}
+
+func (m *Mirrors) wake() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.volumes) > 0 {
+		select {
+		case m.changed <- struct{}{}:
+		default:
+		}
+	}
 }

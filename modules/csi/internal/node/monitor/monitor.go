@@ -18,6 +18,8 @@ const (
 	// longestPause, because each repair asks the API server. One without symptoms is looked at every wellPause.
 	longestPause = 20 * time.Second
 	wellPause    = 30 * time.Second
+	// A change begins the next round early, after a rest of so many times what the last round took.
+	restFactor = 10
 	// timeout bounds one repair.
 	timeout = time.Minute
 )
@@ -25,6 +27,7 @@ const (
 // Host has the stacks; stack.Host is one.
 type Host interface {
 	Symptoms() (map[stack.Volume]string, error)
+	Changes(ctx context.Context) <-chan struct{}
 	Repair(ctx context.Context, v stack.Volume) (failure string, err error)
 	ReportFailure(ctx context.Context, v stack.Volume, failure string) error
 	MarkMounts()
@@ -47,13 +50,16 @@ func Run(ctx context.Context, host Host, log logr.Logger) {
 	defer repairs.Wait()
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
+	changes := host.Changes(ctx)
 	volumes, lastError, marked := map[stack.Volume]*watched{}, "", time.Time{}
 	for {
 		if time.Since(marked) >= wellPause {
 			host.MarkMounts() // kubelet makes mounts of its own for a subPath
 			marked = time.Now()
 		}
+		began := time.Now()
 		symptoms, err := host.Symptoms()
+		rested := time.After(restFactor * time.Since(began))
 		if err != nil && err.Error() != lastError {
 			lastError = err.Error()
 			log.Error(err, "some staged volumes cannot be monitored")
@@ -69,10 +75,25 @@ func Run(ctx context.Context, host Host, log logr.Logger) {
 				repairs.Go(func() { w.repair(ctx, host, v, log) })
 			}
 		}
+		if !await(ctx, ticker.C, rested, changes) {
+			return
+		}
+	}
+}
+
+// await returns false when ctx has ended, and true when the next round is due.
+func await(ctx context.Context, ticks, rested <-chan time.Time, changes <-chan struct{}) bool {
+	var early <-chan struct{}
+	for {
 		select {
 		case <-ctx.Done():
-			return
-		case <-ticker.C:
+			return false
+		case <-rested:
+			early = changes
+		case <-early:
+			return true
+		case <-ticks:
+			return true
 		}
 	}
 }

@@ -22,6 +22,7 @@ type host struct {
 	refusal           error
 	repairs           int
 	reports           []string
+	changes           chan struct{}
 }
 
 func (h *host) Symptoms() (map[stack.Volume]string, error) {
@@ -52,9 +53,11 @@ func (h *host) ReportFailure(_ context.Context, _ stack.Volume, failure string) 
 
 func (*host) MarkMounts() {}
 
+func (h *host) Changes(context.Context) <-chan struct{} { return h.changes }
+
 func TestMonitor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := &host{}
+		h := &host{changes: make(chan struct{}, 1)}
 		go monitor.Run(t.Context(), h, logr.Discard())
 		// during changes the host and returns the repairs of that time.
 		during := func(d time.Duration, change func()) int {
@@ -77,6 +80,9 @@ func TestMonitor(t *testing.T) {
 		during(time.Minute, func() {})
 		if n := during(time.Minute, func() {}); n != 3 {
 			t.Errorf("%d repairs in a minute of a long outage", n)
+		}
+		if n := during(time.Millisecond, func() { h.symptoms = "a leg has failed"; h.changes <- struct{}{} }); n != 1 {
+			t.Errorf("%d repairs right after an event of the kernel", n)
 		}
 		during(time.Minute, func() { h.failure, h.refusal = "the cause", errors.New("no answer") })
 		during(time.Minute, func() { h.failure, h.refusal = "what is left of it", nil })

@@ -3,14 +3,16 @@ package stack
 import (
 	"context"
 	"errors"
+	"slices"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // A volume that is staged may get a mirror, to be migrated or replicated. Its connection then becomes the mirror's
-// first leg, and its queue, which pods have open, is pointed at the mirror:
+// first leg, and its queue, which pods have open, becomes the mirror's top device:
 //
 //	before:  fabric → queue → …
 //	after:   fabric → the leg's queue → mirror → queue, as the front → …
@@ -73,27 +75,34 @@ func (s *Stack) followMirror(ctx context.Context) (err error) {
 // front is the queue that a stack had before it got its mirror. Any other stack with a mirror has none.
 type front struct{ queue }
 
-func (f front) up(ctx context.Context, st *State) error {
-	switch {
-	case st.queue.Name == "":
-		return nil
-	case !st.namespace.Is(st.queue.Backing):
+// observe adds a front that has lost its mirror, too.
+func (f front) observe(st *State) error {
+	all, err := f.list()
+	if i := slices.IndexFunc(all, devmapper.Device.Works); i >= 0 {
+		st.queue, st.blocks = all[i], append(st.blocks, initiator.Block{Name: all[i].Node(), Number: all[i].Number})
+	} else {
+		st.failIfEnded(all)
+	}
+	return err
+}
+
+func (f front) up(_ context.Context, st *State) error {
+	if st.queue.Name != "" && !st.namespace.Is(st.queue.Number) {
 		// Its I/O must never reach a later mirror, which may lack writes that it has acknowledged.
 		return errorf(ErrAway, "%s does not lead to the mirror of volume %s", st.queue.Node(), f.ID)
 	}
-	return f.follow(ctx, st)
+	return nil
 }
 
 func (f front) expand(ctx context.Context, st *State, _ int64) error { return f.up(ctx, st) }
 
 // repair ends the front with its mirror, since its I/O would wait for ever.
 func (f front) repair(ctx context.Context, st *State) (*State, error) {
-	if f.mirrors.Front(f.handle(), f.record.AttachmentID) != st.queue.Name && f.found {
-		if err := f.down(ctx); err != nil {
-			return nil, err
-		}
-	} else if err := f.up(ctx, st); err != nil {
-		f.Log.Error(err, "a connection is degraded", "volume", f.ID)
+	if f.mirrors.Front(f.handle(), f.record.AttachmentID) == st.queue.Name || !f.found {
+		return st, nil
+	}
+	if err := f.down(ctx); err != nil {
+		return nil, err
 	}
 	return f.Observe()
 }

@@ -46,14 +46,22 @@ func (l legs) Observe(leg mirror.Leg) (mirror.Link, error) {
 	case st.Away == nil && !slices.ContainsFunc(st.paths, l.Initiator.Serves):
 		st.Away = errStandby
 	}
-	return mirror.Link{Queue: st.queue, Away: st.Away}, nil
+	return mirror.Link{Queue: st.queue, Disk: st.namespace.Path, Away: st.Away}, nil
+}
+
+func (l legs) Probe(ctx context.Context, leg mirror.Leg) error {
+	namespace, _, err := l.Initiator.Observe(l.stack(leg).identity())
+	if err != nil {
+		return err
+	}
+	return l.read(ctx, namespace)
 }
 
 func (l legs) Up(ctx context.Context, leg *mirror.Leg) (mirror.Link, error) {
 	s := l.stack(*leg)
 	// Pods that have written to the replica before it became a leg must not go on if it has lost its cache.
 	fronts, err := l.Mapper.List(Volume{UID: leg.UID}.queuePrefixOf(leg.AttachmentID))
-	if s.member = leg.Origin && slices.ContainsFunc(fronts, working); err == nil {
+	if s.member = leg.Origin && slices.ContainsFunc(fronts, devmapper.Device.Works); err == nil {
 		_, err = s.upLink(ctx)
 	}
 	if s.keep(leg); err != nil {
@@ -93,7 +101,7 @@ func (l legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device)
 	s := l.stack(leg)
 	st, err := s.Observe()
 	want := devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size}
-	if err != nil || st.queue.Name == "" || st.queue.Table == want {
+	if err != nil || st.queue.Name == "" || st.queue.Table == want && st.queue.Queueing && st.queue.FailedPaths == 0 {
 		return err
 	}
 	return queue{s}.load(ctx, st.queue.Name, want)

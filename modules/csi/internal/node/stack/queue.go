@@ -42,18 +42,14 @@ func (q queue) list() ([]devmapper.Device, error) {
 	return q.Mapper.List(q.queuePrefix())
 }
 
-func working(d devmapper.Device) bool { return d.Target != "" && d.Target != devmapper.Dead }
-
 func (q queue) observe(st *State) error {
 	all, err := q.list()
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(all, working)
+	i := slices.IndexFunc(all, devmapper.Device.Works)
 	if i < 0 {
-		if len(st.blocks) == 0 && slices.ContainsFunc(all, func(d devmapper.Device) bool { return d.Target == devmapper.Dead }) {
-			st.fail("it was disconnected")
-		}
+		st.failIfEnded(all)
 		return nil
 	}
 	d := all[i]
@@ -72,6 +68,13 @@ func (q queue) observe(st *State) error {
 		st.Device = st.over(d)
 	}
 	return nil
+}
+
+// failIfEnded is for a stack none of whose queues works.
+func (st *State) failIfEnded(queues []devmapper.Device) {
+	if len(st.blocks) == 0 && slices.ContainsFunc(queues, func(d devmapper.Device) bool { return d.Target == devmapper.Dead }) {
+		st.fail("it was disconnected")
+	}
 }
 
 func (st *State) over(d devmapper.Device) initiator.Device {
@@ -150,7 +153,7 @@ func (q queue) follow(ctx context.Context, st *State) error {
 // table is the one that the device should have now.
 func (q queue) table(ctx context.Context, st *State) (devmapper.Table, error) {
 	d, want := st.queue, devmapper.Table{Target: devmapper.Linear, Backing: st.namespace.Number, Size: st.namespace.Size}
-	if !working(d) {
+	if !d.Works() {
 		if q.record.Params.WaitsForever() {
 			want.Target = devmapper.Multipath
 		}
@@ -177,10 +180,10 @@ func (q queue) reinstate(ctx context.Context, st *State) error {
 	d := st.queue
 	stored, _ := q.retries.LoadAndDelete(q.queuePrefix())
 	if retries, _ := stored.(int); d.FailedPaths == devmapper.Paths {
-		if err := q.patiently(ctx, func(ctx context.Context) error { return q.Initiator.Probe(ctx, st.namespace) }); err != nil {
+		if err := q.patiently(ctx, func(ctx context.Context) error { return q.read(ctx, st.namespace) }); err != nil {
 			return errorf(ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
-		if retries < maxRetries {
+		if retries < maxRetries || q.leg { // a mirror has other replicas to ask, and a queue above
 			q.retries.Store(q.queuePrefix(), retries+1)
 		} else if err := q.failQueue(d); err != nil {
 			return err
@@ -242,7 +245,7 @@ func (q queue) down(ctx context.Context) error {
 		return err
 	}
 	for _, d := range all {
-		if working(d) {
+		if d.Works() {
 			if err := q.load(ctx, d.Name, devmapper.Table{Target: devmapper.Dead, Size: d.Size}); err != nil {
 				return err
 			}
@@ -258,7 +261,7 @@ func (q queue) release(shown func(node string) bool) error {
 		return err
 	}
 	for _, d := range all {
-		if !working(d) && !shown(d.Node()) {
+		if !d.Works() && !shown(d.Node()) {
 			if err := q.Mapper.Remove(d.Name); err != nil {
 				return err
 			}

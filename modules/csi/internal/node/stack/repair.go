@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
 
 // Repair keeps a volume as its record says, beside any call about it. It returns why the stack has failed, or "".
@@ -198,7 +199,9 @@ func (h *Host) FailFast(ctx context.Context) {
 		h.Log.Error(err, "a replicated volume may hold up the shutdown")
 	}
 	queues, err := h.Mapper.List(queuePrefix)
-	for _, d := range slices.DeleteFunc(queues, func(d devmapper.Device) bool { return !d.Queueing }) {
+	tops, noTops := h.Mapper.List(mirror.Prefix)
+	err = errors.Join(err, noTops)
+	for _, d := range slices.DeleteFunc(append(tops, queues...), func(d devmapper.Device) bool { return !d.Queueing }) {
 		err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))
 	}
 	connections, failed := h.Initiator.FailFast(ctx, identity.IsHostNQN)

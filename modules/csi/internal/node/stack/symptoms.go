@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -31,16 +32,26 @@ func (h *Host) Symptoms() (map[Volume]string, error) {
 			all[v] = h.symptoms(v, r, paths, queues)
 		}
 	}
-	mirrors, noMirrors := h.mirrors.Symptoms(func(leg mirror.Leg) string {
+	mirrors, noMirrors := h.mirrors.Symptoms(queues, func(leg mirror.Leg) (string, devmapper.Device) {
 		s := legs{h}.stack(leg)
 		standby := slices.ContainsFunc(paths, func(p initiator.Path) bool { return p.HostNQN == leg.HostNQN && !h.Initiator.Serves(p) })
-		return fmt.Sprint(h.symptoms(s.Volume, s.record, paths, queues), standby)
+		serves := slices.ContainsFunc(paths, func(p initiator.Path) bool {
+			return p.HostNQN == leg.HostNQN && (!standby || h.Initiator.Serves(p))
+		})
+		text, prefix := fmt.Sprint(h.symptoms(s.Volume, s.record, paths, queues), standby), s.queuePrefixOf(leg.AttachmentID)
+		if i := slices.IndexFunc(queues, func(d devmapper.Device) bool { return d.Works() && strings.HasPrefix(d.Name, prefix) }); i >= 0 && serves {
+			return text, queues[i]
+		}
+		return text, devmapper.Device{}
 	})
 	for m, symptoms := range mirrors {
 		all[Volume{ID: m.String(), UID: m.UID}] += symptoms
 	}
 	return all, errors.Join(unread, noPaths, noQueues, noMirrors)
 }
+
+// Changes returns a channel that gets a value when Symptoms should be read at once.
+func (h *Host) Changes(ctx context.Context) <-chan struct{} { return h.mirrors.Changes(ctx) }
 
 func (h *Host) symptoms(v Volume, r staging.Record, paths []initiator.Path, queues []devmapper.Device) string {
 	var found []string

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
@@ -91,7 +92,17 @@ func (s *Stack) probe(ctx context.Context, st *State) error {
 	case s.dataset || st.Away != nil:
 		return st.Away
 	}
-	return s.patiently(ctx, func(ctx context.Context) error { return s.Initiator.Probe(ctx, st.namespace) })
+	return s.patiently(ctx, func(ctx context.Context) error { return s.read(ctx, st.namespace) })
+}
+
+// read probes the end of a device, and then its middle, so that one bad block does not count as an outage.
+func (h *Host) read(ctx context.Context, d initiator.Device) error {
+	err := h.Initiator.Probe(ctx, d)
+	if errors.Is(err, unix.EIO) {
+		d.Size /= 2
+		return h.Initiator.Probe(ctx, d)
+	}
+	return err
 }
 
 // waits reports whether I/O waits for storage that is away for this reason, instead of failing.

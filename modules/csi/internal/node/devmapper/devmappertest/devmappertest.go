@@ -3,6 +3,7 @@ package devmappertest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -30,6 +31,8 @@ type Mapper struct {
 	mu       sync.Mutex
 	devices  []devmapper.Device
 	deferred []blockdev.Number
+	// counted has the size over which a device counts writes. No I/O passes here, so all counts are zero.
+	counted map[string]int64
 }
 
 var _ devmapper.Mapper = (*Mapper)(nil)
@@ -106,6 +109,7 @@ func (m *Mapper) Create(name string) error {
 		for slices.ContainsFunc(m.devices, func(d devmapper.Device) bool { return d.Number == number }) {
 			number.Minor++
 		}
+		delete(m.counted, name)
 		m.devices = append(m.devices, devmapper.Device{Name: name, Number: number, Path: fmt.Sprint("/dev/dm-", number.Minor)})
 		return nil
 	})
@@ -115,11 +119,11 @@ func (m *Mapper) Create(name string) error {
 func (m *Mapper) Load(name string, t devmapper.Table) error {
 	var refused error
 	err := m.change("load "+string(t.Target), name, func(d *devmapper.Device) {
-		if d.Target == devmapper.Multipath && t.Target == devmapper.Linear {
+		if paths(d.Target) > 0 && (t.Target == devmapper.Linear || t.Target == devmapper.Mirror) {
 			refused = unix.EINVAL
 			return
 		}
-		d.Table, d.FailedPaths, d.Queueing = t, 0, t.Target == devmapper.Multipath
+		d.Table, d.FailedPaths, d.Queueing = t, 0, paths(t.Target) > 0
 	})
 	return cmp.Or(err, refused)
 }
@@ -132,6 +136,51 @@ func (m *Mapper) SetQueueing(name string, on bool) error {
 // Reinstate implements devmapper.Mapper.
 func (m *Mapper) Reinstate(d devmapper.Device) error {
 	return m.change("reinstate", d.Name, func(d *devmapper.Device) { d.FailedPaths = 0 })
+}
+
+func paths(t devmapper.Target) int {
+	return map[devmapper.Target]int{devmapper.Multipath: devmapper.Paths, devmapper.Gate: 1}[t]
+}
+
+// Hold implements devmapper.Mapper.
+func (m *Mapper) Hold(d devmapper.Device) error { return m.FailPaths(d.Name, paths(d.Target)) }
+
+// Activity implements devmapper.Mapper.
+func (*Mapper) Activity(blockdev.Number) (devmapper.Activity, error) {
+	return devmapper.Activity{}, nil
+}
+
+// CountWrites implements devmapper.Mapper.
+func (m *Mapper) CountWrites(d devmapper.Device) error {
+	return m.change("count writes", d.Name, func(*devmapper.Device) {
+		if m.counted == nil {
+			m.counted = map[string]int64{}
+		}
+		m.counted[d.Name] = d.Size
+	})
+}
+
+// Writes implements devmapper.Mapper.
+func (m *Mapper) Writes(d devmapper.Device) (devmapper.Writes, error) {
+	const area = 1 << 20
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.counted[d.Name] != d.Size {
+		return devmapper.Writes{}, devmapper.ErrNotCounted
+	}
+	return devmapper.Writes{Area: area, Counts: make([]uint64, (d.Size+area-1)/area)}, nil
+}
+
+// ClearWrites implements devmapper.Mapper.
+func (m *Mapper) ClearWrites(d devmapper.Device) error {
+	_, err := m.Writes(d)
+	return err
+}
+
+// Watch implements devmapper.Mapper. It reports nothing, so a monitor notices changes at its next round.
+func (*Mapper) Watch(ctx context.Context, _ func()) error {
+	<-ctx.Done()
+	return nil
 }
 
 // FailPaths is what I/O errors of the backing device do.

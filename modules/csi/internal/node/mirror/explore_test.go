@@ -1,0 +1,119 @@
+package mirror
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+var seeds = flag.Int("seeds", 40, "how many random schedules the model runs")
+
+// disturb does one thing to the world at random, and names it.
+func (m *model) disturb(random *rand.Rand) string {
+	r := m.replicas[m.object.Status.Replicas[random.IntN(len(m.replicas))].Name]
+	// One drive fails at a time.
+	allWell := !m.diverging() && !slices.ContainsFunc(slices.Collect(maps.Values(m.replicas)), func(r *replica) bool { return r.ill() || r.lostCache() })
+	switch kind := random.IntN(24); {
+	case kind < 2:
+		r.cut, r.unnoticed = true, kind == 0
+		return "cut " + r.name
+	case kind == 2 && allWell && len(m.current()) > 1:
+		r.data, r.cache = r.durable, m.next()
+		return "power loss of " + r.name
+	case (kind == 3 || kind == 4) && allWell:
+		if r.ailment = ailment(random.IntN(int(refusing) + 1)); r.ailment == sound {
+			r.bad[random.IntN(regions)] = true
+		}
+		return fmt.Sprint("ailment ", r.ailment, " of ", r.name)
+	case kind == 5:
+		m.apiDown, m.lateAnswer = random.IntN(2) == 0, true
+		return "API trouble"
+	case kind == 6 && m.late != nil:
+		_ = m.store(m.late)
+		return "a late write arrives"
+	case kind == 7, kind == 8:
+		m.plugin.kill()
+		m.start(m.plugin.kernel)
+		return "kill"
+	case kind == 9 && !m.diverging() && slices.ContainsFunc(m.current(), func(r *replica) bool { return !r.silent }):
+		if random.IntN(2) == 0 {
+			m.keepFormer()
+			m.takeOver()
+			m.writeAsFormer(random.IntN(regions))
+			return "the holder is replaced while it lives"
+		}
+		m.plugin.kill()
+		m.takeOver()
+		return "the holder crashes"
+	case kind == 10:
+		r.silent = true
+		return "silence " + r.name
+	case kind == 11 && m.former != nil:
+		m.writeAsFormer(random.IntN(regions))
+		return "the former holder's pod writes"
+	case kind == 12, kind == 13:
+		r.lagging = true
+		return "lag of " + r.name
+	}
+	m.mend(r)
+	return "mend " + r.name
+}
+
+func explore(t *testing.T, seed uint64, s sabotage) error {
+	random := rand.New(rand.NewPCG(seed, 0))
+	replicas, minCurrent := 2+random.Int32N(2), 1+random.Int32N(3)/2
+	calm, idleness := 2+random.IntN(12), 1+random.IntN(4)
+	err := simulate(t, replicas, minCurrent, s, func(m *model) {
+		for i := 0; m.violation == nil && i < 400 && !m.doomed(); i++ {
+			if random.IntN(calm) == 0 {
+				what := m.disturb(random)
+				m.history = append(m.history, strings.ToUpper(what))
+			}
+			if random.IntN(4) == 0 {
+				m.manage()
+			}
+			if random.IntN(idleness) == 0 {
+				m.request([]operation{read, readAhead, write, write, write, discard, flush}[random.IntN(7)], random.IntN(regions))
+			}
+			m.pass(time.Duration(random.IntN(4)) * effectTime)
+		}
+		m.heal()
+	})
+	if err != nil {
+		return fmt.Errorf("seed %d, %d replicas of which %d must be current: %w", seed, replicas, minCurrent, err)
+	}
+	return nil
+}
+
+func TestModelKeepsEveryWrite(t *testing.T) {
+	for seed := range uint64(*seeds) {
+		if err := explore(t, seed, noSabotage); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestModelNoticesAMissingRule(t *testing.T) {
+	for name, s := range map[string]sabotage{
+		"rule 1: stale is not recorded":         staleNotRecorded,
+		"rule 2: a stale replica is used":       staleHidden,
+		"rule 3: a former holder is not fenced": notFenced,
+		"rule 4: a lost cache is trusted":       lostCacheHidden,
+		"rule 4: a crash is ignored":            crashHidden,
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(1000) {
+				if err := explore(t, seed, s); err != nil && strings.Contains(err.Error(), "is current with") {
+					t.Log(strings.Split(err.Error(), ", after: ")[0])
+					return
+				}
+			}
+			t.Error("no violation was found")
+		})
+	}
+}

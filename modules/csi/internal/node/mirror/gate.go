@@ -1,0 +1,134 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+)
+
+// The top device is a gate. An error from below closes it, so that pods wait instead of getting that error: from a
+// mirror whose legs have all failed, or from a queue that refuses read-ahead while it gets a new table.
+
+// adjustGate is setGate for the devices as they are now.
+func (v *volume) adjustGate(s *state) error {
+	all, err := v.devicesOf(s)
+	if err != nil {
+		return err
+	}
+	return v.setGate(s, all)
+}
+
+// setGate closes the gate above a mirror that has diverged, and opens it when no mirror is in trouble.
+func (v *volume) setGate(s *state, all devices) error {
+	top := all[s.top()]
+	if !queues(top) {
+		return nil
+	}
+	if !top.Queueing && !top.Suspended && !v.changing(top.Name) && !v.closing.Load() {
+		if err := v.Mapper.SetQueueing(top.Name, true); err != nil {
+			return err
+		}
+		top.Queueing = true
+	}
+	switch {
+	case all.contain(diverged):
+		return v.closeGate(top)
+	case top.FailedPaths > 0 && !all.contain(troubled):
+		return v.Mapper.Reinstate(top)
+	}
+	return nil
+}
+
+func queues(d devmapper.Device) bool {
+	return d.Target == devmapper.Gate || d.Target == devmapper.Multipath
+}
+
+// closeGate leaves a gate that does not queue. That one waits for a new table, and admits nothing either.
+func (v *volume) closeGate(top devmapper.Device) error {
+	if !top.Queueing {
+		return nil
+	}
+	return v.Mapper.Hold(top)
+}
+
+// replaceMirror gives a mirror another table, which gets the writes that it holds. It first lets all other I/O end.
+// The load then has nothing to wait for, so a kill cannot leave the mirror stuck.
+func (v *volume) replaceMirror(ctx context.Context, s *state, mirror devmapper.Device, t devmapper.Table) error {
+	top, err := v.device(s.top())
+	if err == nil && queues(top) {
+		if err = v.closeGate(top); err == nil {
+			err = v.awaitIdleLegs(ctx, mirror)
+		}
+	}
+	if err == nil {
+		mirror, err = v.device(mirror.Name)
+	}
+	if err != nil || mirror.Name == "" {
+		return err
+	}
+	if s.open() && s.unjudged(mirror) {
+		return errAgain // the new table would erase the evidence
+	}
+	return v.ensure(ctx, mirror.Name, t)
+}
+
+// awaitIdleLegs wants to see them idle several times, since a write passes through a kernel thread on its way to them.
+func (v *volume) awaitIdleLegs(ctx context.Context, mirror devmapper.Device) error {
+	const times = 3
+	idle := 0
+	return poll(ctx, func() (bool, error) {
+		for _, leg := range mirror.Mirror.Used() {
+			if a, err := v.Mapper.Activity(leg); err != nil || a.InFlight > 0 {
+				idle = 0
+				return false, err
+			}
+		}
+		idle++
+		return idle == times, nil
+	})
+}
+
+// drain returns when all I/O has ended that pods had begun before.
+func (v *volume) drain(ctx context.Context, s *state) error {
+	return poll(ctx, func() (bool, error) {
+		err := v.call(ctx, s.top(), func(top devmapper.Device) error {
+			switch {
+			case top.Suspended:
+				return nil // it is frozen for a snapshot
+			case top.Target != devmapper.Gate || top.FailedPaths > 0:
+				return errAgain // a new table would open it
+			}
+			return v.Mapper.Load(top.Name, top.Table)
+		})
+		if errors.Is(err, errAgain) {
+			return false, nil
+		}
+		return true, err
+	})
+}
+
+// failWaiting fails the I/O that waits in the queue of the only member, as that of a single volume would fail.
+func (v *volume) failWaiting(top, queue devmapper.Device) (err error) {
+	const failingTime = 50 * time.Millisecond
+	v.Log.Info("the only replica keeps failing a request; the I/O that is queued fails", "volume", v.Name)
+	s, all := v.state.Load(), []devmapper.Device{queue}
+	for _, leg := range s.Dropped {
+		if link, _ := v.Links.Observe(leg); link.Queue.Queueing && link.Queue.Backing == queue.Number {
+			all = append(all, link.Queue)
+		}
+	}
+	if top.Queueing {
+		all = append(all, top)
+	}
+	for _, d := range slices.Backward(all) {
+		err = errors.Join(err, v.Mapper.SetQueueing(d.Name, false))
+	}
+	<-time.After(failingTime)
+	for _, d := range slices.Backward(all) {
+		err = errors.Join(err, v.Mapper.SetQueueing(d.Name, true))
+	}
+	return err
+}

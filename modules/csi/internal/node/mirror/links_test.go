@@ -1,0 +1,113 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+)
+
+// links are a process as Links, whose Remove is not that of the Mapper.
+type links struct{ *process }
+
+func queueName(leg Leg) string { return "queue-" + leg.Name + leg.AttachmentID }
+
+func (l links) Observe(leg Leg) (link Link, err error) {
+	err = l.look(func() error {
+		queue := l.kernel.named(queueName(leg))
+		if link.Away = errIO; queue == nil || !queue.Works() {
+			return nil
+		}
+		if link.Queue = queue.Device; queue.Backing.Major != namespaceMajor {
+			return nil
+		}
+		if c := l.kernel.connections[queue.Backing.Minor]; c.admits() && (!c.cut || c.unnoticed || c.former) {
+			if link.Disk = queue.Backing.String(); queue.FailedPaths < devmapper.Paths {
+				link.Away = nil
+			}
+		}
+		return nil
+	})
+	return link, err
+}
+
+func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
+	if link, err := l.Observe(*leg); err != nil || link.Away == nil {
+		return link, err
+	}
+	err := l.effect("connect "+queueName(*leg), func() error {
+		c, k := &connection{replica: l.replicas[leg.Name], attachment: leg.AttachmentID}, l.kernel
+		if c.cut || !c.admits() {
+			return errIO
+		}
+		queue := k.named(queueName(*leg))
+		if queue == nil {
+			queue = k.create(queueName(*leg))
+		}
+		k.connections = append(k.connections, c)
+		queue.resume(&devmapper.Table{Target: devmapper.Multipath, Backing: blockdev.Number{Major: namespaceMajor, Minor: uint32(len(k.connections) - 1)}, Size: regions * chunkSize})
+		return nil
+	})
+	link, _ := l.Observe(*leg)
+	return link, err
+}
+
+func (l links) Repair(_ context.Context, leg *Leg) (lost string, err error) {
+	err = l.look(func() error {
+		switch r, queue := l.replicas[leg.Name], l.kernel.named(queueName(*leg)); {
+		case r.cut:
+		case r.admitted != leg.AttachmentID || r.lostCache():
+			lost = "it has ended"
+		case queue != nil && queue.Works():
+			queue.FailedPaths, queue.Queueing = 0, true
+			take(&queue.held, queue.dispatch)
+		}
+		return nil
+	})
+	return lost, err
+}
+
+func (l links) Probe(ctx context.Context, leg Leg) error {
+	link, err := l.Observe(leg)
+	if err != nil || link.Disk == "" {
+		return cmp.Or(err, link.Away)
+	}
+	return l.transfer(ctx, link.Queue.Backing, &bio{op: read, elsewhere: true})
+}
+
+func (links) Grow(context.Context, Leg, int64) error { return nil }
+
+func (l links) Disconnect(_ context.Context, leg Leg) error {
+	<-time.After(2 * effectTime)
+	return l.effect("disconnect "+leg.Name, func() error {
+		for _, c := range l.kernel.connections {
+			c.closed = c.closed || c.name == leg.Name
+		}
+		l.kernel.retry()
+		return nil
+	})
+}
+
+func (l links) ensure(ctx context.Context, leg Leg, t devmapper.Table) error {
+	return l.mirrors.calls.Do(ctx, fmt.Sprint(queueName(leg), t), func() error {
+		link, err := l.Observe(leg)
+		if q := link.Queue; err != nil || !q.Works() || q.Table == t && q.Queueing && q.FailedPaths == 0 {
+			return err
+		}
+		return l.load(ctx, link.Queue.Name, t)
+	})
+}
+
+func (l links) Redirect(ctx context.Context, leg Leg, to devmapper.Device) error {
+	return l.ensure(ctx, leg, devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size})
+}
+
+func (l links) Remove(ctx context.Context, leg Leg) error {
+	if err := l.ensure(ctx, leg, devmapper.Table{Target: devmapper.Dead}); err != nil {
+		return err
+	}
+	return l.process.Remove(queueName(leg))
+}

@@ -1,0 +1,148 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+)
+
+// chooseMembers records the replicas that are given up as stale, and only then begins a generation without them.
+func (v *volume) chooseMembers(ctx context.Context, o *v1alpha1.VolumeMirror, members []member, all devices) (failure string, err error) {
+	s := v.state.Load().clone()
+	var joiner member
+	if s.Joining != nil {
+		if joiner, err = v.observeLeg(s.Joining.Leg, all); err != nil {
+			return "", err
+		}
+	}
+	promoted := s.Joining != nil && current(o, joiner.Leg)
+	if promoted {
+		members, s.Joining = append(slices.Clone(members), joiner), nil
+		delete(s.Absent, joiner.UID)
+	}
+	judged := all.contain(s.unjudged)
+	d, err := v.judge(ctx, o, s, members, all)
+	if err != nil {
+		return "", err
+	}
+	if len(d.keep) == 0 || !s.Published && len(d.keep) < len(members) {
+		return d.failure, nil
+	}
+	renew := promoted || judged || len(d.drop) > 0 || d.reset && s.serves()
+	abort, why := v.joinTrouble(o, s, joiner, renew, judged)
+	if err := v.recordStale(ctx, o, s, d, abort, why); err != nil || !renew && !abort && complete(o, d.keep) == s.Complete {
+		return "", err
+	}
+	if abort || promoted {
+		if err := v.stopJob(ctx); err != nil {
+			return "", err
+		}
+	}
+	if abort {
+		if judged || joiner.absence().Health != devmapper.Healthy {
+			delete(s.Absent, joiner.UID)
+		}
+		s.endJoin()
+	}
+	if s.Complete = complete(o, d.keep); renew {
+		s.Generation, s.Members = s.Generation+1, d.keep
+		v.drop(o, s, all[s.top()], d.drop)
+	}
+	return "", v.save(s)
+}
+
+// judge decides which members stay. If a mirror has diverged, it notes in s that this was considered.
+func (v *volume) judge(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, members []member, all devices) (decision, error) {
+	if mirror := all.first(s.unjudged); mirror.Name != "" {
+		reader, err := v.reader(ctx, mirror, members)
+		s.Judged = append(slices.Clone(s.Judged), mirror.Name)
+		return decideDiverged(o, members, reader), err
+	}
+	d := decide(o, members, v.lastResort(s))
+	usable := func(m member) bool { return m.lost == "" && m.Queue.Name != "" && current(o, m.Leg) }
+	if !s.Published || len(d.keep) == 0 || !slices.ContainsFunc(d.drop, usable) {
+		return d, nil
+	}
+	if err := v.whileUnchanged(ctx, members, all, func(ctx context.Context) error { return v.awaitAnswer(ctx, d.keep) }); err != nil {
+		return d, err
+	}
+	all, err := v.devicesOf(s)
+	if err == nil && all.contain(s.unjudged) {
+		err = errAgain
+	}
+	return d, err
+}
+
+// awaitAnswer returns when one of the legs has served a read. A link looks well for seconds after it was lost. If
+// all are lost, none may be given up, since whichever returns first has all writes.
+func (v *volume) awaitAnswer(ctx context.Context, legs []Leg) error {
+	ctx, cancel := context.WithTimeout(ctx, v.Patience)
+	defer cancel()
+	var answered atomic.Bool
+	err := forEach(legs, func(leg *Leg) error {
+		err := v.Links.Probe(ctx, *leg)
+		if err == nil {
+			answered.Store(true)
+			cancel()
+		}
+		return err
+	})
+	if answered.Load() {
+		return nil
+	}
+	return errors.Join(fmt.Errorf("%w: none is given up before another one has answered", ErrAway), err)
+}
+
+// drop notes in s what the members that are given up will lack. A write is counted when it ends, and so far none has
+// ended without them. The counters are not cleared while another replica needs them.
+func (v *volume) drop(o *v1alpha1.VolumeMirror, s *state, top devmapper.Device, dropped []member) {
+	maps.DeleteFunc(s.Absent, func(uid string, _ absence) bool {
+		return !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return string(r.UID) == uid })
+	})
+	counted := len(s.Absent) > 0
+	if !counted && len(dropped) > 0 && top.Size == s.Size {
+		counted, s.Absent = v.Mapper.ClearWrites(top) == nil, map[string]absence{}
+	}
+	for _, m := range dropped {
+		if s.Dropped = append(s.Dropped, m.Leg); counted {
+			s.Absent[m.UID] = m.absence()
+		}
+	}
+}
+
+// lastResort is the node whose replica goes first when this node is going down; it is empty otherwise.
+func (v *volume) lastResort(s *state) string {
+	if v.closing.Load() && s.Published && s.MinCurrent == 1 {
+		return v.NodeID
+	}
+	return ""
+}
+
+// recordStale writes the object if a replica that is given up is recorded as current or as being rebuilt. That
+// also keeps a promotion from landing whose answer was lost.
+func (v *volume) recordStale(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, d decision, abort bool, why error) error {
+	changed, now := false, time.Now()
+	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
+		if s.Published && !has(d.keep, r.Name) {
+			v.Log.Info("giving up a replica", "volume", v.Name, "replica", r.Name, "reason", d.reasons[r.Name])
+			r.Set(v1alpha1.ReplicaStale, "node "+v.NodeID+" gave it up: "+d.reasons[r.Name], now)
+			changed = true
+		}
+	}
+	if abort && is(o, s.Joining.Leg, v1alpha1.ReplicaSyncing) {
+		endRebuild(o.Status.Replica(s.Joining.Name), why, now)
+		v.Log.Info("a rebuild has ended early", "volume", v.Name, "replica", s.Joining.Name, "reason", o.Status.Replica(s.Joining.Name).Message)
+		changed = true
+	}
+	if !changed {
+		return nil
+	}
+	return v.Objects.Update(ctx, o)
+}

@@ -1,0 +1,107 @@
+package mirror
+
+import (
+	"context"
+	"reflect"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+func (p *process) Get(context.Context, handle.Handle) (o *v1alpha1.VolumeMirror, err error) {
+	opening := !p.mirrors.stateOf(volumeHandle).open()
+	err = p.effect("", func() error {
+		if p.apiDown {
+			return errIO
+		}
+		if o = p.object.DeepCopy(); p.sabotage == crashHidden && opening {
+			o.Status.Open = false
+		} else if p.sabotage == staleHidden && opening {
+			for _, r := range o.Status.In(v1alpha1.ReplicaStale) {
+				r.State = v1alpha1.ReplicaCurrent
+			}
+		}
+		return nil
+	})
+	return o, err
+}
+
+func (p *process) Update(_ context.Context, o *v1alpha1.VolumeMirror) error {
+	what := "record"
+	for _, r := range o.Status.Replicas {
+		what += " " + string(r.State)
+	}
+	return p.effect(what, func() error {
+		switch {
+		case p.apiDown:
+			return errIO
+		case p.lateAnswer:
+			p.late, p.lateAnswer = o.DeepCopy(), false
+			return errIO
+		case p.sabotage == staleNotRecorded && p.object.Status.Open && len(o.Status.In(v1alpha1.ReplicaCurrent)) < len(p.current()):
+			return nil
+		}
+		return p.store(o)
+	})
+}
+
+func (m *model) store(o *v1alpha1.VolumeMirror) error {
+	if o.ResourceVersion != m.object.ResourceVersion {
+		return apierrors.NewConflict(schema.GroupResource{}, o.Name, errIO)
+	}
+	o.ResourceVersion = m.next()
+	m.object = o.DeepCopy()
+	return nil
+}
+
+func (p *process) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (Leg, error) {
+	leg := Leg{Name: r.Name, UID: string(r.UID), Node: r.Node, AttachmentID: r.AttachmentID}
+	err := p.look(func() error {
+		if p.sabotage != lostCacheHidden {
+			leg.WriteCache = p.replicas[r.Name].admittedWith
+		}
+		return nil
+	})
+	return leg, err
+}
+
+func (p *process) Holes(_ context.Context, leg Leg) (found []v1alpha1.ByteRange, err error) {
+	err = p.look(func() error {
+		r := p.replicas[leg.Name]
+		for region := range regions {
+			if !r.allocated[region] && r.data[region] == 0 {
+				found = append(found, v1alpha1.ByteRange{Offset: int64(region) * chunkSize, Length: chunkSize})
+			}
+		}
+		return nil
+	})
+	return found, err
+}
+
+func (p *process) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return map[handle.Handle]*v1alpha1.VolumeMirror{volumeHandle: p.object.DeepCopy()}
+}
+
+// manage does what distort-manager and the agents do: new attachments, and the start of a rebuild.
+func (m *model) manage() {
+	o := m.object.DeepCopy()
+	for i := range o.Status.Replicas {
+		r := &o.Status.Replicas[i]
+		if stored := m.replicas[r.Name]; r.AttachmentID == "" && !stored.silent {
+			r.AttachmentID, r.Granted = m.next(), true
+			stored.admitted, stored.admittedWith = r.AttachmentID, stored.cache
+		}
+		if r.State == v1alpha1.ReplicaStale && r.Granted && !m.replicas[r.Name].cut && o.Status.Open && !o.Status.NeedsRestart && len(o.Status.In(v1alpha1.ReplicaSyncing)) == 0 {
+			r.Set(v1alpha1.ReplicaSyncing, "", time.Now())
+		}
+	}
+	if !reflect.DeepEqual(o.Status.Replicas, m.object.Status.Replicas) {
+		_ = m.store(o)
+	}
+}

@@ -1,0 +1,295 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+)
+
+// effectTime is what each effect of the plugin takes, so that the world can change between any two.
+const effectTime = 20 * time.Millisecond
+
+var (
+	errKilled = errors.New("killed")
+	errIO     = errors.New("no answer")
+)
+
+// process is one run of the plugin. It implements Mapper, Disks and Objects.
+type process struct {
+	*model
+	kernel  *kernel
+	mirrors *Mirrors
+	holder  string
+	cancel  context.CancelFunc
+	killed  bool
+}
+
+// start runs a plugin with a copy of the last one's file, which that one can so no longer change.
+func (m *model) start(k *kernel) {
+	p, dir := &process{model: m, kernel: k, holder: m.object.Status.Holder.ID}, m.t.TempDir()
+	if m.plugin != nil {
+		m.must(os.CopyFS(dir, os.DirFS(m.plugin.mirrors.Dir)))
+	}
+	var err error
+	p.mirrors, err = New(Options{NodeID: "node", Dir: dir, Objects: p, Links: links{p}, Mapper: p, Disks: p, Patience: 3 * time.Second})
+	m.must(err)
+	ctx, cancel := context.WithCancel(m.t.Context())
+	m.plugin, m.processes, p.cancel = p, append(m.processes, p), cancel
+	go func() {
+		for p.effect("", func() error { return nil }) == nil {
+			// Failures are what the model is about, so only the data counts.
+			if view, _ := p.mirrors.Observe(volumeHandle); view.Top.Name == "" && !view.Ended {
+				_ = p.mirrors.Up(ctx, volumeHandle, p.holder, initiator.Params{})
+			} else {
+				_, _ = p.mirrors.Repair(ctx, volumeHandle)
+			}
+			<-time.After(3 * effectTime)
+		}
+	}()
+}
+
+func (p *process) kill() {
+	p.killed = true
+	p.cancel()
+}
+
+// look runs do under the model's lock, unless the process was killed.
+func (p *process) look(do func() error) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.killed {
+		return errKilled
+	}
+	return do()
+}
+
+func (p *process) effect(name string, do func() error) error {
+	<-time.After(effectTime)
+	return p.look(func() error {
+		defer p.progressed.Broadcast()
+		if name != "" {
+			p.history = append(p.history, name)
+		}
+		return do()
+	})
+}
+
+// await is called with the lock. A kill or the end of ctx ends it.
+func (p *process) await(ctx context.Context, ready func() bool) error {
+	for p.progressed.Broadcast(); !ready(); p.progressed.Wait() {
+		if p.killed || ctx.Err() != nil {
+			return cmp.Or(ctx.Err(), errKilled)
+		}
+	}
+	return nil
+}
+
+func (p *process) change(verb, name string, do func(*device) error) error {
+	return p.effect(verb+" "+strings.TrimPrefix(name, prefixOf(volumeHandle.UID)), func() error {
+		if d := p.kernel.named(name); d != nil {
+			return do(d)
+		}
+		return unix.ENXIO
+	})
+}
+
+func (p *process) List(prefix string) (found []devmapper.Device, err error) {
+	err = p.look(func() error {
+		for _, d := range p.kernel.live() {
+			if shown := d.Device; strings.HasPrefix(d.Name, prefix) {
+				if p.sabotage == flushHidden {
+					shown.Events = 0
+				}
+				found = append(found, shown)
+			}
+		}
+		return nil
+	})
+	return found, err
+}
+
+func (p *process) Create(name string) error {
+	return p.effect("create", func() error {
+		if p.kernel.named(name) != nil {
+			return unix.EBUSY
+		}
+		p.kernel.create(name)
+		return nil
+	})
+}
+
+func (p *process) Load(name string, t devmapper.Table) error {
+	return p.load(context.Background(), name, t)
+}
+
+func (p *process) load(ctx context.Context, name string, t devmapper.Table) error {
+	ctx = context.WithoutCancel(ctx)
+	return p.change("load "+string(t.Target)+" into", name, func(d *device) error {
+		if err := p.await(ctx, func() bool { return !d.suspending }); err != nil {
+			return err
+		}
+		switch {
+		case d.stopped:
+			return p.violate("the plugin is stuck in the kernel, since %s is suspended a second time", name)
+		case d.paths() > 0 && (t.Target == devmapper.Linear || t.Target == devmapper.Mirror):
+			return p.violate("%s cannot become %s", name, t.Target)
+		case p.sabotage == notDrained && d.Table == t:
+			return nil
+		}
+		d.suspend()
+		if err := p.await(ctx, func() bool { return d.activity.InFlight == 0 }); err != nil {
+			d.resume(nil)
+			return err
+		}
+		d.resume(&t)
+		return nil
+	})
+}
+
+func (p *process) message(verb, name string, do func(*device)) error {
+	return p.change(verb, name, func(d *device) error {
+		do(d)
+		take(&d.held, d.dispatch)
+		return nil
+	})
+}
+
+func (p *process) SetQueueing(name string, on bool) error {
+	return p.message(fmt.Sprint("queueing ", on), name, func(d *device) { d.Queueing = on && d.paths() > 0 })
+}
+
+func (p *process) Reinstate(d devmapper.Device) error {
+	return p.message("reinstate", d.Name, func(d *device) { d.FailedPaths = 0 })
+}
+
+func (p *process) Hold(d devmapper.Device) error {
+	return p.message("hold", d.Name, func(d *device) { d.FailedPaths = d.paths() })
+}
+
+func (p *process) Remove(name string) error {
+	err := p.change("remove", name, func(d *device) error {
+		if d.removing = true; d.stopped {
+			return p.violate("the plugin is stuck in the kernel, since %s is removed after half a suspend", name)
+		}
+		return nil
+	})
+	if errors.Is(err, unix.ENXIO) {
+		return nil
+	}
+	return err
+}
+
+func (p *process) Activity(n blockdev.Number) (a devmapper.Activity, err error) {
+	err = p.look(func() error {
+		if p.kernel.devices[n.Minor] == nil {
+			return unix.ENOENT
+		}
+		a = p.kernel.devices[n.Minor].activity
+		return nil
+	})
+	return a, err
+}
+
+func (p *process) counters(d devmapper.Device, use func([]uint64)) error {
+	return p.look(func() error {
+		counts := p.kernel.named(d.Name).counts
+		if counts == nil {
+			return devmapper.ErrNotCounted
+		}
+		use(counts)
+		return nil
+	})
+}
+
+func (p *process) Writes(d devmapper.Device) (w devmapper.Writes, err error) {
+	err = p.counters(d, func(counts []uint64) { w = devmapper.Writes{Area: chunkSize, Counts: slices.Clone(counts)} })
+	return w, err
+}
+
+func (p *process) ClearWrites(d devmapper.Device) error {
+	return p.counters(d, func(counts []uint64) { clear(counts) })
+}
+
+func (p *process) CountWrites(d devmapper.Device) error {
+	if _, err := p.Writes(d); err == nil {
+		return nil
+	}
+	return p.change("count", d.Name, func(d *device) error {
+		d.counts = make([]uint64, regions)
+		return nil
+	})
+}
+
+func (*process) Watch(context.Context, func()) error { return errors.ErrUnsupported }
+
+// transfer submits a request, and waits for it.
+func (p *process) transfer(ctx context.Context, to blockdev.Number, b *bio) error {
+	return p.effect("", func() error {
+		var result *status
+		writes := new(int)
+		if !b.reads() && to.Major == namespaceMajor {
+			writes = &p.kernel.connections[to.Minor].copying
+		}
+		*writes++
+		p.kernel.submit(to, b.clone(func(s status) { result, *writes = &s, *writes-1 }))
+		if err := p.await(ctx, func() bool { return result != nil }); err != nil || *result == done {
+			return err
+		}
+		return unix.EIO
+	})
+}
+
+type disk struct {
+	*process
+	number blockdev.Number
+}
+
+func (p *process) Open(path string, _ bool) (Disk, error) {
+	number, err := blockdev.ParseNumber(path)
+	return disk{p, number}, err
+}
+
+func (d disk) do(op operation, offset int64, value *uint64) error {
+	return d.transfer(context.Background(), d.number, &bio{op: op, region: int(offset / chunkSize), elsewhere: offset%chunkSize != 0, value: value})
+}
+
+func (d disk) ReadAt(p []byte, offset int64) (int, error) {
+	var value uint64
+	if err := d.do(read, offset, &value); err != nil {
+		return 0, err
+	}
+	binary.LittleEndian.PutUint64(p, value)
+	return len(p), d.look(func() error {
+		if len(p) == chunkSize {
+			d.kernel.connections[d.number.Minor].compared++
+		}
+		return nil
+	})
+}
+
+func (d disk) WriteAt(p []byte, offset int64) (int, error) {
+	return len(p), d.do(write, offset, new(binary.LittleEndian.Uint64(p)))
+}
+
+func (d disk) Lock() error {
+	return d.look(func() error {
+		return d.await(context.Background(), func() bool { return d.kernel.connections[d.number.Minor].copying == 0 })
+	})
+}
+
+func (d disk) Discard(offset, _ int64) error { return d.do(discard, offset, new(uint64)) }
+func (d disk) Sync() error                   { return d.do(flush, 0, nil) }
+func (disk) Close() error                    { return nil }
+func (disk) BlockSize() (int, error)         { return blockSize, nil }

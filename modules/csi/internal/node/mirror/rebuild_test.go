@@ -1,0 +1,137 @@
+package mirror
+
+import (
+	"cmp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// without runs requests of the pod while a replica is away.
+func (m *model) without(r *replica, op operation, where ...int) {
+	r.cut = true
+	for _, region := range where {
+		m.request(op, region)
+	}
+	m.until("the requests end", m.idle)
+	r.cut = false
+}
+
+func TestAReplicaThatMissedADiscardGetsItsSpaceBack(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, b *replica) {
+		m.without(b, discard, 2)
+		m.heal()
+		m.expect(b.allocated == [regions]bool{true, true, false, true}, "it has allocated %v", b.allocated)
+	})
+}
+
+func TestOnlyAReplicaThatHadErrorsIsComparedAsAWhole(t *testing.T) {
+	for fault, want := range map[ailment]int{sound: 1, full: regions, refusing: regions} {
+		scenario(t, 2, 1, func(m *model, a, b *replica) {
+			b.cut, b.ailment = fault == sound, fault
+			m.request(write, 2)
+			m.awaitOnly(a)
+			m.heal()
+			m.expect(a.compared == want, "after ailment %d, %d regions were read", fault, a.compared)
+		})
+	}
+}
+
+// A write reaches the joining replica at once, and the member only after the copy has read the old data.
+func TestTheCopyDoesNotUndoAWrite(t *testing.T) {
+	for _, s := range []sabotage{noSabotage, notDrained} {
+		err := sabotaged(t, 2, 1, s, func(m *model, a, b *replica) {
+			m.without(b, write, 0, 3)
+			m.until("the copy begins", func() bool { return a.compared > 0 })
+			a.lagging = true
+			m.request(write, 3)
+			m.pass(10 * time.Second)
+			m.expect(b.data[3] == a.data[3], "the copy has not overwritten the write")
+			m.heal()
+		})
+		if (err != nil) != (s == notDrained) {
+			t.Errorf("with sabotage %d: %v", s, err)
+		}
+	}
+}
+
+func TestARebuildEndsWhileABlockIsWrittenAllTheTime(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		m.without(b, write, 0)
+		m.until("it heals", func() bool {
+			a.lagging = false
+			m.pass(0)
+			a.lagging = true
+			m.request(write, 0)
+			return m.whole()
+		})
+	})
+}
+
+func TestTheJoiningReplicaIsNeverRead(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		m.without(b, write, 0, 3)
+		m.until("the copy begins", func() bool { return a.compared > 0 })
+		m.request(readAhead, 3)
+		a.bad[3] = true
+		m.request(read, 3)
+		m.request(read, 1)
+		m.until("the reads end", m.idle)
+		m.expect(m.failed == 1, "%d reads have failed", m.failed)
+		m.heal()
+	})
+}
+
+func TestABadBlockIsTakenFromAnotherReplica(t *testing.T) {
+	scenario(t, 3, 1, func(m *model, a, b *replica) {
+		m.without(m.replicas["c"], write, 1, 2)
+		a.bad[1], b.bad[2] = true, true
+		m.until("it heals", m.whole)
+	})
+}
+
+func TestTwoReplicasWithDifferentBadBlocksLoseNothing(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		a.bad[1], b.bad[2] = true, true
+		m.request(read, 1)
+		m.awaitOnly(b)
+		m.until("it heals", m.whole)
+		m.expect(!a.ill(), "its bad blocks are %v", a.bad)
+	})
+}
+
+func TestUnreadableDataWaitsForTheAdministratorOrAWrite(t *testing.T) {
+	for _, skips := range []bool{true, false} {
+		scenario(t, 2, 1, func(m *model, a, b *replica) {
+			m.without(b, write, 1, 2)
+			a.bad[1] = true
+			old := b.data[1]
+			m.until("it is reported", func() bool { return m.object.Status.Replica("b").Unreadable != nil })
+			m.plugin.kill()
+			m.start(m.plugin.kernel)
+			m.pass(unreadablePause / 2)
+			got := cmp.Or(m.object.Status.Replica("b").Unreadable, &v1alpha1.UnreadableData{})
+			m.expect(slices.Equal(got.Ranges, []v1alpha1.ByteRange{{Offset: chunkSize, Length: blockSize}}) && b.data[1] == old && b.data[2] == a.data[2],
+				"it reports %+v, and has %v", got, b.data)
+			if skips {
+				m.object.Spec.SkipUnreadable, m.object.ResourceVersion, m.unknown[1] = got.ID, m.next(), true
+			} else {
+				m.request(write, 1)
+			}
+			m.until("it heals", m.whole)
+			m.expect(b.data[1] == 0 == skips, "it has %v", b.data)
+		})
+	}
+}
+
+// Writes need two replicas, and the only current one has been full.
+func TestARebuildFromAReplicaThatHasFailedAWrite(t *testing.T) {
+	scenario(t, 2, 2, func(m *model, a, b *replica) {
+		a.ailment, b.ailment = full, full
+		m.request(write, 1)
+		m.until("one is given up", func() bool { return len(m.current()) == 1 })
+		m.heal()
+	})
+}
