@@ -47,13 +47,19 @@ func (p *plan) observe() {
 		if r.State == v1alpha1.ReplicaCurrent && p.Status.Filesystem == nil {
 			p.Status.Filesystem = f.volume.GetFilesystemStatus().DeepCopy()
 		}
-		switch away := r.Node != "" && p.IsCarved() && p.unavailable(r) != ""; {
+		switch away := r.Node != "" && p.IsCarved() && (p.unavailable(r) != "" || p.unfenced(r)); {
 		case away && r.AwaySince == nil:
 			r.AwaySince = &metav1.Time{Time: p.now}
 		case !away && r.FailedRebuilds == 0:
 			r.AwaySince = nil
 		}
 	}
+}
+
+// unfenced reports whether the agent of a stale replica cannot end its old attachment, as when its drive hangs.
+func (p *plan) unfenced(r *v1alpha1.Replica) bool {
+	a := p.facts[r.Name].attachment
+	return r.State == v1alpha1.ReplicaStale && a != nil && v1alpha1.Deleting(a) && p.passed(a.DeletionTimestamp.Add(fencePatience))
 }
 
 // replacementPatience is the least time that a replacement gets on a node that is alive. Its successor may be

@@ -50,8 +50,8 @@ func (p *plan) misdirected(r *v1alpha1.Replica) bool {
 	return v != nil && r.State != v1alpha1.ReplicaCurrent && (p.misplaced(r) != "" || v.GetAnnotations()[v1alpha1.DestinationAnnotation] != p.destination(r.Replaces))
 }
 
-// unopened reports whether pods may write to the volume without the mirror, so that nothing can be copied.
-func (p *plan) unopened() bool { return p.published() && !p.Status.Open }
+// unopened reports whether pods may write to the volume without a mirror that can get more legs, so that nothing can be copied.
+func (p *plan) unopened() bool { return p.published() && (!p.Status.Open || p.Status.NeedsRestart) }
 
 // unplaced returns the condition Placed of a replica for which there is no room, or nil. The replica may be nil.
 func (p *plan) unplaced(r *v1alpha1.Replica) *metav1.Condition {
@@ -98,6 +98,8 @@ func (p *plan) migrationState(r *v1alpha1.Replica) (reason, detail string) {
 		detail = "the new replica to be placed"
 	case p.unavailable(next) != "":
 		detail = "the new replica on node " + next.Node + ": " + p.unavailable(next)
+	case next.Unreadable != nil:
+		detail = p.decision(next.Unreadable)
 	case next.State == v1alpha1.ReplicaSyncing:
 		return v1alpha1.ReasonCopying, "it is copied to node " + next.Node
 	case next.State == v1alpha1.ReplicaCurrent:

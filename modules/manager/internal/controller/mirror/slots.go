@@ -25,7 +25,9 @@ func involved(m *v1alpha1.VolumeMirror, r *v1alpha1.Replica) []string {
 // rebuildingNodes are those involved in the rebuild that a mirror has now.
 func rebuildingNodes(m *v1alpha1.VolumeMirror) (nodes []string) {
 	for _, r := range m.Status.In(v1alpha1.ReplicaSyncing) {
-		nodes = append(nodes, involved(m, r)...)
+		if r.Unreadable == nil { // otherwise it only waits
+			nodes = append(nodes, involved(m, r)...)
+		}
 	}
 	return nodes
 }

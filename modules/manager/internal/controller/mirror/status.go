@@ -108,6 +108,8 @@ func (p *plan) troubles() string {
 			name += " on node " + r.Node
 		}
 		switch {
+		case r.Unreadable != nil:
+			all = append(all, name+" waits for "+p.decision(r.Unreadable))
 		case r.State == v1alpha1.ReplicaSyncing:
 			all = append(all, name+" is being rebuilt")
 		case r.State == v1alpha1.ReplicaStale:
@@ -122,6 +124,15 @@ func (p *plan) troubles() string {
 	return strings.Join(all, "; ")
 }
 
+// decision is what a rebuild waits for that lacks unreadable data.
+func (p *plan) decision(u *v1alpha1.UnreadableData) string {
+	where := ""
+	if len(u.Ranges) > 0 {
+		where = fmt.Sprint(", the first at offset ", u.Ranges[0].Offset)
+	}
+	return fmt.Sprintf("your decision: no current replica can read %d bytes%s; see kubectl distort skip-unreadable %s", u.Bytes, where, p.Name)
+}
+
 func (p *plan) setReplicated(troubles string) {
 	current, reason := len(p.Status.In(v1alpha1.ReplicaCurrent)), v1alpha1.ReasonDegraded
 	message := fmt.Sprintf("%d of %d replicas are current", min(current, int(p.Spec.Replicas)), p.Spec.Replicas)
@@ -131,7 +142,7 @@ func (p *plan) setReplicated(troubles string) {
 		return
 	case current < int(p.Spec.MinCurrentReplicas):
 		reason, message = v1alpha1.ReasonTooFewReplicas, fmt.Sprintf("%s, and writes wait for %d", message, p.Spec.MinCurrentReplicas)
-	case len(p.Status.In(v1alpha1.ReplicaSyncing)) > 0:
+	case len(rebuildingNodes(p.VolumeMirror)) > 0:
 		reason = v1alpha1.ReasonRebuilding
 	}
 	p.set(v1alpha1.ConditionReplicated, false, reason, strings.TrimSuffix(message+"; "+troubles, "; "))
