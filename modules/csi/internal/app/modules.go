@@ -16,7 +16,7 @@ import (
 )
 
 // fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes, queues their I/O and mirrors them.
-var fabricModules = slices.Concat([]string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt", "loop", devmapper.MirrorModule}, devmapper.Modules)
+var fabricModules = slices.Concat([]string{"nvme-fabrics", "nvme-tcp", "nvme-rdma", "dm-crypt"}, devmapper.Modules, []string{devmapper.MirrorModule, "loop"})
 
 // moduleTimeout bounds one modprobe, which may wait for hardware.
 const moduleTimeout = 30 * time.Second

@@ -33,7 +33,7 @@ func publishedTo(m *v1alpha1.VolumeMirror) *v1alpha1.MirrorHolder {
 // publishMirror makes the node the holder, and waits until distort-manager has attached the replicas to it.
 func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *registeredNode) (map[string]string, error) {
 	if !node.mirrors || want.Volume.Kind != handle.VolumeMirror && !node.migrates {
-		return nil, refusef(errState, "node %s cannot use volumes that are replicated or were migrated: it needs the kernel modules dm-mirror, dm-multipath, dm-round-robin and loop, "+
+		return nil, refusef(errState, "node %s cannot use volumes that are replicated or were migrated: it needs the kernel modules dm-mirror, dm-multipath and dm-round-robin, "+
 			"and a plugin as new as the controller", node.NodeID)
 	}
 	m, err := s.hold(ctx, want.Volume, node)

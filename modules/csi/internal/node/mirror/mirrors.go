@@ -47,6 +47,8 @@ type Leg struct {
 	WriteCache string `json:"writeCache,omitempty"`
 	// Disconnected is true once a leg that was given up has no controller.
 	Disconnected bool `json:"disconnected,omitempty"`
+	// Scanned asks Up and Repair for a connection whose Disk does not wait for ever, because a job reads it.
+	Scanned bool `json:"-"`
 }
 
 // Link is what is there of a leg.

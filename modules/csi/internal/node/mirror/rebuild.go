@@ -72,6 +72,7 @@ func (v *volume) advance(ctx context.Context, o *v1alpha1.VolumeMirror, s *state
 // connectJoining also checks that the replica is fit to be a leg.
 func (v *volume) connectJoining(ctx context.Context, j *job, s *state) error {
 	leg := s.Joining.Leg
+	leg.Scanned = true
 	ctx, cancel := context.WithTimeout(ctx, 4*v.Patience)
 	defer cancel()
 	link, err := v.Links.Up(ctx, &leg)

@@ -164,7 +164,9 @@ func (v *volume) repairLinks(ctx context.Context, members []member) error {
 	var all []func() error
 	for i := range members {
 		all = append(all, func() (err error) {
+			members[i].Scanned = v.job.Load() != nil || v.state.Load().Joining != nil
 			members[i].lost, err = v.Links.Repair(ctx, &members[i].Leg)
+			members[i].Scanned = false
 			return err
 		})
 	}

@@ -31,6 +31,9 @@ type Keys struct {
 func (f fabric) target() (t initiator.Target, err error) {
 	r, host := f.record, f.hostNQN(f.record)
 	t = initiator.Target{NQN: r.Identity.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params, TLS: r.TLS}
+	if f.scanned {
+		t.Params.FastIOFailTimeout = new(scanTimeout)
+	}
 	if r.TargetKey == "" {
 		return t, nil
 	}

@@ -14,10 +14,14 @@ import (
 // legs implements mirror.Links. Each leg is a stack of a fabric and a queue, whose record the mirror keeps.
 type legs struct{ *Host }
 
+// scanTimeout is for how many seconds the I/O of a scan waits for a lost link. A plugin that is killed cannot end
+// before that I/O has, and only the next plugin can fail over. The I/O of pods goes on waiting in the queue.
+const scanTimeout = 20
+
 func (l legs) stack(leg mirror.Leg) *Stack {
 	v := Volume{ID: leg.Name, UID: leg.UID, origin: leg.Origin}
 	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
-	s := &Stack{Host: l.Host, Volume: v, leg: true, attachment: leg.Attachment}
+	s := &Stack{Host: l.Host, Volume: v, leg: true, scanned: leg.Scanned, attachment: leg.Attachment}
 	s.use(staging.Record{
 		AttachmentID: leg.AttachmentID, HostNQN: leg.HostNQN, Identity: v.identity(), Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
 	})

@@ -74,6 +74,8 @@ type Stack struct {
 	replicated bool
 	// leg: the stack is one replica below a mirror, and has only a link. member: the mirror uses it.
 	leg, member bool
+	// scanned: this program reads or writes all of the leg's namespace.
+	scanned bool
 	// request is zero outside of a stage and a publish.
 	request Request
 	// attachment is zero until a request or the control plane has named it.
