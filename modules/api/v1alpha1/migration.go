@@ -25,8 +25,10 @@ const (
 	ReasonMigrationWaiting = "Waiting"
 	// ReasonNoDestination (retryable): no drive or pool can hold the new replica; the message counts the reasons.
 	ReasonNoDestination = "NoDestination"
-	// ReasonRestartRequired (terminal until the pods restart): version 0.0.2 or earlier has staged the volume.
+	// ReasonRestartRequired (terminal until the pods restart): an earlier version has staged the volume on a device that cannot be converted.
 	ReasonRestartRequired = "RestartRequired"
+	// ReasonUnreadable (terminal until the blocks are written or skipped): the source has bad blocks. See `kubectl distort skip-unreadable`.
+	ReasonUnreadable = "Unreadable"
 	// ReasonSettled: no replica has to move any more.
 	ReasonSettled = "Settled"
 )

@@ -38,7 +38,7 @@ func (r *Reconciler) reportMigration(ctx context.Context, p *plan, base *v1alpha
 	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionMigrating)
 	switch now := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionMigrating); {
 	case now == nil, before != nil && before.Reason == now.Reason:
-	case now.Reason == v1alpha1.ReasonNoDestination, now.Reason == v1alpha1.ReasonRestartRequired:
+	case now.Reason == v1alpha1.ReasonNoDestination, now.Reason == v1alpha1.ReasonRestartRequired, now.Reason == v1alpha1.ReasonUnreadable:
 		r.record(ctx, p.VolumeMirror, corev1.EventTypeWarning, now.Reason, now.Message)
 	default:
 		r.record(ctx, p.VolumeMirror, corev1.EventTypeNormal, now.Reason, now.Message)

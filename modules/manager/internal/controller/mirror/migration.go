@@ -72,7 +72,7 @@ func (p *plan) setMigrating() {
 		if why == "" {
 			continue
 		}
-		if state, detail := p.migrationState(r); reason == "" || state == v1alpha1.ReasonCopying {
+		if state, detail := p.migrationState(r); reason == "" || state == v1alpha1.ReasonCopying || state == v1alpha1.ReasonUnreadable {
 			reason, message = state, fmt.Sprintf("replica %s on node %s migrates, because %s; %s", r.Name, r.Node, why, detail)
 		}
 	}
@@ -99,7 +99,7 @@ func (p *plan) migrationState(r *v1alpha1.Replica) (reason, detail string) {
 	case p.unavailable(next) != "":
 		detail = "the new replica on node " + next.Node + ": " + p.unavailable(next)
 	case next.Unreadable != nil:
-		detail = p.decision(next.Unreadable)
+		return v1alpha1.ReasonUnreadable, "it waits for " + p.decision(next.Unreadable)
 	case next.State == v1alpha1.ReplicaSyncing:
 		return v1alpha1.ReasonCopying, "it is copied to node " + next.Node
 	case next.State == v1alpha1.ReplicaCurrent:

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -121,4 +122,25 @@ func TestFewerReplicasKeepTheBest(t *testing.T) {
 	p.Spec.Replicas = 1
 	p.with("a", func(f *facts) { f.evacuated = "its drive is failing" })
 	p.expect(t, "a=Removing, b=Current, c=Removing, Replicated")
+}
+
+func TestAMigrationThatWaitsForUnreadableDataSaysSoAndHoldsNoSlot(t *testing.T) {
+	p, next := copying(t, request)
+	p.Status.Replica(next).Unreadable = &v1alpha1.UnreadableData{Bytes: 512, Ranges: []v1alpha1.ByteRange{{Offset: 8192, Length: 512}}}
+	p.decide()
+	p.expectMigrating(t, v1alpha1.ReasonUnreadable)
+	message, nodes := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionMigrating).Message, rebuildingNodes(p.VolumeMirror)
+	if !strings.HasSuffix(message, "512 bytes, the first at offset 8192; see kubectl distort skip-unreadable pvc") || len(nodes) > 0 {
+		t.Errorf("it has slots on %v, and says: %s", nodes, message)
+	}
+}
+
+func TestAnOpenMirrorThatCannotBeConvertedAsksForARestart(t *testing.T) {
+	p := given(current, stale)
+	p.hasSlot = func(...string) bool { return false }
+	p.publish()
+	p.hasSlot, p.Status.NeedsRestart = func(...string) bool { return true }, true
+	request(p)
+	p.expect(t, "a=Current, b=Stale, held by pod, Degraded")
+	p.expectMigrating(t, v1alpha1.ReasonRestartRequired)
 }

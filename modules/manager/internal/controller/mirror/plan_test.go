@@ -240,6 +240,17 @@ func TestRebuildWaits(t *testing.T) {
 	}
 }
 
+func TestAReplicaWhoseAgentCannotFenceIsReplaced(t *testing.T) {
+	p := given(current, current)
+	p.publish()
+	p.Status.Replica("b").Set(stale, "its drive hangs", p.now)
+	p.facts["b"].attachment.DeletionTimestamp = &metav1.Time{Time: p.now}
+	p.now = p.now.Add(fencePatience)
+	p.expect(t, "a=Current, b=Stale, held by pod, Degraded")
+	p.now = p.now.Add(10 * time.Minute)
+	p.expect(t, "a=Current, b=Stale, Stale, held by pod, Degraded")
+}
+
 func TestAnAttachmentThatHasEndedIsNeverCreatedAgain(t *testing.T) {
 	p := given(current, current)
 	p.publish()

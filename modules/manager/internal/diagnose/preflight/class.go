@@ -46,7 +46,7 @@ func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
 	}
 	c.checkNodesHave(s, check.Transport.InitiatorModule()+", which is", func(n *storagev1.CSINode) bool { return !lacksModule(n, check.Transport) })
 	if check.Replicas > 0 {
-		c.checkNodesHave(s, "dm-mirror, dm-multipath, dm-round-robin, loop and a plugin that knows replicas; one of these is", func(n *storagev1.CSINode) bool {
+		c.checkNodesHave(s, "dm-mirror, dm-multipath, dm-round-robin and a plugin that knows replicas; one of these is", func(n *storagev1.CSINode) bool {
 			return slices.Contains(features(n), v1alpha1.FeatureMirror)
 		})
 	}

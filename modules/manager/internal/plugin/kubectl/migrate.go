@@ -116,7 +116,7 @@ func (p *printer) followMigration(ctx context.Context, reader client.Reader, app
 			p.printf("%s\n", line)
 			last = line
 		}
-		if c.Reason == v1alpha1.ReasonNoDestination || c.Reason == v1alpha1.ReasonRestartRequired {
+		if c.Reason == v1alpha1.ReasonNoDestination || c.Reason == v1alpha1.ReasonRestartRequired || c.Reason == v1alpha1.ReasonUnreadable {
 			p.printf("The migration goes on by itself when that has changed. To end it, use --cancel --apply.\n")
 			return false, errFound
 		}
