@@ -24,7 +24,7 @@ func TestHealing(t *testing.T) {
 		const changed = 3
 		heal := w.Cut(world.NodeA, second)
 		w.In(v.Name, "for mib in 0 50 100; do dd if=/dev/urandom of="+flow.DevicePath+" bs=1M seek=$mib count=1 oflag=direct conv=fsync 2>/dev/null; done")
-		// The tracker and its log are in the kernel.
+		// The counters of writes are in the kernel.
 		w.On(world.NodeA, "pkill -9 -x distort-csi")
 		heal()
 		w.Await(v, "has all its replicas", flow.Replicated)

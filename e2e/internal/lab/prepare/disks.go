@@ -33,6 +33,7 @@ var guestModules = []string{
 	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
 	"crc32_generic", "crc32c_generic", "rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
 	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "dm-multipath", "dm-round-robin", "dm-mirror", "brd", "raid1",
+	"sd_mod", "scsi_debug",
 	"dm-crypt", "xts", "tls", "gcm", "ghash-generic", "ccm", "chacha20poly1305", "chacha_generic", "poly1305_generic",
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",
 	"nf_tables", "nft_compat", "nft_chain_nat", "nft_ct", "nft_masq", "xt_MASQUERADE", "xt_conntrack", "xt_comment", "xt_mark",

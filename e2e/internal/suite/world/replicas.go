@@ -81,7 +81,7 @@ func (w *World) MustHeal(volumes ...*Volume) {
 func (w *World) Transferred(node string, r v1alpha1.Replica) (read, written int64) {
 	w.T.Helper()
 	const sector = 512
-	script := fmt.Sprintf(`name=$(grep -ls %s-%s- /sys/block/dm-*/dm/name | grep .); awk '{print $3, $7}' ${name%%/dm/name}/stat`, r.UID, r.AttachmentID)
+	script := fmt.Sprintf(`name=$(grep -ls %s-%s- /sys/block/dm-*/dm/name | grep .); awk '{print $3, $7}' ${name%%/dm/name}/slaves/*/stat`, r.UID, r.AttachmentID)
 	_, err := fmt.Sscan(w.On(node, script), &read, &written)
 	w.Must(err)
 	return read * sector, written * sector
