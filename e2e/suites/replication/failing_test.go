@@ -51,7 +51,7 @@ func TestDrivesThatFailSlowly(t *testing.T) {
 	volume := func(name string, more map[string]string) *world.Volume {
 		return raw(w, flow.Claim{Name: name, Size: "16Mi"}, class(suite.LVM, more))
 	}
-	one, two := volume("one", map[string]string{"replicas": "1"}), volume("two", nil)
+	one, two := volume("one", map[string]string{"replicas": "1"}), volume("two", map[string]string{"keep-alive-tmo": "10"})
 	three := volume("three", map[string]string{"replicas": "3", "node-selector": ""})
 	w.Start(world.NodeA, one, two, three)
 	w.Part("a bad block is taken from another replica", func(w *world.World) {

@@ -53,12 +53,14 @@ var (
 
 // host is one machine with everything that survives the driver's process.
 type host struct {
-	t      *testing.T
-	kernel *initiatortest.Kernel
-	fs     *filesystemtest.Host
-	loops  looptest.Host
-	crypt  lukstest.Host
-	mapper devmappertest.Mapper
+	// elapsed is the time since noon.
+	elapsed time.Duration
+	t       *testing.T
+	kernel  *initiatortest.Kernel
+	fs      *filesystemtest.Host
+	loops   looptest.Host
+	crypt   lukstest.Host
+	mapper  devmappertest.Mapper
 	// noQueue stages as earlier releases do, and as a kernel without dm-multipath does.
 	noQueue  bool
 	api      api
@@ -256,7 +258,7 @@ func (h *host) stacks() *stack.Host {
 	s, err := stack.NewHost(stack.Options{
 		NodeID: nodeID, Initiator: h.initiator(), Mapper: &h.mapper, Crypt: &h.crypt, Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops,
 		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, Keys: h.keys, Queue: !h.noQueue,
-		Patience: time.Minute, Now: func() time.Time { return noon },
+		Patience: time.Minute, Now: func() time.Time { return noon.Add(h.elapsed) },
 	})
 	h.must(err)
 	return s

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"golang.org/x/sys/unix"
@@ -114,7 +115,11 @@ func TestOnlyAnErrorThatOneRequestGetsAgainAndAgainReachesThePod(t *testing.T) {
 		}
 		return slices.Contains(h.ops, "queueing false")
 	}
-	if failed(1) || h.queue().FailedPaths != 0 {
+	if failed(1) || h.queue().FailedPaths != 1 {
+		t.Errorf("while a request may be failing slowly the device is %+v; %q", h.queue(), h.ops)
+	}
+	h.elapsed = time.Minute
+	if _, err := stacks.Repair(t.Context(), theVolume); err != nil || h.queue().FailedPaths != 0 {
 		t.Errorf("after short outages the device is %+v; %q", h.queue(), h.ops)
 	}
 	if !failed(devmapper.Paths) || h.queue().FailedPaths != 0 || !h.queue().Queueing {

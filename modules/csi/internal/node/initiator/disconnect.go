@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
@@ -58,6 +59,27 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) (err error) {
 			return fmt.Errorf("disconnect %s: %w: %s: %w", nqn, ErrBusy, strings.Join(append(left, pending...), "; "), err)
 		}
 	}
+}
+
+// Reset takes back the requests that a target has not answered, for which Disconnect would wait until they time out.
+// It returns when the resets have begun. The target must still answer its admin queue.
+func (i *Initiator) Reset(ctx context.Context, nqn string) error {
+	controllers, err := i.sysfs.controllers(nqn)
+	for _, c := range controllers {
+		if c.state != stateLive {
+			continue
+		}
+		// The write returns only after the controller has connected again.
+		ended := make(chan error, 1)
+		go func() { ended <- i.set(ctx, c, "reset_controller", "1") }()
+		for state := c.state; state == stateLive && len(ended) == 0; state, _ = attribute(c.dir, "state") {
+			<-time.After(time.Millisecond)
+		}
+		if len(ended) > 0 {
+			err = errors.Join(err, <-ended)
+		}
+	}
+	return err
 }
 
 // Drop removes these paths of a subsystem, unless they have come back.

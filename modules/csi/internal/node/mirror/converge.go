@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
@@ -59,6 +60,12 @@ func (v *volume) converge(ctx context.Context) (err error) {
 
 // release runs all steps at once, since each may wait for I/O that only another one releases.
 func (l *layout) release(ctx context.Context) error {
+	if l.changing(l.s.top()) {
+		// A kill would leave the gate without queueing. So no queue may be left so too, by a load that waits for its leg.
+		if err := l.endLegs(ctx, nil); err != nil {
+			return err
+		}
+	}
 	parting, parted := context.WithTimeout(ctx, partingTime)
 	defer parted()
 	steps := []func() error{
@@ -109,7 +116,7 @@ func (v *volume) endLegs(ctx context.Context, parted <-chan struct{}) error {
 			if leg.Disconnected {
 				return nil // its replica may have a new leg by now
 			}
-			if parted != nil && !v.isAway(*leg) {
+			if parted != nil && !leg.Hangs && !v.isAway(*leg) {
 				<-parted
 			}
 			leg.Disconnected = true
@@ -158,9 +165,12 @@ func (l *layout) blind(ctx context.Context, mirror, first devmapper.Device) (err
 	l.blinding.Store(true)
 	defer l.blinding.Store(false)
 	if mirror.Health[0] == devmapper.Healthy {
-		if err = errors.Join(l.Mapper.SetQueueing(first.Name, false), l.Mapper.Hold(first)); err == nil {
-			// A member serves that read. If it has a bad block there, the next attempt reads another one.
-			err = l.withDisk(ctx, mirror.Path, func(disk Disk) error { return readBlock(disk, int64(l.s.Generation)*(chunkSize+blockSize)%mirror.Size) })
+		var offset int64
+		if offset, err = l.goodBlock(ctx, l.s.Members[0]); err == nil {
+			err = errors.Join(l.Mapper.SetQueueing(first.Name, false), l.Mapper.Hold(first))
+		}
+		if err == nil {
+			err = l.withDisk(ctx, mirror.Path, func(disk Disk) error { return readBlock(disk, offset) })
 		}
 	}
 	if err := errors.Join(err, l.Mapper.Reinstate(first), l.Mapper.SetQueueing(first.Name, true)); err != nil {
@@ -170,6 +180,18 @@ func (l *layout) blind(ctx context.Context, mirror, first devmapper.Device) (err
 		return errAgain
 	}
 	return err
+}
+
+// goodBlock finds one that a member can read. A bad one would hold up the I/O of pods in its queue.
+func (l *layout) goodBlock(ctx context.Context, leg Leg) (int64, error) {
+	return detach.Value(ctx, "read replica "+leg.Name, func() (int64, error) {
+		disk, err := l.openLeg(leg, false)
+		if err != nil {
+			return 0, err
+		}
+		offset, err := findReadable(disk, l.s.Size)
+		return offset, errors.Join(err, disk.Close())
+	}, nil)
 }
 
 func (l *layout) loadTop(ctx context.Context) error {

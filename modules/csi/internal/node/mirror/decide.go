@@ -117,9 +117,8 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 // decideDiverged keeps the one member that has all writes, even if it is away.
 func decideDiverged(o *v1alpha1.VolumeMirror, members []member, reader member) decision {
 	d := decision{reasons: map[string]string{}, failure: "the replica that has all writes cannot be used any more"}
-	members = slices.Clone(members)
-	for i, m := range members {
-		d.reasons[m.Name], members[i].health = "a replica has failed a flush, and this one may lack writes", devmapper.FailedWrite
+	for _, m := range members {
+		d.reasons[m.Name] = "a replica has failed a flush, and this one may lack writes"
 	}
 	if !current(o, reader.Leg) {
 		return d

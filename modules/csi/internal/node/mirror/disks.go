@@ -69,6 +69,16 @@ func readBlock(disk Disk, offset int64) error {
 	return err
 }
 
+// findReadable tries a few blocks that are far apart.
+func findReadable(disk Disk, size int64) (offset int64, err error) {
+	for _, offset = range []int64{size - 1, size / 2, 0} {
+		if err = readBlock(disk, offset); err == nil {
+			break
+		}
+	}
+	return offset, err
+}
+
 // newBuffer returns one that is aligned for direct I/O.
 func newBuffer(size int) []byte {
 	buffer := make([]byte, size+blockSize)

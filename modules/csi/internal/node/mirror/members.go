@@ -46,14 +46,18 @@ func (v *volume) chooseMembers(ctx context.Context, o *v1alpha1.VolumeMirror, me
 		}
 	}
 	if abort {
-		if judged || joiner.absence().Health != devmapper.Healthy {
+		if joiner.absence().Health != devmapper.Healthy {
 			delete(s.Absent, joiner.UID)
 		}
+		s.Joining.Hangs = v.pace.slow(joiner.Leg) != nil
 		s.endJoin()
 	}
 	if s.Complete = complete(o, d.keep); renew {
 		s.Generation, s.Members = s.Generation+1, d.keep
 		v.drop(o, s, all[s.top()], d.drop)
+	}
+	if judged {
+		s.Absent = nil // they lack writes from before the counters were cleared
 	}
 	return "", v.save(s)
 }
@@ -111,6 +115,7 @@ func (v *volume) drop(o *v1alpha1.VolumeMirror, s *state, top devmapper.Device, 
 		counted, s.Absent = v.Mapper.ClearWrites(top) == nil, map[string]absence{}
 	}
 	for _, m := range dropped {
+		m.Hangs = v.pace.slow(m.Leg) != nil
 		if s.Dropped = append(s.Dropped, m.Leg); counted {
 			s.Absent[m.UID] = m.absence()
 		}

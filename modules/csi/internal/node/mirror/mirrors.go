@@ -47,6 +47,8 @@ type Leg struct {
 	WriteCache string `json:"writeCache,omitempty"`
 	// Disconnected is true once a leg that was given up has no controller.
 	Disconnected bool `json:"disconnected,omitempty"`
+	// Hangs: it was given up as too slow, so Disconnect must not wait for its requests.
+	Hangs bool `json:"hangs,omitempty"`
 	// Scanned asks Up and Repair for a connection whose Disk does not wait for ever, because a job reads it.
 	Scanned bool `json:"-"`
 }
@@ -147,7 +149,7 @@ type Mirrors struct {
 	volumes map[handle.Handle]*volume
 }
 
-// volume is one mirror. Its lock guards refusals and settled, and each change of state and job.
+// volume is one mirror. Its lock guards refusals, refused and settled, and each change of state and job.
 type volume struct {
 	*Mirrors
 	handle.Handle
@@ -161,6 +163,7 @@ type volume struct {
 	blinding atomic.Bool
 	// refusals has, by attachment ID, how many repairs in a row have found that a member answers and fails a request.
 	refusals map[string]int
+	refused  time.Time
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.
 	settled string
 }

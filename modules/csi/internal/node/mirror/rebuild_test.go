@@ -121,7 +121,7 @@ func TestUnreadableDataWaitsForTheAdministratorOrAWrite(t *testing.T) {
 				m.request(write, 1)
 			}
 			m.until("it heals", m.whole)
-			m.expect(b.data[1] == 0 == skips, "it has %v", b.data)
+			m.expect(b.data[1] == old == skips, "it has %v", b.data)
 		})
 	}
 }

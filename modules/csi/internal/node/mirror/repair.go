@@ -63,7 +63,7 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		err = v.setGate(s, all)
 	}
 	well := !slices.ContainsFunc(members, member.troubled) && !all.contain(troubled)
-	if well {
+	if well && time.Since(v.refused) > refusalMemory {
 		v.refusals = nil
 	}
 	switch {
@@ -185,6 +185,9 @@ func (v *volume) repairLinks(ctx context.Context, members []member) error {
 // maxRefusals is how many repairs in a row try a request again that a member fails with an unspecific error.
 const maxRefusals = 3
 
+// refusalMemory is how long a drive may take to fail that request on all paths again.
+const refusalMemory = time.Minute
+
 // revive is for a volume none of whose members works. It marks those that will never serve a request that waits.
 func (v *volume) revive(ctx context.Context, top devmapper.Device, members []member) (err error) {
 	probing, cancel := context.WithTimeout(ctx, v.Patience)
@@ -193,7 +196,7 @@ func (v *volume) revive(ctx context.Context, top devmapper.Device, members []mem
 	v.refusals = map[string]int{}
 	for i := range members {
 		if m := &members[i]; m.Queue.FailedPaths == devmapper.Paths && v.Links.Probe(probing, m.Leg) == nil {
-			v.refusals[m.AttachmentID] = earlier[m.AttachmentID] + 1
+			v.refusals[m.AttachmentID], v.refused = earlier[m.AttachmentID]+1, time.Now()
 			m.refuses = earlier[m.AttachmentID] >= maxRefusals
 		}
 	}

@@ -12,19 +12,25 @@ import (
 )
 
 // readSource reads a chunk from the members, and returns the blocks that none of them can read, by their offset
-// in it. The target keeps what it has there. They are noted as unreadable, unless that is known to be right.
-// A block that an administrator has given up reads as zeros instead.
+// in it. The target keeps what it has there. They are noted as unreadable, unless that is known to be right or an
+// administrator has given them up. One that was given up and that the target cannot read either gets zeros.
 func (c *copier) readSource(offset int64, want []byte) (kept map[int]bool, err error) {
 	bad, err := c.readAround(offset, want)
 	kept = map[int]bool{}
+	harmless := devmapper.FailedRead
+	if c.s.Joining.WriteCache == "" {
+		harmless = devmapper.FailedWrite // it had no cache in which to lose earlier writes
+	}
 	var lost []v1alpha1.ByteRange
 	for _, at := range bad {
 		block := want[at-offset:][:c.block]
-		if slices.ContainsFunc(c.skipped, func(r v1alpha1.ByteRange) bool { return r.Offset <= at && at < r.Offset+r.Length }) {
+		skipped := slices.ContainsFunc(c.skipped, func(r v1alpha1.ByteRange) bool { return r.Offset <= at && at < r.Offset+r.Length })
+		readable := c.readTarget(at, block) == nil
+		if skipped && !readable {
 			clear(block)
 			continue
 		}
-		if kept[int(at-offset)] = true; !c.unchanged(at, devmapper.FailedRead) || c.readTarget(at, block) != nil {
+		if kept[int(at-offset)] = true; !skipped && (!readable || !c.unchanged(at, harmless)) {
 			lost = append(lost, v1alpha1.ByteRange{Offset: at, Length: int64(c.block)})
 		}
 	}
@@ -45,7 +51,7 @@ func (c *copier) readAround(offset int64, p []byte) (bad []int64, err error) {
 	}
 	if len(p) <= c.block {
 		for i, source := range c.sources {
-			if !slices.ContainsFunc([]int64{c.s.Size - 1, c.s.Size / 2, 0}, func(at int64) bool { return readBlock(source, at) == nil }) {
+			if _, err := findReadable(source, c.s.Size); err != nil {
 				return nil, fmt.Errorf("the current replica %s cannot be read: %w", c.s.Members[i].Name, err)
 			}
 		}

@@ -36,6 +36,7 @@ type Initiator interface {
 	Hold(ctx context.Context, d initiator.Device) (io.Closer, error)
 	FailFast(ctx context.Context, isOurs func(hostNQN string) bool) (int, error)
 	Disconnect(ctx context.Context, nqn string) error
+	Reset(ctx context.Context, nqn string) error
 	Drop(ctx context.Context, nqn string, paths []initiator.Path) error
 	Owner(number blockdev.Number) (nqn string, found bool, err error)
 	Blocks(nqn string) ([]initiator.Block, error)
@@ -121,7 +122,7 @@ type Options struct {
 
 	// Patience is how long storage may take to answer before it counts as away; 0 means 10 s.
 	Patience time.Duration
-	// Now is the clock of the filesystem records; nil means time.Now.
+	// Now is the clock of the filesystem records and of failed paths; nil means time.Now.
 	Now func() time.Time
 	// Log gets what goes wrong beside an answer; the zero Logger discards it.
 	Log logr.Logger
@@ -140,7 +141,7 @@ type Host struct {
 	links locks
 	// loopSizes has, by volume UID, the size that its loop devices were last given.
 	loopSizes sync.Map
-	// retries has, by the prefix of its name, how many repairs in a row have found all paths of a queue failed.
+	// retries has, by the prefix of its name, the pathFailures of each queue that has failed paths.
 	retries sync.Map
 	// marking keeps an older list of mounts from being written over a newer one.
 	marking sync.Mutex

@@ -98,7 +98,13 @@ func (l legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
 }
 
 func (l legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
-	return fabric{l.stack(leg)}.down(ctx)
+	s := l.stack(leg)
+	if leg.Hangs {
+		if err := l.Initiator.Reset(ctx, s.NQN()); err != nil {
+			l.Log.Error(err, "the requests of a slow replica wait for their timeout", "replica", leg.Name)
+		}
+	}
+	return fabric{s}.down(ctx)
 }
 
 func (l legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device) error {

@@ -172,22 +172,42 @@ const (
 	maxRetries = 3
 	// failingTime is what the kernel gets to fail a queue.
 	failingTime = 50 * time.Millisecond
+	// calmTime is longer than a request can take. Until then it may be failing one path after the other, and
+	// would never get to the last if they were reinstated.
+	calmTime = 40 * time.Second
 )
+
+// pathFailures is what the repairs of a queue have seen.
+type pathFailures struct {
+	// So many paths have been failed since that time.
+	paths int
+	since time.Time
+	// retries is how often in a row all had failed.
+	retries int
+}
 
 // reinstate gives the device all its paths back. While the target fails every request, its device is missing, and I/O
 // waits. If it serves others and fails one again and again, that error is the pod's to see, and the queue is failed.
 func (q queue) reinstate(ctx context.Context, st *State) error {
 	d := st.queue
 	stored, _ := q.retries.LoadAndDelete(q.queuePrefix())
-	if retries, _ := stored.(int); d.FailedPaths == devmapper.Paths {
+	seen, _ := stored.(pathFailures)
+	if seen.paths != d.FailedPaths {
+		seen.paths, seen.since = d.FailedPaths, q.Now()
+	}
+	switch {
+	case d.FailedPaths == devmapper.Paths:
 		if err := q.patiently(ctx, func(ctx context.Context) error { return q.read(ctx, st.namespace) }); err != nil {
 			return errorf(ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
-		if retries < maxRetries || q.leg { // a mirror has other replicas to ask, and a queue above
-			q.retries.Store(q.queuePrefix(), retries+1)
+		if seen.retries < maxRetries || q.leg { // a mirror has other replicas to ask, and a queue above
+			q.retries.Store(q.queuePrefix(), pathFailures{since: q.Now(), retries: seen.retries + 1})
 		} else if err := q.failQueue(d); err != nil {
 			return err
 		}
+	case d.Queueing && q.Now().Sub(seen.since) < calmTime:
+		q.retries.Store(q.queuePrefix(), seen)
+		return nil
 	}
 	if d.FailedPaths > 0 {
 		if err := q.Mapper.Reinstate(d); err != nil {

@@ -17,7 +17,8 @@ func newSkipUnreadable(o *options) *cobra.Command {
 		Short: "List the bad blocks that hold up a rebuild or migration, or go on without them",
 		Long: `List the blocks that a rebuild or migration cannot read from any current replica.
 
-With --apply, let it finish without them. Their data is lost: the new replica has zeros there.`,
+With --apply, let it finish without them. Their data is lost: a new replica has zeros there,
+and one that was stale keeps what it had.`,
 		Args: oneOf("claim or volume"),
 	}
 	apply := command.Flags().Bool("apply", false, "go on without the listed blocks")
@@ -37,19 +38,19 @@ With --apply, let it finish without them. Their data is lost: the new replica ha
 			return nil
 		}
 		name, data := m.Status.Replicas[i].Name, *m.Status.Replicas[i].Unreadable
-		if p.unreadable(data); !*apply {
-			p.printf("Nothing was changed. With --apply, replica %s gets zeros there.\n", name)
+		if p.badBlocks(data); !*apply {
+			p.printf("Nothing was changed. With --apply, replica %s becomes current without them.\n", name)
 			return nil
 		}
 		if err = admin.Change(ctx, s.client, m, func() { m.Spec.SkipUnreadable = data.ID }); err == nil {
-			p.printf("Replica %s gets zeros there. Check the filesystem and the application's data.\n", name)
+			p.printf("Replica %s becomes current without them. Check the filesystem and the application's data.\n", name)
 		}
 		return err
 	}
 	return command
 }
 
-func (p *printer) unreadable(data v1alpha1.UnreadableData) {
+func (p *printer) badBlocks(data v1alpha1.UnreadableData) {
 	p.printf("No current replica can read %d bytes:\n", data.Bytes)
 	rows, unlisted := [][]cell{{{"OFFSET", head}, {"BYTES", head}}}, data.Bytes
 	for _, r := range data.Ranges {
