@@ -42,7 +42,7 @@ func createMirrors(w *scenario.World) *mirrors {
 	w.Start(scenario.NodeB, m.migrated)
 	for _, v := range m.all() {
 		m.sums[v] = w.Write(v)
-		w.RunWorkload(v)
+		w.KeepWriting(v)
 	}
 	return m
 }
@@ -102,6 +102,7 @@ func TestReplicatedAndMigratedVolumesAreUpgraded(t *testing.T) {
 		}
 	})
 	w.Part("the nodes are upgraded, and the degraded volume heals", func(w *scenario.World) {
+		w.AddWorkload(m.all()...) // its cached reads would not survive a failover or a migration by version 0.1.0
 		suite.Upgrade(w.T, w.Lab, install.Chart{})
 		product.mustRun(w.T, checkout, checkout)
 		m.mustWriteOn(w)

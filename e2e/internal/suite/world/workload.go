@@ -11,10 +11,18 @@ import (
 // and Remove checks the filesystem and the kernels' logs.
 func (w *World) RunWorkload(volumes ...*Volume) {
 	w.T.Helper()
+	w.AddWorkload(volumes...)
+	for _, v := range volumes {
+		w.KeepWriting(v)
+	}
+}
+
+// AddWorkload is RunWorkload for pods that keep writing already.
+func (w *World) AddWorkload(volumes ...*Volume) {
+	w.T.Helper()
 	w.together(volumes, func(ctx context.Context, v *Volume) error { return ledger.Start(ctx, w.Flow, v.Name) })
 	for _, v := range volumes {
 		v.hasWorkload, v.hadWorkload = true, true
-		w.KeepWriting(v)
 	}
 }
 
