@@ -59,13 +59,18 @@ func request(control int, command uintptr, name string, header unix.DmIoctl, dat
 		*answer = header
 		answer.Data_size = uint32(size)
 		copy(buffer[unix.SizeofDmIoctl:], data)
-		// A signal would end the wait for I/O that comes before a new table.
-		err := detach.WithoutSignals(func() error {
+		call := func() error {
 			if _, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(control), command, uintptr(unsafe.Pointer(answer))); errno != 0 {
 				return errno
 			}
 			return nil
-		})
+		}
+		var err error
+		if command == unix.DM_DEV_SUSPEND {
+			err = detach.WithoutSignals(call) // one would end the wait for I/O
+		} else {
+			err = call()
+		}
 		if err != nil || answer.Flags&unix.DM_BUFFER_FULL_FLAG == 0 {
 			return *answer, buffer[min(answer.Data_start, answer.Data_size):answer.Data_size], err
 		}

@@ -51,7 +51,7 @@ func (m *Mirrors) Down(ctx context.Context, h handle.Handle) error {
 }
 
 func (v *volume) down(ctx context.Context) error {
-	v.settled = ""
+	v.settled, v.converged = "", ""
 	if err := v.stopJob(ctx); err != nil {
 		return err
 	}

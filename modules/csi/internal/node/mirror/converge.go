@@ -29,7 +29,7 @@ func (v *volume) converge(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
 	s := v.state.Load()
-	if !s.serves() {
+	if !s.serves() || v.converged == s.mirror() {
 		return v.endLegs(ctx, nil)
 	}
 	l := &layout{volume: v, s: s}
@@ -55,7 +55,10 @@ func (v *volume) converge(ctx context.Context) (err error) {
 	if err := l.loadTop(ctx); err != nil {
 		return err
 	}
-	return l.removeOld(ctx)
+	if err = l.removeOld(ctx); err == nil {
+		v.converged = s.mirror()
+	}
+	return err
 }
 
 // release runs all steps at once, since each may wait for I/O that only another one releases.

@@ -23,6 +23,8 @@ type job struct {
 	// err and end may be read when done is closed.
 	err error
 	end time.Time
+	// reported is when its progress was last recorded. The lock of the volume guards it.
+	reported time.Time
 	// progress is nil until a copy has some.
 	progress atomic.Pointer[progress]
 	// offset is how far it has got, and different how many bytes a verification has found.

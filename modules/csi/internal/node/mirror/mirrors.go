@@ -149,7 +149,7 @@ type Mirrors struct {
 	volumes map[handle.Handle]*volume
 }
 
-// volume is one mirror. Its lock guards refusals, refused and settled, and each change of state and job.
+// volume is one mirror. Only state, job, pace and blinding may be read without its lock.
 type volume struct {
 	*Mirrors
 	handle.Handle
@@ -164,6 +164,8 @@ type volume struct {
 	// refusals has, by attachment ID, how many repairs in a row have found that a member answers and fails a request.
 	refusals map[string]int
 	refused  time.Time
+	// converged names the mirror of the last generation whose devices were completed.
+	converged string
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.
 	settled string
 }

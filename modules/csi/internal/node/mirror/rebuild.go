@@ -20,6 +20,9 @@ import (
 // unreadablePause is how long a rebuild waits before it tries unreadable blocks again. A pod may have written them.
 const unreadablePause = time.Minute
 
+// reportPause is the least time between two records of progress. Each causes work on several nodes.
+const reportPause = 10 * time.Second
+
 // work advances the rebuild or the verification that the object asks for. It reports whether there is one.
 func (v *volume) work(ctx context.Context, o *v1alpha1.VolumeMirror) (busy bool, err error) {
 	syncing := o.Status.In(v1alpha1.ReplicaSyncing)
@@ -130,10 +133,10 @@ func (v *volume) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 		return nil
 	}
 	percent := max(r.Progress, percentOf(j.offset.Load(), s.Size))
-	if percent == r.Progress && reflect.DeepEqual(r.Unreadable, unreadable) {
+	if (percent == r.Progress || time.Since(j.reported) < reportPause) && reflect.DeepEqual(r.Unreadable, unreadable) {
 		return nil
 	}
-	r.Progress, r.Unreadable = percent, unreadable
+	r.Progress, r.Unreadable, j.reported = percent, unreadable, time.Now()
 	return v.Objects.Update(ctx, o)
 }
 

@@ -120,7 +120,7 @@ func (v *volume) symptoms(s *state, all devices, ofLeg func(Leg) (string, devmap
 		symptoms = append(symptoms, fmt.Sprint(all[name].MirrorStatus, all[name].FailedPaths))
 	}
 	if j := v.job.Load(); j != nil {
-		symptoms = append(symptoms, fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size)))
+		symptoms = append(symptoms, fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))
 	}
 	return strings.Join(symptoms, "; ")
 }

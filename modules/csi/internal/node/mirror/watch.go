@@ -11,7 +11,7 @@ import (
 )
 
 // watchPeriod is how often the legs are observed while a change of the mirror waits.
-const watchPeriod = time.Second
+const watchPeriod = 2 * time.Second
 
 // whileUnchanged runs a change that may wait for I/O. If a leg fails or returns after it was observed, only
 // another decision can release that I/O. So the change is abandoned, and the error is errAgain.
