@@ -51,7 +51,7 @@ func TestDrivesThatFailSlowly(t *testing.T) {
 	volume := func(name string, more map[string]string) *world.Volume {
 		return raw(w, flow.Claim{Name: name, Size: "16Mi"}, class(suite.LVM, more))
 	}
-	one, two := volume("one", map[string]string{"replicas": "1"}), volume("two", map[string]string{"keep-alive-tmo": "10"})
+	one, two := volume("one", map[string]string{"replicas": "1"}), volume("two", nil)
 	three := volume("three", map[string]string{"replicas": "3", "node-selector": ""})
 	w.Start(world.NodeA, one, two, three)
 	w.Part("a bad block is taken from another replica", func(w *world.World) {
@@ -68,9 +68,13 @@ func TestDrivesThatFailSlowly(t *testing.T) {
 	w.Part("a migration names unreadable data, and goes on when told", func(w *world.World) { skipUnreadable(w, one) })
 	w.Part("a drive fails a flush", func(w *world.World) { failFlush(w, two) })
 	w.Part("a drive hangs", func(w *world.World) {
+		w.On(world.NodeA, "echo the drive hangs >/dev/kmsg")
 		repair := damage(w, two, second, 4096, 8, "delay $at 3600000")
 		w.In(two.Name, writeOne)
 		w.Await(two, "has given up "+second, givenUp(second, "it has completed no request"))
+		if waited := w.On(world.NodeA, "dmesg | sed -n '/the drive hangs/,$p' | grep 'QID.*timeout' | grep -v 'opcode 0xc ' || true"); waited != "" {
+			w.T.Errorf("the failover has waited for the kernel: %s", waited)
+		}
 		repair()
 		w.MustHeal(two)
 	})

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
@@ -61,22 +61,13 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) (err error) {
 	}
 }
 
-// Reset takes back the requests that a target has not answered, for which Disconnect would wait until they time out.
-// It returns when the resets have begun. The target must still answer its admin queue.
-func (i *Initiator) Reset(ctx context.Context, nqn string) error {
+// Interrupt takes back the requests that a target has not answered, for which Disconnect would wait until they
+// time out. The controllers then count as lost, and connect again after their delay.
+func (i *Initiator) Interrupt(ctx context.Context, nqn string) error {
 	controllers, err := i.sysfs.controllers(nqn)
 	for _, c := range controllers {
-		if c.state != stateLive {
-			continue
-		}
-		// The write returns only after the controller has connected again.
-		ended := make(chan error, 1)
-		go func() { ended <- i.set(ctx, c, "reset_controller", "1") }()
-		for state := c.state; state == stateLive && len(ended) == 0; state, _ = attribute(c.dir, "state") {
-			<-time.After(time.Millisecond)
-		}
-		if len(ended) > 0 {
-			err = errors.Join(err, <-ended)
+		if c.state == stateLive {
+			err = errors.Join(err, i.calls.Do(ctx, "interrupt "+c.dir, func() error { return i.kernel.Interrupt(filepath.Join(i.dev, c.name)) }))
 		}
 	}
 	return err

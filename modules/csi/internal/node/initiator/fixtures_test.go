@@ -86,6 +86,7 @@ type noKernel struct{}
 func (noKernel) Connect(string) (int, error)         { return 0, errors.New("no kernel") }
 func (noKernel) WriteAttribute(string, string) error { return errors.New("no kernel") }
 func (noKernel) HideAttribute(string) error          { return errors.New("no kernel") }
+func (noKernel) Interrupt(string) error              { return errors.ErrUnsupported }
 func (noKernel) ReadDevice(string, int64) error      { return errors.ErrUnsupported }
 
 func (noKernel) OpenDevice(string) (io.Closer, initiator.Number, error) {

@@ -1,12 +1,14 @@
 package initiator
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strconv"
 	"strings"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -28,6 +30,8 @@ type Kernel interface {
 	OpenDevice(path string) (io.Closer, Number, error)
 	// ReadDevice reads one block from the medium of a device with this size in bytes.
 	ReadDevice(path string, size int64) error
+	// Interrupt makes the kernel close the connections of the controller with this device node.
+	Interrupt(path string) error
 }
 
 // FabricsDevice is where the kernel takes connect options.
@@ -116,6 +120,23 @@ func (LinuxKernel) ReadDevice(path string, size int64) error {
 		_, err = device.ReadAt(make([]byte, 1), last)
 	}
 	return err
+}
+
+// Interrupt implements Kernel. It asks for the next asynchronous event with a timeout of a millisecond, and the kernel
+// takes the silence for a lost link. A reset would talk to the target, and can wait a minute for it.
+func (LinuxKernel) Interrupt(path string) error {
+	// NVME_IOCTL_ADMIN_CMD takes a struct nvme_passthru_cmd, of which these are the words.
+	const adminCommand, eventRequest, opcodeAt, timeoutAt, words = 0xc0484e41, 0x0c, 0, 16, 18
+	fd, err := unix.Open(path, unix.O_RDWR|unix.O_CLOEXEC|unix.O_NOFOLLOW, 0)
+	if err != nil {
+		return &os.PathError{Op: "open", Path: path, Err: err}
+	}
+	defer unix.Close(fd)
+	command := [words]uint32{opcodeAt: binary.NativeEndian.Uint32([]byte{eventRequest, 0, 0, 0}), timeoutAt: 1}
+	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(fd), adminCommand, uintptr(unsafe.Pointer(&command))); errno != 0 && errno != unix.EINTR {
+		return &os.PathError{Op: "interrupt", Path: path, Err: errno}
+	}
+	return nil
 }
 
 type fileDescriptor int

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// shortestHang is how long a drive may complete nothing, and shortestCrawl how long it may crawl. Both are at
-	// least twice the keep-alive timeout, by when the kernel has noticed a lost link.
-	shortestHang, shortestCrawl = 10 * time.Second, 20 * time.Second
+	// shortestHang is how long a drive may complete nothing, unless a lost link takes longer to be noticed. On average
+	// that is the keep-alive timeout and a quarter. It may crawl for twice as long.
+	shortestHang = 10 * time.Second
 	// A drive crawls if its requests take over crawlLatency, and crawlFactor times as long as those of another.
 	crawlLatency = time.Second
 	crawlFactor  = 10
@@ -71,7 +71,7 @@ func (h history) crawls() bool {
 func (p *pace) note(s *state, now time.Time, samples map[string]devmapper.Activity) {
 	limit := shortestHang
 	if seconds := s.Params.KeepAliveTimeout; seconds != nil {
-		limit = max(limit, 2*time.Duration(*seconds)*time.Second)
+		limit = max(limit, time.Duration(*seconds*5/4)*time.Second)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -79,7 +79,7 @@ func (p *pace) note(s *state, now time.Time, samples map[string]devmapper.Activi
 	p.histories, p.verdicts = map[string]history{}, map[string]error{}
 	for id, activity := range samples {
 		h := earlier[id]
-		if enough := h.over(max(limit, shortestCrawl)); enough != nil {
+		if enough := h.over(2 * limit); enough != nil {
 			h = enough
 		}
 		p.histories[id] = append(h, sample{now, activity})
@@ -92,7 +92,7 @@ func (p *pace) note(s *state, now time.Time, samples map[string]devmapper.Activi
 			case own.over(limit).hangs():
 				p.verdicts[leg.AttachmentID] = fmt.Errorf("it has completed no request for %s", limit)
 			case !has(s.Members, leg.Name), len(s.Members) <= s.MinCurrent: // its rebuild may be the cause, or I/O would stop
-			case own.over(max(limit, shortestCrawl)).crawls() && own.latency() > crawlFactor*p.histories[m.AttachmentID].latency():
+			case own.over(2*limit).crawls() && own.latency() > crawlFactor*p.histories[m.AttachmentID].latency():
 				p.verdicts[leg.AttachmentID] = fmt.Errorf("its requests take %s on average", own.latency().Round(time.Second/10))
 			}
 		}

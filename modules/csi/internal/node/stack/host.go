@@ -36,7 +36,7 @@ type Initiator interface {
 	Hold(ctx context.Context, d initiator.Device) (io.Closer, error)
 	FailFast(ctx context.Context, isOurs func(hostNQN string) bool) (int, error)
 	Disconnect(ctx context.Context, nqn string) error
-	Reset(ctx context.Context, nqn string) error
+	Interrupt(ctx context.Context, nqn string) error
 	Drop(ctx context.Context, nqn string, paths []initiator.Path) error
 	Owner(number blockdev.Number) (nqn string, found bool, err error)
 	Blocks(nqn string) ([]initiator.Block, error)

@@ -100,7 +100,7 @@ func (l legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
 func (l legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
 	s := l.stack(leg)
 	if leg.Hangs {
-		if err := l.Initiator.Reset(ctx, s.NQN()); err != nil {
+		if err := l.Initiator.Interrupt(ctx, s.NQN()); err != nil {
 			l.Log.Error(err, "the requests of a slow replica wait for their timeout", "replica", leg.Name)
 		}
 	}

@@ -162,6 +162,18 @@ func (k *Kernel) SetState(nqn, state string) error {
 	return k.sync()
 }
 
+// Interrupt implements initiator.Kernel.
+func (k *Kernel) Interrupt(path string) error {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	at := slices.IndexFunc(k.controllers, func(c *controller) bool { return c.name() == filepath.Base(path) })
+	if at < 0 {
+		return unix.ENOENT
+	}
+	k.controllers[at].state = "connecting"
+	return k.sync()
+}
+
 // SetPath puts the controller at one portal into a state; the empty state is a
 // controller that the kernel has given up.
 func (k *Kernel) SetPath(nqn string, p initiator.Portal, state string) error {
