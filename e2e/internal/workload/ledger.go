@@ -8,7 +8,10 @@ import (
 )
 
 // The ledger has Slots records, each in a chunk of its own, and is flushed after every PerFlush writes.
-const Slots, PerFlush = 60, 12
+const (
+	Slots    = 60
+	PerFlush = 12
+)
 
 // keepLedger prints the slots that it finds, and then overwrites them in turn. It reads back what each
 // flush has covered, because a lost write would otherwise be overwritten before the next pod looks.
