@@ -80,7 +80,7 @@ func (d *Demo) loseNode(ctx context.Context, s *shown, volume string) (string, e
 		return "", err
 	}
 	replicas, err := d.replicas(ctx, volume, "has lost a replica", func(m *v1alpha1.VolumeMirror) bool { return !flow.Replicated(m) })
-	return fmt.Sprintf("no write failed, and the longest pause was %.0fs (keep-alive %ss); %s; %s", log.Longest.Seconds(), keepAlive, same, replicas), err
+	return fmt.Sprintf("no write failed, and the longest round of the workload took %.0fs (keep-alive %ss); %s; %s", log.Longest.Seconds(), keepAlive, same, replicas), err
 }
 
 // heal boots that node, and compares the replicas when both are current.
