@@ -44,7 +44,7 @@ func TestClassesAreCompared(t *testing.T) {
 	}
 	for flag, want := range map[string]string{
 		"--classes=plain,fast": `CLASSES has "fast"`, "--classes=": "CLASSES is empty", "--size=1GB": `SIZE "1GB"`, "--turns=0": "TURNS 0",
-		"--image=" + prepare.WorkloadImage: "apt-get: not found",
+		"--image=" + prepare.BusyboxImage: "apt-get: not found",
 	} {
 		if code, table, said := run(flag); code == 0 || table != "" || !strings.Contains(said, want) {
 			t.Errorf("%s: exit code %d, %s%s; want a failure with %s", flag, code, table, said, want)

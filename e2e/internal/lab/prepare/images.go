@@ -19,6 +19,7 @@ const (
 	registry         = "distort.local"
 	PauseImage       = registry + "/pause:lab"
 	WorkloadImage    = registry + "/workload:lab"
+	BusyboxImage     = registry + "/busybox:lab"
 	ProvisionerImage = registry + "/csi-provisioner:v6.4.1"
 	AttacherImage    = registry + "/csi-attacher:v4.13.0"
 	ResizerImage     = registry + "/csi-resizer:v2.3.1"
@@ -33,7 +34,7 @@ func baseStep() Step {
 	return Step{
 		Name: StepBaseImages, Summary: "images of sidecars, pause and workloads", Needs: []string{"guest-tree", StepSidecars, StepApplications}, Lane: LaneCompile, Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("base-images 4").Strings("applications", applications)
+			key := cache.NewKey("base-images 5").Strings("applications", applications)
 			for _, dir := range []string{"cmd/pause", "cmd/fenceio", "internal/flow/fenceio", "cmd/workload", "internal/workload"} {
 				key.Tree(filepath.Join(w.Repo, "e2e", dir), "*.go")
 			}
@@ -65,7 +66,11 @@ func buildBaseImages(ctx context.Context, w *Workshop, dir string) error {
 	if err != nil {
 		return err
 	}
-	images := []oci.Image{workload, programImage(PauseImage, own, "")}
+	busybox, err := busyboxImage(ctx, w, BusyboxImage, oci.Entry{Path: "/data"})
+	if err != nil {
+		return err
+	}
+	images := []oci.Image{workload, busybox, programImage(PauseImage, own, "")}
 	programs, err := w.Artifact(StepSidecars)
 	if err != nil {
 		return err
