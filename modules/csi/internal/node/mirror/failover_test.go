@@ -81,6 +81,17 @@ func TestThePluginIsKilledAtAnyMoment(t *testing.T) {
 	}
 }
 
+func TestAReplicaThatLeavesGetsNoRequestOnceItIsStale(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		m.object.Spec.Replicas, m.object.Status.Replica("a").Leaving, m.object.ResourceVersion = 1, true, m.next()
+		m.until("it is stale", func() bool { return len(m.current()) == 1 })
+		before := a.data
+		m.request(write, 0)
+		m.awaitOnly(b)
+		m.expect(a.data == before, "it has got a write")
+	})
+}
+
 func TestWhicheverReturnsFirstGoesOn(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
 		a.cut, b.cut, b.unnoticed = true, true, true

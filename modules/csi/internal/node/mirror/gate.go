@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
@@ -60,7 +61,7 @@ func (v *volume) replaceMirror(ctx context.Context, s *state, mirror devmapper.D
 	top, err := v.device(s.top())
 	if err == nil && queues(top) {
 		if err = v.closeGate(top); err == nil {
-			err = v.awaitIdleLegs(ctx, mirror)
+			err = v.awaitIdleLegs(ctx, mirror.Mirror.Used())
 		}
 	}
 	if err == nil {
@@ -76,11 +77,11 @@ func (v *volume) replaceMirror(ctx context.Context, s *state, mirror devmapper.D
 }
 
 // awaitIdleLegs wants to see them idle several times, since a write passes through a kernel thread on its way to them.
-func (v *volume) awaitIdleLegs(ctx context.Context, mirror devmapper.Device) error {
+func (v *volume) awaitIdleLegs(ctx context.Context, legs []blockdev.Number) error {
 	const times = 3
 	idle := 0
 	return poll(ctx, func() (bool, error) {
-		for _, leg := range mirror.Mirror.Used() {
+		for _, leg := range legs {
 			if a, err := v.Mapper.Activity(leg); err != nil || a.InFlight > 0 {
 				idle = 0
 				return false, err

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
@@ -81,7 +82,26 @@ func (v *volume) judge(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, 
 	if err == nil && all.contain(s.unjudged) {
 		err = errAgain
 	}
+	if err == nil && !slices.ContainsFunc(members, member.troubled) && !v.closing.Load() {
+		err = v.part(ctx, all[s.top()], d.drop)
+	}
 	return d, err
+}
+
+// part stops the I/O to members that leave although they work. They are fenced as soon as they are stale, and the
+// kernel would log an error for each request that is still on its way. The gate opens when they are redirected.
+func (v *volume) part(ctx context.Context, top devmapper.Device, leaving []member) error {
+	if err := v.closeGate(top); err != nil {
+		return err
+	}
+	var legs []blockdev.Number
+	for _, m := range leaving {
+		legs = append(legs, m.Queue.Number)
+	}
+	ctx, cancel := context.WithTimeout(ctx, v.Patience/2)
+	defer cancel()
+	_ = v.awaitIdleLegs(ctx, legs) // a request that takes longer is sent again, as in a failover
+	return nil
 }
 
 // awaitAnswer returns when one of the legs has served a read. A link looks well for seconds after it was lost. If
