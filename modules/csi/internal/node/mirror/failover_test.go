@@ -92,6 +92,16 @@ func TestAReplicaThatLeavesGetsNoRequestOnceItIsStale(t *testing.T) {
 	})
 }
 
+func TestIOGoesOnIfAReplicaCannotBeRecordedAsLeft(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, _ *replica) {
+		m.object.Spec.Replicas, m.object.Status.Replica("a").Leaving, m.object.ResourceVersion, m.lateAnswer = 1, true, m.next(), true
+		m.until("the record fails", func() bool { return m.late != nil })
+		m.request(write, 0)
+		m.pass(2 * effectTime)
+		m.expect(m.idle(), "the write waits for the next repair")
+	})
+}
+
 func TestWhicheverReturnsFirstGoesOn(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
 		a.cut, b.cut, b.unnoticed = true, true, true

@@ -96,7 +96,7 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 	if failure, err = v.chooseMembers(ctx, o, members, all); errors.Is(err, ErrAway) {
 		return "", errors.Join(err, v.repairLinks(ctx, members), v.converge(ctx))
 	} else if failure != "" || err != nil {
-		return failure, err
+		return failure, errors.Join(err, v.adjustGate(s)) // it may have been closed for a replica that could not leave
 	}
 	if waiting {
 		return "", v.whileUnchanged(ctx, members, all, v.converge)
