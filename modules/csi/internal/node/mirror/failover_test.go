@@ -92,6 +92,21 @@ func TestAReplicaThatLeavesGetsNoRequestOnceItIsStale(t *testing.T) {
 	})
 }
 
+func TestAReplicaDoesNotLeaveWithTheOnlyCopyOfAWrite(t *testing.T) {
+	for moment := range time.Duration(16) {
+		scenario(t, 2, 1, func(m *model, _, b *replica) {
+			m.object.Spec.Replicas, m.object.Status.Replica("a").Leaving, m.object.ResourceVersion = 1, true, m.next()
+			m.pass(moment * effectTime / 2)
+			b.ailment = badFlush
+			m.request(flush, 0)
+			m.request(write, 1)
+			m.request(write, 1)
+			b.ailment = sound
+			m.until("one is given up", func() bool { return len(m.current()) == 1 })
+		})
+	}
+}
+
 func TestIOGoesOnIfAReplicaCannotBeRecordedAsLeft(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, _, _ *replica) {
 		m.object.Spec.Replicas, m.object.Status.Replica("a").Leaving, m.object.ResourceVersion, m.lateAnswer = 1, true, m.next(), true

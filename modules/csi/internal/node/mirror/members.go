@@ -79,11 +79,13 @@ func (v *volume) judge(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, 
 		return d, err
 	}
 	all, err := v.devicesOf(s)
-	if err == nil && all.contain(s.unjudged) {
-		err = errAgain
-	}
 	if err == nil && !slices.ContainsFunc(members, member.troubled) && !v.closing.Load() {
-		err = v.part(ctx, all[s.top()], d.drop)
+		if err = v.part(ctx, all[s.top()], d.drop); err == nil {
+			all, err = v.devicesOf(s)
+		}
+	}
+	if err == nil && all.contain(s.unjudged) {
+		err = errAgain // a member that is about to go may be the only one with all writes
 	}
 	return d, err
 }
