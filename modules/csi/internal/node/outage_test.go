@@ -131,6 +131,23 @@ func TestOnlyAnErrorThatOneRequestGetsAgainAndAgainReachesThePod(t *testing.T) {
 	}
 }
 
+func TestShortBurstsOfErrorsDoNotAddUp(t *testing.T) {
+	h := newHost(t)
+	h.must(inUse(h))
+	stacks := h.stacks()
+	for range 10 {
+		h.must(h.mapper.FailPaths(h.queue().Name, devmapper.Paths))
+		for range 2 {
+			h.elapsed += 2 * time.Second
+			_, err := stacks.Repair(t.Context(), theVolume)
+			h.must(err)
+		}
+	}
+	if slices.Contains(h.ops, "queueing false") {
+		t.Error("the pod has got an error")
+	}
+}
+
 func TestOnlyADeadConnectionWithoutAttachmentIsEnded(t *testing.T) {
 	for name, c := range map[string]struct {
 		state string

@@ -14,8 +14,8 @@ type member struct {
 	Link
 	// health shows the errors that its queue passes on, such as "no space" or a medium error.
 	health devmapper.Health
-	// refuses: its queue holds a request that it fails again and again, while it serves others.
-	refuses bool
+	// hopeless: its queue holds a request that it fails again and again, while it serves others.
+	hopeless bool
 	// lost is why it may never be used again. It is known only after an attempt to repair the link.
 	lost string
 }
@@ -92,7 +92,7 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 		}
 	}
 	keep := working
-	intact := slices.IndexFunc(usable, func(m member) bool { return (m.Away == nil || m.refuses) && m.health != devmapper.FailedWrite })
+	intact := slices.IndexFunc(usable, func(m member) bool { return (m.Away == nil || m.hopeless) && m.health != devmapper.FailedWrite })
 	staying := slices.DeleteFunc(slices.Clone(working), func(m member) bool { return o.Status.Replica(m.Name).Leaving })
 	switch {
 	case len(staying) < len(working) && len(staying) >= int(o.Spec.Replicas):

@@ -65,6 +65,8 @@ type device struct {
 	suspending, removing bool
 	// deferred wait for the next table, and held are in flight in this one.
 	deferred, held []*bio
+	// retries is how many repairs in a row have found all paths failed.
+	retries int
 	raid
 }
 

@@ -13,6 +13,8 @@ import (
 // links are a process as Links, whose Remove is not that of the Mapper.
 type links struct{ *process }
 
+const maxRetries = 3
+
 func queueName(leg Leg) string { return "queue-" + leg.Name + leg.AttachmentID }
 
 func (l links) Observe(leg Leg) (link Link, err error) {
@@ -27,6 +29,8 @@ func (l links) Observe(leg Leg) (link Link, err error) {
 		if c := l.kernel.connections[queue.Backing.Minor]; c.admits() && (!c.cut || c.unnoticed || c.former) {
 			if link.Disk = queue.Backing.String(); queue.FailedPaths < devmapper.Paths {
 				link.Away = nil
+			} else {
+				link.Refuses = queue.retries == maxRetries
 			}
 		}
 		return nil
@@ -62,6 +66,9 @@ func (l links) Repair(_ context.Context, leg *Leg) (lost string, err error) {
 		case r.admitted != leg.AttachmentID || r.lostCache():
 			lost = "it has ended"
 		case queue != nil && queue.Works():
+			if queue.retries++; queue.FailedPaths < devmapper.Paths || queue.retries > maxRetries {
+				queue.retries = 0
+			}
 			queue.FailedPaths, queue.Queueing = 0, true
 			take(&queue.held, queue.dispatch)
 		}

@@ -62,6 +62,8 @@ type Link struct {
 	Disk string
 	// Away is why I/O does not reach the replica now.
 	Away error
+	// Refuses: its queue holds a request that has failed again after each of several repairs.
+	Refuses bool
 }
 
 // Links connect legs; package stack has the real ones.
@@ -161,9 +163,6 @@ type volume struct {
 	pace  pace
 	// blinding: the queue of the joining leg fails on purpose.
 	blinding atomic.Bool
-	// refusals has, by attachment ID, how many repairs in a row have found that a member answers and fails a request.
-	refusals map[string]int
-	refused  time.Time
 	// converged names the mirror of the last generation whose devices were completed.
 	converged string
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.

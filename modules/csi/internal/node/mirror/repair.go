@@ -63,9 +63,6 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		err = v.setGate(s, all)
 	}
 	well := !slices.ContainsFunc(members, member.troubled) && !all.contain(troubled)
-	if well && time.Since(v.refused) > refusalMemory {
-		v.refusals = nil
-	}
 	switch {
 	case err != nil:
 		return "", err
@@ -182,26 +179,15 @@ func (v *volume) repairLinks(ctx context.Context, members []member) error {
 	return err
 }
 
-// maxRefusals is how many repairs in a row try a request again that a member fails with an unspecific error.
-const maxRefusals = 3
-
-// refusalMemory is how long a drive may take to fail that request on all paths again.
-const refusalMemory = time.Minute
-
 // revive is for a volume none of whose members works. It marks those that will never serve a request that waits.
 func (v *volume) revive(ctx context.Context, top devmapper.Device, members []member) (err error) {
 	probing, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
-	earlier := v.refusals
-	v.refusals = map[string]int{}
-	for i := range members {
-		if m := &members[i]; m.Queue.FailedPaths == devmapper.Paths && v.Links.Probe(probing, m.Leg) == nil {
-			v.refusals[m.AttachmentID], v.refused = earlier[m.AttachmentID]+1, time.Now()
-			m.refuses = earlier[m.AttachmentID] >= maxRefusals
-		}
+	for i, m := range members {
+		members[i].hopeless = m.Refuses && v.Links.Probe(probing, m.Leg) == nil
 	}
-	if len(members) == 1 && members[0].refuses {
-		v.refusals, err = nil, v.failWaiting(top, members[0].Queue)
+	if len(members) == 1 && members[0].hopeless {
+		err = v.failWaiting(top, members[0].Queue)
 	}
 	return errors.Join(err, v.repairLinks(ctx, members))
 }

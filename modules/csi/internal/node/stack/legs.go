@@ -40,7 +40,8 @@ var (
 )
 
 func (l legs) Observe(leg mirror.Leg) (mirror.Link, error) {
-	st, err := l.stack(leg).Observe()
+	s := l.stack(leg)
+	st, err := s.Observe()
 	if err != nil {
 		return mirror.Link{}, err
 	}
@@ -50,7 +51,7 @@ func (l legs) Observe(leg mirror.Leg) (mirror.Link, error) {
 	case st.Away == nil && !slices.ContainsFunc(st.paths, l.Initiator.Serves):
 		st.Away = errStandby
 	}
-	return mirror.Link{Queue: st.queue, Disk: st.namespace.Path, Away: st.Away}, nil
+	return mirror.Link{Queue: st.queue, Disk: st.namespace.Path, Away: st.Away, Refuses: queue{s}.refuses(st.queue)}, nil
 }
 
 func (l legs) Probe(ctx context.Context, leg mirror.Leg) error {

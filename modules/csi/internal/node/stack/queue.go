@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
@@ -165,66 +164,6 @@ func (q queue) table(ctx context.Context, st *State) (devmapper.Table, error) {
 		return want, nil
 	}
 	return want, q.checkSameAttachment(ctx, d)
-}
-
-const (
-	// maxRetries is how many repairs in a row release a queue that then fails all paths again.
-	maxRetries = 3
-	// failingTime is what the kernel gets to fail a queue.
-	failingTime = 50 * time.Millisecond
-	// calmTime is longer than a request can take. Until then it may be failing one path after the other, and
-	// would never get to the last if they were reinstated.
-	calmTime = 40 * time.Second
-)
-
-// pathFailures is what the repairs of a queue have seen.
-type pathFailures struct {
-	// So many paths have been failed since that time.
-	paths int
-	since time.Time
-	// retries is how often in a row all had failed.
-	retries int
-}
-
-// reinstate gives the device all its paths back. While the target fails every request, its device is missing, and I/O
-// waits. If it serves others and fails one again and again, that error is the pod's to see, and the queue is failed.
-func (q queue) reinstate(ctx context.Context, st *State) error {
-	d := st.queue
-	stored, _ := q.retries.LoadAndDelete(q.queuePrefix())
-	seen, _ := stored.(pathFailures)
-	if seen.paths != d.FailedPaths {
-		seen.paths, seen.since = d.FailedPaths, q.Now()
-	}
-	switch {
-	case d.FailedPaths == devmapper.Paths:
-		if err := q.patiently(ctx, func(ctx context.Context) error { return q.read(ctx, st.namespace) }); err != nil {
-			return errorf(ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
-		}
-		if seen.retries < maxRetries || q.leg { // a mirror has other replicas to ask, and a queue above
-			q.retries.Store(q.queuePrefix(), pathFailures{since: q.Now(), retries: seen.retries + 1})
-		} else if err := q.failQueue(d); err != nil {
-			return err
-		}
-	case d.Queueing && q.Now().Sub(seen.since) < calmTime:
-		q.retries.Store(q.queuePrefix(), seen)
-		return nil
-	}
-	if d.FailedPaths > 0 {
-		if err := q.Mapper.Reinstate(d); err != nil {
-			return err
-		}
-	}
-	if d.Queueing && d.FailedPaths == 0 {
-		return nil
-	}
-	return q.Mapper.SetQueueing(d.Name, true)
-}
-
-func (q queue) failQueue(d devmapper.Device) error {
-	q.Log.Info("the target keeps failing a request; the I/O that is queued fails", "volume", q.ID)
-	err := q.Mapper.SetQueueing(d.Name, false)
-	<-time.After(failingTime)
-	return err
 }
 
 // checkSameAttachment proves that a new connection belongs to the attachment whose I/O is queued. A host NQN

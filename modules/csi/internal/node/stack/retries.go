@@ -1,0 +1,94 @@
+package stack
+
+import (
+	"context"
+	"time"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+)
+
+const (
+	// maxRetries is how many repairs in a row release a queue that then fails all paths again.
+	maxRetries = 3
+	// failingTime is what the kernel gets to fail a queue.
+	failingTime = 50 * time.Millisecond
+	// calmTime is longer than a request can take. Until then it may be failing one path after the other, and
+	// would never get to the last if they were reinstated.
+	calmTime = 40 * time.Second
+	// promptTime is how long a request that has failed all paths between two repairs takes at most to fail one.
+	promptTime = 500 * time.Millisecond
+)
+
+// pathFailures is what the repairs of a queue have seen.
+type pathFailures struct {
+	// So many paths have been failed since that time.
+	paths int
+	since time.Time
+	// retries is how often in a row all had failed.
+	retries int
+	// gradual: the last time, they failed one after the other.
+	gradual bool
+}
+
+// refuses reports whether the queue holds a request that has failed too often to be tried again.
+func (q queue) refuses(d devmapper.Device) bool {
+	stored, _ := q.retries.Load(q.queuePrefix())
+	seen, _ := stored.(pathFailures)
+	return d.FailedPaths == devmapper.Paths && seen.retries >= maxRetries
+}
+
+// recovered reports whether the requests that the last repair has released have succeeded.
+func (q queue) recovered(d devmapper.Device, seen pathFailures) bool {
+	if d.FailedPaths > 0 || seen.retries == 0 {
+		return false
+	}
+	if !seen.gradual {
+		return q.Now().Sub(seen.since) > promptTime
+	}
+	activity, err := q.Mapper.Activity(d.Number)
+	return err == nil && activity.InFlight == 0
+}
+
+// reinstate gives the device all its paths back. While the target fails every request, its device is missing, and I/O
+// waits. If it serves others and fails one again and again, that error is the pod's to see, and the queue is failed.
+func (q queue) reinstate(ctx context.Context, st *State) error {
+	d := st.queue
+	stored, _ := q.retries.LoadAndDelete(q.queuePrefix())
+	seen, _ := stored.(pathFailures)
+	if seen.paths != d.FailedPaths {
+		seen.paths, seen.since, seen.gradual = d.FailedPaths, q.Now(), seen.paths > 0
+	}
+	switch {
+	case d.FailedPaths == devmapper.Paths:
+		if err := q.patiently(ctx, func(ctx context.Context) error { return q.read(ctx, st.namespace) }); err != nil {
+			return errorf(ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
+		}
+		if seen.retries < maxRetries {
+			q.retries.Store(q.queuePrefix(), pathFailures{since: q.Now(), retries: seen.retries + 1, gradual: seen.gradual})
+		} else if err := q.failQueue(d); err != nil {
+			return err
+		}
+	case d.Queueing && q.Now().Sub(seen.since) < calmTime && !q.recovered(d, seen):
+		q.retries.Store(q.queuePrefix(), seen)
+		return nil
+	}
+	if d.FailedPaths > 0 {
+		if err := q.Mapper.Reinstate(d); err != nil {
+			return err
+		}
+	}
+	if d.Queueing && d.FailedPaths == 0 {
+		return nil
+	}
+	return q.Mapper.SetQueueing(d.Name, true)
+}
+
+func (q queue) failQueue(d devmapper.Device) error {
+	if q.leg {
+		return nil // its mirror has other replicas to ask, and a queue above
+	}
+	q.Log.Info("the target keeps failing a request; the I/O that is queued fails", "volume", q.ID)
+	err := q.Mapper.SetQueueing(d.Name, false)
+	<-time.After(failingTime)
+	return err
+}
