@@ -49,6 +49,9 @@ func diverged(d devmapper.Device) bool {
 			unexplained--
 		}
 	}
+	if strings.HasSuffix(d.Name, roleJoin) && d.Health[0] == devmapper.FailedWrite {
+		unexplained-- // that hides the failed read by which it was blinded
+	}
 	return unexplained > 0 || d.Equal == d.Regions && slices.Contains(d.Health[:], devmapper.FailedWrite)
 }
 
