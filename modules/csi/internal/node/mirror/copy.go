@@ -117,7 +117,8 @@ func (c *copier) writes() (w devmapper.Writes) {
 // unchanged reports whether the replica still has the right data at an offset, and has failed in no worse way than this.
 func (c *copier) unchanged(offset int64, worst devmapper.Health) bool {
 	was := c.s.Absent[c.s.Joining.UID]
-	return c.missed.Area > 0 && c.missed.At(offset) == 0 && was.Health <= worst && was.WriteCache == c.s.Joining.WriteCache
+	return c.missed.Area > 0 && c.missed.At(offset) == 0 && was.Health <= worst && was.WriteCache == c.s.Joining.WriteCache &&
+		(was.Rebuilt == nil || was.Rebuilt.covers(offset))
 }
 
 // each visits chunks one after the other.

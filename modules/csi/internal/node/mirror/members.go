@@ -47,11 +47,7 @@ func (v *volume) chooseMembers(ctx context.Context, o *v1alpha1.VolumeMirror, me
 		}
 	}
 	if abort {
-		if joiner.absence().Health != devmapper.Healthy {
-			delete(s.Absent, joiner.UID)
-		}
-		s.Joining.Hangs = v.pace.slow(joiner.Leg) != nil
-		s.endJoin()
+		v.dropJoiner(s, all[s.top()], joiner)
 	}
 	if s.Complete = complete(o, d.keep); renew {
 		s.Generation, s.Members = s.Generation+1, d.keep
@@ -127,21 +123,45 @@ func (v *volume) awaitAnswer(ctx context.Context, legs []Leg) error {
 }
 
 // drop notes in s what the members that are given up will lack. A write is counted when it ends, and so far none has
-// ended without them. The counters are not cleared while another replica needs them.
+// ended without them.
 func (v *volume) drop(o *v1alpha1.VolumeMirror, s *state, top devmapper.Device, dropped []member) {
 	maps.DeleteFunc(s.Absent, func(uid string, _ absence) bool {
 		return !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return string(r.UID) == uid })
 	})
-	counted := len(s.Absent) > 0
-	if !counted && len(dropped) > 0 && top.Size == s.Size {
-		counted, s.Absent = v.Mapper.ClearWrites(top) == nil, map[string]absence{}
-	}
+	counted := len(dropped) > 0 && v.countFromNow(s, top)
 	for _, m := range dropped {
 		m.Hangs = v.pace.slow(m.Leg) != nil
 		if s.Dropped = append(s.Dropped, m.Leg); counted {
 			s.Absent[m.UID] = m.absence()
 		}
 	}
+}
+
+// dropJoiner ends a rebuild, and notes in s what the next one need not copy again.
+func (v *volume) dropJoiner(s *state, top devmapper.Device, joiner member) {
+	now := joiner.absence()
+	now.Rebuilt = new(s.Joining.Progress)
+	was, known := s.Absent[joiner.UID]
+	switch {
+	case now.Health != devmapper.Healthy:
+		delete(s.Absent, joiner.UID)
+	case !s.joined(), now.Rebuilt.Offset == 0:
+	case known && was.Health == devmapper.Healthy && was.WriteCache == now.WriteCache && (was.Rebuilt == nil || was.Rebuilt.Offset > now.Rebuilt.Offset):
+		// More is known from earlier.
+	case v.countFromNow(s, top):
+		s.Absent[joiner.UID] = now
+	}
+	s.Joining.Hangs = v.pace.slow(joiner.Leg) != nil
+	s.endJoin()
+}
+
+// countFromNow clears the counters unless another replica needs them. It reports whether writes are counted.
+func (v *volume) countFromNow(s *state, top devmapper.Device) bool {
+	if len(s.Absent) > 0 {
+		return true
+	}
+	s.Absent = map[string]absence{}
+	return top.Size == s.Size && v.Mapper.ClearWrites(top) == nil
 }
 
 // lastResort is the node whose replica goes first when this node is going down; it is empty otherwise.

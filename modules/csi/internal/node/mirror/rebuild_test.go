@@ -126,6 +126,42 @@ func TestUnreadableDataWaitsForTheAdministratorOrAWrite(t *testing.T) {
 	}
 }
 
+func TestAnInterruptedRebuildGoesOnWhereItWas(t *testing.T) {
+	for _, linkLost := range []bool{false, true} {
+		scenario(t, 2, 1, func(m *model, a, b *replica) {
+			b.ailment = full // so it must be compared as a whole
+			m.request(write, 1)
+			m.awaitOnly(a)
+			a.bad[1], b.ailment = true, sound
+			b.bad[1] = true
+			m.until("it is reported", func() bool { return m.object.Status.Replica("b").Unreadable != nil })
+			if b.cut = linkLost; !linkLost {
+				m.request(read, 1)
+			}
+			m.until("the rebuild ends", func() bool { return m.state().Joining == nil && len(m.state().Dropped) == 0 })
+			m.request(write, 3)
+			a.compared = 0
+			m.heal()
+			m.expect(a.compared == 2, "%d regions were read, want the unreadable and the written one", a.compared)
+		})
+	}
+}
+
+func TestAFullJoiningReplicaCostsNoMember(t *testing.T) {
+	for parity := range 2 {
+		scenario(t, 3, 1, func(m *model, a, _ *replica) {
+			c := m.replicas["c"]
+			m.without(c, write, 0, 3)
+			m.plugin.kernel.devices = append(m.plugin.kernel.devices, make([]*device, parity)...) // decides whether a mirror's first event counts
+			m.until("the copy begins", func() bool { return a.compared > 0 })
+			c.ailment = full
+			m.request(write, 1)
+			m.until("the write ends", m.idle)
+			m.expect(len(m.current()) == 2, "%d replicas are current", len(m.current()))
+		})
+	}
+}
+
 // Writes need two replicas, and the only current one has been full.
 func TestARebuildFromAReplicaThatHasFailedAWrite(t *testing.T) {
 	scenario(t, 2, 2, func(m *model, a, b *replica) {

@@ -41,7 +41,7 @@ type state struct {
 	Dropped []Leg `json:"dropped,omitempty"`
 	// Unused never were members, or are not yet. Their I/O fails.
 	Unused []Leg `json:"unused,omitempty"`
-	// Absent are the former members since whose loss all writes were counted. The key is their UID.
+	// Absent are the former legs since whose loss all writes were counted. The key is their UID.
 	Absent  map[string]absence `json:"absent,omitempty"`
 	Joining *joining           `json:"joining,omitempty"`
 }
@@ -51,6 +51,8 @@ type state struct {
 type absence struct {
 	WriteCache string           `json:"writeCache,omitempty"`
 	Health     devmapper.Health `json:"health,omitempty"`
+	// Rebuilt is set for one that was no member yet. It also lacks what its rebuild had not copied.
+	Rebuilt *progress `json:"rebuilt,omitempty"`
 }
 
 // joining is the replica that is being rebuilt.
@@ -69,6 +71,14 @@ type progress struct {
 	Offset int64 `json:"offset"`
 	// Unreadable is what no member could read, in ascending order.
 	Unreadable []v1alpha1.ByteRange `json:"unreadable,omitempty"`
+}
+
+// covers reports whether the whole chunk around an offset was copied.
+func (p *progress) covers(offset int64) bool {
+	from := offset / chunkSize * chunkSize
+	return offset < p.Offset && !slices.ContainsFunc(p.Unreadable, func(r v1alpha1.ByteRange) bool {
+		return r.Offset < from+chunkSize && from < r.Offset+r.Length
+	})
 }
 
 // top names the device that pods use.
