@@ -127,6 +127,16 @@ func TestWhicheverReturnsFirstGoesOn(t *testing.T) {
 	})
 }
 
+func TestANodeThatGoesDownKeepsAReplicaThatAnswers(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		a.cut, a.unnoticed = true, true
+		m.plugin.mirrors.closing.Store(true)
+		began := time.Now()
+		m.awaitOnly(b)
+		m.expect(time.Since(began) < m.plugin.mirrors.Patience, "it has taken %s", time.Since(began))
+	})
+}
+
 // The leg that has failed a flush looks healthy and is behind, and the one with all writes loses its link.
 func TestTheLegThatIsBehindIsNeverServed(t *testing.T) {
 	for _, s := range []sabotage{noSabotage, flushHidden} {

@@ -2,11 +2,8 @@ package mirror
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -66,7 +63,11 @@ func (v *volume) judge(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, 
 		s.Judged = append(slices.Clone(s.Judged), mirror.Name)
 		return decideDiverged(o, members, reader), err
 	}
-	d := decide(o, members, v.lastResort(s))
+	candidates := members
+	if v.lastResort(s) != "" && len(members) > 1 {
+		candidates = v.markSilent(ctx, members)
+	}
+	d := decide(o, candidates, v.lastResort(s))
 	usable := func(m member) bool { return m.lost == "" && m.Queue.Name != "" && current(o, m.Leg) }
 	if !s.Published || len(d.keep) == 0 || !slices.ContainsFunc(d.drop, usable) {
 		return d, nil
@@ -100,26 +101,6 @@ func (v *volume) part(ctx context.Context, top devmapper.Device, leaving []membe
 	defer cancel()
 	_ = v.awaitIdleLegs(ctx, legs) // a request that takes longer is sent again, as in a failover
 	return nil
-}
-
-// awaitAnswer returns when one of the legs has served a read. A link looks well for seconds after it was lost. If
-// all are lost, none may be given up, since whichever returns first has all writes.
-func (v *volume) awaitAnswer(ctx context.Context, legs []Leg) error {
-	ctx, cancel := context.WithTimeout(ctx, v.Patience)
-	defer cancel()
-	var answered atomic.Bool
-	err := forEach(legs, func(leg *Leg) error {
-		err := v.Links.Probe(ctx, *leg)
-		if err == nil {
-			answered.Store(true)
-			cancel()
-		}
-		return err
-	})
-	if answered.Load() {
-		return nil
-	}
-	return errors.Join(fmt.Errorf("%w: none is given up before another one has answered", ErrAway), err)
 }
 
 // drop notes in s what the members that are given up will lack. A write is counted when it ends, and so far none has
