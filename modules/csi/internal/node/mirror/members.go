@@ -111,7 +111,7 @@ func (v *volume) drop(o *v1alpha1.VolumeMirror, s *state, top devmapper.Device, 
 	})
 	counted := len(dropped) > 0 && v.countFromNow(s, top)
 	for _, m := range dropped {
-		m.Hangs = v.pace.slow(m.Leg) != nil
+		m.Hangs = v.pace.giveUp(m.Leg)
 		if s.Dropped = append(s.Dropped, m.Leg); counted {
 			s.Absent[m.UID] = m.absence()
 		}
@@ -132,7 +132,7 @@ func (v *volume) dropJoiner(s *state, top devmapper.Device, joiner member) {
 	case v.countFromNow(s, top):
 		s.Absent[joiner.UID] = now
 	}
-	s.Joining.Hangs = v.pace.slow(joiner.Leg) != nil
+	s.Joining.Hangs = v.pace.giveUp(joiner.Leg)
 	s.endJoin()
 }
 

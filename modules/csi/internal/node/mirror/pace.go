@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -25,6 +26,15 @@ type pace struct {
 	mu        sync.Mutex
 	histories map[string]history
 	verdicts  map[string]error
+	// suspects are the UIDs of replicas that were given up as slow, and have not kept up with the pods' writes since.
+	suspects map[string]bool
+}
+
+// crawlError is the verdict on a leg whose requests take so long.
+type crawlError struct{ latency time.Duration }
+
+func (e crawlError) Error() string {
+	return fmt.Sprintf("its requests take %s on average", e.latency.Round(time.Second/10))
 }
 
 type sample struct {
@@ -67,12 +77,17 @@ func (h history) crawls() bool {
 		h.last().BytesRead-h[0].BytesRead < seconds*busyReading && h.last().BytesWritten-h[0].BytesWritten < seconds*busyWriting
 }
 
+// hangLimit is how long a drive may complete nothing.
+func (s *state) hangLimit() time.Duration {
+	if seconds := s.Params.KeepAliveTimeout; seconds != nil {
+		return max(shortestHang, time.Duration(*seconds*5/4)*time.Second)
+	}
+	return shortestHang
+}
+
 // note takes a sample of each leg whose link works. A leg counts as slow only beside a member that is not.
 func (p *pace) note(s *state, now time.Time, samples map[string]devmapper.Activity) {
-	limit := shortestHang
-	if seconds := s.Params.KeepAliveTimeout; seconds != nil {
-		limit = max(limit, time.Duration(*seconds*5/4)*time.Second)
-	}
+	limit := s.hangLimit()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	earlier := p.histories
@@ -84,19 +99,73 @@ func (p *pace) note(s *state, now time.Time, samples map[string]devmapper.Activi
 		}
 		p.histories[id] = append(h, sample{now, activity})
 	}
+	working := slices.DeleteFunc(slices.Clone(s.Members), func(m Leg) bool {
+		recent := p.histories[m.AttachmentID].over(limit / 2)
+		return recent == nil || recent.hangs()
+	})
 	for _, leg := range s.active() {
 		own := p.histories[leg.AttachmentID]
-		for _, m := range s.Members {
-			switch other := p.histories[m.AttachmentID].over(limit / 2); {
-			case m.Name == leg.Name, other == nil, other.hangs():
-			case own.over(limit).hangs():
-				p.verdicts[leg.AttachmentID] = fmt.Errorf("it has completed no request for %s", limit)
-			case !has(s.Members, leg.Name), len(s.Members) <= s.MinCurrent: // its rebuild may be the cause, or I/O would stop
-			case own.over(2*limit).crawls() && own.latency() > crawlFactor*p.histories[m.AttachmentID].latency():
-				p.verdicts[leg.AttachmentID] = fmt.Errorf("its requests take %s on average", own.latency().Round(time.Second/10))
-			}
+		others := slices.DeleteFunc(slices.Clone(working), func(m Leg) bool { return m.Name == leg.Name || p.verdicts[m.AttachmentID] != nil })
+		switch {
+		case len(others) == 0:
+		case own.over(limit).hangs():
+			p.verdicts[leg.AttachmentID] = fmt.Errorf("it has completed no request for %s", limit)
+		case len(others) < s.MinCurrent: // I/O would stop without it
+		case !has(s.Members, leg.Name) && !p.suspects[leg.UID]: // its rebuild may be the cause
+		case p.lags(own.over(2*limit), others):
+			p.verdicts[leg.AttachmentID] = crawlError{own.latency()}
 		}
 	}
+}
+
+// lags reports whether a leg crawls beside one of the others.
+func (p *pace) lags(own history, others []Leg) bool {
+	return own.crawls() && slices.ContainsFunc(others, func(m Leg) bool {
+		other := p.histories[m.AttachmentID]
+		return other != nil && own.latency() > crawlFactor*other.latency()
+	})
+}
+
+// excuse withdraws the verdicts on legs that are not much slower than another one's answer to a read, and reports
+// whether there was one. A leg that gets no requests has no latency to compare with.
+func (p *pace) excuse(answer time.Duration) (excused bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for id, verdict := range p.verdicts {
+		if crawl, is := errors.AsType[crawlError](verdict); is && answer > crawlLatency/2 && crawl.latency <= crawlFactor*answer {
+			delete(p.verdicts, id)
+			delete(p.histories, id)
+			excused = true
+		}
+	}
+	return excused
+}
+
+// giveUp reports whether a leg is slow, and remembers its replica if so.
+func (p *pace) giveUp(leg Leg) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.verdicts[leg.AttachmentID] == nil {
+		return false
+	}
+	if p.suspects == nil {
+		p.suspects = map[string]bool{}
+	}
+	p.suspects[leg.UID] = true
+	return true
+}
+
+// admit reports whether the joining replica may become current. One that was slow must first keep up for a while.
+// Otherwise its rebuild fails, so the pauses between attempts grow, and it is replaced in the end.
+func (p *pace) admit(s *state) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	recent := p.histories[s.Joining.AttachmentID].over(s.hangLimit())
+	if p.suspects[s.Joining.UID] && s.joined() && (recent == nil || recent.hangs() || p.lags(recent, s.Members)) {
+		return false
+	}
+	delete(p.suspects, s.Joining.UID)
+	return true
 }
 
 // slow returns why a leg should be given up, or nil.
@@ -106,8 +175,9 @@ func (p *pace) slow(leg Leg) error {
 	return p.verdicts[leg.AttachmentID]
 }
 
-// checkPace keeps a drive that crawls from becoming a leg, where each write of a pod would wait for it.
-func checkPace(member, target Disk) error {
+// checkPace keeps a drive that crawls from becoming a leg, where each write of a pod would wait for it. usual
+// returns what a request of a member takes.
+func checkPace(target Disk, usual func() time.Duration) error {
 	const attempts = 3
 	var took time.Duration
 	for range attempts {
@@ -120,9 +190,18 @@ func checkPace(member, target Disk) error {
 			return nil
 		}
 	}
-	began := time.Now()
-	if _ = readBlock(member, 0); took <= crawlFactor*time.Since(began) {
+	if took <= crawlFactor*usual() {
 		return nil
 	}
 	return fmt.Errorf("it takes %s to read and write a block", took.Round(time.Second/10))
+}
+
+// latency is that of a leg's recent requests, or zero.
+func (p *pace) latency(leg Leg) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if h := p.histories[leg.AttachmentID]; h != nil {
+		return h.latency()
+	}
+	return 0
 }

@@ -1,44 +1,95 @@
 package mirror
 
 import (
+	"strconv"
 	"testing"
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
-func TestWhichLegsAreTooSlow(t *testing.T) {
-	// A drive returns its statistics after so many seconds.
-	type drive func(seconds int64) devmapper.Activity
-	writing := func(depth, size int64, latency time.Duration) drive {
-		return func(seconds int64) devmapper.Activity {
-			n := seconds * int64(time.Second) / int64(latency) * depth
-			return devmapper.Activity{Writes: n, BytesWritten: n * size, Waited: time.Duration(n) * latency, InFlight: depth}
+// A drive returns its statistics after so many seconds.
+type drive func(seconds int64) devmapper.Activity
+
+func writing(depth, size int64, latency time.Duration) drive {
+	return func(seconds int64) devmapper.Activity {
+		n := seconds * int64(time.Second) / int64(latency) * depth
+		return devmapper.Activity{Writes: n, BytesWritten: n * size, Waited: time.Duration(n) * latency, InFlight: depth}
+	}
+}
+
+var idle, quick, hung, crawling = writing(0, 0, time.Hour), writing(1, 4096, time.Millisecond), writing(1, 0, time.Hour), writing(8, 4096, 3*time.Second)
+
+func stateWith(members, minCurrent int) *state {
+	s := &state{Published: true, MinCurrent: minCurrent}
+	for i := range members {
+		name := strconv.Itoa(i)
+		s.Members = append(s.Members, Leg{Name: name, UID: name, AttachmentID: name})
+	}
+	return s
+}
+
+// watch samples the active legs, and returns after how many seconds the first one is slow, or 0.
+func (p *pace) watch(s *state, drives ...drive) int64 {
+	p.histories = nil
+	for second := int64(0); second < 120; second += 2 {
+		samples := map[string]devmapper.Activity{}
+		for i, leg := range s.active() {
+			samples[leg.AttachmentID] = drives[i](second)
+		}
+		if p.note(s, time.Unix(second, 0), samples); p.slow(s.active()[0]) != nil {
+			return second
 		}
 	}
-	idle, quick, hung, crawling := writing(0, 0, time.Hour), writing(1, 4096, time.Millisecond), writing(1, 0, time.Hour), writing(8, 4096, 3*time.Second)
+	return 0
+}
+
+func TestWhichLegsAreTooSlow(t *testing.T) {
 	for name, c := range map[string]struct {
-		own, other drive
+		drives     []drive
 		minCurrent int
 		after      int64
 	}{
-		"it hangs":           {hung, idle, 1, 10},
-		"it crawls":          {crawling, quick, 1, 20},
-		"it is idle":         {idle, quick, 1, 0},
-		"both hang":          {hung, hung, 1, 0},
-		"both crawl":         {crawling, writing(8, 4096, time.Second), 1, 0},
-		"it has a backlog":   {writing(256, 1<<20, 3*time.Second), quick, 1, 0},
-		"writes need it too": {crawling, quick, 2, 0},
+		"it hangs":                        {[]drive{hung, idle}, 1, 10},
+		"it crawls":                       {[]drive{crawling, quick}, 1, 20},
+		"it is idle":                      {[]drive{idle, quick}, 1, 0},
+		"both hang":                       {[]drive{hung, hung}, 1, 0},
+		"both crawl":                      {[]drive{crawling, writing(8, 4096, time.Second)}, 1, 0},
+		"it has a backlog":                {[]drive{writing(256, 1<<20, 3*time.Second), quick}, 1, 0},
+		"writes need it too":              {[]drive{crawling, quick}, 2, 0},
+		"writes need one of two crawlers": {[]drive{crawling, crawling, quick}, 2, 20},
 	} {
 		var p pace
-		s, after := &state{MinCurrent: c.minCurrent, Members: []Leg{{Name: "a", AttachmentID: "a"}, {Name: "b", AttachmentID: "b"}}}, int64(0)
-		for second := int64(0); second < 120 && after == 0; second += 2 {
-			if p.note(s, time.Unix(second, 0), map[string]devmapper.Activity{"a": c.own(second), "b": c.other(second)}); p.slow(s.Members[0]) != nil {
-				after = second
-			}
-		}
-		if other := p.slow(s.Members[1]); after != c.after || other != nil {
+		s := stateWith(len(c.drives), c.minCurrent)
+		if after, other := p.watch(s, c.drives...), p.slow(s.Members[1]); after != c.after || other != nil {
 			t.Errorf("%s: it is given up after %d s, want %d (0 is never); the other: %v", name, after, c.after, other)
 		}
+	}
+}
+
+func TestALegStaysIfTheIdleOneAnswersAsSlowly(t *testing.T) {
+	for answer, stays := range map[time.Duration]bool{time.Millisecond: false, 2 * time.Second: true} {
+		var p pace
+		s := stateWith(2, 1)
+		if p.watch(s, crawling, idle); p.excuse(answer) != stays || (p.slow(s.Members[0]) == nil) != stays {
+			t.Errorf("after an answer in %s, the verdict is %v", answer, p.slow(s.Members[0]))
+		}
+	}
+}
+
+func TestASlowReplicaReturnsOnlyWhenItKeepsUp(t *testing.T) {
+	var p pace
+	s := stateWith(2, 1)
+	p.watch(s, crawling, quick)
+	p.giveUp(s.Members[0])
+	s.Joining, s.Members = &joining{Leg: s.Members[0], Connected: true}, s.Members[1:]
+	if s.Joining.AttachmentID = "new"; p.admit(s) {
+		t.Error("it is admitted before it was measured")
+	}
+	if p.watch(s, crawling, quick) == 0 || p.admit(s) {
+		t.Error("its rebuild does not fail while it crawls")
+	}
+	if p.watch(s, quick, quick) != 0 || !p.admit(s) {
+		t.Error("it is not admitted although it keeps up")
 	}
 }

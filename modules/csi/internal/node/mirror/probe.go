@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 )
 
 // awaitAnswer returns when one of the legs has served a read. A link looks well for seconds after it was lost. If
@@ -16,6 +17,7 @@ func (v *volume) awaitAnswer(ctx context.Context, legs []Leg) error {
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
 	var answered atomic.Bool
+	began := time.Now()
 	err := forEach(legs, func(leg *Leg) error {
 		err := v.Links.Probe(ctx, *leg)
 		if err == nil {
@@ -24,10 +26,13 @@ func (v *volume) awaitAnswer(ctx context.Context, legs []Leg) error {
 		}
 		return err
 	})
-	if answered.Load() {
-		return nil
+	switch {
+	case !answered.Load():
+		return errors.Join(fmt.Errorf("%w: none is given up before another one has answered", ErrAway), err)
+	case v.pace.excuse(time.Since(began)):
+		return errAgain
 	}
-	return errors.Join(fmt.Errorf("%w: none is given up before another one has answered", ErrAway), err)
+	return nil
 }
 
 // markSilent is for a node that goes down, and has no time to wait for a keep-alive. Members that do not answer soon

@@ -91,11 +91,11 @@ func (v *volume) connectJoining(ctx context.Context, j *job, s *state) error {
 	}
 	return abandonable(ctx, func() error {
 		defer closeAll(disks)
-		return checkFit(disks[:len(s.Members)], disks[len(s.Members)])
+		return v.checkFit(s, disks[:len(s.Members)], disks[len(s.Members)])
 	})
 }
 
-func checkFit(members []Disk, target Disk) error {
+func (v *volume) checkFit(s *state, members []Disk, target Disk) error {
 	has, err := blockSizeOf(members)
 	if err != nil {
 		return err
@@ -103,7 +103,14 @@ func checkFit(members []Disk, target Disk) error {
 	if needs, err := target.BlockSize(); err != nil || needs > has {
 		return cmp.Or(err, fmt.Errorf("its blocks have %d bytes, and those of the volume %d", needs, has))
 	}
-	return checkPace(members[0], target)
+	if s.Published && !s.serves() {
+		return nil // slow writes are better than none
+	}
+	return checkPace(target, func() time.Duration {
+		began := time.Now()
+		_ = readBlock(members[0], 0) // only the time counts
+		return max(time.Since(began), v.pace.latency(s.Members[0]))
+	})
 }
 
 // advanceCopy starts the job, saves its progress, and promotes the replica when it lacks nothing. j may be nil.
@@ -122,6 +129,9 @@ func (v *volume) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 	}
 	switch {
 	case finished && unreadable == nil:
+		if !v.pace.admit(s) {
+			return nil
+		}
 		r.Set(v1alpha1.ReplicaCurrent, "", time.Now())
 		if err := v.Objects.Update(ctx, o); err != nil {
 			return err

@@ -106,7 +106,7 @@ func (v *volume) symptoms(s *state, all devices, ofLeg func(Leg) (string, devmap
 	symptoms, samples := []string{fmt.Sprint(s.Generation, len(s.Dropped), len(s.Unused))}, map[string]devmapper.Activity{}
 	for _, leg := range s.legs() {
 		text, queue := ofLeg(leg)
-		if symptoms = append(symptoms, text); queue.Works() && len(s.active()) > 1 {
+		if symptoms = append(symptoms, text); queue.Works() && len(s.legs()) > 1 {
 			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
 				samples[leg.AttachmentID] = activity
 			}
