@@ -43,3 +43,15 @@ func (l Linux) Activity(device blockdev.Number) (Activity, error) {
 		Waited: time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight],
 	}, nil
 }
+
+// WritesInFlight implements Mapper.
+func (l Linux) WritesInFlight(device blockdev.Number) (writes int64, _ error) {
+	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "inflight"))
+	if err != nil {
+		return 0, err
+	}
+	if _, err := fmt.Sscan(string(text), new(int64), &writes); err != nil {
+		return 0, fmt.Errorf("device %s has %q requests in flight: %w", device, text, err)
+	}
+	return writes, nil
+}

@@ -99,6 +99,8 @@ type Mapper interface {
 	Hold(d Device) error
 	// Activity reads the statistics of a device.
 	Activity(n blockdev.Number) (Activity, error)
+	// WritesInFlight includes flushes and discards.
+	WritesInFlight(blockdev.Number) (int64, error)
 	// CountWrites makes a device count writes over its whole size, unless it does. To begin, it waits for the I/O in flight.
 	CountWrites(d Device) error
 	// Writes and ClearWrites fail unless the device counts writes over its whole size.

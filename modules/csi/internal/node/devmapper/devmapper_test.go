@@ -135,6 +135,9 @@ func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
 	_, err = f.WriteAt(make([]byte, 4096), 1<<20)
 	must(t, errors.Join(err, f.Sync()))
 	mustHaveCounted(t, m, d, 0, 1)
+	if n, err := m.WritesInFlight(d.Number); err != nil || n != 0 {
+		t.Errorf("%d writes are in flight: %v", n, err)
+	}
 	if a, err := m.Activity(d.Number); err != nil || a.BytesWritten != 4096 || a.Writes == 0 {
 		t.Errorf("the activity is %+v, %v", a, err)
 	}

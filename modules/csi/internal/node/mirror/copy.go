@@ -54,7 +54,7 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 		return err
 	}
 	// What an earlier job has written and not settled may look right until a write of a pod has ended.
-	if err := c.drainIfJoined(ctx); err != nil {
+	if err := c.awaitEarlierWrites(ctx); err != nil {
 		return err
 	}
 	c.counted = c.writes()
@@ -87,11 +87,23 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 	return c.target.Sync() // its storage node may only have cached what was copied
 }
 
-func (c *copier) drainIfJoined(ctx context.Context) error {
-	if !c.s.joined() {
-		return nil
+// awaitEarlierWrites lets those reach the members that the joining replica may never get. With too few members the top
+// device cannot be drained. Its writes then wait for a leg that was given up and go to all legs later, except those
+// that this leg had already taken.
+func (c *copier) awaitEarlierWrites(ctx context.Context) error {
+	if c.s.joined() {
+		return c.drain(ctx, c.s)
 	}
-	return c.drain(ctx, c.s)
+	return forEach(c.s.Members, func(leg *Leg) error {
+		link, err := c.linkOf(*leg)
+		if err != nil {
+			return err
+		}
+		return poll(ctx, func() (bool, error) {
+			writes, err := c.Mapper.WritesInFlight(link.Queue.Number)
+			return writes == 0, err
+		})
+	})
 }
 
 // blockSizeOf returns the largest, which is that of a mirror over the disks.

@@ -59,6 +59,7 @@ type device struct {
 	devmapper.Device
 	kernel   *kernel
 	activity devmapper.Activity
+	writing  int64
 	// counts is nil unless it counts writes.
 	counts []uint64
 	// suspending: a load waits for the I/O in flight.
@@ -145,11 +146,13 @@ func (d *device) submit(b *bio) {
 		d.deferred = append(d.deferred, b)
 		return
 	}
-	d.activity.InFlight++
+	if d.activity.InFlight++; !b.reads() {
+		d.writing++
+	}
 	d.dispatch(b.clone(func(result status) {
 		if d.activity.InFlight--; b.reads() {
 			d.activity.Reads++
-		} else if d.activity.Writes++; d.counts != nil && b.op != flush {
+		} else if d.activity.Writes, d.writing = d.activity.Writes+1, d.writing-1; d.counts != nil && b.op != flush {
 			d.counts[b.region]++
 		}
 		if result == requeued {

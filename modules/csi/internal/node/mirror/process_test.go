@@ -202,6 +202,17 @@ func (p *process) Activity(n blockdev.Number) (a devmapper.Activity, err error) 
 	return a, err
 }
 
+func (p *process) WritesInFlight(n blockdev.Number) (writes int64, err error) {
+	err = p.look(func() error {
+		if p.kernel.devices[n.Minor] == nil {
+			return unix.ENOENT
+		}
+		writes = p.kernel.devices[n.Minor].writing
+		return nil
+	})
+	return writes, err
+}
+
 func (p *process) counters(d devmapper.Device, use func([]uint64)) error {
 	return p.look(func() error {
 		counts := p.kernel.named(d.Name).counts

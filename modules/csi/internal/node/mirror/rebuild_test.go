@@ -171,3 +171,15 @@ func TestARebuildFromAReplicaThatHasFailedAWrite(t *testing.T) {
 		m.heal()
 	})
 }
+
+// Writes need two replicas. One has taken a write and lost it, and the other takes it only much later.
+func TestARebuildWaitsForAWriteThatOnlyItsSourceStillGets(t *testing.T) {
+	scenario(t, 2, 2, func(m *model, a, b *replica) {
+		a.lagging = true
+		m.request(write, 2)
+		b.data, b.cache = b.durable, m.next()
+		m.until("the rebuild begins", func() bool { return m.state().Joining != nil })
+		m.pass(10 * time.Second)
+		m.heal()
+	})
+}

@@ -150,6 +150,9 @@ func (*Mapper) Activity(blockdev.Number) (devmapper.Activity, error) {
 	return devmapper.Activity{}, nil
 }
 
+// WritesInFlight implements devmapper.Mapper.
+func (*Mapper) WritesInFlight(blockdev.Number) (int64, error) { return 0, nil }
+
 // CountWrites implements devmapper.Mapper.
 func (m *Mapper) CountWrites(d devmapper.Device) error {
 	return m.change("count writes", d.Name, func(*devmapper.Device) {
