@@ -97,6 +97,10 @@ type Mapper interface {
 	Reinstate(d Device) error
 	// Hold fails all paths of a Multipath or Gate, so that new I/O waits in it.
 	Hold(d Device) error
+	// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
+	Suspend(name string) error
+	// Resume reports whether the device was still suspended. Paths that have failed stay so.
+	Resume(name string) (bool, error)
 	// Activity reads the statistics of a device.
 	Activity(n blockdev.Number) (Activity, error)
 	// WritesInFlight includes flushes and discards.

@@ -64,6 +64,11 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	d = load(devmapper.Table{Target: devmapper.Multipath, Backing: second, Size: size})
 	released()
 	failPath(d)
+	must(t, m.Suspend(name))
+	if was, err := m.Resume(name); !was || err != nil {
+		t.Errorf("it was not suspended: %v", err)
+	}
+	want(d.Table, true, devmapper.Paths)
 	must(t, m.Reinstate(d))
 	released()
 	must(t, m.SetQueueing(name, false))

@@ -179,7 +179,7 @@ func (l Linux) Load(name string, t Table) error {
 	return nil
 }
 
-// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
+// Suspend implements Mapper.
 func (l Linux) Suspend(name string) error {
 	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_SUSPEND_FLAG | unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}, nil); err != nil {
 		return fmt.Errorf("suspend %s: %w", name, err)
@@ -187,7 +187,7 @@ func (l Linux) Suspend(name string) error {
 	return nil
 }
 
-// Resume reports whether the device was still suspended.
+// Resume implements Mapper.
 func (l Linux) Resume(name string) (bool, error) {
 	before, _, err := l.ioctl(unix.DM_DEV_STATUS, name, unix.DmIoctl{}, nil)
 	if errors.Is(err, unix.ENXIO) || err == nil && before.Flags&unix.DM_SUSPEND_FLAG == 0 {

@@ -205,6 +205,7 @@ func TestAnInheritedMirrorThatIsStuckFailsOverAndAsksForARestart(t *testing.T) {
 		top := m.inherit()
 		top.suspend()
 		top.resume(nil)
+		top.Interrupted = true
 		m.until("it asks", func() bool { return m.object.Status.NeedsRestart })
 		a.cut = true
 		m.request(write, 0)

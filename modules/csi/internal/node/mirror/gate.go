@@ -38,6 +38,9 @@ func (v *volume) setGate(s *state, all devices) error {
 	case all.contain(diverged):
 		return v.closeGate(top)
 	case top.FailedPaths > 0 && !all.contain(troubled):
+		if all, err := v.devicesOf(s); err != nil || all.contain(troubled) {
+			return err // the mirror was read just before it failed, and the gate just after
+		}
 		return v.Mapper.Reinstate(top)
 	}
 	return nil
@@ -47,9 +50,10 @@ func queues(d devmapper.Device) bool {
 	return d.Target == devmapper.Gate || d.Target == devmapper.Multipath
 }
 
-// closeGate leaves a gate that does not queue. That one waits for a new table, and admits nothing either.
+// closeGate leaves a gate that is being suspended, which admits nothing either. A kill would leave it without
+// queueing, and it would then fail I/O if it were closed.
 func (v *volume) closeGate(top devmapper.Device) error {
-	if !top.Queueing {
+	if !top.Queueing || v.draining.Load() {
 		return nil
 	}
 	return v.Mapper.Hold(top)
@@ -89,25 +93,6 @@ func (v *volume) awaitIdleLegs(ctx context.Context, legs []blockdev.Number) erro
 		}
 		idle++
 		return idle == times, nil
-	})
-}
-
-// drain returns when all I/O has ended that pods had begun before.
-func (v *volume) drain(ctx context.Context, s *state) error {
-	return poll(ctx, func() (bool, error) {
-		err := v.call(ctx, s.top(), func(top devmapper.Device) error {
-			switch {
-			case top.Suspended:
-				return nil // it is frozen for a snapshot
-			case top.Target != devmapper.Gate || top.FailedPaths > 0:
-				return errAgain // a new table would open it
-			}
-			return v.Mapper.Load(top.Name, top.Table)
-		})
-		if errors.Is(err, errAgain) {
-			return false, nil
-		}
-		return true, err
 	})
 }
 

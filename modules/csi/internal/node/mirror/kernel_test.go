@@ -64,6 +64,8 @@ type device struct {
 	counts []uint64
 	// suspending: a load waits for the I/O in flight.
 	suspending, removing bool
+	// wasQueueing is restored by a resume.
+	wasQueueing bool
 	// deferred wait for the next table, and held are in flight in this one.
 	deferred, held []*bio
 	// retries is how many repairs in a row have found all paths failed.
@@ -205,9 +207,10 @@ func (d *device) suspend() {
 	take(&d.held, func(b *bio) { b.end(requeued) })
 }
 
-// resume without a table is what a kill during the suspend does.
+// resume without a table is also what a kill during the suspend does.
 func (d *device) resume(t *devmapper.Table) {
-	if d.suspending, d.Interrupted = false, t == nil; t != nil {
+	if d.suspending, d.Suspended = false, false; t != nil {
+		d.Interrupted = false
 		d.Table, d.FailedPaths, d.raid, d.MirrorStatus = *t, 0, raid{}, devmapper.MirrorStatus{}
 		if d.Queueing = d.paths() > 0; t.Target == devmapper.Mirror {
 			d.Equal, d.Regions, d.Events = regions, regions, int(d.Number.Minor%2)

@@ -163,6 +163,10 @@ type volume struct {
 	pace  pace
 	// blinding: the queue of the joining leg fails on purpose.
 	blinding atomic.Bool
+	// draining: the gate is being suspended, or is about to be.
+	draining atomic.Bool
+	// loaded: the state is that of an earlier plugin, and the volume was not repaired since.
+	loaded bool
 	// converged names the mirror of the last generation whose devices were completed.
 	converged string
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.

@@ -37,7 +37,7 @@ const (
 	crashHidden
 	// flushHidden: a mirror shows no events.
 	flushHidden
-	// notDrained: a device that gets the same table again does not wait for its I/O.
+	// notDrained: a suspend does not wait for I/O.
 	notDrained
 )
 

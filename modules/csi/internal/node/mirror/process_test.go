@@ -137,7 +137,7 @@ func (p *process) Load(name string, t devmapper.Table) error {
 func (p *process) load(ctx context.Context, name string, t devmapper.Table) error {
 	ctx = context.WithoutCancel(ctx)
 	return p.change("load "+string(t.Target)+" into", name, func(d *device) error {
-		if err := p.await(ctx, func() bool { return !d.suspending }); err != nil {
+		if err := p.await(ctx, func() bool { return !d.suspending || d.Suspended }); err != nil {
 			return err
 		}
 		switch {
@@ -145,11 +145,10 @@ func (p *process) load(ctx context.Context, name string, t devmapper.Table) erro
 			return p.violate("the plugin is stuck in the kernel, since %s is suspended a second time", name)
 		case d.paths() > 0 && (t.Target == devmapper.Linear || t.Target == devmapper.Mirror):
 			return p.violate("%s cannot become %s", name, t.Target)
-		case p.sabotage == notDrained && d.Table == t:
-			return nil
 		}
 		d.suspend()
 		if err := p.await(ctx, func() bool { return d.activity.InFlight == 0 }); err != nil {
+			d.Interrupted = true
 			d.resume(nil)
 			return err
 		}
@@ -158,8 +157,37 @@ func (p *process) load(ctx context.Context, name string, t devmapper.Table) erro
 	})
 }
 
+func (p *process) Suspend(name string) error {
+	return p.change("suspend", name, func(d *device) error {
+		if p.sabotage == notDrained {
+			return nil
+		}
+		d.wasQueueing = d.wasQueueing || d.Queueing
+		d.suspend()
+		err := p.await(context.Background(), func() bool { return d.activity.InFlight == 0 })
+		if d.Suspended = err == nil; err != nil {
+			d.resume(nil)
+		}
+		return err
+	})
+}
+
+func (p *process) Resume(name string) (was bool, err error) {
+	err = p.change("resume", name, func(d *device) error {
+		if was = d.Suspended; was {
+			d.Queueing, d.wasQueueing = d.wasQueueing, false
+			d.resume(nil)
+		}
+		return nil
+	})
+	return was, err
+}
+
 func (p *process) message(verb, name string, do func(*device)) error {
 	return p.change(verb, name, func(d *device) error {
+		if d.Suspended {
+			return unix.EBUSY
+		}
 		do(d)
 		take(&d.held, d.dispatch)
 		return nil

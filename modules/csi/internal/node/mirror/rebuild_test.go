@@ -183,3 +183,37 @@ func TestARebuildWaitsForAWriteThatOnlyItsSourceStillGets(t *testing.T) {
 		m.heal()
 	})
 }
+
+// After a failed flush the kernel forgets that the joining leg must not be read, so the gate must stay closed.
+func TestTheSourceFailsAFlushAtAnyMomentOfARebuild(t *testing.T) {
+	for moment := range time.Duration(30) {
+		scenario(t, 2, 1, func(m *model, a, b *replica) {
+			m.without(b, write, 0, 3)
+			m.until("it is a leg", func() bool { return m.state().joined() })
+			m.pass(moment * effectTime)
+			a.ailment = badFlush
+			m.request(flush, 0)
+			for range 10 {
+				m.request(read, 3)
+				m.pass(effectTime)
+			}
+			m.heal()
+		})
+	}
+}
+
+func TestThePluginIsKilledAtAnyMomentOfARebuild(t *testing.T) {
+	for moment := range time.Duration(30) {
+		scenario(t, 2, 1, func(m *model, _, b *replica) {
+			m.without(b, write, 0)
+			m.until("it is a leg", func() bool { return m.state().joined() })
+			m.pass(moment * effectTime)
+			m.plugin.kill()
+			m.start(m.plugin.kernel)
+			m.apiDown = true
+			m.request(write, 0)
+			m.until("the write ends", m.idle)
+			m.heal()
+		})
+	}
+}

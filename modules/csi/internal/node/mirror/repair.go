@@ -58,6 +58,9 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 	if v.settled = ""; !s.open() {
 		return "", v.reconcileClosed(ctx, watched)
 	}
+	if err := v.resumeLeftover(s); err != nil {
+		return "", err
+	}
 	members, all, err := v.observe(s)
 	if err == nil {
 		err = v.setGate(s, all)

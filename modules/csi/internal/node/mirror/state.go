@@ -179,7 +179,9 @@ func (m *Mirrors) loadStates() error {
 			h, err = handle.Parse(s.Volume)
 		}
 		if err == nil {
-			m.volume(h).state.Store(s)
+			v := m.volume(h)
+			v.loaded = true
+			v.state.Store(s)
 		} else if err := os.Remove(path); err != nil { // a crash has cut it short
 			return fmt.Errorf("remove the damaged state of a mirror: %w", err)
 		}

@@ -150,6 +150,17 @@ func (*Mapper) Activity(blockdev.Number) (devmapper.Activity, error) {
 	return devmapper.Activity{}, nil
 }
 
+// Suspend implements devmapper.Mapper.
+func (m *Mapper) Suspend(name string) error {
+	return m.change("suspend", name, func(d *devmapper.Device) { d.Suspended = true })
+}
+
+// Resume implements devmapper.Mapper.
+func (m *Mapper) Resume(name string) (was bool, err error) {
+	err = m.change("resume", name, func(d *devmapper.Device) { was, d.Suspended = d.Suspended, false })
+	return was, err
+}
+
 // WritesInFlight implements devmapper.Mapper.
 func (*Mapper) WritesInFlight(blockdev.Number) (int64, error) { return 0, nil }
 
