@@ -78,8 +78,8 @@ func TestDrivesThatFailSlowly(t *testing.T) {
 		repair()
 		w.MustHeal(two)
 	})
-	w.Part("a drive crawls", func(w *world.World) {
-		repair := damage(w, two, first, 0, failingSectors, "delay $at 0 $at 3000")
+	w.Part("a drive crawls beyond its first MiB", func(w *world.World) {
+		repair := damage(w, two, first, 2048, failingSectors-2048, "delay $at 0 $at 3000")
 		w.In(two.Name, "(until [ -e /tmp/stop ]; do "+writeOne+" || touch /tmp/failed; sleep 0.5; done) >/dev/null 2>&1 &")
 		w.Await(two, "has given up "+first, givenUp(first, "its requests take"))
 		w.Await(two, "does not take it back", givenUp(first, "to read and write a block"))

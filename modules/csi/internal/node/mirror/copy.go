@@ -57,7 +57,7 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 	if err := c.awaitEarlierWrites(ctx); err != nil {
 		return err
 	}
-	c.counted = c.writes()
+	c.counted = c.writes(c.s)
 	if _, known := s.Absent[s.Joining.UID]; known {
 		c.missed = c.counted
 	}
@@ -119,9 +119,9 @@ func blockSizeOf(disks []Disk) (largest int, _ error) {
 }
 
 // writes is zero if they cannot be read. Everything then counts as written.
-func (c *copier) writes() (w devmapper.Writes) {
-	if top, err := c.device(c.s.top()); err == nil && top.Size == c.s.Size {
-		w, _ = c.Mapper.Writes(top)
+func (v *volume) writes(s *state) (w devmapper.Writes) {
+	if top, err := v.device(s.top()); err == nil && top.Size == s.Size {
+		w, _ = v.Mapper.Writes(top)
 	}
 	return w
 }

@@ -175,25 +175,11 @@ func (p *pace) slow(leg Leg) error {
 	return p.verdicts[leg.AttachmentID]
 }
 
-// checkPace keeps a drive that crawls from becoming a leg, where each write of a pod would wait for it. usual
-// returns what a request of a member takes.
-func checkPace(target Disk, usual func() time.Duration) error {
-	const attempts = 3
-	var took time.Duration
-	for range attempts {
-		// An error is an answer too, and the copy deals with it.
-		began, block := time.Now(), newBuffer(blockSize)
-		if _, err := target.ReadAt(block, 0); err == nil {
-			_, _ = target.WriteAt(block, 0)
-		}
-		if took = time.Since(began); took <= crawlLatency {
-			return nil
-		}
-	}
-	if took <= crawlFactor*usual() {
-		return nil
-	}
-	return fmt.Errorf("it takes %s to read and write a block", took.Round(time.Second/10))
+// suspect reports whether a leg's replica was given up as slow.
+func (p *pace) suspect(leg Leg) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.suspects[leg.UID]
 }
 
 // latency is that of a leg's recent requests, or zero.

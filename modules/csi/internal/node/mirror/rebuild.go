@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
 	"slices"
 	"time"
@@ -92,24 +91,6 @@ func (v *volume) connectJoining(ctx context.Context, j *job, s *state) error {
 	return abandonable(ctx, func() error {
 		defer closeAll(disks)
 		return v.checkFit(s, disks[:len(s.Members)], disks[len(s.Members)])
-	})
-}
-
-func (v *volume) checkFit(s *state, members []Disk, target Disk) error {
-	has, err := blockSizeOf(members)
-	if err != nil {
-		return err
-	}
-	if needs, err := target.BlockSize(); err != nil || needs > has {
-		return cmp.Or(err, fmt.Errorf("its blocks have %d bytes, and those of the volume %d", needs, has))
-	}
-	if s.Published && !s.serves() {
-		return nil // slow writes are better than none
-	}
-	return checkPace(target, func() time.Duration {
-		began := time.Now()
-		_ = readBlock(members[0], 0) // only the time counts
-		return max(time.Since(began), v.pace.latency(s.Members[0]))
 	})
 }
 

@@ -35,7 +35,7 @@ func (c *copier) settle(ctx context.Context) error {
 		return err
 	}
 	before, open := c.counted, map[int64]suspects{}
-	c.counted = c.writes()
+	c.counted = c.writes(c.s)
 	for _, offset := range written {
 		if before.Area == 0 || c.counted.Area == 0 || before.At(offset) != c.counted.At(offset) {
 			open[offset] = nil
