@@ -217,3 +217,12 @@ func TestThePluginIsKilledAtAnyMomentOfARebuild(t *testing.T) {
 		})
 	}
 }
+
+func TestProgressCoversOnlyChunksThatWereCopiedWhole(t *testing.T) {
+	p := progress{Offset: 3 * chunkSize, Unreadable: []v1alpha1.ByteRange{{Offset: 2*chunkSize - blockSize, Length: blockSize}}}
+	for chunk, want := range []bool{true, false, true, false, false} {
+		if got := p.covers(int64(chunk) * chunkSize); got != want {
+			t.Errorf("chunk %d is covered: %t, want %t", chunk, got, want)
+		}
+	}
+}
