@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -71,10 +72,9 @@ func LabelOf(v v1alpha1.Slice) Label {
 	if parent, ok := v1alpha1.ReplicaOf(v); ok {
 		l.ParentUID, l.ParentName = types.UID(parent.UID), parent.Name
 	}
-	if v, ok := v.(*v1alpha1.Volume); ok {
-		if l.NFSExport = v.Spec.NFSExport; v.Spec.Encryption != nil {
-			l.EncryptionSecret = v.Spec.Encryption.SecretName
-		}
+	stored := model.StorageOf(v)
+	if l.NFSExport = stored.NFSExport; stored.Encryption != nil {
+		l.EncryptionSecret = stored.Encryption.SecretName
 	}
 	return l
 }

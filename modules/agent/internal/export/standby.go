@@ -12,6 +12,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -24,9 +25,6 @@ type Placeholders interface {
 	Remove(name string) error
 }
 
-// zvolBlockSize is the logical block size of every zvol, whatever its volblocksize.
-const zvolBlockSize = 512
-
 // blockSizeOf is the logical block size of a volume of the kernel target, or 0. Only with
 // it can a volume stand by: a host that was told another one would send the writes in its
 // queue to the wrong blocks.
@@ -34,10 +32,7 @@ func blockSizeOf(s v1alpha1.Slice) int64 {
 	if s.GetTargetBackend() != v1alpha1.BackendKernel {
 		return 0
 	}
-	if p, ok := s.(*v1alpha1.NVMePartition); ok {
-		return p.Status.LogicalBlockSize
-	}
-	return zvolBlockSize
+	return model.StorageOf(s).SectorSize
 }
 
 // exportOf is the export that a candidate is restored with. One that exists stays what it

@@ -13,8 +13,8 @@ import (
 	"github.com/distort-io/distort/modules/nvmeof"
 )
 
-// model is what initiators read as the model number of every volume.
-const model = "DISTORT"
+// modelName is what initiators read as the model number of every volume.
+const modelName = "DISTORT"
 
 func nqn(volume types.UID) string {
 	return identity.VolumeNQN(identity.ExternalID(string(volume)))
@@ -39,7 +39,7 @@ func subsystems(v Volume) ([]nvmeof.Subsystem, error) {
 	own := nvmeof.Subsystem{
 		NQN:              nqn(v.UID),
 		Serial:           identity.SubsystemSerial(uid),
-		Model:            model,
+		Model:            modelName,
 		Namespaces:       []nvmeof.Namespace{{NSID: identity.NSID, DevicePath: v.DevicePath, UUID: uuid, NGUID: nguid}},
 		AllowedHosts:     slices.DeleteFunc(slices.Clone(v.Hosts), func(h string) bool { return slices.Contains(v.Dedicated, h) }),
 		Listeners:        listeners,

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -37,7 +38,7 @@ func Indexes() []Index {
 			return []string{string(o.(*v1alpha1.NVMeVolumeAttachment).Spec.VolumeRef.UID)}
 		}},
 		{&v1alpha1.NVMePartition{}, byDrive, func(o client.Object) []string {
-			return []string{o.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber}
+			return []string{model.StorageOf(o.(v1alpha1.Slice)).Serial}
 		}},
 		{&v1alpha1.Snapshot{}, bySource, func(o client.Object) []string { return []string{string(o.(*v1alpha1.Snapshot).Spec.Source.UID)} }},
 		{&v1alpha1.Snapshot{}, byGroup, func(o client.Object) []string {

@@ -9,6 +9,7 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -61,7 +62,7 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume, limit
 	if err != nil {
 		return nil, err
 	}
-	if m, replicated := wanted.(*v1alpha1.VolumeMirror); replicated {
+	if m := model.Of(wanted).Mirror; m != nil {
 		m.Spec.Authentication = s.authentication
 	}
 	sub := f.volumes.Subscribe(f.key(want.ObjectName))

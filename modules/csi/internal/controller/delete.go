@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -61,8 +62,8 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	}
 	sub := s.subscribe(p)
 	defer sub.Close()
-	if m, replicated := p.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
-		return refusef(errState, "published to node %s", m.Status.Holder.NodeID)
+	if h := model.Of(p).Holder; h != nil {
+		return refusef(errState, "published to node %s", h.NodeID)
 	}
 	if err := s.checkReleased(ctx, h, p); err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
@@ -50,19 +51,18 @@ func (s *Server) writers(ctx context.Context, volume handle.Handle) ([]v1alpha1.
 	if err != nil || v.GetAccessMode() == v1alpha1.ReadOnlyMany {
 		return nil, err
 	}
-	m, replicated := v.(*v1alpha1.VolumeMirror)
-	if !replicated {
+	m := model.Of(v)
+	if m.Mirror == nil {
 		return s.cachedAttachments(ctx, volume.UID)
-	}
-	if publishedTo(m) == nil {
+	} else if m.Holder == nil {
 		return nil, nil
 	}
-	for _, r := range m.Status.In(v1alpha1.ReplicaCurrent) {
+	for _, r := range m.Current() {
 		if all, err := s.cachedAttachments(ctx, string(r.UID)); err != nil || len(all) == 1 && all[0].Spec.AttachmentID == r.AttachmentID {
 			return all, err
 		}
 	}
-	return nil, refusef(errNotYet, "node %s is being attached to %s, or detached", m.Status.Holder.NodeID, m.Name)
+	return nil, refusef(errNotYet, "node %s is being attached to %s, or detached", m.Holder.NodeID, volume.Name)
 }
 
 // ask changes an annotation of an attachment to what value makes of it, and waits for the node's answer. An empty value removes it.

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -54,7 +55,7 @@ func (s *Server) health(ctx context.Context, p v1alpha1.Slice) (*csi.VolumeHealt
 	if err != nil {
 		return nil, err
 	}
-	return &csi.VolumeHealth{VolumeId: volumeID(p), HealthStatuses: ailments(p, node)}, nil
+	return &csi.VolumeHealth{VolumeId: model.HandleOf(p).String(), HealthStatuses: ailments(p, node)}, nil
 }
 
 // ailments lists what is wrong with a volume that was once exported; node is

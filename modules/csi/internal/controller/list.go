@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -124,7 +125,7 @@ func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Vo
 // described is a volume as the driver describes it to its callers.
 func (s *Server) described(p v1alpha1.Slice, domain v1alpha1.DomainName) *csi.Volume {
 	return &csi.Volume{
-		VolumeId:           volumeID(p),
+		VolumeId:           model.HandleOf(p).String(),
 		CapacityBytes:      capacityOf(p),
 		AccessibleTopology: []*csi.Topology{{Segments: map[string]string{s.defaults.TopologyKey: string(domain)}}},
 	}

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -24,7 +25,7 @@ func readMirror(ctx context.Context, reader client.Reader, h handle.Handle) (*v1
 	return m, nil
 }
 
-func isMirror(v v1alpha1.Slice) bool { return v.GetReference().Kind == v1alpha1.KindVolumeMirror }
+func isMirror(v v1alpha1.Slice) bool { return model.Of(v).Mirror != nil }
 
 // isOrigin reports whether a mirror has taken over the handle of this volume.
 func isOrigin(v v1alpha1.Slice) bool {
@@ -39,17 +40,9 @@ func (s *Server) mirrored(ctx context.Context, h handle.Handle) (bool, error) {
 	return m != nil || h.Kind == handle.VolumeMirror, err
 }
 
-// volumeID is the one by which callers know a volume.
-func volumeID(v v1alpha1.Slice) string {
-	if m, ok := v.(*v1alpha1.VolumeMirror); ok {
-		return m.VolumeHandle().String()
-	}
-	return v1alpha1.HandleOf(v).String()
-}
-
 // ensureMirror gives a volume that has none a mirror, and waits until that has taken it over.
 func (s *Server) ensureMirror(ctx context.Context, v v1alpha1.Slice) (*v1alpha1.VolumeMirror, error) {
-	if m, ok := v.(*v1alpha1.VolumeMirror); ok {
+	if m := model.Of(v).Mirror; m != nil {
 		return m, nil
 	}
 	m := v1alpha1.NewMirrorOver(v)
@@ -70,12 +63,12 @@ func (s *Server) ensureMirror(ctx context.Context, v v1alpha1.Slice) (*v1alpha1.
 
 // setReplicas records how many a volume shall have. distort-manager then adds or removes them, which may take hours.
 func (s *Server) setReplicas(ctx context.Context, v v1alpha1.Slice, replicas int32) (v1alpha1.Slice, error) {
-	for replicas > 1 || replicas == 1 && isMirror(v) {
+	for replicas > 0 && replicas != model.Of(v).Wanted {
 		m, err := s.ensureMirror(ctx, v)
 		if err != nil || m.Spec.Replicas == replicas {
 			return m, err
 		}
-		v, err = s.change(ctx, m, "set the replicas of VolumeMirror "+m.Name, func(v v1alpha1.Slice) { v.(*v1alpha1.VolumeMirror).Spec.Replicas = replicas })
+		v, err = s.change(ctx, m, "set the replicas of VolumeMirror "+m.Name, func(v v1alpha1.Slice) { model.Of(v).Mirror.Spec.Replicas = replicas })
 		if err != nil {
 			return nil, err
 		}

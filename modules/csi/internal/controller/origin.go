@@ -109,10 +109,9 @@ func (s *Server) knownVolume(ctx context.Context, id string) v1alpha1.Slice {
 	if err != nil {
 		return nil
 	}
-	f := s.familyOf(h)
-	p := f.empty()
-	if err := s.client.Get(ctx, f.key(h.Name), p); err != nil || string(v1alpha1.OriginalUID(p)) != h.UID {
-		return nil
+	if m, _ := readMirror(ctx, s.client, h); m != nil {
+		return m
 	}
+	p, _ := s.read(ctx, s.client, h)
 	return p
 }

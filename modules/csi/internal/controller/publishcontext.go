@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
@@ -27,10 +28,10 @@ func publishContext(p v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment, use requ
 		Traceparent:  tracing.Traceparent(p),
 		AttachedAt:   a.CreationTimestamp.Time,
 	}
-	if v, ok := p.(*v1alpha1.Volume); ok && v.Spec.NFSExport != nil {
+	if v := model.StorageOf(p); v.NFSExport != nil {
 		var err error
-		if c.NFSServer, err = netip.ParseAddr(v.Status.NFSServer); err != nil {
-			return nil, refusef(errNotYet, "nfsServer of Volume %s: %v", v.Name, err)
+		if c.NFSServer, err = netip.ParseAddr(v.NFSServer); err != nil {
+			return nil, refusef(errNotYet, "nfsServer of Volume %s: %v", p.GetName(), err)
 		}
 	} else if err := describeDevice(&c, p, a); err != nil {
 		return nil, err

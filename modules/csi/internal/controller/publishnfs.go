@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -20,8 +21,8 @@ const maxClientAddresses = 8
 // clientAddresses are those of the node to which a dataset is to be exported; other
 // volumes have none. The Node is read past the cache, which holds no nodes.
 func (s *Server) clientAddresses(ctx context.Context, p v1alpha1.Slice, nodeID string) ([]string, error) {
-	v, ok := p.(*v1alpha1.Volume)
-	if !ok || v.Spec.NFSExport == nil {
+	export := model.StorageOf(p).NFSExport
+	if export == nil {
 		return nil, nil
 	}
 	node := &corev1.Node{}
@@ -34,13 +35,13 @@ func (s *Server) clientAddresses(ctx context.Context, p v1alpha1.Slice, nodeID s
 		if err != nil {
 			return nil, refusef(errState, "annotation %s, or an InternalIP, of the node has %q, which is no address", v1alpha1.NFSAddressesAnnotation, text)
 		}
-		if v.Spec.NFSExport.Covers(address) && !slices.Contains(out, address.String()) {
+		if export.Covers(address) && !slices.Contains(out, address.String()) {
 			out = append(out, address.String())
 		}
 	}
 	if len(out) == 0 || len(out) > maxClientAddresses {
 		return nil, refusef(errState, "%d of the node's addresses %v are in %s %v, want 1 to %d; its annotation %s names others",
-			len(out), addressesOf(node), request.ParameterNFSCIDRs, v.Spec.NFSExport.CIDRs, maxClientAddresses, v1alpha1.NFSAddressesAnnotation)
+			len(out), addressesOf(node), request.ParameterNFSCIDRs, export.CIDRs, maxClientAddresses, v1alpha1.NFSAddressesAnnotation)
 	}
 	return out, nil
 }

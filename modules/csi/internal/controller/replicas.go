@@ -9,18 +9,17 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// stores returns the objects that hold a volume's data and can be reached: the volume's own, or its
-// current replicas that are not away, not leaving, and not of a former backend.
+// stores returns the objects of a volume's current replicas that are not away, not leaving, and not of a former backend.
 func (s *Server) stores(ctx context.Context, v v1alpha1.Slice) (found []v1alpha1.Slice, err error) {
-	m, replicated := v.(*v1alpha1.VolumeMirror)
-	if !replicated {
-		return []v1alpha1.Slice{v}, nil
+	if !isMirror(v) {
+		return []v1alpha1.Slice{v}, nil // the cache may not have it yet
 	}
-	b := backend.Of(m)
-	for _, r := range m.Status.In(v1alpha1.ReplicaCurrent) {
+	b := backend.Of(v)
+	for _, r := range model.Of(v).Current() {
 		if replica, err := s.read(ctx, s.client, handle.Handle{Kind: handle.Kind(b.Kind), Name: r.Name, UID: string(r.UID)}); err != nil {
 			return nil, err
 		} else if replica != nil && r.AwaySince == nil && !r.Leaving && backend.Of(replica) == b {
@@ -30,9 +29,13 @@ func (s *Server) stores(ctx context.Context, v v1alpha1.Slice) (found []v1alpha1
 	return found, nil
 }
 
-// replicasToCopy returns those that a snapshot or a clone of a replicated volume may be taken of. One that becomes
+// replicasToCopy returns those that a snapshot or a clone of a volume may be taken of. One that becomes
 // stale from now on keeps an earlier state of the volume, since distort-manager rebuilds none that is being copied.
-func (s *Server) replicasToCopy(ctx context.Context, h handle.Handle) ([]v1alpha1.Slice, error) {
+func (s *Server) replicasToCopy(ctx context.Context, v v1alpha1.Slice) ([]v1alpha1.Slice, error) {
+	if !isMirror(v) {
+		return s.stores(ctx, v)
+	}
+	h := model.HandleOf(v)
 	m, err := readMirror(ctx, s.live, h)
 	switch {
 	case err != nil:
@@ -62,7 +65,11 @@ func (s *Server) storedSource(ctx context.Context, h handle.Handle) (handle.Hand
 	case err != nil:
 		return h, err
 	case mirrored:
-		replicas, err := s.replicasToCopy(ctx, h)
+		v, err := s.existingVolume(ctx, h)
+		if err != nil {
+			return h, err
+		}
+		replicas, err := s.replicasToCopy(ctx, v)
 		if err != nil {
 			return h, err
 		}
@@ -97,9 +104,9 @@ func (s *Server) alive(ctx context.Context, name string) (bool, error) {
 
 // publishedNodes are those that have, get or lose access to a volume.
 func (s *Server) publishedNodes(ctx context.Context, v v1alpha1.Slice) (nodes []string, err error) {
-	if m, replicated := v.(*v1alpha1.VolumeMirror); replicated && publishedTo(m) != nil {
-		return []string{m.Status.Holder.NodeID}, nil
-	} else if replicated {
+	if m := model.Of(v); m.Holder != nil {
+		return []string{m.Holder.NodeID}, nil
+	} else if m.Mirror != nil {
 		return nil, nil
 	}
 	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(v)))

@@ -80,11 +80,9 @@ func (s *Server) planFrozen(ctx context.Context, want request.CreateGroupSnapsho
 	}
 	group := &v1alpha1.SnapshotGroup{Name: want.GroupName, ID: newUUID(), Size: int32(len(sources)), Frozen: true}
 	for i, source := range sources {
-		stores := []v1alpha1.Slice{source}
-		if isMirror(source) {
-			if stores, err = s.replicasToCopy(ctx, want.Sources[i]); err != nil {
-				return nil, err
-			}
+		stores, err := s.replicasToCopy(ctx, source)
+		if err != nil {
+			return nil, err
 		}
 		for _, store := range stores {
 			o := &v1alpha1.Snapshot{

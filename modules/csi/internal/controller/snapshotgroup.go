@@ -15,6 +15,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -76,7 +77,7 @@ func (s *Server) needsFreeze(ctx context.Context, want request.CreateGroupSnapsh
 	}
 	sources, err := s.groupSources(ctx, want.Sources)
 	return slices.ContainsFunc(sources, func(v v1alpha1.Slice) bool {
-		return isMirror(v) || len(sources) > 1 && (!backend.Of(v).GroupSnapshots || v.(*v1alpha1.Volume).Spec.PoolGUID != sources[0].(*v1alpha1.Volume).Spec.PoolGUID)
+		return isMirror(v) || len(sources) > 1 && (!backend.Of(v).GroupSnapshots || model.StorageOf(v).Pool != model.StorageOf(sources[0]).Pool)
 	}), err
 }
 

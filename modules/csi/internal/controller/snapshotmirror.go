@@ -124,7 +124,7 @@ func (s *Server) addCopies(ctx context.Context, want request.CreateSnapshot, fin
 	}
 	// A replica may become stale during the flush, so they are chosen after it.
 	consistency := s.flush(ctx, want.Source, volumeSnapshot(want.RequestedBy))
-	replicas, err := s.replicasToCopy(ctx, want.Source)
+	replicas, err := s.replicasToCopy(ctx, source)
 	if err != nil {
 		return nil, err
 	}

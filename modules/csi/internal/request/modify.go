@@ -10,6 +10,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request/parameter"
 )
@@ -73,16 +74,13 @@ func (m Modify) Replicas(volume v1alpha1.Slice) (int32, error) {
 	if !given {
 		return 0, err
 	}
-	least := int64(1)
-	mirror, replicated := volume.(*v1alpha1.VolumeMirror)
-	if replicated {
-		least = int64(mirror.Spec.MinCurrentReplicas)
-	}
+	has := model.Of(volume)
+	least := int64(has.MinCurrent)
 	n, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || n < least || n > maxReplicas {
 		return 0, invalidf("mutable_parameters %s %s: want %d (%s) to %d", ParameterReplicas, shown(text), least, ParameterMinCurrent, maxReplicas)
 	}
-	if why := v1alpha1.Immovable(volume); why != "" && n > 1 && !replicated {
+	if why := v1alpha1.Immovable(volume); why != "" && n > 1 && has.Mirror == nil {
 		return 0, invalidf("mutable_parameters %s %s: the volume cannot have replicas: %s", ParameterReplicas, shown(text), why)
 	}
 	return int32(n), nil

@@ -8,42 +8,9 @@ import (
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
-
-// Location is a drive or a pool in a node. Either Serial or Pool is set.
-type Location struct {
-	Node, Serial string
-	Pool         v1alpha1.PoolGUID
-}
-
-// LocationOf is where a volume is placed; zero if it is not.
-func LocationOf(s v1alpha1.Slice) Location {
-	switch s := s.(type) {
-	case *v1alpha1.NVMePartition:
-		return Location{Node: s.Spec.NodeName, Serial: s.Spec.ParentDeviceSerialNumber}
-	case *v1alpha1.Volume:
-		return Location{Node: s.Spec.OwnerNode, Pool: s.Spec.PoolGUID}
-	}
-	return Location{}
-}
-
-// ID is the serial number or the GUID.
-func (l Location) ID() string { return l.Serial + string(l.Pool) }
-
-// Is reports whether a name is that of its node, or its ID.
-func (l Location) Is(name string) bool { return name != "" && (name == l.Node || name == l.ID()) }
-
-// Kind is that of the volumes that are stored there.
-func (l Location) Kind() v1alpha1.VolumeKind {
-	if l.Pool != "" {
-		return v1alpha1.KindVolume
-	}
-	return v1alpha1.KindNVMePartition
-}
-
-// Medium is "drive" with the serial number, or "pool" with the GUID.
-func (l Location) Medium() string { return noun(l.Kind()) + " " + l.ID() }
 
 func noun(kind v1alpha1.VolumeKind) string {
 	if kind == v1alpha1.KindVolume {
@@ -95,7 +62,7 @@ func (n *Node) Update(facts NodeFacts, candidates []*Candidate) {
 
 // Candidate is a drive or a pool.
 type Candidate struct {
-	Location
+	model.Location
 	// Name is that of the NVMeDevice, or the pool's GUID.
 	Name string
 	// Refusal is why it takes no volume at all; empty if it does.

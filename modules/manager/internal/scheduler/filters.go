@@ -18,8 +18,6 @@ const (
 	NodeSilent        Reason = "storage node without heartbeat"
 	ClockAhead        Reason = "storage node's clock ahead"
 	OutsideTopology   Reason = "outside the requested network domains"
-	NotTheSource      Reason = "not the drive of the source"
-	NotTheSourcePool  Reason = "not the pool of the source"
 	NotTogether       Reason = "apart from its keep-together group"
 	HasSibling        Reason = "in the failure domain of a sibling (spread is required)"
 	HasReplica        Reason = "in the failure domain of another replica"
@@ -90,20 +88,13 @@ func nodeSelected(r *Request, n *Node, _ *Candidate) Reason { return r.selection
 
 func storeSelected(r *Request, _ *Node, c *Candidate) Reason { return c.Selected(r.Class) }
 
-func notTheSource(r *Request) Reason {
-	if r.Kind == v1alpha1.KindVolume {
-		return NotTheSourcePool
-	}
-	return NotTheSource
-}
-
 // onNodeOfSource spares withSource the candidates of all other nodes, as onNodeOfGroup does for withGroup.
 func onNodeOfSource(r *Request, n *Node, _ *Candidate) Reason {
-	return unless(r.Source == nil || r.Source.Node == n.Name, notTheSource(r))
+	return unless(r.Source == nil || r.Source.Node == n.Name, r.notTheSource)
 }
 
 func withSource(r *Request, _ *Node, c *Candidate) Reason {
-	return unless(r.Source == nil || *r.Source == c.Location, notTheSource(r))
+	return unless(r.Source == nil || *r.Source == c.Location, r.notTheSource)
 }
 
 func onNodeOfGroup(r *Request, n *Node, _ *Candidate) Reason {

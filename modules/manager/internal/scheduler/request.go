@@ -5,6 +5,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -31,6 +32,8 @@ type Class struct {
 	ClassSpec
 	backend   backend.Backend
 	selection eligibility.Selection
+	// notTheSource is why a clone cannot be anywhere else.
+	notTheSource Reason
 }
 
 // NewClass parses the selectors of the spec.
@@ -41,7 +44,7 @@ func NewClass(spec ClassSpec) (*Class, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Class{spec, backend.For(spec.Kind, spec.Target, spec.VolumeManager), selection}, nil
+	return &Class{spec, backend.For(spec.Kind, spec.Target, spec.VolumeManager), selection, Reason("not the " + noun(spec.Kind) + " of the source")}, nil
 }
 
 // failureDomain is the node's. All nodes without the class's label are in one.
@@ -63,9 +66,9 @@ type Request struct {
 	// PreferredNode may be empty.
 	PreferredNode string
 	// Source, if set, holds what the volume is a copy of.
-	Source *Location
+	Source *model.Location
 	// Together, if set, holds the volumes that this one must stay with.
-	Together *Location
+	Together *model.Location
 	// ReplacedNode, if set, has the replica whose place the volume takes.
 	ReplacedNode string
 	// Destination is as v1alpha1.DestinationAnnotation; empty means any.
@@ -75,13 +78,13 @@ type Request struct {
 	replicaDomains []string
 	// The numbers of siblings.
 	inDomain, onNode map[string]int64
-	at               map[Location]int64
+	at               map[model.Location]int64
 }
 
 // AddSibling records that a sibling of the volume is at this location of the node.
-func (r *Request) AddSibling(n *Node, at Location) {
+func (r *Request) AddSibling(n *Node, at model.Location) {
 	if r.at == nil {
-		r.inDomain, r.onNode, r.at = map[string]int64{}, map[string]int64{}, map[Location]int64{}
+		r.inDomain, r.onNode, r.at = map[string]int64{}, map[string]int64{}, map[model.Location]int64{}
 	}
 	r.inDomain[r.failureDomain(n)]++
 	r.onNode[n.Name]++

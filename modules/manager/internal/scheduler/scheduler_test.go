@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -22,7 +23,7 @@ func aNode(name string, free ...int64) *Node {
 	}}
 	for i, units := range free {
 		id := name + strconv.Itoa(i+1)
-		n.candidates = append(n.candidates, &Candidate{Location: Location{Node: name, Serial: id}, Name: id, Store: &Drive{
+		n.candidates = append(n.candidates, &Candidate{Location: model.Location{Node: name, Serial: id}, Name: id, Store: &Drive{
 			Device: &v1alpha1.NVMeDevice{}, Claim: &v1alpha1.NVMeDeviceClaim{}, Room: eligibility.Room{Free: units * unit, Contiguous: math.MaxInt64},
 		}})
 	}
@@ -32,7 +33,7 @@ func aNode(name string, free ...int64) *Node {
 // withPools turns the node's drives into pools.
 func withPools(n *Node) *Node {
 	for _, c := range n.candidates {
-		c.Location, c.Store = Location{Node: n.Name, Pool: v1alpha1.PoolGUID(c.Name)}, &Pool{Name: "tank", FreeBytes: c.Store.(*Drive).Room.Free}
+		c.Location, c.Store = model.Location{Node: n.Name, Pool: v1alpha1.PoolGUID(c.Name)}, &Pool{Name: "tank", FreeBytes: c.Store.(*Drive).Room.Free}
 	}
 	return n
 }
@@ -150,7 +151,7 @@ func TestRulesOfDrivesAndPools(t *testing.T) {
 		"a sibling elsewhere in the zone": {func(s *scene) {
 			zones(s)
 			s.b.Labels["zone"] = "two"
-			s.AddSibling(&Node{Name: "c", NodeFacts: s.a.NodeFacts}, Location{Node: "c"})
+			s.AddSibling(&Node{Name: "c", NodeFacts: s.a.NodeFacts}, model.Location{Node: "c"})
 		}, "b1"},
 		"no zones, required": {func(s *scene) { zones(s); required(s); s.all(func(n *Node) { n.Labels = nil }) }, "4 on a node without the failure-domain label"},
 	}
@@ -177,7 +178,7 @@ func TestRulesOfDrives(t *testing.T) {
 		}, "4 held by another backend"},
 		"a backend that no node has":     {spdk, "4 backend not served"},
 		"a backend that one node has":    {func(s *scene) { spdk(s); s.b.Backends = append(s.b.Backends, v1alpha1.BackendSPDK) }, "b1"},
-		"the source's serial, elsewhere": {func(s *scene) { s.Source = &Location{Node: "c", Serial: "a1"} }, "4 not the drive of the source"},
+		"the source's serial, elsewhere": {func(s *scene) { s.Source = &model.Location{Node: "c", Serial: "a1"} }, "4 not the drive of the source"},
 		"a selected drive": {func(s *scene) {
 			s.b.candidates[1].Store.(*Drive).Claim.Labels = map[string]string{"tier": "fast"}
 			s.class(func(c *ClassSpec) { c.DriveSelector = "tier=fast" })

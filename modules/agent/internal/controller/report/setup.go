@@ -45,7 +45,7 @@ func (r *Reporter) SetupWithManager(mgr ctrl.Manager, changed <-chan struct{}) e
 // partitionDeleted asks for a scan, because placement refuses what exceeds the largest free extent
 // that was reported. A volume group has no such limit.
 func (r *Reporter) partitionDeleted(_ context.Context, e event.DeleteEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-	if !backend.Of(e.Object.(*v1alpha1.NVMePartition)).VolumeGroup {
+	if !backend.Of(e.Object.(v1alpha1.Slice)).VolumeGroup {
 		queue.AddAfter(r.request(), deletionPause)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -89,8 +90,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, err
 	}
 	s := &scope{volume: v, kind: r.kinds[name]}
-	noun, id := s.kind.location(v)
-	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(r.Tracer.Collect(ctx), v, "uid", v.GetUID(), noun, id), s))
+	at := model.StorageOf(v)
+	return reconcileutil.RequeueOnConflict(r.reconcile(telemetry.Log(r.Tracer.Collect(ctx), v, "uid", v.GetUID(), at.Noun(), at.ID()), s))
 }
 
 func (r *Reconciler) reconcile(ctx context.Context, s *scope) (_ reconcile.Result, err error) {

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -53,18 +54,11 @@ func (r *Reconciler) reportNewAddress(s *scope) {
 	switch {
 	// A move ends the attachments, and leaves the volume unexported until this node can serve it.
 	// A host that is admitted by then belongs to a new pod.
-	case movedFrom(s.volume) != "" && !meta.IsStatusConditionTrue(s.volume.GetConditions(), v1alpha1.ConditionExported):
+	case model.StorageOf(s.volume).MovedFrom != "" && !meta.IsStatusConditionTrue(s.volume.GetConditions(), v1alpha1.ConditionExported):
 		remedy = "restart the pods that used it at the old address"
 	case len(s.exported.Hosts)+len(s.exported.Share.Clients) == 0:
 		return
 	}
 	r.Recorder.Eventf(s.volume, nil, corev1.EventTypeWarning, "AddressChanged", "Export",
 		"Volume is served at %s and no longer at %s; %s", s.exported.Portals[0].Address, before[0].Address, remedy)
-}
-
-func movedFrom(v v1alpha1.Slice) string {
-	if p, ok := v.(*v1alpha1.NVMePartition); ok {
-		return p.Spec.MovedFrom
-	}
-	return v.(*v1alpha1.Volume).Spec.MovedFrom
 }

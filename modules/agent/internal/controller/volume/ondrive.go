@@ -26,8 +26,6 @@ type onDrive struct {
 	locks *lock.Locks
 }
 
-func (*onDrive) location(v v1alpha1.Slice) (noun, id string) { return "drive", drive.Serial(v) }
-
 func (*onDrive) validate(v v1alpha1.Slice) error {
 	if b := backend.Of(v); !b.Snapshots && drive.Partition(v).Spec.Source != nil {
 		return fmt.Errorf("spec.source: restoring or cloning a %s is %w", b.Noun, storage.ErrUnsupported)

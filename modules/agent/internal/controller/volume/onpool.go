@@ -29,10 +29,6 @@ type onPool struct{ *Reconciler }
 
 func pooled(v v1alpha1.Slice) *v1alpha1.Volume { return v.(*v1alpha1.Volume) }
 
-func (*onPool) location(v v1alpha1.Slice) (noun, id string) {
-	return "pool", string(pooled(v).Spec.PoolGUID)
-}
-
 func (*onPool) validate(v v1alpha1.Slice) error {
 	switch spec := pooled(v).Spec; {
 	case spec.Type != v1alpha1.VolumeBlock && spec.Type != v1alpha1.VolumeFilesystem:

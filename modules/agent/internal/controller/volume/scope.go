@@ -8,13 +8,12 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // kind is what differs between NVMePartitions and Volumes, whatever their driver.
 type kind interface {
-	// location is where the volume is placed: "drive" or "pool", and which one.
-	location(v v1alpha1.Slice) (noun, id string)
 	// validate returns storage.ErrUnsupported for a spec that this agent cannot serve.
 	validate(v v1alpha1.Slice) error
 	// authorize is the phase that checks whether the volume may use its drive or pool.
@@ -82,18 +81,14 @@ func (s *scope) snapshotNames() (names []string) {
 func (s *scope) wasExported() bool { return len(s.volume.GetPortals()) > 0 || s.volume.GetNQN() != "" }
 
 // place names the volume's drive or pool in messages.
-func (s *scope) place() string {
-	noun, id := s.kind.location(s.volume)
-	return noun + " " + id
-}
+func (s *scope) place() string { return model.StorageOf(s.volume).Medium() }
 
 // tracedPlace is the attribute of spans: a drive's serial number, or the name of a pool.
 func (s *scope) tracedPlace() string {
 	if pool, _, found := strings.Cut(s.device.Name, "/"); found {
 		return "pool " + pool
 	}
-	_, id := s.kind.location(s.volume)
-	return id
+	return model.StorageOf(s.volume).ID()
 }
 
 // phase is one step of a reconcile. A failure ends the reconcile.

@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -76,7 +77,7 @@ func (r *Reconciler) ofDevice(ctx context.Context, o client.Object) []reconcile.
 }
 
 func (r *Reconciler) waitingForSpace(ctx context.Context, o client.Object) []reconcile.Request {
-	return r.partitions(ctx, o.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber, func(p *v1alpha1.NVMePartition) bool {
+	return r.partitions(ctx, model.StorageOf(o.(v1alpha1.Slice)).Serial, func(p *v1alpha1.NVMePartition) bool {
 		return p.Spec.Size > p.Status.AllocatedCapacity && meta.IsStatusConditionFalse(p.Status.Conditions, v1alpha1.ConditionResized)
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -119,8 +120,7 @@ func (r *Reconciler) deleteDevice(ctx context.Context, s *scope) error {
 			"Released volume %s without erasing it: %s is missing", medium.Name(v), s.place())
 		return nil
 	case unreachable(err):
-		noun, _ := s.kind.location(v)
-		return fmt.Errorf("waits for the %s, to delete the volume: %w", noun, err)
+		return fmt.Errorf("waits for the %s, to delete the volume: %w", model.StorageOf(v).Noun(), err)
 	default:
 		return fmt.Errorf("waits for the volume to be deleted: %w", err)
 	}

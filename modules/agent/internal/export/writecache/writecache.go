@@ -104,7 +104,7 @@ func (c *Caches) Prepare(ctx context.Context, v v1alpha1.Slice, device string) C
 	}
 	// A thin pool keeps the places of new blocks in memory for up to a second, and has no setting against that.
 	thin := backend.Of(v).Name == backend.LVMThin
-	_, onPool := v.(*v1alpha1.Volume)
+	onPool := backend.Of(v).Name == backend.ZFS
 	cache.Volatile = thin
 	for _, d := range disks {
 		// A zvol gets a new number with each size, and its pool loses nothing while the node runs.

@@ -8,6 +8,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -38,12 +39,7 @@ func (r *run) snapshotter() storage.Snapshotter {
 // copyOf returns a volume whose spec names the source.
 func (r *run) copyOf(from v1alpha1.VolumeSource) v1alpha1.Slice {
 	v := r.NewVolume("copy", size)
-	switch v := v.(type) {
-	case *v1alpha1.NVMePartition:
-		v.Spec.Source = &from
-	case *v1alpha1.Volume:
-		v.Spec.SourceSnapshot, v.Spec.SourceVolume = from.Snapshot, from.Volume
-	}
+	model.Place(v, func(at *model.Placement) { at.Source = from })
 	return v
 }
 

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -18,7 +19,7 @@ type progressKey struct{}
 // untilStalled returns the context for a change of a volume. A fixed deadline would end all calls of a
 // batch on a slow node, and their next attempts too.
 func (d *Driver) untilStalled(ctx context.Context, v v1alpha1.Slice) (context.Context, context.CancelFunc) {
-	stored, _ := d.progress.LoadOrStore(v.(*v1alpha1.Volume).Spec.PoolGUID, &atomic.Uint64{})
+	stored, _ := d.progress.LoadOrStore(model.StorageOf(v).Pool, &atomic.Uint64{})
 	completed := stored.(*atomic.Uint64)
 	ctx, cancel := context.WithCancelCause(context.WithValue(ctx, progressKey{}, completed))
 	go func() {

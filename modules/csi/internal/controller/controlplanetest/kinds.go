@@ -2,18 +2,16 @@ package controlplanetest
 
 import (
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // place writes the place of a volume on this node into its spec.
 func place(volume v1alpha1.Slice, node string, pool v1alpha1.PoolGUID) {
-	switch v := volume.(type) {
-	case *v1alpha1.NVMePartition:
-		v.Spec.NodeName, v.Spec.ParentDeviceSerialNumber = node, SerialOn(node)
-		v.Spec.ClaimRef = &v1alpha1.ObjectReference{Namespace: v.Namespace, Name: "claim-1", UID: "claim-uid"}
-	case *v1alpha1.Volume:
-		v.Spec.OwnerNode, v.Spec.PoolGUID, v.Spec.NetworkDomain = node, pool, Domain
-	}
+	model.Place(volume, func(at *model.Placement) {
+		at.Location, at.Domain = model.Location{Node: node, Serial: SerialOn(node), Pool: pool}, Domain
+		at.Claim = &v1alpha1.ObjectReference{Namespace: volume.GetNamespace(), Name: "claim-1", UID: "claim-uid"}
+	})
 }
 
 // allocate writes how many bytes the volume has.
@@ -45,6 +43,9 @@ func observe(volume v1alpha1.Slice) {
 		st := &v.Status
 		st.State, st.TargetNQN, st.Portals, st.DeviceGUID = v1alpha1.VolumeReadyToPublish, nqn, portals, identity.NamespaceUUID(uid)
 		st.PortalHost, st.PortalPort = portals[0].Address, portals[0].Port
+		if v.Spec.NFSExport != nil {
+			st.TargetNQN, st.Portals, st.NFSServer = "", nil, "fd00::1"
+		}
 		st.DatasetPath, st.DatasetGUID = "tank/distort/block/"+identity.ExternalID(uid), "1"
 	}
 	set(volume, v1alpha1.ConditionProvisioned, true, v1alpha1.ReasonCarved, "created")

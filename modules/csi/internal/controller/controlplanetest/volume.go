@@ -40,9 +40,6 @@ func (s *Stub) volume(ctx context.Context, b Behaviour, v v1alpha1.Slice) error 
 		return nil
 	}
 	observe(v)
-	if dataset, ok := v.(*v1alpha1.Volume); ok && dataset.Spec.NFSExport != nil {
-		dataset.Status.TargetNQN, dataset.Status.Portals, dataset.Status.NFSServer = "", nil, "fd00::1"
-	}
 	grow(b, v)
 	modify(b, v)
 	if b.Exported != nil && !equality.Semantic.DeepEqual(v, old) {

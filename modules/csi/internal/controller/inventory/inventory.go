@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -73,15 +74,13 @@ func (i *Inventory) Domain(ctx context.Context, node string) (v1alpha1.DomainNam
 // Free is what placement can still give of the drive or pool that a volume is on,
 // in bytes, and how people call that; known is false when nobody has said it yet.
 func (i *Inventory) Free(ctx context.Context, volume v1alpha1.Slice) (where string, bytes int64, known bool, err error) {
-	switch v := volume.(type) {
-	case *v1alpha1.NVMePartition:
-		bytes, known, err = i.driveFree(ctx, v.Spec.NodeName, v.Spec.ParentDeviceSerialNumber)
-		return "drive " + v.Spec.ParentDeviceSerialNumber, bytes, known, err
-	case *v1alpha1.Volume:
-		bytes, known, err = i.poolFree(ctx, v)
-		return "pool " + string(v.Spec.PoolGUID), bytes, known, err
+	at := model.StorageOf(volume)
+	if at.Pool != "" {
+		bytes, known, err = i.poolFree(ctx, at)
+	} else {
+		bytes, known, err = i.driveFree(ctx, at.Node, at.Serial)
 	}
-	return "", 0, false, fmt.Errorf("%T is of no known kind", volume)
+	return at.Medium(), bytes, known, err
 }
 
 func (i *Inventory) driveFree(ctx context.Context, node, serial string) (bytes int64, known bool, err error) {

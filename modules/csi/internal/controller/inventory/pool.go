@@ -6,6 +6,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -13,8 +14,8 @@ import (
 // Taken is what a volume takes in bytes, of a size in bytes, of the drive or pool
 // that it is on. Errors: capacity.ErrInvalid, capacity.ErrOutOfRange.
 func Taken(volume v1alpha1.Slice, size int64) (int64, error) {
-	if v, zvol := volume.(*v1alpha1.Volume); zvol {
-		return capacity.Zvol(size, int64(v.Spec.VolBlockSize))
+	if v := model.StorageOf(volume); v.Pool != "" {
+		return capacity.Zvol(size, int64(v.VolBlockSize))
 	}
 	return size, nil
 }
@@ -27,16 +28,16 @@ func room(owner *v1alpha1.StorageNode, pool *v1alpha1.PoolStatus, thin bool) int
 }
 
 // poolFree is the room on a volume's pool.
-func (i *Inventory) poolFree(ctx context.Context, v *v1alpha1.Volume) (bytes int64, known bool, err error) {
-	owner, err := i.owner(ctx, v.Spec.OwnerNode)
+func (i *Inventory) poolFree(ctx context.Context, v model.Storage) (bytes int64, known bool, err error) {
+	owner, err := i.owner(ctx, v.Node)
 	if err != nil || owner == nil {
 		return 0, false, err
 	}
-	at := slices.IndexFunc(owner.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == v.Spec.PoolGUID })
+	at := slices.IndexFunc(owner.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == v.Pool })
 	if at < 0 {
 		return 0, false, nil
 	}
-	return room(owner, &owner.Status.Pools[at], v.Spec.Thin), true, nil
+	return room(owner, &owner.Status.Pools[at], v.Thin), true, nil
 }
 
 // countPools adds the pools of a node.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
@@ -81,18 +82,11 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 	v := p.DeepCopy().Template()
 	if first := p.Status.NetworkDomain == ""; !first {
 		topology := &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{p.Status.NetworkDomain}}
-		switch v := v.(type) {
-		case *v1alpha1.NVMePartition:
-			v.Spec.Source, v.Spec.Topology = nil, topology
-		case *v1alpha1.Volume:
-			v.Spec.SourceSnapshot, v.Spec.SourceVolume, v.Spec.Topology = nil, nil, topology
-		}
+		model.Place(v, func(at *model.Placement) { *at = model.Placement{Topology: topology} })
 	}
 	v.SetName(r.Name)
 	v.SetSize(max(p.GetSize(), p.Status.Size))
-	if v.GetReference().Kind == v1alpha1.KindNVMePartition {
-		v.SetNamespace(namespace)
-	}
+	v.SetNamespace(namespace) // a kind of cluster scope ignores it
 	annotations := map[string]string{
 		v1alpha1.RequestedByAnnotation: p.Annotations[v1alpha1.RequestedByAnnotation],
 		v1alpha1.ReplacesAnnotation:    r.Replaces, v1alpha1.DestinationAnnotation: p.destination(r.Replaces),
@@ -110,15 +104,9 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 
 // blockSize is the largest of the current replicas, or empty. A filesystem or a pod may rely on writes of that size.
 func (p *plan) blockSize() string {
-	const zvol = 512
 	var size int64
 	for _, r := range p.Status.In(v1alpha1.ReplicaCurrent) {
-		switch v := p.facts[r.Name].volume.(type) {
-		case *v1alpha1.NVMePartition:
-			size = max(size, v.Status.LogicalBlockSize)
-		case *v1alpha1.Volume:
-			size = max(size, zvol)
-		}
+		size = max(size, model.StorageOf(p.facts[r.Name].volume).SectorSize)
 	}
 	if size == 0 {
 		return ""

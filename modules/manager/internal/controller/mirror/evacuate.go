@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // evacuated says why a volume must leave its drive or pool; it is empty if it may stay.
@@ -24,8 +24,8 @@ func (r *Reconciler) evacuated(ctx context.Context, v v1alpha1.Slice) (why strin
 	}
 	owner, claim, device := &v1alpha1.StorageNode{}, &v1alpha1.NVMeDeviceClaim{}, &v1alpha1.NVMeDevice{}
 	get("", v.GetTargetNode(), owner)
-	if p, ok := v.(*v1alpha1.NVMePartition); ok && p.Spec.ClaimRef != nil {
-		get(p.Spec.ClaimRef.Namespace, p.Spec.ClaimRef.Name, claim)
+	if ref := model.StorageOf(v).Claim; ref != nil {
+		get(ref.Namespace, ref.Name, claim)
 		get("", claim.Status.MatchedDevice, device)
 	}
 	switch {
@@ -92,14 +92,13 @@ func (r *Reconciler) evacuees(ctx context.Context, o client.Object) (requests []
 	if place == "" {
 		return nil
 	}
-	var partitions v1alpha1.NVMePartitionList
-	var pooled v1alpha1.VolumeList
-	if err := errors.Join(r.Client.List(ctx, &partitions, client.UnsafeDisableDeepCopy), r.Client.List(ctx, &pooled, client.UnsafeDisableDeepCopy)); err != nil {
+	all, err := gather.Replicas(ctx, r.Client)
+	if err != nil {
 		log.FromContext(ctx).Error(err, "volumes are not evacuated", "from", place)
 	}
-	for _, v := range (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
-		if scheduler.LocationOf(v).Is(place) {
-			requests = append(requests, requestFor(gather.FrontHandle(v).Name))
+	for _, v := range all {
+		if model.StorageOf(v).Is(place) {
+			requests = append(requests, requestFor(model.HandleOf(v).Name))
 		}
 	}
 	return requests

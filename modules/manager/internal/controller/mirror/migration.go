@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // misplaced says why a replica must be migrated; it is empty if it may stay. A migration is a replacement of a
@@ -39,7 +39,7 @@ func (p *plan) cramped(v v1alpha1.Slice) bool {
 // destination is the v1alpha1.DestinationAnnotation for the replacement of a replica.
 func (p *plan) destination(replaced string) string {
 	if wish := p.Spec.Migration; wish != nil && wish.Replica == replaced {
-		return cmp.Or(wish.To, "!"+scheduler.LocationOf(p.facts[replaced].volume).ID())
+		return cmp.Or(wish.To, "!"+model.StorageOf(p.facts[replaced].volume).ID())
 	}
 	return ""
 }

@@ -3,7 +3,6 @@ package mirror
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,12 +10,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
@@ -53,14 +52,9 @@ func (r *Reconciler) replicasOf(ctx context.Context, m *v1alpha1.VolumeMirror) (
 	if m.Spec.Origin != "" {
 		names = append(names, m.Name)
 	}
-	for _, list := range []client.ObjectList{&v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}} {
-		if err := r.Client.List(ctx, list, client.MatchingFields{byMirror: m.VolumeHandle().String()}, client.UnsafeDisableDeepCopy); err != nil {
-			return nil, fmt.Errorf("list the replicas of VolumeMirror %s: %w", m.Name, err)
-		}
-		err = errors.Join(err, meta.EachListItem(list, func(o runtime.Object) error {
-			names = append(names, o.(client.Object).GetName())
-			return nil
-		}))
+	all, err := gather.Replicas(ctx, r.Client, client.MatchingFields{byMirror: m.VolumeHandle().String()})
+	for _, v := range all {
+		names = append(names, v.GetName())
 	}
 	return slices.Compact(slices.Sorted(slices.Values(names))), err
 }
@@ -80,7 +74,7 @@ func (r *Reconciler) stored(ctx context.Context, reader client.Reader, name stri
 func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v1alpha1.VolumeMirror, name string) (f facts, err error) {
 	uid := cmp.Or(m.Status.Replica(name), &v1alpha1.Replica{}).UID
 	v, err := r.stored(ctx, reader, name, func(v v1alpha1.Slice) bool {
-		return gather.FrontHandle(v) == m.VolumeHandle() && (uid == "" || uid == v1alpha1.OriginalUID(v))
+		return model.HandleOf(v) == m.VolumeHandle() && (uid == "" || uid == v1alpha1.OriginalUID(v))
 	})
 	if err != nil {
 		return f, err

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -52,7 +53,7 @@ func awaitedSource(o client.Object) []string {
 }
 
 func relatives(o client.Object) (all []string) {
-	for _, r := range o.(*v1alpha1.VolumeMirror).Status.Replicas {
+	for _, r := range model.Of(o.(v1alpha1.Slice)).Replicas {
 		all = append(all, r.Node, string(r.UID))
 	}
 	return all

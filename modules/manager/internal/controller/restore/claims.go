@@ -2,16 +2,13 @@ package restore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -21,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
@@ -47,7 +45,7 @@ func awaited(o client.Object) []string {
 	if !v1alpha1.AwaitsClaim(s) || v1alpha1.Deleting(s) {
 		return nil
 	}
-	return []string{gather.FrontHandle(s).String(), s.GetAnnotations()[v1alpha1.RequestedByAnnotation]}
+	return []string{model.HandleOf(s).String(), s.GetAnnotations()[v1alpha1.RequestedByAnnotation]}
 }
 
 // SetupWithManager registers the reconciler.
@@ -71,14 +69,12 @@ func (r *Claims) ofPersistentVolume(ctx context.Context, o client.Object) (reque
 	// A volume that was migrated has a mirror of the same name.
 	requests = append(request(pv.Handle), handle.Handle{Kind: handle.VolumeMirror, Name: pv.Handle.Name})
 	for _, key := range []string{pv.Handle.String(), pv.BoundTo()} {
-		for _, list := range []client.ObjectList{&v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}, &v1alpha1.VolumeMirrorList{}} {
-			err := errors.Join(r.Client.List(ctx, list, client.MatchingFields{byAwaited: key}), meta.EachListItem(list, func(o runtime.Object) error {
-				requests = append(requests, request(v1alpha1.HandleOf(o.(client.Object)))...)
-				return nil
-			}))
-			if err != nil {
-				log.FromContext(ctx).Error(err, "the restored volumes of a claim are not checked", "claim", pv.BoundTo())
-			}
+		all, err := gather.Objects(ctx, r.Client, client.MatchingFields{byAwaited: key})
+		if err != nil {
+			log.FromContext(ctx).Error(err, "the restored volumes of a claim are not checked", "claim", pv.BoundTo())
+		}
+		for _, s := range all {
+			requests = append(requests, request(v1alpha1.HandleOf(s))...)
 		}
 	}
 	return requests

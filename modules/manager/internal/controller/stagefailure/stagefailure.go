@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
@@ -36,9 +37,9 @@ func failureOf(o client.Object) (failure *v1alpha1.StageFailure, volume v1alpha1
 	switch o := o.(type) {
 	case *v1alpha1.NVMeVolumeAttachment:
 		return o.Status.LastStageFailure, o.Spec.VolumeRef, o.Spec.NodeID
-	case *v1alpha1.VolumeMirror:
-		if h := o.Status.Holder; h != nil {
-			return o.Status.LastStageFailure, o.GetReference(), h.NodeID
+	case v1alpha1.Slice:
+		if v := model.Of(o); v.Holder != nil {
+			return v.Mirror.Status.LastStageFailure, o.GetReference(), v.Holder.NodeID
 		}
 	}
 	return nil, volume, ""

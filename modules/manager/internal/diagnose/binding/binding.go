@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
@@ -35,7 +36,7 @@ func HandleOf(pv *corev1.PersistentVolume) (handle.Handle, bool) {
 
 // Matches reports whether one of the Handles is the volume's, or may turn out to be.
 func Matches(handles []handle.Handle, s v1alpha1.Slice) bool {
-	return slices.Contains(handles, gather.FrontHandle(s)) || len(handles) > 0 && v1alpha1.AwaitsHandle(s)
+	return slices.Contains(handles, model.HandleOf(s)) || len(handles) > 0 && v1alpha1.AwaitsHandle(s)
 }
 
 // Expected reports whether the volume should have a PersistentVolume by now.
@@ -62,7 +63,7 @@ func ListOnce(reader client.Reader) Finder {
 				}
 			}
 		}
-		return named[nameIn(gather.FrontHandle(s))], nil
+		return named[nameIn(model.HandleOf(s))], nil
 	}
 }
 
@@ -91,6 +92,5 @@ func Missing(ctx context.Context, reader client.Reader, find Finder, now time.Ti
 // Recoverable reports whether a volume comes from a backup, has its data, and has not had a claim since. If it lacks
 // a PersistentVolume, the backup tool has left that out.
 func Recoverable(s v1alpha1.Slice) bool {
-	_, mirror := s.(*v1alpha1.VolumeMirror)
-	return v1alpha1.AwaitsClaim(s) && (mirror || s.IsCarved()) && !s.IsImported() && !v1alpha1.Deleting(s)
+	return v1alpha1.AwaitsClaim(s) && (model.Of(s).Mirror != nil || s.IsCarved()) && !s.IsImported() && !v1alpha1.Deleting(s)
 }

@@ -14,8 +14,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 // Record is what the manager's cache keeps in the place of a PersistentVolume. It has a type of its own,
@@ -92,7 +92,7 @@ func NewCache(ctx context.Context, informers cache.Informers) (*Cache, error) {
 
 // naming returns the records that name the volume's object.
 func (c *Cache) naming(ctx context.Context, s v1alpha1.Slice) ([]*Record, error) {
-	return c.find(ctx, byName, nameIn(gather.FrontHandle(s)))
+	return c.find(ctx, byName, nameIn(model.HandleOf(s)))
 }
 
 // OfClaim returns the records that are bound to a claim, which is given as "namespace/name". Callers must not modify them.
@@ -103,7 +103,7 @@ func (c *Cache) OfClaim(ctx context.Context, claim string) ([]*Record, error) {
 // Bound returns the record by which a claim has the volume now, or nil. Of several it returns the latest.
 func (c *Cache) Bound(ctx context.Context, s v1alpha1.Slice) (*Record, error) {
 	records, err := c.naming(ctx, s)
-	if records = slices.DeleteFunc(records, func(r *Record) bool { return !r.Bound || r.Handle != gather.FrontHandle(s) }); len(records) == 0 {
+	if records = slices.DeleteFunc(records, func(r *Record) bool { return !r.Bound || r.Handle != model.HandleOf(s) }); len(records) == 0 {
 		return nil, err
 	}
 	return slices.MaxFunc(records, func(a, b *Record) int {
@@ -140,7 +140,7 @@ func (c *Cache) Handles(ctx context.Context, s v1alpha1.Slice) (all []handle.Han
 func (c *Cache) Claims(ctx context.Context, s v1alpha1.Slice) (all []*corev1.ObjectReference, err error) {
 	records, err := c.naming(ctx, s)
 	for _, r := range records {
-		if r.Handle == gather.FrontHandle(s) && r.Claim != nil {
+		if r.Handle == model.HandleOf(s) && r.Claim != nil {
 			all = append(all, r.Claim.DeepCopy())
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -45,7 +46,7 @@ func (r *Record) Annotations(s v1alpha1.Slice) map[string]string {
 	if raw := s.GetAccessType() == v1alpha1.AccessBlock; raw == (b.VolumeMode == string(corev1.PersistentVolumeBlock)) {
 		b.VolumeMode, b.FSType = "", ""
 	}
-	if m, replicated := s.(*v1alpha1.VolumeMirror); replicated {
+	if m := model.Of(s).Mirror; m != nil {
 		b.MinCurrentReplicas, b.ReplaceAfterSeconds = m.Spec.MinCurrentReplicas, m.Spec.ReplaceAfterSeconds
 	}
 	// external-provisioner names a volume after the UID of its first claim.

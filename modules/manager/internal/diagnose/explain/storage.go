@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -134,10 +135,7 @@ func (s *Snapshot) zeroing(owner Owner) *Finding {
 
 // medium is the drive or pool of the volume.
 func (s *Snapshot) medium() string {
-	if s.Pooled != nil {
-		return "pool " + string(s.Pooled.Spec.PoolGUID)
-	}
-	return "drive " + s.Partition.Spec.ParentDeviceSerialNumber
+	return model.StorageOf(s.Slice()).Medium()
 }
 
 // poolNotReady is evidence that the node cannot read the volume's pool.

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 )
@@ -48,7 +49,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 			return nil, err
 		}
 		if slice := s.Slice(); slice != nil {
-			claimed[slice.GetUID()], claimed[types.UID(FrontHandle(slice).UID)] = true, true
+			claimed[slice.GetUID()], claimed[types.UID(model.HandleOf(slice).UID)] = true, true
 		}
 		all = append(all, s)
 	}
@@ -68,20 +69,17 @@ func (v *visit) surelyOurs() bool {
 
 // claimless are the volumes whose claim is gone or never came.
 func (g *Gatherer) claimless(ctx context.Context, claimed map[types.UID]bool) ([]explain.Snapshot, error) {
-	var partitions v1alpha1.NVMePartitionList
-	var pooled v1alpha1.VolumeList
-	for _, list := range []client.ObjectList{&partitions, &pooled} {
-		if err := g.Reader.List(ctx, list); err != nil && !missing(err) {
-			return nil, fmt.Errorf("list volumes: %w", err)
-		}
+	stored, err := Replicas(ctx, g.Reader)
+	if err != nil && !missing(err) {
+		return nil, err
 	}
 	var all []explain.Snapshot
-	for _, p := range (&Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
-		if _, replica := v1alpha1.ReplicaOf(p); claimed[p.GetUID()] || replica && claimed[types.UID(FrontHandle(p).UID)] {
+	for _, p := range stored {
+		if _, replica := v1alpha1.ReplicaOf(p); claimed[p.GetUID()] || replica && claimed[types.UID(model.HandleOf(p).UID)] {
 			continue
 		}
 		v := g.startAt(p)
-		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: FrontHandle(p).Name}, &corev1.PersistentVolume{})
+		v.s.Volume = read(ctx, v, explain.KindVolume, client.ObjectKey{Name: model.HandleOf(p).Name}, &corev1.PersistentVolume{})
 		s, err := v.finish(ctx)
 		if err != nil {
 			return nil, err

@@ -16,6 +16,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 )
@@ -179,7 +180,7 @@ func handleOf(s v1alpha1.Slice) string {
 	if p, ok := s.(*v1alpha1.NVMePartition); ok && p.Annotations[v1alpha1.ReplicaOfAnnotation] == "" {
 		return p.Status.VolumeHandle
 	}
-	return FrontHandle(s).String()
+	return model.HandleOf(s).String()
 }
 
 // attachmentName is the name that Kubernetes gives a VolumeAttachment

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 )
@@ -122,18 +123,7 @@ func (i *Inventory) Claimable() []v1alpha1.Slice {
 			mirrors, known[m.VolumeHandle()] = append(mirrors, m), true
 		}
 	}
-	return append(slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool { return known[FrontHandle(s)] }), mirrors...)
-}
-
-// FrontHandle is the one that the PersistentVolume of a volume has. For a replica that is its mirror's.
-func FrontHandle(s v1alpha1.Slice) handle.Handle {
-	if parent, replica := v1alpha1.ReplicaOf(s); replica {
-		return parent
-	}
-	if m, ok := s.(*v1alpha1.VolumeMirror); ok {
-		return m.VolumeHandle()
-	}
-	return v1alpha1.HandleOf(s)
+	return append(slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool { return known[model.HandleOf(s)] }), mirrors...)
 }
 
 // VolumeOf is the PersistentVolume of a volume, nil when none is known.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 // Outcome is what becomes of a volume whose drive or storage node is gone for good.
@@ -54,13 +54,13 @@ func Outcomes(gone, all []v1alpha1.Slice, mirrors []v1alpha1.VolumeMirror) []Out
 		if v1alpha1.Deleting(v) || v.GetTargetNode() == "" || slices.Contains(gone, v) {
 			continue
 		}
-		if volume, o := gather.FrontHandle(v).String(), cmp.Or(current[v.GetName()], Stale); slices.Index(worstFirst, o) > slices.Index(worstFirst, left[volume]) {
+		if volume, o := model.HandleOf(v).String(), cmp.Or(current[v.GetName()], Stale); slices.Index(worstFirst, o) > slices.Index(worstFirst, left[volume]) {
 			left[volume] = o
 		}
 	}
 	outcomes := make([]Outcome, len(gone))
 	for i, v := range gone {
-		outcomes[i] = cmp.Or(left[gather.FrontHandle(v).String()], Lost)
+		outcomes[i] = cmp.Or(left[model.HandleOf(v).String()], Lost)
 	}
 	return outcomes
 }

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
@@ -95,8 +96,7 @@ func (p *Plan) sorted() *Plan {
 // stored lists the volumes of a node, or of one drive of it.
 func stored(i *gather.Inventory, node, serial string) []v1alpha1.Slice {
 	return slices.DeleteFunc(i.Slices(), func(s v1alpha1.Slice) bool {
-		p, onDrive := s.(*v1alpha1.NVMePartition)
-		return s.GetTargetNode() != node || serial != "" && (!onDrive || p.Spec.ParentDeviceSerialNumber != serial)
+		return s.GetTargetNode() != node || serial != "" && model.StorageOf(s).Serial != serial
 	})
 }
 

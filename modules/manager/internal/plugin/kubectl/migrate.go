@@ -14,10 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin/migration"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 func newMigrate(o *options) *cobra.Command {
@@ -88,7 +88,7 @@ func (o *options) readState(ctx context.Context) (*session, *admin.State, error)
 
 func (p *printer) migration(plan *migration.Plan, wish migration.Wish) {
 	for _, r := range plan.Leaving {
-		from, to := scheduler.LocationOf(r), "a drive or pool that has room"
+		from, to := model.StorageOf(r), "a drive or pool that has room"
 		if wish.To != "" && (wish.From == "" || from.Is(wish.From)) {
 			to = wish.To
 		}

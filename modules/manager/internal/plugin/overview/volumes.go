@@ -2,6 +2,7 @@ package overview
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
@@ -37,7 +39,7 @@ type Entry struct {
 func Volumes(i *gather.Inventory) []Entry {
 	places, down := map[handle.Handle][]string{}, map[string]bool{}
 	for _, s := range i.Slices() {
-		if front := gather.FrontHandle(s); s.GetTargetNode() != "" {
+		if front := model.HandleOf(s); s.GetTargetNode() != "" {
 			places[front] = append(places[front], s.GetTargetNode()+"/"+mediumOf(s))
 		}
 	}
@@ -46,13 +48,12 @@ func Volumes(i *gather.Inventory) []Entry {
 	}
 	all := []Entry{}
 	for _, s := range i.Claimable() {
+		v := model.Of(s)
 		e := Entry{
 			Claim: volumeOf(i, s, 0).Claim, Kind: s.GetReference().Kind, Name: s.GetName(), Bytes: cmp.Or(s.GetActualSize(), s.GetSize()),
-			Backend: backend.Of(s).Name, Places: places[gather.FrontHandle(s)], Replicas: "1/1", Health: healthOf(s),
+			Backend: backend.Of(s).Name, Places: places[model.HandleOf(s)], Replicas: fmt.Sprintf("%d/%d", len(v.Current()), v.Wanted), Health: healthOf(s),
 		}
-		if m, replicated := s.(*v1alpha1.VolumeMirror); replicated {
-			e.Replicas = m.Status.Current
-		} else if down[s.GetTargetNode()] {
+		if down[s.GetTargetNode()] {
 			e.Health = v1alpha1.ReasonStorageNodeSilent
 		}
 		all = append(all, e)
@@ -62,11 +63,9 @@ func Volumes(i *gather.Inventory) []Entry {
 }
 
 func mediumOf(s v1alpha1.Slice) string {
-	if v, onPool := s.(*v1alpha1.Volume); onPool {
-		pool, _, _ := strings.Cut(v.Status.DatasetPath, "/")
-		return cmp.Or(pool, string(v.Spec.PoolGUID))
-	}
-	return s.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber
+	stored := model.StorageOf(s)
+	pool, _, _ := strings.Cut(stored.Dataset, "/")
+	return cmp.Or(pool, stored.ID())
 }
 
 func healthOf(s v1alpha1.Slice) string {

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
@@ -26,7 +27,7 @@ type book interface {
 	object() client.Object
 	id() Account
 	node() string
-	locations() []scheduler.Location
+	locations() []model.Location
 	// reservations are those in its status. Each has a new volume with only the reference.
 	reservations() []*hold
 	// charge is the size in bytes that a reservation for the hold must have.
@@ -61,13 +62,13 @@ type medium struct {
 	placed   map[types.UID]*hold
 }
 
-func anyNode(at scheduler.Location) scheduler.Location {
+func anyNode(at model.Location) model.Location {
 	at.Node = ""
 	return at
 }
 
 // medium returns the record of a medium, which it creates if necessary.
-func (l *Ledger) medium(at scheduler.Location) *medium {
+func (l *Ledger) medium(at model.Location) *medium {
 	if at = anyNode(at); l.media[at] == nil {
 		l.media[at] = &medium{placed: map[types.UID]*hold{}}
 	}
@@ -75,7 +76,7 @@ func (l *Ledger) medium(at scheduler.Location) *medium {
 }
 
 // refreshMedium refreshes the medium's accounts, and drops its record if that is empty.
-func (l *Ledger) refreshMedium(at scheduler.Location) {
+func (l *Ledger) refreshMedium(at model.Location) {
 	m := l.medium(at)
 	for _, a := range m.accounts {
 		l.refresh(a)
@@ -120,7 +121,7 @@ func (l *Ledger) learn(b book) {
 		l.remove(a) // its name has come back for another drive
 		a = nil
 	}
-	var former []scheduler.Location
+	var former []model.Location
 	if a == nil {
 		a = &account{book: b}
 		n := l.node(b.node())
@@ -163,7 +164,7 @@ func (l *Ledger) remove(a *account) {
 }
 
 // unlink takes an account out of its media, and returns their locations.
-func (l *Ledger) unlink(a *account) []scheduler.Location {
+func (l *Ledger) unlink(a *account) []model.Location {
 	for _, at := range a.locations() {
 		m := l.medium(at)
 		m.accounts = slices.DeleteFunc(m.accounts, func(other *account) bool { return other == a })
@@ -173,7 +174,7 @@ func (l *Ledger) unlink(a *account) []scheduler.Location {
 
 // refreshAround refreshes what depends on an account's object: the accounts of these media, and for a
 // StorageNode the whole node.
-func (l *Ledger) refreshAround(a *account, media []scheduler.Location) {
+func (l *Ledger) refreshAround(a *account, media []model.Location) {
 	if a.id().Kind == v1alpha1.KindVolume {
 		l.refreshNode(l.node(a.node()))
 	}

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 type claim struct {
@@ -27,14 +27,14 @@ func (l *Ledger) setClaim(o *v1alpha1.NVMeDeviceClaim, closed bool) {
 	l.apply(func() {
 		old := l.claims[o.UID]
 		l.claims[o.UID] = &claim{o, closed || old != nil && old.closed}
-		l.refreshMedium(scheduler.Location{Serial: o.Spec.SerialNumber})
+		l.refreshMedium(model.Location{Serial: o.Spec.SerialNumber})
 	})
 }
 
 func (l *Ledger) claimGone(o *v1alpha1.NVMeDeviceClaim) {
 	l.apply(func() {
 		delete(l.claims, o.UID)
-		l.refreshMedium(scheduler.Location{Serial: o.Spec.SerialNumber})
+		l.refreshMedium(model.Location{Serial: o.Spec.SerialNumber})
 	})
 }
 
@@ -54,7 +54,7 @@ func (h Holder) Uses(claim types.UID) bool { return h.Claim == claim || h.Claim 
 func (l *Ledger) Holders(serial string) (holders []Holder) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	m := l.media[scheduler.Location{Serial: serial}]
+	m := l.media[model.Location{Serial: serial}]
 	if m == nil {
 		return nil
 	}

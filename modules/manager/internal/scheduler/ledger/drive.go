@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
@@ -28,11 +29,11 @@ func (b driveBook) id() Account { return Account{v1alpha1.KindNVMePartition, b.d
 
 func (b driveBook) node() string { return b.device.Spec.NodeName }
 
-func (b driveBook) location() scheduler.Location {
-	return scheduler.Location{Node: b.node(), Serial: b.device.Spec.SerialNumber}
+func (b driveBook) location() model.Location {
+	return model.Location{Node: b.node(), Serial: b.device.Spec.SerialNumber}
 }
 
-func (b driveBook) locations() []scheduler.Location { return []scheduler.Location{b.location()} }
+func (b driveBook) locations() []model.Location { return []model.Location{b.location()} }
 
 func (b driveBook) claimUID() types.UID {
 	return ptr.Deref(b.device.Status.ClaimRef, v1alpha1.ObjectReference{}).UID

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
@@ -31,7 +32,7 @@ type Ledger struct {
 
 	mu       sync.Mutex
 	accounts map[Account]*account
-	media    map[scheduler.Location]*medium
+	media    map[model.Location]*medium
 	claims   map[types.UID]*claim
 	nodes    map[string]*node
 	// snapshot has the scheduler's view of each node, in any order.
@@ -52,7 +53,7 @@ type Ledger struct {
 // New returns an empty Ledger.
 func New(o Options) *Ledger {
 	return &Ledger{
-		options: o, accounts: map[Account]*account{}, media: map[scheduler.Location]*medium{}, claims: map[types.UID]*claim{}, nodes: map[string]*node{},
+		options: o, accounts: map[Account]*account{}, media: map[model.Location]*medium{}, claims: map[types.UID]*claim{}, nodes: map[string]*node{},
 		volumes: map[types.UID]*volume{}, waiting: map[types.UID]*volume{}, groups: map[group]map[types.UID]*volume{}, restored: map[types.UID]types.UID{},
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
@@ -186,7 +187,7 @@ func TestSpaceCountsEveryAssignedPartition(t *testing.T) {
 	l := newLedger(fixed, 16*unit)
 	ref := v1alpha1.ObjectReference{Namespace: "default", Name: "claim-d1", UID: "claim-d1"}
 	on := func(name string, size int64, change func(*v1alpha1.NVMePartition)) {
-		p := placed(aPartition(name, size), &Placement{Location: scheduler.Location{Node: "n1", Serial: "serial-d1"}, Claim: ref}, "2")
+		p := placed(aPartition(name, size), &Placement{Location: model.Location{Node: "n1", Serial: "serial-d1"}, Claim: ref}, "2")
 		change(p)
 		l.volumeSeen(p)
 	}
@@ -240,7 +241,7 @@ func TestHoldersAreThosePlacedReservedAndDecided(t *testing.T) {
 	mustPlace(t, l, q)
 	mustDecide(t, l, r)
 	l.CloseClaim(aClaim("d1", "n1"))
-	elsewhere := &Placement{Location: scheduler.Location{Node: "n7", Serial: "serial-d1"}, Claim: v1alpha1.ObjectReference{UID: "other"}}
+	elsewhere := &Placement{Location: model.Location{Node: "n7", Serial: "serial-d1"}, Claim: v1alpha1.ObjectReference{UID: "other"}}
 	l.volumeSeen(placed(aPartition("z", unit), elsewhere, "2"))
 	key := func(name string) client.ObjectKey {
 		return client.ObjectKey{Namespace: "distort-system", Name: name}
@@ -263,7 +264,7 @@ func TestHoldersAreThosePlacedReservedAndDecided(t *testing.T) {
 
 func TestWaitingIsWokenBySpaceAlone(t *testing.T) {
 	ref := v1alpha1.ObjectReference{Namespace: "default", Name: "claim-d1", UID: "claim-d1"}
-	placement := &Placement{Location: scheduler.Location{Node: "n1", Serial: "serial-d1"}, Claim: ref}
+	placement := &Placement{Location: model.Location{Node: "n1", Serial: "serial-d1"}, Claim: ref}
 	cases := map[string]struct {
 		event func(*Ledger)
 		want  bool

@@ -9,13 +9,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // Placement is where a volume goes.
 type Placement struct {
-	scheduler.Location
+	model.Location
 	// Claim is set for a drive, and Domain for a pool.
 	Claim  v1alpha1.ObjectReference
 	Domain v1alpha1.DomainName
@@ -23,12 +24,7 @@ type Placement struct {
 
 // Apply writes the placement into the volume's spec.
 func (p *Placement) Apply(s v1alpha1.Slice) {
-	switch s := s.(type) {
-	case *v1alpha1.NVMePartition:
-		s.Spec.NodeName, s.Spec.ParentDeviceSerialNumber, s.Spec.ClaimRef = p.Node, p.Serial, p.Claim.DeepCopy()
-	case *v1alpha1.Volume:
-		s.Spec.OwnerNode, s.Spec.PoolGUID, s.Spec.NetworkDomain = p.Node, p.Pool, p.Domain
-	}
+	model.Place(s, func(to *model.Placement) { to.Location, to.Claim, to.Domain = p.Location, p.Claim.DeepCopy(), p.Domain })
 }
 
 // Attempt is what to do with an unplaced volume. It is empty if the caller has to wait for a Change.
@@ -101,35 +97,29 @@ func (l *Ledger) decide(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot, h *hold) 
 }
 
 func (l *Ledger) request(s v1alpha1.Slice, h *hold) (*scheduler.Request, error) {
-	rules := v1alpha1.PlacementOf(s)
+	rules, stored := v1alpha1.PlacementOf(s), model.StorageOf(s)
 	spec := scheduler.ClassSpec{
-		Kind: h.ref.Kind, Target: h.Backend, VolumeManager: h.VolumeManager, Transport: s.GetTransport(), Thin: h.thin,
+		Kind: h.ref.Kind, Target: h.Backend, VolumeManager: h.VolumeManager, Transport: s.GetTransport(), Thin: h.thin, Pool: stored.PoolName,
 		NodeSelector: rules.NodeSelector, DriveSelector: rules.DriveSelector, FailureDomain: rules.FailureDomain, Spread: rules.Spread,
 	}
 	if text := s.GetAnnotations()[v1alpha1.BlockSizeAnnotation]; text != "" {
 		spec.MaxBlockSize, _ = strconv.ParseInt(text, 10, 64)
 	}
-	var topology *v1alpha1.TopologyRequirement
-	switch s := s.(type) {
-	case *v1alpha1.NVMePartition:
-		topology = s.Spec.Topology
-	case *v1alpha1.Volume:
-		if topology, spec.Pool = s.Spec.Topology, s.Spec.Pool; s.Spec.Provenance != v1alpha1.ProvenanceDynamic {
-			return nil, fmt.Errorf("a volume of provenance %s is not placed: it names its pool", s.Spec.Provenance)
-		}
+	if s.IsImported() {
+		return nil, fmt.Errorf("a volume of provenance %s is not placed: it names its pool", v1alpha1.ProvenanceImported)
 	}
 	class, err := scheduler.NewClass(spec)
 	if err != nil {
 		return nil, fmt.Errorf("spec.placement: %w", err)
 	}
 	return &scheduler.Request{
-		Class: class, Now: l.options.Clock(), Size: h.Size, Topology: ptr.Deref(topology, v1alpha1.TopologyRequirement{}), PreferredNode: rules.PreferredNode,
+		Class: class, Now: l.options.Clock(), Size: h.Size, Topology: ptr.Deref(stored.Topology, v1alpha1.TopologyRequirement{}), PreferredNode: rules.PreferredNode,
 		Destination: s.GetAnnotations()[v1alpha1.DestinationAnnotation],
 	}, nil
 }
 
 // source is where the original of a copy is; nil for a volume that begins empty.
-func (l *Ledger) source(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (*scheduler.Location, error) {
+func (l *Ledger) source(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (*model.Location, error) {
 	kind, from := s.GetReference().Kind, s.GetSource()
 	switch of := from.Snapshot; {
 	case of == nil:
@@ -140,7 +130,7 @@ func (l *Ledger) source(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (*schedul
 	case snapshot.Status.PoolGUID == "":
 		return nil, fmt.Errorf("the Snapshot %s is not taken yet", of.Name)
 	default:
-		return &scheduler.Location{Node: snapshot.Spec.NodeName, Pool: snapshot.Status.PoolGUID}, nil
+		return &model.Location{Node: snapshot.Spec.NodeName, Pool: snapshot.Status.PoolGUID}, nil
 	}
 	if from.Volume == nil {
 		return nil, nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
@@ -22,9 +23,9 @@ func (b poolBook) id() Account { return Account{v1alpha1.KindVolume, b.owner.Nam
 
 func (b poolBook) node() string { return b.owner.Name }
 
-func (b poolBook) locations() (all []scheduler.Location) {
+func (b poolBook) locations() (all []model.Location) {
 	for _, guid := range b.owner.Spec.AuthoritativePoolGUIDs {
-		all = append(all, scheduler.Location{Node: b.node(), Pool: guid})
+		all = append(all, model.Location{Node: b.node(), Pool: guid})
 	}
 	return all
 }
@@ -32,7 +33,7 @@ func (b poolBook) locations() (all []scheduler.Location) {
 func (b poolBook) reservations() (all []*hold) {
 	for _, r := range b.owner.Status.Reservations {
 		ref := v1alpha1.VolumeReference{Kind: v1alpha1.KindVolume, Name: r.Name, UID: r.UID}
-		all = append(all, &hold{volume: &volume{ref: ref}, at: scheduler.Location{Node: b.node(), Pool: r.PoolGUID}, Share: eligibility.Share{Size: r.Size}})
+		all = append(all, &hold{volume: &volume{ref: ref}, at: model.Location{Node: b.node(), Pool: r.PoolGUID}, Share: eligibility.Share{Size: r.Size}})
 	}
 	return all
 }

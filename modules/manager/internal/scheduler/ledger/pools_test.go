@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 const (
@@ -114,7 +114,7 @@ func TestVolumeIsReservedThenPlacedThenPartOfTheSample(t *testing.T) {
 	}
 	reservePools(t, l)
 	attempt := l.Place(v, nil)
-	if diff := cmp.Diff(&Placement{Location: scheduler.Location{Node: "n1", Pool: poolA}, Domain: "default"}, attempt.Placement); diff != "" {
+	if diff := cmp.Diff(&Placement{Location: model.Location{Node: "n1", Pool: poolA}, Domain: "default"}, attempt.Placement); diff != "" {
 		t.Fatalf("placement (-want +got):\n%s", diff)
 	}
 	v.Spec.OwnerNode, v.Spec.PoolGUID, v.Spec.NetworkDomain = "n1", poolA, "default"
@@ -288,7 +288,7 @@ func TestCopiesStayOnThePoolOfTheirSource(t *testing.T) {
 		if v.Spec.SourceSnapshot == nil && v.Spec.SourceVolume == nil {
 			want = poolB
 		}
-		if got := l.volumes[v.UID].decided.at; got != (scheduler.Location{Node: "n1", Pool: want}) {
+		if got := l.volumes[v.UID].decided.at; got != (model.Location{Node: "n1", Pool: want}) {
 			t.Errorf("%s: placed on %+v, want %s", name, got, want)
 		}
 	}

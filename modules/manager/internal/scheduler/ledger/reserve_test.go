@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // changes collects what a Ledger tells from now on.
@@ -199,7 +199,7 @@ func TestOlderStateOfADeviceChangesNothing(t *testing.T) {
 
 func TestAPartitionThatWasPlacedByHandIsCounted(t *testing.T) {
 	l := newLedger(fixed, 4*unit)
-	p := placed(aPartition("p", 3*unit), &Placement{Location: scheduler.Location{Node: "n1", Serial: "serial-d1"}}, "2")
+	p := placed(aPartition("p", 3*unit), &Placement{Location: model.Location{Node: "n1", Serial: "serial-d1"}}, "2")
 	told := changes(l)
 	l.volumeSeen(p)
 	plan, _ := planOf(l, "d1")
@@ -214,7 +214,7 @@ func TestFragmentation(t *testing.T) {
 	d := aDevice("d1", "n1", 12*unit)
 	d.Status.LargestFreeExtent = 4 * unit
 	l.accountSeen(d)
-	at := &Placement{Location: scheduler.Location{Node: "n1", Serial: "serial-d1"}}
+	at := &Placement{Location: model.Location{Node: "n1", Serial: "serial-d1"}}
 	carved := placed(aPartition("created", 3*unit), at, "2")
 	carved.Status.AllocatedCapacity = 3 * unit
 	l.volumeSeen(carved)

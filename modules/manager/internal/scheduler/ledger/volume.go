@@ -8,8 +8,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // volume is what the Ledger knows of an NVMePartition or a Volume.
@@ -32,7 +32,7 @@ type volume struct {
 // hold is the capacity that a volume has, or is about to get, at one location.
 type hold struct {
 	*volume
-	at scheduler.Location
+	at model.Location
 	// account has the reservation or the decision; nil for a placement.
 	account *account
 	// claim is that of the drive; empty on a pool, and for a restored partition.
@@ -50,13 +50,13 @@ func holdOf(s v1alpha1.Slice) *hold {
 	v, pooled := s.(*v1alpha1.Volume)
 	if !pooled {
 		p := s.(*v1alpha1.NVMePartition)
-		h := &hold{at: scheduler.Location{Node: p.Spec.NodeName, Serial: p.Spec.ParentDeviceSerialNumber}, Share: eligibility.ShareOf(p)}
+		h := &hold{at: model.StorageOf(p).Location, Share: eligibility.ShareOf(p)}
 		if p.Spec.ClaimRef != nil && !v1alpha1.Restored(p) && !v1alpha1.AwaitsHandle(p) {
 			h.claim = p.Spec.ClaimRef.UID
 		}
 		return h
 	}
-	h := &hold{at: scheduler.Location{Node: v.Spec.OwnerNode, Pool: v.Spec.PoolGUID}, thin: v.Spec.Thin, accounted: v.Status.AccountedGeneration}
+	h := &hold{at: model.StorageOf(v).Location, thin: v.Spec.Thin, accounted: v.Status.AccountedGeneration}
 	// An imported volume is in every sample.
 	if v.Status.State != v1alpha1.VolumeDestroyed && !v.IsImported() {
 		h.Size = zvolSize(max(v.Spec.Capacity, v.Status.ActualCapacity), v.Spec.VolBlockSize)
@@ -79,7 +79,7 @@ func zvolSize(bytes int64, blockSize int32) int64 {
 }
 
 // location is where the volume is, or is most likely to go; nil if nothing is decided.
-func (v *volume) location() *scheduler.Location {
+func (v *volume) location() *model.Location {
 	switch {
 	case v.placed != nil:
 		return &v.placed.at
@@ -183,7 +183,7 @@ func (l *Ledger) setPlacement(v *volume, h *hold) {
 }
 
 // locate returns the placement of the volume with this original UID, or nil.
-func (l *Ledger) locate(original types.UID) *scheduler.Location {
+func (l *Ledger) locate(original types.UID) *model.Location {
 	if v := l.volumes[cmp.Or(l.restored[original], original)]; v != nil && v.placed != nil {
 		return &v.placed.at
 	}

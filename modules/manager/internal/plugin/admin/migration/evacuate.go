@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // Content is a volume or a snapshot on a drive or node.
@@ -40,7 +40,7 @@ type Evacuation struct {
 func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 	e := &Evacuation{Contents: []Content{}, owner: s.Owner(place)}
 	for i := range s.Claims {
-		if c := &s.Claims[i]; e.owner == nil && (scheduler.Location{Node: c.Status.NodeName, Serial: c.Spec.SerialNumber}).Is(place) {
+		if c := &s.Claims[i]; e.owner == nil && (model.Location{Node: c.Status.NodeName, Serial: c.Spec.SerialNumber}).Is(place) {
 			e.claims = append(e.claims, c)
 		}
 	}
@@ -49,7 +49,7 @@ func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 	}
 	here, inventory := map[types.UID]bool{}, gather.Inventory{Mirrors: s.Mirrors}
 	for _, v := range s.Volumes {
-		if !scheduler.LocationOf(v).Is(place) {
+		if !model.StorageOf(v).Is(place) {
 			continue
 		}
 		if here[v1alpha1.OriginalUID(v)] = true; v1alpha1.Deleting(v) {

@@ -12,11 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
-	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
 
 // Wish is what an administrator asks for one volume. From and To are a node, a serial number or a pool's GUID.
@@ -44,7 +43,7 @@ func Find(s *admin.State, namespace, name string) (*Volume, error) {
 	for _, stored := range s.Volumes {
 		_, replica := v1alpha1.ReplicaOf(stored)
 		switch {
-		case gather.FrontHandle(stored).Name != object || v1alpha1.Deleting(stored) || !stored.IsCarved():
+		case model.HandleOf(stored).Name != object || v1alpha1.Deleting(stored) || !stored.IsCarved():
 		case !replica:
 			if why := v1alpha1.Immovable(stored); why != "" {
 				return nil, fmt.Errorf("volume %s cannot be migrated: %s", object, why)
@@ -128,7 +127,7 @@ func (v *Volume) Plan(s *admin.State, w Wish) (p *Plan, err error) {
 var Backends = []string{"partition", "lvm", "lvm-thin", "spdk", "zfs"}
 
 func (v *Volume) backendFor(w Wish) (*v1alpha1.MirrorBackend, error) {
-	switch name, pooled := strings.ToLower(strings.TrimSpace(w.Backend)), v.Mirror.Spec.Volume; {
+	switch name := strings.ToLower(strings.TrimSpace(w.Backend)); {
 	case w.Thin && !slices.Contains([]string{"lvm-thin", "spdk", "zfs"}, name):
 		return nil, errors.New("--thin: needs --backend spdk or zfs")
 	case name == "":
@@ -137,7 +136,7 @@ func (v *Volume) backendFor(w Wish) (*v1alpha1.MirrorBackend, error) {
 		return nil, fmt.Errorf("--backend %q: must be one of %s", w.Backend, strings.Join(Backends, ", "))
 	case name == "spdk" && v1alpha1.SecurityOf(v.Mirror).TLS:
 		return nil, errors.New("--backend spdk: the volume uses TLS, which needs the kernel target")
-	case name != "zfs" && pooled != nil && pooled.Encryption != nil:
+	case name != "zfs" && model.StorageOf(v.Mirror).Encryption != nil:
 		return nil, fmt.Errorf("--backend %s: ZFS encrypts the volume, and another backend would store it in plain text", name)
 	case name == backendOf(v.Mirror.Template()).Name && !w.Thin:
 		return v.Mirror.Spec.Backend, nil
@@ -150,13 +149,8 @@ func (v *Volume) backendFor(w Wish) (*v1alpha1.MirrorBackend, error) {
 func backendOf(s v1alpha1.Slice) *v1alpha1.MirrorBackend {
 	b, a := backend.Of(s), s.GetAttributes()
 	found := &v1alpha1.MirrorBackend{Name: b.Class, Compression: a.Compression, RateLimits: a.RateLimits}
-	switch s := s.(type) {
-	case *v1alpha1.Volume:
-		found.Thin = s.Spec.Thin
-	case *v1alpha1.NVMePartition:
-		if found.Thin = s.Spec.TargetOptions != nil && s.Spec.TargetOptions.Thin; b.Target == v1alpha1.BackendKernel {
-			found.Name = string(b.VolumeManager)
-		}
+	if found.Thin = model.StorageOf(s).Thin; b.Class == string(v1alpha1.BackendKernel) {
+		found.Name = string(b.VolumeManager)
 	}
 	return found
 }
@@ -166,29 +160,29 @@ func (v *Volume) migrationFor(s *admin.State, w Wish, b backend.Backend) (*v1alp
 	var nodes []string
 	var chosen []v1alpha1.Slice
 	for _, r := range v.Replicas {
-		if nodes = append(nodes, r.GetTargetNode()); w.From == "" || scheduler.LocationOf(r).Is(w.From) {
+		if nodes = append(nodes, r.GetTargetNode()); w.From == "" || model.StorageOf(r).Is(w.From) {
 			chosen = append(chosen, r)
 		}
 	}
 	switch {
 	case len(chosen) != 1:
 		return nil, fmt.Errorf("--from %q: must be the node, drive or pool of one replica; they are on %s", w.From, strings.Join(nodes, ", "))
-	case w.To != "" && !slices.ContainsFunc(locations(s), func(l scheduler.Location) bool { return l.Is(w.To) && l.Kind() == b.Kind }):
+	case w.To != "" && !slices.ContainsFunc(locations(s), func(l model.Location) bool { return l.Is(w.To) && l.Kind() == b.Kind }):
 		return nil, fmt.Errorf("--to %q: must be a node, a claimed drive's serial number or a pool's GUID that can store a %s; see kubectl distort capacity", w.To, b.Noun)
-	case scheduler.LocationOf(chosen[0]).Is(w.To) && backend.Of(chosen[0]) == b:
+	case model.StorageOf(chosen[0]).Is(w.To) && backend.Of(chosen[0]) == b:
 		return nil, nil
 	}
 	return &v1alpha1.Migration{Replica: chosen[0].GetName(), To: w.To}, nil
 }
 
 // locations are the claimed drives and the pools.
-func locations(s *admin.State) (all []scheduler.Location) {
+func locations(s *admin.State) (all []model.Location) {
 	for i := range s.Claims {
-		all = append(all, scheduler.Location{Node: s.Claims[i].Status.NodeName, Serial: s.Claims[i].Spec.SerialNumber})
+		all = append(all, model.Location{Node: s.Claims[i].Status.NodeName, Serial: s.Claims[i].Spec.SerialNumber})
 	}
 	for i := range s.Owners {
 		for _, pool := range s.Owners[i].Status.Pools {
-			all = append(all, scheduler.Location{Node: s.Owners[i].Name, Pool: pool.GUID})
+			all = append(all, model.Location{Node: s.Owners[i].Name, Pool: pool.GUID})
 		}
 	}
 	return all

@@ -8,6 +8,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -83,11 +84,9 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()
 	}
-	if m.SetTemplate(replica); m.Spec.Volume != nil {
-		m.Spec.Volume.OwnerNode, m.Spec.Volume.PoolGUID, m.Spec.Volume.NetworkDomain = "", "", ""
-	} else {
-		m.Spec.Partition.NodeName, m.Spec.Partition.ParentDeviceSerialNumber, m.Spec.Partition.ClaimRef = "", "", nil
-	}
+	template := replica.DeepCopyObject().(v1alpha1.Slice)
+	model.Place(template, func(at *model.Placement) { *at = model.Placement{} })
+	m.SetTemplate(template)
 	i.parent, p.parents[h] = m, m
 	return m
 }

@@ -8,9 +8,9 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 // restoredItems are the volumes that a backup tool has restored without their PersistentVolume. Velero leaves
@@ -23,12 +23,12 @@ func (p *planner) restoredItems() (items []*Item) {
 		}
 	}
 	for _, v := range all {
-		front := gather.FrontHandle(v)
+		front := model.HandleOf(v)
 		if !binding.Recoverable(v) || p.PersistentVolume(front) != nil {
 			continue
 		}
 		// That is the volume itself, or one of its replicas.
-		at := slices.IndexFunc(p.Volumes, func(s v1alpha1.Slice) bool { return s.IsCarved() && gather.FrontHandle(s) == front })
+		at := slices.IndexFunc(p.Volumes, func(s v1alpha1.Slice) bool { return s.IsCarved() && model.HandleOf(s) == front })
 		if at < 0 {
 			continue
 		}
@@ -36,19 +36,12 @@ func (p *planner) restoredItems() (items []*Item) {
 		label.Binding = medium.BindingOf(v)
 		label.Created = 0 // an orphan of the same claim is younger than the backup
 		items = append(items, &Item{
-			Kind: v1alpha1.HandleOf(v).Kind, Name: v.GetName(), Node: stored.GetTargetNode(), Location: locationOf(stored), Format: formatOf(v),
+			Kind: v1alpha1.HandleOf(v).Kind, Name: v.GetName(), Node: stored.GetTargetNode(), Location: model.StorageOf(stored).ID(), Format: formatOf(v),
 			Orphan: v1alpha1.Orphan{Name: medium.Name(stored), Backend: string(backend.Of(stored).Name), Size: v.GetSize()},
 			Note:   "it was restored without its PersistentVolume", label: label, object: v, restored: true,
 		})
 	}
 	return items
-}
-
-func locationOf(s v1alpha1.Slice) string {
-	if v, onPool := s.(*v1alpha1.Volume); onPool {
-		return string(v.Spec.PoolGUID)
-	}
-	return s.(*v1alpha1.NVMePartition).Spec.ParentDeviceSerialNumber
 }
 
 // fitToClaim gives a new PersistentVolume the access modes and the attributes class of its claim, if that exists.

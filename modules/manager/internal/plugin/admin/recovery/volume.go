@@ -14,9 +14,9 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 const raw, nfs = "raw", "nfs"
@@ -53,7 +53,7 @@ func (p *planner) volume(i *Item) {
 
 // planPersistentVolume plans one for a volume that has none.
 func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
-	front := gather.FrontHandle(v)
+	front := model.HandleOf(v)
 	if slices.ContainsFunc(p.PersistentVolumes, func(pv corev1.PersistentVolume) bool { return pv.Name == front.Name }) {
 		i.Refusal = "another PersistentVolume has its name"
 	}
@@ -208,7 +208,7 @@ func (p *planner) newPersistentVolume(v v1alpha1.Slice, node string, claim *core
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.PersistentVolumeAccessMode(v.GetAccessMode())},
 			VolumeMode:  new(volumeModeOf(v)), ClaimRef: claim, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
-				Driver: v1alpha1.DriverName, VolumeHandle: gather.FrontHandle(v).String(), FSType: string(v.GetFilesystem()),
+				Driver: v1alpha1.DriverName, VolumeHandle: model.HandleOf(v).String(), FSType: string(v.GetFilesystem()),
 			}},
 			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
 				NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{domain}}},

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
@@ -115,10 +116,8 @@ func (c Cluster) awaitUnexported(ctx context.Context, m *Move, v v1alpha1.Slice)
 func (c Cluster) reassign(ctx context.Context, o client.Object, from, to string) error {
 	return client.IgnoreNotFound(admin.Change(ctx, c.Client, o, func() {
 		switch o := o.(type) {
-		case *v1alpha1.NVMePartition:
-			o.Spec.NodeName, o.Spec.MovedFrom = to, from
-		case *v1alpha1.Volume:
-			o.Spec.OwnerNode, o.Spec.MovedFrom = to, from
+		case v1alpha1.Slice:
+			model.Place(o, func(at *model.Placement) { at.Node, at.MovedFrom = to, from })
 		case *v1alpha1.Snapshot:
 			o.Spec.NodeName, o.Spec.MovedFrom = to, from
 		case *v1alpha1.VolumeImport:

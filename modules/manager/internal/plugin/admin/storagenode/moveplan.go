@@ -1,6 +1,7 @@
 package storagenode
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
@@ -38,10 +40,8 @@ type Move struct {
 }
 
 func locationOf(v v1alpha1.Slice) (kind, id string) {
-	if p, ok := v.(*v1alpha1.NVMePartition); ok {
-		return drive, p.Spec.ParentDeviceSerialNumber
-	}
-	return pool, string(v.(*v1alpha1.Volume).Spec.PoolGUID)
+	at := model.StorageOf(v)
+	return at.Noun(), at.ID()
 }
 
 func (m *Move) medium(kind, id string) *Medium {
@@ -139,10 +139,7 @@ func (m *Medium) mayBeAt(s *admin.State, node string) bool {
 func (m *Medium) obstacle(s *admin.State, from string) string {
 	to := s.Domain(m.To, v1alpha1.DefaultNetworkDomain)
 	for _, v := range m.Volumes {
-		domain := s.Domain(from, v1alpha1.DefaultNetworkDomain)
-		if pooled, ok := v.object.(*v1alpha1.Volume); ok {
-			domain = pooled.Spec.NetworkDomain
-		}
+		domain := cmp.Or(model.StorageOf(v.object).Domain, s.Domain(from, v1alpha1.DefaultNetworkDomain))
 		switch {
 		case v.object.GetTargetNode() != from:
 		case domain != to:

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
@@ -69,7 +70,7 @@ type Volume struct {
 
 func describe(s *admin.State, v v1alpha1.Slice) Volume {
 	out := Volume{Kind: v.GetReference().Kind, Name: v.GetName(), Bytes: max(v.GetSize(), v.GetActualSize()), object: v}
-	if pv := s.PersistentVolume(gather.FrontHandle(v)); pv != nil && pv.Spec.ClaimRef != nil && !gather.Released(pv) {
+	if pv := s.PersistentVolume(model.HandleOf(v)); pv != nil && pv.Spec.ClaimRef != nil && !gather.Released(pv) {
 		out.Claim = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	}
 	for _, a := range s.Attachments {
