@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -49,13 +50,13 @@ func (r *Reconciler) checkUnique(ctx context.Context, v v1alpha1.Slice) error {
 
 // restoredFormat replaces the format record that a restored volume has lost with its status. The
 // volume counts as formatted, so that it never is again. A copy has the filesystem UUID of its first
-// ancestor, which may be gone, and a recovered volume may be a copy.
+// ancestor, which may be gone, and a recovered volume or the volume of a replica may be a copy.
 func restoredFormat(v v1alpha1.Slice) *v1alpha1.FilesystemStatus {
 	if !v1alpha1.Restored(v) || v.IsImported() || v.GetFilesystem() == "" {
 		return nil
 	}
 	record := &v1alpha1.FilesystemStatus{Type: v.GetFilesystem(), UUID: v1alpha1.AnyFilesystemUUID, FormattedAt: new(v.GetCreationTimestamp())}
-	if recovered, _ := medium.Recovered(v); recovered == "" && v.GetSource() == (v1alpha1.VolumeSource{}) {
+	if recovered, _ := medium.Recovered(v); recovered == "" && model.HandleOf(v) == v1alpha1.HandleOf(v) && v.GetSource() == (v1alpha1.VolumeSource{}) {
 		record.UUID = identity.FilesystemUUID(string(v1alpha1.OriginalUID(v)))
 	}
 	return record

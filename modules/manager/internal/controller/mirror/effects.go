@@ -145,8 +145,8 @@ func (p *plan) follow(base v1alpha1.Slice) (all []effect) {
 	if !maps.Equal(v.GetAnnotations(), base.GetAnnotations()) || v.GetSize() != base.GetSize() || v.GetAttributes() != base.GetAttributes() {
 		return []effect{func(ctx context.Context, c client.Client) error { return write.Patch(ctx, c, v, base) }}
 	}
-	if record := p.Status.Filesystem; record != nil && record.FormattedAt != nil && v.IsCarved() && v.GetFilesystemStatus() == nil {
-		v.SetFilesystemStatus(record.DeepCopy())
+	if p.lacksFormat(v) {
+		v.SetFilesystemStatus(p.Status.Filesystem.DeepCopy())
 		return []effect{func(ctx context.Context, c client.Client) error { return write.Status(ctx, c, v, base) }}
 	}
 	return nil

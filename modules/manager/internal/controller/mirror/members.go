@@ -44,9 +44,6 @@ func (p *plan) observe() {
 		}
 		r.UID, r.Node = v1alpha1.OriginalUID(f.volume), f.volume.GetTargetNode()
 		p.Status.NetworkDomain = cmp.Or(p.Status.NetworkDomain, f.domain)
-		if r.State == v1alpha1.ReplicaCurrent && p.Status.Filesystem == nil {
-			p.Status.Filesystem = f.volume.GetFilesystemStatus().DeepCopy()
-		}
 		switch away := r.Node != "" && p.IsCarved() && (p.unavailable(r) != "" || p.unfenced(r)); {
 		case away && r.AwaySince == nil:
 			r.AwaySince = &metav1.Time{Time: p.now}
@@ -120,40 +117,6 @@ func (p *plan) supply() {
 	}
 	for _, name := range replaced {
 		add(name, v1alpha1.ReplicaStale, "it is new")
-	}
-}
-
-// resize raises status.size when every current replica has the wanted size, and reads the attributes back.
-func (p *plan) resize() {
-	needed := p.Status.In(v1alpha1.ReplicaCurrent)
-	if !v1alpha1.MayHoldData(p.VolumeMirror) {
-		if needed = p.members(); len(needed) < int(p.Spec.Replicas) {
-			return
-		}
-	}
-	has := func(r *v1alpha1.Replica) bool {
-		return p.unavailable(r) == "" && p.facts[r.Name].volume.GetActualSize() >= p.GetSize()
-	}
-	grows := p.GetSize() > p.Status.Size && slices.ContainsFunc(needed, has)
-	for _, r := range needed {
-		switch {
-		case !grows || has(r):
-		case p.IsCarved() && !p.published() && p.unavailable(r) != "":
-			// Under a pod it is the holder that gives a replica up.
-			r.Set(v1alpha1.ReplicaStale, "it was away when the volume was expanded", p.now)
-		default:
-			grows = false
-		}
-	}
-	if grows {
-		p.Status.Size = p.GetSize()
-	}
-	var actual []v1alpha1.Attributes
-	for _, r := range p.sources() {
-		actual = append(actual, p.facts[r.Name].volume.GetActualAttributes())
-	}
-	if actual = slices.Compact(actual); len(actual) == 1 {
-		p.Status.Compression, p.Status.RateLimits = actual[0].Compression, actual[0].RateLimits
 	}
 }
 

@@ -91,10 +91,3 @@ func (p *plan) followOrigin() {
 		p.SetHolder(h, p.now)
 	}
 }
-
-// takeFormat lets a finished format replace one that was only begun, which a node would repeat.
-func (p *plan) takeFormat(record *v1alpha1.FilesystemStatus) {
-	if has := p.Status.Filesystem; record != nil && (has == nil || has.FormattedAt == nil && record.FormattedAt != nil) {
-		p.Status.Filesystem = record.DeepCopy()
-	}
-}

@@ -53,6 +53,8 @@ func (p *plan) decide() {
 	p.observe()
 	p.distrust()
 	p.followOrigin()
+	p.recoverSize()
+	p.recoverFormat()
 	if v1alpha1.Deleting(p) && !p.published() {
 		p.SetHolder(nil, p.now)
 		for _, r := range p.members() {

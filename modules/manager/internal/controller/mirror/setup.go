@@ -41,7 +41,8 @@ func awaitedSource(o client.Object) []string {
 	}
 	switch o := o.(type) {
 	case *v1alpha1.Snapshot:
-		if o.Status.BackendGUID == "" {
+		// A restored one is only looked for, and may have expired since its backup.
+		if o.Status.BackendGUID == "" && !v1alpha1.Restored(o) {
 			return []string{string(o.Spec.Source.UID)}
 		}
 	case v1alpha1.Slice:
