@@ -27,10 +27,13 @@ type Binding struct {
 	// MountOptions and Attributes are what the StorageClass has put into the PersistentVolume.
 	MountOptions []string          `json:"m,omitempty"`
 	Attributes   map[string]string `json:"p,omitempty"`
-	// RateLimits, MinCurrentReplicas and ReplaceAfterSeconds are those of the volume's spec.
+	// RateLimits, Replicas, MinCurrentReplicas and ReplaceAfterSeconds are those of the volume's spec.
 	RateLimits          v1alpha1.RateLimits `json:"l,omitzero"`
+	Replicas            int32               `json:"r,omitempty"`
 	MinCurrentReplicas  int32               `json:"mr,omitempty"`
 	ReplaceAfterSeconds int32               `json:"ra,omitempty"`
+	// Retired is true for a replica that has left its volume, and only stays for its snapshots. Its data is outdated.
+	Retired bool `json:"d,omitempty"`
 	// Partial is true if StageSecret, MountOptions and Attributes were left out, because the label had no space for them.
 	Partial bool `json:"x,omitempty"`
 }
@@ -68,11 +71,14 @@ func (b *Binding) field() string {
 }
 
 // Relabel returns the text that a volume's label should have, given the one that it has. Only the Binding of a label
-// changes. A volume of a release without labels gets a whole one.
+// changes, until it is retired. A volume of a release without labels gets a whole one.
 func Relabel(text string, v v1alpha1.Slice) string {
 	l, ok := ParseLabel(text, Name(v))
 	if !ok {
 		l, ok = ParseLabel(LabelOf(v).String(), Name(v))
+	}
+	if l.Retired() {
+		return text
 	}
 	if l.Binding = BindingOf(v); !ok || l.Binding == nil {
 		return text

@@ -97,6 +97,9 @@ func requester(annotations map[string]string) types.NamespacedName {
 	return types.NamespacedName{}
 }
 
+// Retired reports whether its Binding says so.
+func (l Label) Retired() bool { return l.Binding != nil && l.Binding.Retired }
+
 // String is the text on the medium.
 func (l Label) String() string {
 	var export []string

@@ -60,7 +60,11 @@ func (r *Reconciler) ensureDevice(ctx context.Context, s *scope) *reconcileutil.
 	defer cancel()
 	var err error
 	if v1alpha1.MayHoldData(s.volume) {
-		s.device, err = s.driver.Find(ctx, s.volume)
+		if s.device, err = s.driver.Find(ctx, s.volume); s.device.ID != "" {
+			if retired := r.checkNotRetired(ctx, s.volume); retired != nil {
+				s.device, err = storage.Device{}, retired
+			}
+		}
 		s.filesystem = restoredFormat(s.volume)
 		return provisionFailure(s, err)
 	}

@@ -56,6 +56,9 @@ func (r *Reconciler) teardown(ctx context.Context, s *scope) *reconcileutil.Fail
 		if err = r.traced(ctx, s, "unexport", r.unexport); err == nil {
 			err = r.traced(ctx, s, "uncarve", r.deleteDevice)
 		}
+		if errors.Is(err, storage.ErrDependants) || errors.Is(err, storage.ErrBlocked) {
+			err = errors.Join(err, r.retire(ctx, s.volume))
+		}
 	}
 	if err == nil {
 		err = r.checkNoSnapshotRemains(ctx, s)

@@ -47,7 +47,7 @@ func (r *Record) Annotations(s v1alpha1.Slice) map[string]string {
 		b.VolumeMode, b.FSType = "", ""
 	}
 	if m := model.Of(s).Mirror; m != nil {
-		b.MinCurrentReplicas, b.ReplaceAfterSeconds = m.Spec.MinCurrentReplicas, m.Spec.ReplaceAfterSeconds
+		b.Replicas, b.MinCurrentReplicas, b.ReplaceAfterSeconds = m.Spec.Replicas, m.Spec.MinCurrentReplicas, m.Spec.ReplaceAfterSeconds
 	}
 	// external-provisioner names a volume after the UID of its first claim.
 	first := medium.Binding{Claim: s.GetAnnotations()[v1alpha1.RequestedByAnnotation], Since: b.Since}

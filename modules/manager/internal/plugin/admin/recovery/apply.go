@@ -1,12 +1,12 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,10 +21,10 @@ func (p *Plan) Choose(names []string) ([]*Item, error) {
 	named, err := p.named(names, p.refusal)
 	families := map[string]bool{}
 	for _, i := range named {
-		families[i.family()] = true
+		families[p.family(i)] = true
 	}
 	return slices.DeleteFunc(slices.Clone(p.Items), func(i *Item) bool {
-		return err != nil || p.refusal(i) != "" || len(names) > 0 && !families[i.family()]
+		return err != nil || p.refusal(i) != "" || len(names) > 0 && !families[p.family(i)]
 	}), err
 }
 
@@ -45,7 +45,8 @@ func (p *Plan) volumeOf(snapshot *Item) *Item {
 }
 
 // family is the same for an orphaned volume, its replicas and its snapshots.
-func (i *Item) family() string {
+func (p *Plan) family(i *Item) string {
+	i = cmp.Or(p.volumeOf(i), i)
 	if i.label.ParentUID != "" {
 		return string(i.label.ParentUID)
 	}
@@ -163,11 +164,14 @@ func (i *Item) awaitSnapshot(ctx context.Context, c client.Client) error {
 	})
 }
 
-// retireStandIns deletes the objects that were created for deleted volumes, which then stay for their
+// retireStandIns deletes the objects that were created for deleted volumes and retired replicas, which then stay for their
 // snapshots as before. It does so only when the agent has confirmed that there is no such volume.
 func retireStandIns(ctx context.Context, c client.Client, items []*Item) error {
 	var created []v1alpha1.Slice
 	for _, i := range items {
+		if i.label.Retired() {
+			created = append(created, i.object.(v1alpha1.Slice))
+		}
 		if !i.standIn {
 			continue
 		}
@@ -182,15 +186,15 @@ func retireStandIns(ctx context.Context, c client.Client, items []*Item) error {
 		var found *metav1.Condition
 		err := admin.Await(ctx, func() (string, error) {
 			err := c.Get(ctx, client.ObjectKeyFromObject(v), v)
-			if found = meta.FindStatusCondition(v.GetConditions(), v1alpha1.ConditionProvisioned); found != nil {
+			if found = meta.FindStatusCondition(v.GetConditions(), v1alpha1.ConditionProvisioned); found != nil || v1alpha1.Deleting(v) {
 				return "", err
 			}
 			return "node " + v.GetTargetNode() + " to look for " + admin.Name(v), err
 		})
-		if err == nil && found.Reason == v1alpha1.ReasonDataLoss {
+		if err == nil && found != nil && found.Reason == v1alpha1.ReasonDataLoss {
 			err = admin.Destroy(ctx, c, v)
 		}
-		if err != nil {
+		if client.IgnoreNotFound(err) != nil {
 			return err
 		}
 	}

@@ -5,14 +5,16 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// The limits of spec.replicas of a VolumeMirror.
+// The limits of spec.replicas for a replicated volume whose labels do not record it.
 const minReplicas, maxReplicas = 2, 3
 
 // findOrigins finds the handles of volumes that got their mirror after their creation. The label of such a first
@@ -50,6 +52,7 @@ func (p *planner) frontHandle(i *Item) handle.Handle {
 	h := handle.Handle{Kind: handle.VolumeMirror, Name: i.label.ParentName, UID: string(i.label.ParentUID)}
 	if i.Kind == handle.Snapshot {
 		h.Kind = handle.MirrorSnapshot
+		return h
 	}
 	return cmp.Or(p.handles[identity.ExternalID(h.UID)], h)
 }
@@ -65,9 +68,10 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 		}
 	}
 	i.Note = "it is a replica; afterwards choose one with: kubectl distort use-replica " + h.Name
+	recorded := ptr.Deref(i.label.Binding, medium.Binding{}).Replicas
 	if p.replicas[h]++; p.replicas[h] > 1 {
 		i.parent = p.parents[h]
-		i.parent.Spec.Replicas = max(i.parent.Spec.Replicas, min(p.replicas[h], maxReplicas))
+		i.parent.Spec.Replicas = max(i.parent.Spec.Replicas, min(cmp.Or(recorded, p.replicas[h]), maxReplicas))
 		return i.parent
 	}
 	m := &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: h.Name, Finalizers: []string{v1alpha1.SliceFinalizer}, Annotations: map[string]string{
@@ -79,7 +83,7 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 	}
 	if b := i.label.Binding; b != nil {
 		m.Spec.MinCurrentReplicas, m.Spec.ReplaceAfterSeconds = b.MinCurrentReplicas, b.ReplaceAfterSeconds
-		m.Spec.Replicas = max(m.Spec.Replicas, b.MinCurrentReplicas)
+		m.Spec.Replicas = max(min(cmp.Or(recorded, m.Spec.Replicas), maxReplicas), b.MinCurrentReplicas)
 	}
 	if by := i.label.RequestedBy; by.Name != "" {
 		m.Annotations[v1alpha1.RequestedByAnnotation] = by.String()

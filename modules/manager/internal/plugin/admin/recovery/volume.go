@@ -32,6 +32,10 @@ func (p *planner) volume(i *Item) {
 	if i.object, i.fronted = v, existing != nil; i.Refusal == "" {
 		i.Format = formatOf(v)
 	}
+	if i.label.Retired() {
+		i.fronted, i.Note = false, "it is outdated, and only stays for its snapshots"
+		return
+	}
 	if i.label.ParentUID != "" {
 		// A mirror that exists does not need this replica, and decides by itself whether it has a PersistentVolume.
 		if v = p.mirror(i, v); i.parent == nil {
@@ -152,7 +156,7 @@ func (p *planner) metaOf(i *Item) metav1.ObjectMeta {
 	if b := i.label.Binding; b != nil {
 		m.Annotations[v1alpha1.BindingAnnotation] = b.String()
 	}
-	if i.label.ParentUID != "" {
+	if i.label.ParentUID != "" || i.label.Retired() {
 		m.Annotations[v1alpha1.ReplicaOfAnnotation] = p.frontHandle(i).String()
 	}
 	return m
