@@ -63,6 +63,14 @@ type Backend struct {
 	NeedsPCIe bool
 }
 
+// MirrorName is what v1alpha1.MirrorBackend calls the backend.
+func (b Backend) MirrorName() string {
+	if b.Class == string(v1alpha1.BackendKernel) {
+		return string(b.VolumeManager)
+	}
+	return b.Class
+}
+
 // table lists the default backend of each kind and class first.
 var table = []Backend{
 	{

@@ -47,6 +47,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="has(self.origin) == has(oldSelf.origin) && (!has(self.origin) || self.origin == oldSelf.origin)",message="origin is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(self.backend) || self.backend.name == 'zfs' || !has(self.volume) || !has(self.volume.encryption)",message="a volume that ZFS encrypts cannot get another backend, which would store it in plain text"
 // +kubebuilder:validation:XValidation:rule="self.minCurrentReplicas <= self.replicas",message="minCurrentReplicas must not be above replicas"
+// +kubebuilder:validation:XValidation:rule="has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed == oldSelf.seed)",message="seed is immutable"
 type VolumeMirrorSpec struct {
 	// Replicas is how many the volume should have.
 	// +kubebuilder:validation:Minimum=1
@@ -57,6 +58,11 @@ type VolumeMirrorSpec struct {
 	// +kubebuilder:default=1
 	// +optional
 	MinCurrentReplicas int32 `json:"minCurrentReplicas,omitempty"`
+	// InitialReplicas is how many it is created with, if the storage nodes for the others are down then.
+	// +kubebuilder:validation:Minimum=1
+	// +kubebuilder:validation:Maximum=3
+	// +optional
+	InitialReplicas int32 `json:"initialReplicas,omitempty"`
 	// ReplaceAfterSeconds is how long a replica may be away before another one takes its place.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:default=600
@@ -71,6 +77,10 @@ type VolumeMirrorSpec struct {
 	// Volume is the same for replicas on pools.
 	// +optional
 	Volume *VolumeSpec `json:"volume,omitempty"`
+	// Seed is set if no replica can be a clone of the source, because the source has another backend or its
+	// drive or pool cannot take the volume.
+	// +optional
+	Seed *MirrorSeed `json:"seed,omitempty"`
 	// Origin is the handle of a volume of the same name that was created without a mirror. It becomes the first
 	// replica, and its handle then stands for the mirror, so its PersistentVolume stays as it is.
 	// +kubebuilder:validation:MaxLength=128
@@ -90,6 +100,20 @@ type VolumeMirrorSpec struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	SkipUnreadable string `json:"skipUnreadable,omitempty"`
+}
+
+// MirrorSeed describes a temporary first replica: a clone beside the source, to which nothing is written. It is
+// removed when another replica has been copied from it, and only then can the volume be used.
+type MirrorSeed struct {
+	// Backend is that of the source.
+	// +kubebuilder:validation:Enum=lvm-thin;spdk;zfs
+	Backend string `json:"backend"`
+	// Size of the source in bytes.
+	// +kubebuilder:validation:Minimum=1
+	Size int64 `json:"size"`
+	// Encryption is that of a source which ZFS encrypts.
+	// +optional
+	Encryption *Encryption `json:"encryption,omitempty"`
 }
 
 // ReplicaState says whether a replica has the volume's data.

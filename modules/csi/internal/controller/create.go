@@ -1,13 +1,16 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -16,7 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
-// CreateVolume makes the NVMePartition or Volume of the request's name, or finds
+// CreateVolume creates the object of the request's name, or finds
 // the one that an earlier call made, and waits until it is exported.
 func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (*csi.CreateVolumeResponse, error) {
 	want, err := request.ParseCreateVolume(r, s.defaults)
@@ -48,40 +51,70 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 }
 
 func (s *Server) provision(ctx context.Context, want request.CreateVolume, limit int64) (v1alpha1.Slice, error) {
-	f := s.family(want.ObjectKind())
-	if err := s.nameIsFree(ctx, f, want.ObjectName); err != nil {
-		return nil, err
-	}
-	if err := s.resolveSource(ctx, f, &want, limit); err != nil {
-		return nil, err
-	}
 	if err := s.resolvePlacement(ctx, &want); err != nil {
 		return nil, err
 	}
+	switch earlier, err := s.earlier(ctx, want); {
+	case err != nil:
+		return nil, err
+	case earlier == nil && want.Source != nil:
+		return s.createCopy(ctx, want, limit)
+	default:
+		return s.create(ctx, want, earlier)
+	}
+}
+
+// earlier returns the volume that has the request's name, or nil. The kind of a copy's object does not follow
+// from its request, so only the API server is believed that there is none.
+func (s *Server) earlier(ctx context.Context, want request.CreateVolume) (v1alpha1.Slice, error) {
+	reader := client.Reader(s.client)
+	if want.Source != nil {
+		reader = s.live
+	}
+	for _, f := range s.families {
+		p := f.empty()
+		if err := reader.Get(ctx, f.key(want.ObjectName), p); client.IgnoreNotFound(err) != nil {
+			return nil, fmt.Errorf("read %s %s: %w", f.kind, want.ObjectName, err)
+		} else if err == nil && !v1alpha1.Deleting(p) && !isOrigin(p) {
+			return p, nil
+		}
+	}
+	return nil, nil
+}
+
+// create creates the volume's object, unless an earlier one is given, and waits for it.
+func (s *Server) create(ctx context.Context, want request.CreateVolume, p v1alpha1.Slice) (v1alpha1.Slice, error) {
 	wanted, err := want.Object()
 	if err != nil {
 		return nil, err
 	}
-	if m := model.Of(wanted).Mirror; m != nil {
+	if m := model.Of(wanted).Mirror; m != nil && p == nil {
 		m.Spec.Authentication = s.authentication
+		if m.Spec.InitialReplicas, err = s.inventory.Degraded(ctx, want); err != nil {
+			return nil, err
+		}
 	}
+	f := s.family(cmp.Or(p, wanted).GetReference().Kind)
 	sub := f.volumes.Subscribe(f.key(want.ObjectName))
 	defer sub.Close()
-	p, err := s.getOrCreate(ctx, sub, f, wanted)
-	if err != nil {
-		return nil, err
+	if p == nil {
+		if p, err = s.getOrCreate(ctx, sub, f, wanted); err != nil {
+			return nil, err
+		}
 	}
 	if p.GetRequestFingerprint() != wanted.GetRequestFingerprint() {
 		return nil, refusef(errConflict, "%s %s was requested with other parameters, capabilities or size (%s; now %s)",
 			f.kind, p.GetName(), summary(p), summary(wanted))
 	}
 	latest := p
-	ready, err := sub.Until(ctx, await.Present(p.GetUID(), func(p v1alpha1.Slice) (bool, error) {
+	patience, cancel := untilAnswer(ctx, want)
+	defer cancel()
+	ready, err := sub.Until(patience, await.Present(p.GetUID(), func(p v1alpha1.Slice) (bool, error) {
 		latest = p
 		return provisioned(p)
 	}))
 	switch {
-	case (errors.Is(err, errNoCapacity) || errors.Is(err, errFailed)) && v1alpha1.MayHoldData(latest):
+	case (errors.Is(err, errNoCapacity) || errors.Is(err, errFailed)) && v1alpha1.MayHoldData(latest) && !model.Of(latest).Filling():
 		// This volume was handed out before and may hold data.
 		return nil, refusef(errNotYet, "volume exists and is not healthy: %v", err)
 	case errors.Is(err, errNoCapacity), errors.Is(err, errFailed):
@@ -91,28 +124,28 @@ func (s *Server) provision(ctx context.Context, want request.CreateVolume, limit
 	case err != nil:
 		return nil, err
 	}
+	if m := model.Of(ready).Mirror; m != nil && m.Spec.InitialReplicas > 0 {
+		s.warn(ctx, claimOf(want), v1alpha1.ReasonDegraded, fmt.Sprintf(
+			"The volume was created with %d of its %d replicas, because a storage node is down. The others are added when it is back", m.Spec.InitialReplicas, m.Spec.Replicas))
+	}
 	return ready, nil
+}
+
+// untilAnswer leaves a copy, which may take many calls, the time to say how far it has come.
+func untilAnswer(ctx context.Context, want request.CreateVolume) (context.Context, context.CancelFunc) {
+	if deadline, _ := ctx.Deadline(); want.Source != nil && time.Until(deadline) > 10*answerMargin {
+		return withAnswerMargin(ctx)
+	}
+	return ctx, func() {}
+}
+
+func claimOf(want request.CreateVolume) requester {
+	return requester{"v1", "PersistentVolumeClaim", want.RequestedBy}
 }
 
 // summary is what distinguishes two requests of one name in a message.
 func summary(v v1alpha1.Slice) string {
 	return fmt.Sprintf("%d bytes %s %s %s over %s", v.GetSize(), v.GetAccessMode(), v.GetAccessType(), v.GetFilesystem(), v.GetTransport())
-}
-
-// nameIsFree refuses a name that a volume of another kind has.
-func (s *Server) nameIsFree(ctx context.Context, wanted *family, name string) error {
-	for _, other := range s.families {
-		if other == wanted {
-			continue
-		}
-		switch err := s.client.Get(ctx, other.key(name), other.empty()); {
-		case err == nil:
-			return refusef(errConflict, "%s %s was requested with other parameters", other.kind, name)
-		case !apierrors.IsNotFound(err):
-			return fmt.Errorf("read %s %s: %w", other.kind, name, err)
-		}
-	}
-	return nil
 }
 
 // getOrCreate returns the object of the wanted one's name, made now or before. It is

@@ -67,7 +67,7 @@ func (s *Server) list(ctx context.Context, page request.Page, wanted func(v1alph
 		return nil, "", err
 	}
 	for _, p := range all {
-		if !p.IsCarved() || v1alpha1.OnlySnapshotsRemain(p) || position(p).Compare(page.After) <= 0 {
+		if !p.IsCarved() || model.Of(p).Filling() || v1alpha1.OnlySnapshotsRemain(p) || position(p).Compare(page.After) <= 0 {
 			continue
 		}
 		switch ok, err := wanted(p); {

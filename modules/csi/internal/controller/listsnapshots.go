@@ -66,9 +66,9 @@ func (s *Server) GetSnapshot(ctx context.Context, r *csi.GetSnapshotRequest) (*c
 	if err != nil {
 		return nil, toStatus(refusef(errNotFound, "%v", err))
 	}
-	o, err := s.existingSnapshot(ctx, h)
+	copies, err := s.existingCopies(ctx, h)
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	return &csi.GetSnapshotResponse{Snapshot: describeSnapshot(o)}, nil
+	return &csi.GetSnapshotResponse{Snapshot: describeSnapshot(copies[0])}, nil
 }

@@ -7,12 +7,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/errortext"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // terminal lists the reasons, by condition, after which waiting is in vain.
 var terminal = map[string]map[string]bool{
 	v1alpha1.ConditionClaimAuthorized: {v1alpha1.ReasonClaimMismatch: true},
+	v1alpha1.ConditionExported:        {v1alpha1.ReasonSourceGone: true, v1alpha1.ReasonStorageNodeSilent: true},
 	v1alpha1.ConditionProvisioned: {
 		v1alpha1.ReasonNoSpace:            true,
 		v1alpha1.ReasonDriveRefused:       true,
@@ -41,7 +43,7 @@ func provisioned(p v1alpha1.Slice) (bool, error) {
 			continue
 		}
 		kind := errFailed
-		if c.Reason == v1alpha1.ReasonNoSpace {
+		if c.Reason == v1alpha1.ReasonNoSpace || c.Reason == v1alpha1.ReasonStorageNodeSilent {
 			kind = errNoCapacity
 		}
 		return false, refusef(kind, "%s", describe(&c))
@@ -54,6 +56,9 @@ func provisioned(p v1alpha1.Slice) (bool, error) {
 
 // progress says, for one who ran out of time, what the volume waits for.
 func progress(p v1alpha1.Slice) string {
+	if v := model.Of(p); v.Filling() && v.Mirror.Status.Rebuild != "" {
+		return v.Mirror.Status.Rebuild + " of the data is copied"
+	}
 	for _, kind := range []string{
 		v1alpha1.ConditionPlaced, v1alpha1.ConditionClaimAuthorized, v1alpha1.ConditionProvisioned, v1alpha1.ConditionExported,
 	} {

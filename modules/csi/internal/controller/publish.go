@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -54,6 +55,8 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 		return nil, refusef(errFailed, "%s", progress(p))
 	case p.GetTargetNode() == "":
 		return nil, refusef(errNotYet, "the volume is not placed yet")
+	case model.Of(p).Filling():
+		return nil, refusef(errNotYet, "%s", progress(p))
 	case isMirror(p):
 		return s.publishMirror(ctx, want, node)
 	}

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
@@ -55,44 +53,6 @@ func (s *Server) replicasToCopy(ctx context.Context, v v1alpha1.Slice) ([]v1alph
 		return nil, refusef(errNotYet, "the replicas of VolumeMirror %s do not have its format record yet", m.Name)
 	}
 	return replicas, nil
-}
-
-// storedSource returns the one replica or snapshot copy that stands for a replicated source. Any other source
-// stands for itself.
-func (s *Server) storedSource(ctx context.Context, h handle.Handle) (handle.Handle, error) {
-	var candidates []client.Object
-	switch mirrored, err := s.mirrored(ctx, h); {
-	case err != nil:
-		return h, err
-	case mirrored:
-		v, err := s.existingVolume(ctx, h)
-		if err != nil {
-			return h, err
-		}
-		replicas, err := s.replicasToCopy(ctx, v)
-		if err != nil {
-			return h, err
-		}
-		candidates = append(candidates, replicas[0])
-	case h.Kind == handle.MirrorSnapshot:
-		copies, err := s.existingCopies(ctx, h)
-		if err != nil {
-			return h, err
-		}
-		for _, o := range copies {
-			if alive, err := s.alive(ctx, o.Spec.NodeName); err != nil {
-				return h, err
-			} else if alive && o.Status.ReadyToUse {
-				candidates = append(candidates, o)
-			}
-		}
-	default:
-		return h, nil
-	}
-	if len(candidates) == 0 {
-		return h, refusef(errNotYet, "no copy of snapshot %s is available", h)
-	}
-	return v1alpha1.HandleOf(candidates[0]), nil
 }
 
 // alive reports whether the agent of a storage node renews its heartbeat.

@@ -227,22 +227,6 @@ func (s *Server) snapshotNow(ctx context.Context, h handle.Handle) (o *v1alpha1.
 	return nil, false, nil
 }
 
-// existingSnapshot is for calls that need the snapshot.
-func (s *Server) existingSnapshot(ctx context.Context, h handle.Handle) (*v1alpha1.Snapshot, error) {
-	if h.Kind == handle.MirrorSnapshot {
-		copies, err := s.existingCopies(ctx, h)
-		if err != nil {
-			return nil, err
-		}
-		return copies[0], nil
-	}
-	o, _, err := s.snapshotNow(ctx, h)
-	if err == nil && o == nil {
-		err = refusef(errNotFound, "snapshot %s does not exist", h)
-	}
-	return o, err
-}
-
 // snapshotTaken reports whether the snapshot is ready; errFailed when it will not be.
 func snapshotTaken(o *v1alpha1.Snapshot) (bool, error) {
 	c := meta.FindStatusCondition(o.Status.Conditions, v1alpha1.ConditionReadyToUse)

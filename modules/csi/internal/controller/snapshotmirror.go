@@ -81,9 +81,16 @@ func (s *Server) copies(ctx context.Context, name string) ([]*v1alpha1.Snapshot,
 	return append(ready, others...), nil
 }
 
-func (s *Server) existingCopies(ctx context.Context, h handle.Handle) ([]*v1alpha1.Snapshot, error) {
-	copies, err := s.copies(ctx, h.Name)
-	if copies = slices.DeleteFunc(copies, func(o *v1alpha1.Snapshot) bool { return snapshotHandle(o) != h }); err == nil && len(copies) == 0 {
+// existingCopies returns the objects of a snapshot of any volume, the ready ones first. Without an error there is at least one.
+func (s *Server) existingCopies(ctx context.Context, h handle.Handle) (copies []*v1alpha1.Snapshot, err error) {
+	var only *v1alpha1.Snapshot
+	if h.Kind == handle.MirrorSnapshot {
+		copies, err = s.copies(ctx, h.Name)
+		copies = slices.DeleteFunc(copies, func(o *v1alpha1.Snapshot) bool { return snapshotHandle(o) != h })
+	} else if only, _, err = s.snapshotNow(ctx, h); only != nil {
+		copies = append(copies, only)
+	}
+	if err == nil && len(copies) == 0 {
 		err = refusef(errNotFound, "snapshot %s does not exist", h)
 	}
 	return copies, err

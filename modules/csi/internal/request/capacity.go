@@ -6,6 +6,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -30,6 +31,8 @@ type Capacity struct {
 	// Replicas is how many each has, or 0. FailureDomain is the node label that keeps them apart; empty means the node.
 	Replicas      int
 	FailureDomain string
+	// MinCurrent is how many of the replicas a new volume needs at once.
+	MinCurrent int
 	// Domain from which the volumes must be reachable; empty means any.
 	Domain v1alpha1.DomainName
 }
@@ -54,9 +57,8 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 			return Capacity{}, err
 		}
 	}
-	c := Capacity{Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport, BlockSize: p.blockSize, Pool: p.onPool.Name, Thin: p.thin}
-	c.Overhead, c.Replicas, c.FailureDomain = p.security.Overhead(), int(p.replication.Replicas), p.placement.Rules.FailureDomain
-	if c.Selection, err = eligibility.Select(p.placement.Rules); err != nil {
+	c, err := p.capacity()
+	if err != nil {
 		return Capacity{}, fmt.Errorf("%w: %w", ErrBadClass, invalidf("%w", err))
 	}
 	if t := r.GetAccessibleTopology(); len(t.GetSegments()) > 0 {
@@ -67,4 +69,21 @@ func ParseCapacity(r *csi.GetCapacityRequest, d Defaults) (Capacity, error) {
 		c.Domain = domains[0]
 	}
 	return c, nil
+}
+
+func (p parameters) capacity() (Capacity, error) {
+	selection, err := eligibility.Select(p.placement.Rules)
+	return Capacity{
+		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, Transport: p.transport,
+		BlockSize: p.blockSize, Pool: p.onPool.Name, Thin: p.thin, Overhead: p.security.Overhead(), Selection: selection,
+		Replicas: int(p.replication.Replicas), MinCurrent: int(p.replication.MinCurrent), FailureDomain: p.placement.Rules.FailureDomain,
+	}, err
+}
+
+// Capacity is the question for the capacity of volumes like this one, in any network domain.
+func (c CreateVolume) Capacity() (Capacity, error) {
+	return parameters{
+		backend: backend.For(c.Kind, c.Backend, c.VolumeManager), transport: c.Transport, blockSize: c.BlockSize, onPool: c.OnPool, thin: c.Thin,
+		security: c.Security, placement: c.Placement, replication: c.Replication,
+	}.capacity()
 }

@@ -132,7 +132,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if access.Mode == v1alpha1.ReadOnlyMany && r.GetVolumeContentSource() == nil {
 		return CreateVolume{}, invalidf("access mode %s: a volume without volume_content_source is empty, and no node could ever write to this one", access.Mode)
 	}
-	source, err := parseSource(r.GetVolumeContentSource(), p.backend, d.Namespace)
+	source, err := parseSource(r.GetVolumeContentSource(), d.Namespace)
 	if err != nil {
 		return CreateVolume{}, err
 	}

@@ -191,18 +191,14 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		"a filesystem for many":   {capabilities(mount(writers, "")), []string{"a filesystem has one writer"}},
 		"shared without asking":   {capabilities(block(writers)), []string{"allow-multi-writer"}},
 		"an empty volume to read": {capabilities(mount(readers, "")), []string{"no node could ever write"}},
-		"a drive's volume to read": {func(r *create) {
-			r.VolumeCapabilities = []*capability{mount(readers, "")}
-			r.VolumeContentSource = &csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{Volume: &csi.VolumeContentSource_VolumeSource{VolumeId: "x"}}}
-		}, []string{"neither restored nor cloned"}},
-		"a raw volume to read":   {capabilities(block(readers)), []string{"no node could ever write"}},
-		"both access types":      {capabilities(mount(writer, ""), block(writer)), []string{"mount and block"}},
-		"two filesystems":        {capabilities(mount(writer, "ext4"), mount(writer, "xfs")), []string{"ext4 and xfs"}},
-		"one writer and many":    {capabilities(block(writer), block(writers)), []string{"allow-multi-writer"}},
-		"one writer and readers": {capabilities(mount(writer, ""), mount(readers, "")), []string{"[ReadWriteOnce ReadOnlyMany]", "choose one"}},
-		"readers before writers": {capabilities(mount(readers, ""), mount(writers, "")), []string{"list ReadWriteMany first"}},
-		"a mount option of FUSE": {capabilities(mount(writer, "", "noatime,user_id=0")), []string{"mount_flags", `"user_id=0"`}},
-		"an option of another":   {capabilities(mount(writer, "ext4", "inode64")), []string{"inode64", "ext4"}},
+		"a raw volume to read":    {capabilities(block(readers)), []string{"no node could ever write"}},
+		"both access types":       {capabilities(mount(writer, ""), block(writer)), []string{"mount and block"}},
+		"two filesystems":         {capabilities(mount(writer, "ext4"), mount(writer, "xfs")), []string{"ext4 and xfs"}},
+		"one writer and many":     {capabilities(block(writer), block(writers)), []string{"allow-multi-writer"}},
+		"one writer and readers":  {capabilities(mount(writer, ""), mount(readers, "")), []string{"[ReadWriteOnce ReadOnlyMany]", "choose one"}},
+		"readers before writers":  {capabilities(mount(readers, ""), mount(writers, "")), []string{"list ReadWriteMany first"}},
+		"a mount option of FUSE":  {capabilities(mount(writer, "", "noatime,user_id=0")), []string{"mount_flags", `"user_id=0"`}},
+		"an option of another":    {capabilities(mount(writer, "ext4", "inode64")), []string{"inode64", "ext4"}},
 		"capability and parameter": {func(r *create) {
 			r.VolumeCapabilities = []*capability{mount(writer, "ext4")}
 			r.Parameters["csi.storage.k8s.io/fstype"] = "xfs"

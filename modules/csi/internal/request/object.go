@@ -43,13 +43,13 @@ func (c CreateVolume) Object() (v1alpha1.Slice, error) {
 		if from := c.Source.reference(); from != nil {
 			v.Spec.SourceSnapshot, v.Spec.SourceVolume = from.Snapshot, from.Volume
 		}
-		return c.Replication.over(v), nil
+		return c.mirrored(v), nil
 	}
 	var options *v1alpha1.TargetOptions
 	if c.Thin {
 		options = &v1alpha1.TargetOptions{Thin: true}
 	}
-	return c.Replication.over(&v1alpha1.NVMePartition{ObjectMeta: named, Spec: v1alpha1.NVMePartitionSpec{
+	return c.mirrored(&v1alpha1.NVMePartition{ObjectMeta: named, Spec: v1alpha1.NVMePartitionSpec{
 		Size:               c.Size,
 		TargetBackend:      c.Backend,
 		TargetOptions:      options,

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"strconv"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
@@ -72,20 +74,13 @@ const (
 	waitsForLastReplica = "I/O leaves a lost replica after " + volumecontext.KeyKeepAliveTimeout + ", and waits for the last one without a limit"
 )
 
-// ObjectKind is the kind of the volume's own object. Kind is that of its replicas, if it has any.
-func (c CreateVolume) ObjectKind() v1alpha1.VolumeKind {
-	if c.Replication.Replicas > 0 {
-		return v1alpha1.KindVolumeMirror
-	}
-	return c.Kind
-}
-
-// over returns a mirror whose replicas are like this volume, or the volume itself without replication.
-func (r Replication) over(v v1alpha1.Slice) v1alpha1.Slice {
-	if r.Replicas == 0 {
+// mirrored returns a mirror whose replicas are like this volume, or the volume itself if it needs none.
+func (c CreateVolume) mirrored(v v1alpha1.Slice) v1alpha1.Slice {
+	r, seed := c.Replication, ptr.Deref(c.Source, Source{}).Seed
+	if r.Replicas == 0 && seed == nil {
 		return v
 	}
-	m := &v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Replicas: r.Replicas, MinCurrentReplicas: r.MinCurrent, ReplaceAfterSeconds: r.ReplaceAfter}}
+	m := &v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Replicas: max(1, r.Replicas), MinCurrentReplicas: r.MinCurrent, ReplaceAfterSeconds: r.ReplaceAfter, Seed: seed}}
 	m.Name, m.Annotations = v.GetName(), v.GetAnnotations()
 	m.SetTemplate(v)
 	return m

@@ -62,6 +62,14 @@ func (CreateSnapshot) Suits(volume v1alpha1.Slice) error {
 	return nil
 }
 
+// CheckClone reports why a volume cannot be cloned; the error is ErrInvalid.
+func CheckClone(volume v1alpha1.Slice) error {
+	if b := backend.Of(volume); !b.Snapshots {
+		return invalidf("the source is a %s, and a clone needs a snapshot of it; first migrate it to one of these: %s", b.Noun, withSnapshots())
+	}
+	return nil
+}
+
 // Fingerprint is equal for a request and its retries and differs for another
 // snapshot of the same name.
 func (c CreateSnapshot) Fingerprint() (string, error) {
@@ -126,17 +134,16 @@ type Source struct {
 	Handle handle.Handle
 	// Stored, if set, is the replica or the copy that is used for a replicated source.
 	Stored handle.Handle
+	// Seed is set if the data is copied from there, since the volume cannot be a clone beside it.
+	Seed *v1alpha1.MirrorSeed
 	// Content is how the request says it.
 	Content *csi.VolumeContentSource
 }
 
-// parseSource reads the content of a new volume of this backend; nil is an empty volume.
-func parseSource(content *csi.VolumeContentSource, b backend.Backend, namespace string) (*Source, error) {
-	switch {
-	case content == nil:
+// parseSource reads the content of a new volume; nil is an empty volume.
+func parseSource(content *csi.VolumeContentSource, namespace string) (*Source, error) {
+	if content == nil {
 		return nil, nil
-	case !b.Snapshots:
-		return nil, invalidf("volume_content_source: %ss of a drive can be neither restored nor cloned; these can: %s", b.Noun, withSnapshots())
 	}
 	var h handle.Handle
 	var err error

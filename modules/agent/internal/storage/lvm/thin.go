@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -40,7 +41,7 @@ func NewThin(cache client.Reader, drives inventory.Drives, host *Host) *Thin {
 // Create implements storage.Driver.
 func (t *Thin) Create(ctx context.Context, v v1alpha1.Slice, from *objects.Source) (storage.Device, error) {
 	return t.create(ctx, v, v1alpha1.VolumeManagerLVMThin, func(ctx context.Context, s *session, m *metadata) (volume, error) {
-		if err := t.checkCapacity(ctx, m, v, v.GetSize(), 0); err != nil {
+		if err := t.checkCapacity(ctx, m, v, v.GetSize(), 0); err != nil && !model.IsSeed(v) { // a seed takes no blocks
 			return volume{}, err
 		}
 		args := append(identify(nameOf(v), medium.LabelOf(v)), "--type", "thin", "--yes")

@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/medium"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -84,7 +85,7 @@ func (d *Driver) specOf(v *v1alpha1.Volume) Spec {
 	s := Spec{
 		ID: identity.ExternalID(uid), UID: uid, SizeBytes: v.Spec.Capacity,
 		BlockSize: v.Spec.VolBlockSize, RecordSize: v.Spec.RecordSize, Compression: v.Spec.Compression,
-		Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem, Thin: v.Spec.Thin,
+		Filesystem: v.Spec.Type == v1alpha1.VolumeFilesystem, Thin: v.Spec.Thin, Unwritten: model.IsSeed(v),
 	}
 	if v.Spec.Adopts != nil {
 		s.Adopted = string(v.Spec.Adopts.Dataset)

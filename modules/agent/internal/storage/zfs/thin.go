@@ -87,6 +87,9 @@ func (b *budget) admitNew(ctx context.Context, p Pool, s Spec) error {
 	if s.Thin {
 		defer b.m.reservedOnly.Delete(p.GUID)
 	}
+	if s.Unwritten {
+		return nil
+	}
 	return b.admit(ctx, p, s.share(p), s.Thin)
 }
 

@@ -36,6 +36,8 @@ type Spec struct {
 	Filesystem bool
 	// Thin asks for no reservation.
 	Thin bool
+	// Unwritten is true for a thin clone that is only read, and so takes no space.
+	Unwritten bool
 	// Adopted is the name below the pool of a dataset that somebody else made; it does
 	// not say whose it is.
 	Adopted string

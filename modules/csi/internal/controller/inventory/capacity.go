@@ -26,20 +26,30 @@ type Capacity struct {
 // Capacity counts the drives or pools that a volume could be placed on. It changes
 // nothing of what it reads, and copies nothing.
 func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capacity, error) {
+	now, later, err := i.nowAndLater(ctx, want)
+	atOnce, whole := replicated(now, max(1, want.MinCurrent)), replicated(later, max(1, want.Replicas))
+	return Capacity{Total: min(atOnce.Total, whole.Total), Largest: min(atOnce.Largest, whole.Largest)}, err
+}
+
+// byFailureDomain is the capacity of each. With returned, nodes that are down count as they last reported themselves.
+func (i *Inventory) byFailureDomain(ctx context.Context, want request.Capacity, returned bool) (map[string]*Capacity, error) {
 	var nodes v1alpha1.RDMAStorageNodeList
 	if err := i.cached.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
-		return Capacity{}, fmt.Errorf("list RDMAStorageNodes: %w", err)
+		return nil, fmt.Errorf("list RDMAStorageNodes: %w", err)
 	}
 	declared, err := i.declared(ctx)
 	if err != nil {
-		return Capacity{}, err
+		return nil, err
 	}
 	domains := map[string]*Capacity{}
 	for n := range nodes.Items {
 		node := &nodes.Items[n]
+		if returned {
+			node = asReady(node)
+		}
 		owner, err := i.owner(ctx, node.Name)
 		if err != nil {
-			return Capacity{}, err
+			return nil, err
 		}
 		domain := i.defaultDomain
 		if owner != nil {
@@ -65,10 +75,10 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 			continue
 		}
 		if err := i.count(ctx, node.Name, want, sum); err != nil {
-			return Capacity{}, err
+			return nil, err
 		}
 	}
-	return replicated(domains, max(1, want.Replicas)), nil
+	return domains, nil
 }
 
 // declared counts the StorageNodes that declare each pool: one that several call

@@ -42,7 +42,7 @@ func (p *plan) effects(namespace string) (all []effect) {
 		case f.volume == nil, v1alpha1.Deleting(f.volume):
 		case r.State == v1alpha1.ReplicaRemoving:
 			all = append(all, destroy(f.volume))
-		default:
+		case !p.isSeed(r.Name):
 			all = append(all, p.follow(f.volume)...)
 		}
 	}
@@ -80,12 +80,14 @@ func (p *plan) own(o client.Object, finalizer string) {
 
 func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice {
 	v := p.DeepCopy().Template()
-	if first := p.Status.NetworkDomain == ""; !first {
+	v.SetSize(max(p.GetSize(), p.Status.Size))
+	if p.isSeed(r.Name) {
+		v = p.seedTemplate()
+	} else if first := p.Status.NetworkDomain == ""; !first {
 		topology := &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{p.Status.NetworkDomain}}
 		model.Place(v, func(at *model.Placement) { *at = model.Placement{Topology: topology} })
 	}
 	v.SetName(r.Name)
-	v.SetSize(max(p.GetSize(), p.Status.Size))
 	v.SetNamespace(namespace) // a kind of cluster scope ignores it
 	annotations := map[string]string{
 		v1alpha1.RequestedByAnnotation: p.Annotations[v1alpha1.RequestedByAnnotation],
@@ -94,7 +96,10 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 	if !p.IsCarved() {
 		annotations[tracing.TraceparentAnnotation] = tracing.Traceparent(p.VolumeMirror)
 	} else {
-		annotations[v1alpha1.BindingAnnotation], annotations[v1alpha1.BlockSizeAnnotation] = p.binding().String(), p.blockSize()
+		annotations[v1alpha1.BindingAnnotation] = p.binding().String()
+	}
+	if r.State != v1alpha1.ReplicaCurrent {
+		annotations[v1alpha1.BlockSizeAnnotation] = p.blockSize()
 	}
 	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
 	v.SetAnnotations(annotations)

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -84,6 +85,20 @@ func (p *plan) replacementOf(r *v1alpha1.Replica) *v1alpha1.Replica {
 	return nil
 }
 
+// missing is how many more replicas the volume needs now. It is negative if there are too many.
+func (p *plan) missing() int32 {
+	n := p.Spec.Replicas
+	if !v1alpha1.MayHoldData(p.VolumeMirror) {
+		n = min(n, cmp.Or(p.Spec.InitialReplicas, n))
+	}
+	for _, r := range p.members() {
+		if r.Replaces == "" && !p.isSeed(r.Name) {
+			n--
+		}
+	}
+	return n
+}
+
 // supply adds the replicas that are missing, and a replacement for each that has expired or is misplaced.
 func (p *plan) supply() {
 	add := func(replaces string, state v1alpha1.ReplicaState, message string) {
@@ -91,6 +106,9 @@ func (p *plan) supply() {
 	}
 	state, message := v1alpha1.ReplicaStale, "it is new"
 	switch creating := !v1alpha1.MayHoldData(p.VolumeMirror); {
+	case creating && len(p.members()) == 0 && p.Spec.Seed != nil:
+		p.add(v1alpha1.Replica{Name: model.SeedName(p.VolumeHandle())}, v1alpha1.ReplicaCurrent, "")
+		return
 	case creating && len(p.members()) == 0:
 		add("", v1alpha1.ReplicaCurrent, "")
 		return
@@ -98,21 +116,17 @@ func (p *plan) supply() {
 		return // the first one decides where the others may go
 	case creating && p.IsZeroed():
 		state, message = v1alpha1.ReplicaCurrent, ""
-	case !creating && len(p.sources()) == 0, p.takingOver():
+	case len(p.sources()) == 0, p.takingOver():
 		return
 	}
 	var replaced []string
-	missing := int(p.Spec.Replicas)
 	for _, r := range p.members() {
-		if r.Replaces == "" {
-			missing--
-		}
 		migrates := p.misplaced(r) != "" && r.Replaces == "" && !r.Leaving && !p.unopened() && !p.facts[r.Name].beingCopied
-		if (p.expired(r) || migrates) && p.replacementOf(r) == nil {
+		if (p.expired(r) || migrates) && p.replacementOf(r) == nil && !p.isSeed(r.Name) {
 			replaced = append(replaced, r.Name)
 		}
 	}
-	for range missing {
+	for range p.missing() {
 		add("", state, message)
 	}
 	for _, name := range replaced {

@@ -11,7 +11,7 @@ func (p *plan) retire() {
 	for _, r := range p.members() {
 		r.Leaving = false
 	}
-	if len(p.sources()) > 0 {
+	if p.retireSeed(); len(p.sources()) > 0 {
 		p.endReplacements()
 		p.removeSurplus()
 	}
@@ -44,7 +44,7 @@ func (p *plan) removeSurplus() {
 	var settled, misplaced []*v1alpha1.Replica
 	for _, r := range sources {
 		switch {
-		case slices.Contains(sources, p.replacementOf(r)):
+		case slices.Contains(sources, p.replacementOf(r)), p.isSeed(r.Name):
 		case p.misplaced(r) != "":
 			misplaced = append(misplaced, r)
 		default:

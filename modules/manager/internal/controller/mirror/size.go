@@ -12,14 +12,18 @@ import (
 func (p *plan) resize() {
 	needed := p.Status.In(v1alpha1.ReplicaCurrent)
 	if !v1alpha1.MayHoldData(p.VolumeMirror) {
-		if needed = p.members(); len(needed) < int(p.Spec.Replicas) {
+		if needed = p.members(); p.missing() > 0 {
 			return
 		}
 	}
-	has := func(r *v1alpha1.Replica) bool {
-		return p.unavailable(r) == "" && p.facts[r.Name].volume.GetActualSize() >= p.GetSize()
+	size := p.GetSize()
+	if p.filling() {
+		size = p.Spec.Seed.Size
 	}
-	grows := p.GetSize() > p.Status.Size && slices.ContainsFunc(needed, has)
+	has := func(r *v1alpha1.Replica) bool {
+		return p.unavailable(r) == "" && p.facts[r.Name].volume.GetActualSize() >= size
+	}
+	grows := size > p.Status.Size && slices.ContainsFunc(needed, has)
 	for _, r := range needed {
 		switch {
 		case !grows || has(r):
@@ -31,7 +35,7 @@ func (p *plan) resize() {
 		}
 	}
 	if grows {
-		p.Status.Size = p.GetSize()
+		p.Status.Size = size
 	}
 	var actual []v1alpha1.Attributes
 	for _, r := range p.sources() {

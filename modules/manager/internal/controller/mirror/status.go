@@ -3,6 +3,7 @@ package mirror
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -42,10 +43,15 @@ func (p *plan) setConditions() {
 	case v1alpha1.Deleting(p):
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonDeleting, "the volume is being deleted")
 		meta.RemoveStatusCondition(&p.Status.Conditions, v1alpha1.ConditionReplicated)
+	case p.filling() && p.IsCarved():
+		p.setFilling(troubles)
 	case p.lost():
 		message := fmt.Sprintf("no replica is known to have all writes; choose one with: kubectl distort use-replica %s", p.Name)
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonNoCurrentReplica, message)
 		p.set(v1alpha1.ConditionReplicated, false, v1alpha1.ReasonNoCurrentReplica, message)
+	case creating && slices.ContainsFunc(p.members(), func(r *v1alpha1.Replica) bool { return p.facts[r.Name].silent }):
+		// distort-csi starts again, without that node.
+		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonStorageNodeSilent, troubles)
 	case !p.IsCarved():
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonDegraded, "the replicas are being created")
 	case len(p.sources()) == 0:

@@ -41,7 +41,7 @@ func Matches(handles []handle.Handle, s v1alpha1.Slice) bool {
 
 // Expected reports whether the volume should have a PersistentVolume by now.
 func Expected(s v1alpha1.Slice, now time.Time) bool {
-	return !s.IsImported() && !v1alpha1.Deleting(s) && now.Sub(s.GetCreationTimestamp().Time) >= Grace
+	return !s.IsImported() && !v1alpha1.Deleting(s) && !model.Of(s).Filling() && now.Sub(s.GetCreationTimestamp().Time) >= Grace
 }
 
 // Finder returns the handles of the PersistentVolumes that name a volume's object. Cache.Handles is one.

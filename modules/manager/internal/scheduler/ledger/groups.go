@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
 )
@@ -41,9 +42,9 @@ func (m membership) groups() [3]group {
 // statefulSetClaim matches "namespace/template-statefulset-ordinal".
 var statefulSetClaim = regexp.MustCompile(`^([^/]+/.+-.+)-(?:0|[1-9][0-9]*)$`)
 
-// membershipOf reads a volume's groups. One that is being deleted is in none.
+// membershipOf reads a volume's groups. One that is being deleted is in none, and neither is a seed.
 func membershipOf(s v1alpha1.Slice) membership {
-	if v1alpha1.Deleting(s) {
+	if v1alpha1.Deleting(s) || model.IsSeed(s) {
 		return membership{}
 	}
 	rules, annotations := v1alpha1.PlacementOf(s), s.GetAnnotations()

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler"
@@ -47,7 +49,12 @@ func (l *Ledger) Place(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (attempt A
 			attempt = carryOut(v.reserved[0], want)
 		default:
 			want.volume = v
-			if attempt.Refusal = l.decide(s, snapshot, want); attempt.Refusal == "" {
+			if model.IsSeed(s) {
+				attempt.Placement, attempt.Refusal = l.besideSource(s, snapshot)
+			} else {
+				attempt.Refusal = l.decide(s, snapshot, want)
+			}
+			if attempt.Refusal == "" {
 				delete(l.waiting, v.ref.UID)
 			} else {
 				l.waiting[v.ref.UID] = v
@@ -66,6 +73,28 @@ func carryOut(reservation, want *hold) (attempt Attempt) {
 	}
 	attempt.Placement, attempt.Refusal = reservation.account.placement(reservation)
 	return attempt
+}
+
+// besideSource places a seed. Nothing is written to one, so it needs no reservation, and its drive or pool
+// may be full, cordoned or evacuated.
+func (l *Ledger) besideSource(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (*Placement, string) {
+	at, err := l.source(s, snapshot)
+	if at == nil {
+		return nil, cmp.Or(err, errors.New("it has no source")).Error()
+	}
+	n, domains := l.nodeNamed(at.Node), ptr.Deref(model.StorageOf(s).Topology, v1alpha1.TopologyRequirement{}).Requisite
+	refusal := eligibility.Transport(n.Transports, s.GetTransport())
+	if len(domains) > 0 && !slices.Contains(domains, n.Domain) {
+		refusal = scheduler.OutsideTopology
+	}
+	for _, a := range l.medium(*at).accounts {
+		for _, c := range a.candidates {
+			if refusal == "" && c.Location == *at && c.Refusal != eligibility.DriveUnavailable && c.Refusal != eligibility.PoolNotReady {
+				return a.placement(&hold{at: *at})
+			}
+		}
+	}
+	return nil, fmt.Sprintf("the source on %s of node %s cannot be read: %s", at.Medium(), at.Node, cmp.Or(refusal, "not available"))
 }
 
 // decide asks the scheduler, and records its decision or returns why there is none.

@@ -147,12 +147,8 @@ func (v *Volume) backendFor(w Wish) (*v1alpha1.MirrorBackend, error) {
 
 // backendOf is the one that an NVMePartition or a Volume has.
 func backendOf(s v1alpha1.Slice) *v1alpha1.MirrorBackend {
-	b, a := backend.Of(s), s.GetAttributes()
-	found := &v1alpha1.MirrorBackend{Name: b.Class, Compression: a.Compression, RateLimits: a.RateLimits}
-	if found.Thin = model.StorageOf(s).Thin; b.Class == string(v1alpha1.BackendKernel) {
-		found.Name = string(b.VolumeManager)
-	}
-	return found
+	a := s.GetAttributes()
+	return &v1alpha1.MirrorBackend{Name: backend.Of(s).MirrorName(), Thin: model.StorageOf(s).Thin, Compression: a.Compression, RateLimits: a.RateLimits}
 }
 
 // migrationFor returns nil if the replica is at the destination already.
