@@ -22,6 +22,7 @@ A size is in bytes or has a suffix: 16k, 16K, 16Ki and 16KB are all 16384. Secon
 Write the filesystem's key as shown here: external-provisioner reads it too.
 
 An unknown parameter is refused, with the name of the nearest known one, and so are two spellings whose values differ.
+One refusal names all faults of a class, and our equivalents for the parameters of Mayastor, Longhorn and LINSTOR.
 The claim's events show the refusal, also when the class binds late.
 `
 

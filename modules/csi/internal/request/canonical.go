@@ -1,6 +1,7 @@
 package request
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -22,40 +23,58 @@ func ParameterKeys() []string {
 }
 
 // canonical respells keys and values, so that everything after it, the fingerprint
-// included, sees one spelling. in says where the values came from.
+// included, sees one spelling. in says where the values came from. With an error it returns the values that are valid.
 func canonical(in string, values map[string]string) (map[string]string, error) {
 	if err := checkSizes(in, values); err != nil {
 		return nil, err
 	}
 	out, typedAs := map[string]string{}, map[string]string{}
+	var faults []error
+	var strange []string
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if slices.Contains(sidecarKeys, key) {
-			continue
-		}
 		p, known := parameter.Find(key)
-		if !known {
-			return nil, unknown(key)
-		}
 		value, err := p.Canonical(values[key])
-		if err != nil {
-			return nil, invalidf("%s %s %s: %w", in, strings.TrimSpace(key), shown(values[key]), err)
-		}
-		if other, twice := typedAs[p.Name]; twice && out[p.Name] != value {
+		switch other, twice := typedAs[p.Name]; {
+		case slices.Contains(sidecarKeys, key):
+		case !known:
+			strange = append(strange, key)
+		case err != nil:
+			faults = append(faults, invalidf("%s %s %s: %w", in, strings.TrimSpace(key), shown(values[key]), err))
+		case twice && out[p.Name] != value:
 			// Without the values: that of encryption-secret may be a key.
-			return nil, invalidf("%s %s and %s are both %s, and their values differ", in, shown(other), shown(key), p.Name)
+			faults = append(faults, invalidf("%s %s and %s are both %s, and their values differ", in, shown(other), shown(key), p.Name))
+		default:
+			out[p.Name], typedAs[p.Name] = value, key
 		}
-		out[p.Name], typedAs[p.Name] = value, key
 	}
-	return out, nil
+	return out, allFaults(append(faults, unknown(strange)...)...)
 }
 
-// unknown names the key and never its value, which may be a secret.
-func unknown(key string) error {
-	known := ParameterKeys()
-	if near := nearest(key, known); near != "" {
-		return invalidf("unknown parameter %s: did you mean %q?", shown(key), near)
+// unknown names the keys and never their values, which may be secrets. Keys with the same advice share it.
+func unknown(keys []string) (faults []error) {
+	const most = 32
+	byAdvice := map[string][]string{}
+	for _, key := range keys[:min(len(keys), most)] {
+		advice := adviceFor(key)
+		byAdvice[advice] = append(byAdvice[advice], shown(key))
 	}
-	return invalidf("unknown parameter %s: want one of %s", shown(key), strings.Join(known, ", "))
+	for _, advice := range slices.Sorted(maps.Keys(byAdvice)) {
+		faults = append(faults, invalidf("unknown parameter %s: %s", strings.Join(byAdvice[advice], ", "), advice))
+	}
+	if len(keys) > most {
+		faults = append(faults, invalidf("%d more parameters are unknown", len(keys)-most))
+	}
+	return faults
+}
+
+func adviceFor(key string) string {
+	if advice := parameter.Equivalent(key); advice != "" {
+		return advice
+	}
+	if near := nearest(key, ParameterKeys()); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	return "want one of " + strings.Join(ParameterKeys(), ", ")
 }
 
 // Limits of parameters, far above those of any class that works. Kubernetes has the first.

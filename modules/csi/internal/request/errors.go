@@ -3,6 +3,7 @@ package request
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 var (
@@ -36,4 +37,13 @@ func shown(s string) string {
 		return fmt.Sprintf("%q… (%d bytes)", s[:maxShown], len(s))
 	}
 	return fmt.Sprintf("%q", s)
+}
+
+// allFaults makes one line of several ErrInvalid, or returns nil. A class is immutable, so its author needs all at once.
+func allFaults(faults ...error) error {
+	joined := errors.Join(faults...)
+	if joined == nil {
+		return nil
+	}
+	return invalidf("%s", strings.NewReplacer(ErrInvalid.Error()+": ", "", "\n", "; ").Replace(joined.Error()))
 }

@@ -71,7 +71,7 @@ func setMutable(a *v1alpha1.Attributes, class string, values map[string]string) 
 func (m Modify) Replicas(volume v1alpha1.Slice) (int32, error) {
 	values, err := canonical("mutable_parameters", m.parameters)
 	text, given := values[ParameterReplicas]
-	if !given {
+	if !given || err != nil {
 		return 0, err
 	}
 	has := model.Of(volume)

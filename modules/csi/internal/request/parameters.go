@@ -2,8 +2,8 @@ package request
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
-	"maps"
 	"math/big"
 	"slices"
 	"strings"
@@ -66,10 +66,16 @@ type parameters struct {
 	context          volumecontext.Context
 }
 
+// deciding are the parameters without whose value the others cannot be judged.
+var deciding = []string{ParameterTargetBackend, ParameterVolumeManager, ParameterTransport, ParameterType, ParameterReplicas}
+
+// parseParameters names all faults in its error.
 func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
-	values, err := canonical("parameter", typed)
-	if err != nil {
-		return parameters{}, err
+	values, misspelt := canonical("parameter", typed)
+	for key := range typed {
+		if p, _ := parameter.Find(key); slices.Contains(deciding, p.Name) && values[p.Name] == "" {
+			return parameters{}, misspelt
+		}
 	}
 	p := parameters{
 		filesystem:       values[ParameterFilesystem],
@@ -79,38 +85,45 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 	if values[ParameterTLS] != yes {
 		delete(values, ParameterTLS) // every backend can do without
 	}
-	if err := p.setBackend(values, d); err != nil {
-		return parameters{}, err
+	faults := []error{misspelt, p.setBackend(values, d)}
+	if p.backend.Name == "" {
+		return parameters{}, allFaults(faults...)
 	}
-	if err := p.setTransport(values); err != nil {
-		return parameters{}, err
-	}
-	if err := p.setSecurity(values); err != nil {
-		return parameters{}, err
-	}
+	faults = append(faults, p.setTransport(values), p.setSecurity(values), checkCoreMask(values, d))
 	if p.backend.Kind == v1alpha1.KindVolume {
-		err = p.setPool(values)
-	} else {
-		err = checkCoreMask(values, d)
+		faults = append(faults, p.setPool(values))
 	}
-	if err != nil {
-		return parameters{}, err
+	var err error
+	p.placement, err = parsePlacement(values)
+	faults = append(faults, err, setAttributes(&p.attributes, "parameter", values), p.setContext(values), p.setReplication(values))
+	if errors.Join(faults...) == nil {
+		return p, nil
 	}
-	if err := setAttributes(&p.attributes, "parameter", values); err != nil {
-		return parameters{}, err
+	// The filesystem and its options are otherwise checked with the claim.
+	_, err = p.complete(Access{Type: v1alpha1.AccessMount, Mode: v1alpha1.ReadWriteOnce})
+	if p.filesystem == "" {
+		err = nil // the sidecar may have taken it out of the parameters
 	}
-	if p.placement, err = parsePlacement(values); err != nil {
-		return parameters{}, err
+	return parameters{}, allFaults(append(faults, err)...)
+}
+
+// setContext reads the parameters for nodes, first one by one and then together.
+func (p *parameters) setContext(values map[string]string) (faults error) {
+	valid := map[string]string{}
+	for _, key := range volumecontext.Keys() {
+		if value, given := values[key]; given {
+			if _, err := volumecontext.Decode(map[string]string{key: value}); err != nil {
+				faults = errors.Join(faults, invalidf("parameters: %w", err))
+			} else {
+				valid[key] = value
+			}
+		}
 	}
-	forNodes := maps.Clone(values)
-	maps.DeleteFunc(forNodes, func(key, _ string) bool { return !slices.Contains(volumecontext.Keys(), key) })
-	if p.context, err = volumecontext.Decode(forNodes); err != nil {
-		return parameters{}, invalidf("parameters: %w", err)
+	var err error
+	if p.context, err = volumecontext.Decode(valid); err != nil {
+		return errors.Join(faults, invalidf("parameters: %w", err))
 	}
-	if err := p.setReplication(values); err != nil {
-		return parameters{}, err
-	}
-	return p, nil
+	return faults
 }
 
 // impliedBackend is the only backend that a class can mean, or empty.
@@ -126,13 +139,14 @@ func impliedBackend(values map[string]string) string {
 	return ""
 }
 
-// setBackend refuses parameters of another backend. Whether a node serves the backend,
+// setBackend refuses parameters of another backend, and takes them out of the values. Whether a node serves the backend,
 // placement tells.
-func (p *parameters) setBackend(values map[string]string, d Defaults) error {
+func (p *parameters) setBackend(values map[string]string, d Defaults) (faults error) {
 	class := cmp.Or(values[ParameterTargetBackend], impliedBackend(values), string(d.Backend))
 	for _, row := range parameter.All() {
 		if _, given := values[row.Name]; given && !row.Serves(class) {
-			return invalidf("parameter %s: belongs to %s %s, not %q", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), class)
+			faults = errors.Join(faults, invalidf("parameter %s: belongs to %s %s, not %q", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), class))
+			delete(values, row.Name)
 		}
 	}
 	manager := v1alpha1.VolumeManager(values[ParameterVolumeManager])
@@ -140,10 +154,10 @@ func (p *parameters) setBackend(values map[string]string, d Defaults) error {
 		manager = "" // objects say "partition" for logical volumes of SPDK too
 	}
 	if p.backend = backend.ForClass(class, manager); p.backend.Name != "" {
-		return nil
+		return faults
 	}
 	needed := classesWhere(func(b backend.Backend) bool { return b.VolumeManager == manager || string(b.Name) == string(manager) })
-	return invalidf("parameter %s %q: needs %s %s, not %q", ParameterVolumeManager, manager, ParameterTargetBackend, needed, class)
+	return errors.Join(faults, invalidf("parameter %s %q: needs %s %s, not %q", ParameterVolumeManager, manager, ParameterTargetBackend, needed, class))
 }
 
 // Selector spells the parameter by which a class selects the backend, for a message.

@@ -2,6 +2,7 @@ package request
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
@@ -47,20 +48,13 @@ func parsePlacement(values map[string]string) (p Placement, err error) {
 	if spread := v1alpha1.Spread(values[ParameterSpread]); spread != v1alpha1.SpreadPreferred {
 		p.Rules.Spread = spread
 	}
-	if p.Rules.NodeSelector, err = parseSelector(values, ParameterNodeSelector); err != nil {
-		return Placement{}, err
-	}
-	if p.Rules.DriveSelector, err = parseSelector(values, ParameterDriveSelector); err != nil {
-		return Placement{}, err
-	}
-	if p.SpreadBy, err = parseLabelKeys(values, ParameterSpreadBy, maxGroupLabels); err != nil {
-		return Placement{}, err
-	}
-	if p.TogetherBy, err = parseLabelKeys(values, ParameterTogetherBy, maxGroupLabels); err != nil {
-		return Placement{}, err
-	}
+	var faults [4]error
+	p.Rules.NodeSelector, faults[0] = parseSelector(values, ParameterNodeSelector)
+	p.Rules.DriveSelector, faults[1] = parseSelector(values, ParameterDriveSelector)
+	p.SpreadBy, faults[2] = parseLabelKeys(values, ParameterSpreadBy, maxGroupLabels)
+	p.TogetherBy, faults[3] = parseLabelKeys(values, ParameterTogetherBy, maxGroupLabels)
 	domain, err := parseLabelKeys(values, ParameterFailureDomain, 1)
-	if err != nil {
+	if err = errors.Join(append(faults[:], err)...); err != nil {
 		return Placement{}, err
 	}
 	p.Rules.FailureDomain = strings.Join(domain, "")

@@ -2,6 +2,7 @@ package request
 
 import (
 	"cmp"
+	"errors"
 	"strconv"
 
 	"k8s.io/utils/ptr"
@@ -31,42 +32,31 @@ type Replication struct {
 }
 
 // setReplication comes last, since it refuses what replicas cannot be combined with.
-func (p *parameters) setReplication(values map[string]string) error {
-	number := func(name string, byDefault, most int32) (int32, error) {
+func (p *parameters) setReplication(values map[string]string) (faults error) {
+	number := func(name string, byDefault, most int32) int32 {
 		n, err := strconv.ParseInt(cmp.Or(values[name], strconv.Itoa(int(byDefault))), 10, 32)
 		if err != nil || n < 1 || n > int64(most) {
-			return 0, invalidf("parameter %s %s: want 1 to %d", name, shown(values[name]), most)
+			faults = errors.Join(faults, invalidf("parameter %s %s: want 1 to %d", name, shown(values[name]), most))
+			return most
 		}
-		return int32(n), nil
+		return int32(n)
 	}
-	var r Replication
-	var err error
-	if r.Replicas, err = number(ParameterReplicas, 1, maxReplicas); err != nil {
-		return err
+	r := Replication{Replicas: number(ParameterReplicas, 1, maxReplicas), ReplaceAfter: number(ParameterReplaceAfter, defaultReplaceAfter, maxReplaceAfter)}
+	if r.MinCurrent = number(ParameterMinCurrent, 1, r.Replicas); r.Replicas == 1 {
+		return faults
 	}
-	if r.MinCurrent, err = number(ParameterMinCurrent, 1, r.Replicas); err != nil {
-		return err
+	refuse := func(applies bool, other, why string) {
+		if applies {
+			faults = errors.Join(faults, invalidf("parameters %s %q and %s: %s", ParameterReplicas, values[ParameterReplicas], other, why))
+		}
 	}
-	if r.ReplaceAfter, err = number(ParameterReplaceAfter, defaultReplaceAfter, maxReplaceAfter); err != nil || r.Replicas == 1 {
-		return err
-	}
-	refuse := func(other, why string) error {
-		return invalidf("parameters %s \"%d\" and %s: %s", ParameterReplicas, r.Replicas, other, why)
-	}
-	switch connection := p.context.Connection; {
-	case p.transport == v1alpha1.TransportNFS:
-		return refuse(ParameterTransport+` "nfs"`, "only block volumes are replicated, since the node of their pod mirrors them")
-	case p.allowMultiWriter:
-		return refuse(ParameterAllowMultiWriter, oneNodeMirrors)
-	case len(p.placement.TogetherBy) > 0:
-		return refuse(ParameterTogetherBy, "replicas are on different nodes")
-	case connection.FailsFast():
-		return refuse(volumecontext.KeyFastIOFailTimeout, waitsForLastReplica)
-	case !connection.WaitsForever():
-		return refuse(volumecontext.KeyCtrlLossTimeout, waitsForLastReplica)
-	}
+	refuse(p.transport == v1alpha1.TransportNFS, ParameterTransport+` "nfs"`, "only block volumes are replicated, since the node of their pod mirrors them")
+	refuse(p.allowMultiWriter, ParameterAllowMultiWriter, oneNodeMirrors)
+	refuse(len(p.placement.TogetherBy) > 0, ParameterTogetherBy, "replicas are on different nodes")
+	refuse(p.context.Connection.FailsFast(), volumecontext.KeyFastIOFailTimeout, waitsForLastReplica)
+	refuse(!p.context.Connection.WaitsForever(), volumecontext.KeyCtrlLossTimeout, waitsForLastReplica)
 	p.replication = r
-	return nil
+	return faults
 }
 
 const (
