@@ -302,6 +302,9 @@ type VolumeMirrorStatus struct {
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
+	// Verdict is condition Broken. Written by distort-manager.
+	// +optional
+	Verdict *metav1.Condition `json:"verdict,omitempty"`
 }
 
 // VolumeMirror is a volume that is replicated or was migrated. Its replicas are ordinary volumes, over which the pod's node
@@ -317,6 +320,7 @@ type VolumeMirrorStatus struct {
 // +kubebuilder:printcolumn:name="Rebuild",type=string,JSONPath=`.status.rebuild`
 // +kubebuilder:printcolumn:name="Migration",type=string,JSONPath=`.status.conditions[?(@.type=="Migrating")].reason`
 // +kubebuilder:printcolumn:name="Holder",type=string,JSONPath=`.status.holder.nodeID`
+// +kubebuilder:printcolumn:name="Broken",type=string,JSONPath=`.status.verdict.reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Replicated")].message`
 type VolumeMirror struct {

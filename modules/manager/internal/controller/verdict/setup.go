@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -29,19 +28,20 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 		return fmt.Errorf("index attachments by their storage node: %w", err)
 	}
 	b := builder.TypedControllerManagedBy[v1alpha1.VolumeReference](mgr).Named("verdict")
-	for _, kind := range []client.Object{
-		&v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.NVMeVolumeAttachment{}, &v1alpha1.NVMeDevice{}, &v1alpha1.RDMAStorageNode{}, &v1alpha1.StorageNode{},
-	} {
-		b = b.Watches(kind, handler.TypedEnqueueRequestsFromMapFunc(r.unhealthy))
+	unhealthy := handler.TypedEnqueueRequestsFromMapFunc(r.unhealthy)
+	for _, kind := range []client.Object{&v1alpha1.NVMePartition{}, &v1alpha1.Volume{}, &v1alpha1.VolumeMirror{}} {
+		b = b.Watches(kind, unhealthy).Watches(kind, r.newVolumes())
 	}
-	return b.Watches(&v1alpha1.NVMePartition{}, r.newVolumes()).Watches(&v1alpha1.Volume{}, r.newVolumes()).
-		Watches(&corev1.PersistentVolume{}, r.persistentVolumes()).Complete(r)
+	for _, kind := range []client.Object{&v1alpha1.NVMeVolumeAttachment{}, &v1alpha1.NVMeDevice{}, &v1alpha1.RDMAStorageNode{}, &v1alpha1.StorageNode{}} {
+		b = b.Watches(kind, unhealthy)
+	}
+	return b.Watches(&corev1.PersistentVolume{}, r.persistentVolumes()).Complete(r)
 }
 
 // unhealthy are the volumes that something is wrong with, as far as the object tells.
 func (r *Reconciler) unhealthy(ctx context.Context, o client.Object) []v1alpha1.VolumeReference {
 	bad := func(c metav1.Condition) bool {
-		return c.Status != metav1.ConditionTrue && c.Reason != v1alpha1.ReasonRevoked
+		return c.Status != metav1.ConditionTrue && c.Reason != v1alpha1.ReasonRevoked && c.Reason != v1alpha1.ReasonSettled
 	}
 	switch o := o.(type) {
 	case v1alpha1.Slice:
@@ -68,13 +68,12 @@ func (r *Reconciler) onNodeUnless(ctx context.Context, node string, conditions [
 	if !meta.IsStatusConditionFalse(conditions, kind) {
 		return nil
 	}
-	var partitions v1alpha1.NVMePartitionList
-	var pooled v1alpha1.VolumeList
-	if err := errors.Join(r.Client.List(ctx, &partitions, client.UnsafeDisableDeepCopy), r.Client.List(ctx, &pooled, client.UnsafeDisableDeepCopy)); err != nil {
+	all, err := gather.Objects(ctx, r.Client)
+	if err != nil {
 		log.FromContext(ctx).Error(err, "the volumes of a node are not judged", "node", node)
 	}
 	var out []v1alpha1.VolumeReference
-	for _, s := range (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices() {
+	for _, s := range all {
 		if s.GetTargetNode() == node {
 			out = append(out, s.GetReference())
 		}

@@ -10,7 +10,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
@@ -57,9 +56,11 @@ func (r *Reconciler) newVolumes() handler.TypedEventHandler[client.Object, v1alp
 func (r *Reconciler) persistentVolumes() handler.TypedEventHandler[client.Object, v1alpha1.VolumeReference] {
 	volumeOf := func(ctx context.Context, o client.Object) v1alpha1.Slice {
 		h := o.(*binding.Record).Handle
-		if s := v1alpha1.NewSlice(v1alpha1.VolumeKind(h.Kind)); s != nil && h.Kind != handle.VolumeMirror &&
-			r.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, s) == nil {
-			return s
+		// The mirror of a migrated volume has the name in its handle.
+		for _, kind := range []v1alpha1.VolumeKind{v1alpha1.KindVolumeMirror, v1alpha1.VolumeKind(h.Kind)} {
+			if s := v1alpha1.NewSlice(kind); s != nil && r.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: h.Name}, s) == nil {
+				return s
+			}
 		}
 		return nil
 	}

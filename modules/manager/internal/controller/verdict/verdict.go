@@ -12,6 +12,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
@@ -28,7 +29,7 @@ var reasons = map[explain.Boundary]string{
 	explain.Export: v1alpha1.ReasonExport, explain.Access: v1alpha1.ReasonAccess,
 }
 
-// Reconciler keeps status.verdict of NVMePartitions and Volumes.
+// Reconciler keeps status.verdict of volumes and of their replicas.
 type Reconciler struct {
 	// Client reads from the cache.
 	Client   client.Client
@@ -92,6 +93,9 @@ func conditionOf(f explain.Finding) *metav1.Condition {
 }
 
 func field(s v1alpha1.Slice) **metav1.Condition {
+	if m := model.Of(s).Mirror; m != nil {
+		return &m.Status.Verdict
+	}
 	if v, ok := s.(*v1alpha1.Volume); ok {
 		return &v.Status.Verdict
 	}

@@ -34,6 +34,9 @@ func withReplicas(judge func(*Snapshot) Finding) func(*Snapshot) Finding {
 			return f
 		}
 		object := NameOf(m)
+		if c := meta.FindStatusCondition(m.Status.Conditions, v1alpha1.ConditionExported); c != nil && c.Reason == v1alpha1.ReasonCopying {
+			return Finding{State: Waiting, Reason: c.Reason, Message: c.Message, Owner: &Owner{Component: Manager}, Next: "kubectl get volumemirror --watch " + m.Name}
+		}
 		switch e := falseCondition(object, m.Status.Conditions, v1alpha1.ConditionReplicated); {
 		case e != nil && e.Reason == v1alpha1.ReasonNoCurrentReplica:
 			f = broken(Owner{Component: User}, e.Message, *e)

@@ -55,7 +55,12 @@ func (v *visit) readVolumeObject(ctx context.Context) {
 			return
 		}
 	}
-	if v.s.Mirror = read(ctx, v, explain.KindMirror, client.ObjectKey{Name: h.Name}, &v1alpha1.VolumeMirror{}); v.s.Mirror != nil {
+	v.readReplica(ctx, read(ctx, v, explain.KindMirror, client.ObjectKey{Name: h.Name}, &v1alpha1.VolumeMirror{}))
+}
+
+// readReplica reads the one by which a mirror is judged. The mirror may be nil.
+func (v *visit) readReplica(ctx context.Context, m *v1alpha1.VolumeMirror) {
+	if v.s.Mirror = m; m != nil {
 		v.readStored(ctx, handle.Handle{Namespace: v.g.Namespace, Name: explain.Representative(v.s.Mirror)})
 	}
 }
@@ -84,6 +89,7 @@ func (g *Gatherer) startAt(s v1alpha1.Slice) *visit {
 func (g *Gatherer) Slice(ctx context.Context, s v1alpha1.Slice) (explain.Snapshot, error) {
 	v := g.startAt(s)
 	v.s.Unreadable = []explain.Unreadable{{Kind: explain.KindClaim}, {Kind: explain.KindPod}, {Kind: explain.KindComponent}}
+	v.readReplica(ctx, model.Of(s).Mirror)
 	v.followVolumeObject(ctx)
 	return v.s, v.err
 }
