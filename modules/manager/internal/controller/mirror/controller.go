@@ -79,7 +79,7 @@ func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.Volum
 		r.reportReplication(ctx, p, base)
 		r.reportMigration(ctx, p, base)
 	}
-	var failures []error
+	failures := []error{r.warnReplaced(ctx, p, base)}
 	for _, do := range p.effects(r.Namespace) {
 		failures = append(failures, write.IgnoreLost(do(ctx, r.Client)))
 	}

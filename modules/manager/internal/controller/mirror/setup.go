@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -83,8 +85,15 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	for _, kind := range []client.Object{partition, volume, mirror, snapshot, &v1alpha1.NVMeVolumeAttachment{}} {
 		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.concerned))
 	}
+	warner, changed := ctrl.NewControllerManagedBy(mgr).Named("evacuated-snapshots"), builder.WithPredicates(predicate.Funcs{UpdateFunc: evacuationChanged})
 	for _, kind := range []client.Object{&v1alpha1.StorageNode{}, &v1alpha1.NVMeDeviceClaim{}, &v1alpha1.NVMeDevice{}} {
-		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.evacuees), builder.WithPredicates(predicate.Funcs{UpdateFunc: evacuationChanged}))
+		b = b.Watches(kind, handler.EnqueueRequestsFromMapFunc(r.evacuees), changed)
+		warner = warner.Watches(kind, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []ctrl.Request {
+			return slices.DeleteFunc([]ctrl.Request{requestFor(evacuatedPlace(o))}, func(r ctrl.Request) bool { return r.Name == "" })
+		}), changed)
+	}
+	if err := warner.Complete(reconcile.Func(r.warnEvacuated)); err != nil {
+		return err
 	}
 	return b.Watches(&v1alpha1.RDMAStorageNode{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, node client.Object) []ctrl.Request {
 		return r.related(ctx, node.GetName())

@@ -25,6 +25,7 @@ type Inventory struct {
 	Partitions  []v1alpha1.NVMePartition
 	Pooled      []v1alpha1.Volume
 	Mirrors     []v1alpha1.VolumeMirror
+	Snapshots   []v1alpha1.Snapshot
 	Attachments []v1alpha1.NVMeVolumeAttachment
 	// Leases are those in the driver's namespace.
 	Leases  []coordinationv1.Lease
@@ -76,6 +77,7 @@ func (g *Gatherer) Everything(ctx context.Context) (*Inventory, error) {
 	v := g.start("", client.ObjectKey{})
 	var (
 		attachments v1alpha1.NVMeVolumeAttachmentList
+		snapshots   v1alpha1.SnapshotList
 		leases      coordinationv1.LeaseList
 		pods        corev1.PodList
 		nodes       corev1.NodeList
@@ -87,6 +89,8 @@ func (g *Gatherer) Everything(ctx context.Context) (*Inventory, error) {
 	v.list(ctx, explain.KindNode, "", &nodes)
 	v.list(ctx, "PodDisruptionBudget", "", &budgets)
 	i.Attachments, i.Leases, i.Pods, i.Nodes, i.Budgets = attachments.Items, leases.Items, pods.Items, nodes.Items, budgets.Items
+	v.list(ctx, "Snapshot", "", &snapshots)
+	i.Snapshots = snapshots.Items
 	i.Unreadable = append(i.Unreadable, v.s.Unreadable...)
 	return i, v.err
 }

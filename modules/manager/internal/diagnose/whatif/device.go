@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -40,6 +41,9 @@ func RemoveDevice(i *gather.Inventory, serial string) (*Plan, error) {
 		if eligibility.Absent(d) {
 			p.Notes = append(p.Notes, fmt.Sprintf("the drive is not in node %s now", d.Spec.NodeName))
 		}
+	}
+	for _, c := range Copies(i.Snapshots, i.Slices(), serial, func(v1alpha1.Slice) bool { return false }) {
+		p.Notes = append(p.Notes, fmt.Sprintf("snapshot %s is on the drive, and %s", cmp.Or(c.Annotations[v1alpha1.RequestedByAnnotation], c.Name), c.Consequence()))
 	}
 	if len(devices) > 1 {
 		p.Notes = append(p.Notes, fmt.Sprintf("%d NVMeDevices have this serial number; all are counted", len(devices)))

@@ -5,16 +5,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -47,12 +47,9 @@ func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 	if e.owner == nil && len(e.claims) == 0 {
 		return nil, fmt.Errorf("%q: must be a storage node, or the serial number of a claimed drive; see kubectl distort capacity", place)
 	}
-	here, inventory := map[types.UID]bool{}, gather.Inventory{Mirrors: s.Mirrors}
+	inventory := gather.Inventory{Mirrors: s.Mirrors}
 	for _, v := range s.Volumes {
-		if !model.StorageOf(v).Is(place) {
-			continue
-		}
-		if here[v1alpha1.OriginalUID(v)] = true; v1alpha1.Deleting(v) {
+		if !model.StorageOf(v).Is(place) || v1alpha1.Deleting(v) {
 			continue
 		}
 		c := Content{Object: admin.Name(v), Claim: v.GetAnnotations()[v1alpha1.RequestedByAnnotation], Obstacle: v1alpha1.Immovable(v)}
@@ -61,26 +58,19 @@ func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 		}
 		e.Contents = append(e.Contents, c)
 	}
-	e.addSnapshots(s.Snapshots, func(o *v1alpha1.Snapshot) bool { return o.Spec.NodeName == place || here[o.Spec.Source.UID] })
+	for _, c := range whatif.Copies(s.Snapshots, s.Volumes, place, func(v v1alpha1.Slice) bool { return evacuated(s, v) }) {
+		e.Contents = append(e.Contents, Content{
+			Object: admin.Name(c.Snapshot), Claim: c.Annotations[v1alpha1.RequestedByAnnotation], Obstacle: "snapshots do not move, and " + c.Consequence(),
+		})
+	}
 	return e, nil
 }
 
-func (e *Evacuation) addSnapshots(all []v1alpha1.Snapshot, here func(*v1alpha1.Snapshot) bool) {
-	elsewhere := map[handle.Handle]bool{}
-	for i := range all {
-		if parent, isCopy := v1alpha1.ReplicaOf(&all[i]); isCopy && !here(&all[i]) && all[i].Status.BackendGUID != "" {
-			elsewhere[parent] = true
-		}
-	}
-	for i := range all {
-		c := Content{Object: admin.Name(&all[i]), Obstacle: "snapshots do not move, and this is its only copy"}
-		if parent, _ := v1alpha1.ReplicaOf(&all[i]); elsewhere[parent] {
-			c.Obstacle = "snapshots do not move; it has a copy elsewhere"
-		}
-		if here(&all[i]) && !v1alpha1.Deleting(&all[i]) {
-			e.Contents = append(e.Contents, c)
-		}
-	}
+// evacuated reports whether the drive or node of a replica is being evacuated already.
+func evacuated(s *admin.State, v v1alpha1.Slice) bool {
+	at := model.StorageOf(v)
+	return s.Owner(at.Node) != nil && s.Owner(at.Node).Spec.Evacuate ||
+		slices.ContainsFunc(s.Claims, func(c v1alpha1.NVMeDeviceClaim) bool { return c.Spec.Evacuate && c.Spec.SerialNumber == at.Serial })
 }
 
 // Set begins or ends the evacuation. A node without a StorageNode gets it on the claims of its drives.

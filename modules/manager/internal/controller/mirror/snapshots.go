@@ -1,0 +1,82 @@
+package mirror
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
+)
+
+// reasonSnapshotStays is that of the event on a snapshot whose drive or pool is being given up.
+const reasonSnapshotStays = "SnapshotLeftBehind"
+
+// warnEvacuated reconciles an evacuatedPlace.
+func (r *Reconciler) warnEvacuated(ctx context.Context, place ctrl.Request) (ctrl.Result, error) {
+	return ctrl.Result{}, r.warnSnapshots(ctx, place.Name, func(source v1alpha1.Slice) string {
+		why, _ := r.evacuated(ctx, source) // the cache has just answered
+		return why
+	})
+}
+
+// warnReplaced warns when a replica that is away has just got a replacement, which will not have its snapshots.
+func (r *Reconciler) warnReplaced(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) (err error) {
+	for _, next := range p.members() {
+		if old := p.Status.Replica(next.Replaces); old != nil && old.AwaySince != nil && base.Status.Replica(next.Name) == nil {
+			err = errors.Join(err, r.warnSnapshots(ctx, old.Node, func(source v1alpha1.Slice) string {
+				if source.GetName() != old.Name {
+					return ""
+				}
+				return "its replica is unavailable and is being replaced"
+			}))
+		}
+	}
+	return err
+}
+
+// warnSnapshots puts an event on the snapshots at a place, and on their VolumeSnapshots. givenUp returns the reason
+// for the replica that one was taken of, or nothing.
+func (r *Reconciler) warnSnapshots(ctx context.Context, place string, givenUp func(v1alpha1.Slice) string) error {
+	var snapshots v1alpha1.SnapshotList
+	replicas, err := gather.Replicas(ctx, r.Client)
+	if err = errors.Join(err, r.Client.List(ctx, &snapshots, client.UnsafeDisableDeepCopy)); err != nil {
+		return err
+	}
+	for _, c := range whatif.Copies(snapshots.Items, replicas, place, func(v v1alpha1.Slice) bool { return givenUp(v) != "" }) {
+		// Only in a pool can a snapshot outlive the object of its source.
+		var source v1alpha1.Slice = &v1alpha1.Volume{Spec: v1alpha1.VolumeSpec{OwnerNode: c.Spec.NodeName}}
+		if i := slices.IndexFunc(replicas, func(v v1alpha1.Slice) bool { return v.GetName() == c.Spec.Source.Name }); i >= 0 {
+			source = replicas[i]
+		}
+		if why := givenUp(source); why != "" {
+			for _, o := range concernedBy(c.Snapshot) {
+				r.Recorder.Eventf(o, nil, corev1.EventTypeWarning, reasonSnapshotStays, "Replicate",
+					"The snapshot stays on node %s, although %s; %s", c.Spec.NodeName, why, c.Consequence())
+			}
+		}
+	}
+	return nil
+}
+
+// concernedBy are a Snapshot and its VolumeSnapshot, after whose UID csi-snapshotter names it.
+func concernedBy(s *v1alpha1.Snapshot) []runtime.Object {
+	namespace, name, requested := strings.Cut(s.Annotations[v1alpha1.RequestedByAnnotation], "/")
+	if !requested {
+		return []runtime.Object{s}
+	}
+	parent, _ := v1alpha1.ReplicaOf(s)
+	return []runtime.Object{s, &corev1.ObjectReference{
+		APIVersion: "snapshot.storage.k8s.io/v1", Kind: "VolumeSnapshot", Namespace: namespace, Name: name,
+		UID: types.UID(strings.TrimPrefix(cmp.Or(parent.Name, s.Name), "snapshot-")),
+	}}
+}
