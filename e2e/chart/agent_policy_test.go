@@ -174,13 +174,13 @@ func TestAgentTakesNothing(t *testing.T) {
 	denied(t, "distort-agent-partitions", patch(waiting, func(o client.Object) { place(o.(*v1alpha1.NVMePartition), "node-a") }))
 	denied(t, "distort-agent-partitions", patch(placed, func(o client.Object) { o.(*v1alpha1.NVMePartition).Spec.Size *= 2 }))
 	denied(t, "distort-agent-partitions", patch(placed, func(o client.Object) { annotate(o, v1alpha1.AbandonDataAnnotation, string(o.GetUID())) }))
-	own(t, "an annotation that gives no permission", patch(placed, func(o client.Object) { annotate(o, "test", "x") })(t.Context()))
+	own(t, "its report of a rollback", patch(placed, func(o client.Object) { annotate(o, v1alpha1.RolledBackAnnotation, "x") })(t.Context()))
 
 	volume := made(t, volumeOn("node-a", "takes-volume"))
 	denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { o.(*v1alpha1.Volume).Spec.Capacity *= 2 }))
 	denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { annotate(o, v1alpha1.ConfirmDeleteAnnotation, string(o.GetUID())) }))
 	denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { annotate(o, v1alpha1.AbandonDataAnnotation, string(o.GetUID())) }))
-	for _, key := range []string{v1alpha1.MovingAnnotation, v1alpha1.RecoveredAnnotation} {
+	for _, key := range []string{v1alpha1.MovingAnnotation, v1alpha1.RecoveredAnnotation, v1alpha1.ReplacesAnnotation, v1alpha1.HandleAnnotation, "unknown"} {
 		denied(t, "distort-agent-volumes", patch(volume, func(o client.Object) { annotate(o, key, "x") }))
 	}
 	unplaced := made(t, volumeOn("", "takes-unplaced"))

@@ -5,7 +5,13 @@ refused. `of` is the node that an object belongs to; the object before the chang
 is checked too, so that none can be taken over. What must hold besides is in
 `also`.
 */ -}}
-{{- $unguarded := "['storage.distort.io/force-detach-node', 'storage.distort.io/abandon-data', 'storage.distort.io/confirm-delete', 'storage.distort.io/deletion-protection', 'storage.distort.io/moving-from', 'storage.distort.io/recovered', 'storage.distort.io/replica-of', 'storage.distort.io/binding', 'storage.distort.io/deleted-source', 'storage.distort.io/freeze-request'].all(a, object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a])" }}
+{{- /* Each rule lists what a node may change, so that a new field or annotation is closed to it. */}}
+{{- $only := "[dyn(NEW), dyn(OLD)].all(m, m.all(k, k in KEYS || dyn(NEW)[?k] == dyn(OLD)[?k]))" }}
+{{- $ofStatus := $only | replace "NEW" "dyn(object).?status.orValue({})" | replace "OLD" "dyn(oldObject).?status.orValue({})" }}
+{{- $ofMetadata := $only | replace "NEW" "object.metadata.?annotations.orValue({})" | replace "OLD" "oldObject.metadata.?annotations.orValue({})" | printf "object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && %s" }}
+{{- $ofReplica := $only | replace "NEW" "r" | replace "OLD" "old" }}
+{{- $eachReplica := "object.?status.?replicas.orValue([]).all(r, oldObject.status.replicas.all(old, old.name != r.name || (%s)))" }}
+{{- $unguarded := replace "KEYS" "['storage.distort.io/rolled-back']" $ofMetadata }}
 {{- /* What identity.DeviceName makes of a node's name. */}}
 {{- $devicePrefix := "(size(variables.node) > 40 ? variables.node.substring(0, 40) : variables.node).replace('.', '-').find('.*[^-]')" }}
 {{- range $policy := list
@@ -22,19 +28,19 @@ is checked too, so that none can be taken over. What must hold besides is in
     "of" "OBJECT.spec.?nodeName.orValue('')"
     "also" (list
       (dict "expression" "request.operation != 'UPDATE' || object.spec == oldObject.spec" "message" "an agent changes no spec of an NVMePartition")
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent sets no label, no owner, and no annotation but storage.distort.io/rolled-back")))
   (dict "name" "volumes" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "volumes" "volumes/status")
     "of" "OBJECT.spec.?ownerNode.orValue('')"
     "also" (list
       (dict "expression" "request.operation != 'UPDATE' || object.spec == oldObject.spec" "message" "an agent changes no spec of a Volume")
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent sets no label, no owner, and no annotation but storage.distort.io/rolled-back")))
   (dict "name" "snapshots" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "snapshots" "snapshots/status")
     "of" "OBJECT.spec.nodeName"
     "also" (list
       (dict "expression" "request.operation != 'UPDATE' || object.spec == oldObject.spec" "message" "an agent changes no spec of a Snapshot")
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent sets no label, no owner, and no annotation but storage.distort.io/rolled-back")))
   (dict "name" "pools" "component" "agent" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "storagenodes" "storagenodes/status")
     "of" "OBJECT.metadata.name"
@@ -44,7 +50,7 @@ is checked too, so that none can be taken over. What must hold besides is in
     "resources" (list "nvmevolumeattachments" "nvmevolumeattachments/status")
     "of" "OBJECT.spec.targetNode"
     "also" (list
-      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "only an administrator may set these annotations")))
+      (dict "expression" (printf "request.operation != 'UPDATE' || %s" $unguarded) "message" "an agent sets no label, no owner, and no annotation but storage.distort.io/rolled-back")))
   (dict "name" "heartbeat" "component" "agent" "group" "coordination.k8s.io" "version" "v1"
     "resources" (list "leases")
     "of" "OBJECT.metadata.name.startsWith('distort-agent-') ? OBJECT.metadata.name.substring(14) : ''"
@@ -55,19 +61,18 @@ is checked too, so that none can be taken over. What must hold besides is in
     "of" "OBJECT.spec.nodeID"
     "also" (list
       (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record, its own key and what it reports of its stage")
-      (dict "expression" "object.?status.?revocation == oldObject.?status.?revocation" "message" "a node does not say that it is fenced: status.revocation is the agent's")
-      (dict "expression" "object.?status.?conditions == oldObject.?status.?conditions" "message" "status.conditions are the agent's")
-      (dict "expression" "object.?status.?observedAttachmentID == oldObject.?status.?observedAttachmentID" "message" "status.observedAttachmentID is the agent's")
-      (dict "expression" "object.?status.?hostNQN == oldObject.?status.?hostNQN && object.?status.?subsystemNQN == oldObject.?status.?subsystemNQN" "message" "the NQNs in status are the agent's")
-      (dict "expression" "object.?status.?writeCache == oldObject.?status.?writeCache && object.?status.?portals == oldObject.?status.?portals && (!object.?status.?holes.hasValue() || object.?status.?holes == oldObject.?status.?holes)" "message" "status.writeCache, status.portals and status.holes are the agent's")
-      (dict "expression" "object.?status.?targetPublicKey == oldObject.?status.?targetPublicKey && object.?status.?observedHostPublicKey == oldObject.?status.?observedHostPublicKey" "message" "status.targetPublicKey and status.observedHostPublicKey are the agent's")))
+      (dict "expression" "!object.?status.?holes.hasValue() || object.?status.?holes == oldObject.?status.?holes" "message" "status.holes are the agent's")
+      (dict "expression" (replace "KEYS" "['filesystem', 'hostPublicKey', 'hostCannotAuthenticate', 'acceptedLoss', 'lastStageFailure', 'holesRequest', 'holes', 'flush', 'freeze']" $ofStatus) "message" "a node writes its format record, its key and what it reports of its stage; the other fields of status are the agent's")))
   (dict "name" "mirrors" "component" "csi-node" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "volumemirrors" "volumemirrors/status")
     "of" "OBJECT.?status.?holder.?nodeID.orValue('')"
     "also" (list
       (dict "expression" "object.?status.?holder == oldObject.?status.?holder && !oldObject.?status.?holder.?releasing.orValue(false)" "message" "a node does not change the holder, and records nothing once it is being fenced")
-      (dict "expression" "object.?status.?size == oldObject.?status.?size && object.?status.?conditions == oldObject.?status.?conditions" "message" "status.size and status.conditions are the manager's")
-      (dict "expression" "object.?status.?replicas.orValue([]).map(r, r.name + r.?uid.orValue('')) == oldObject.?status.?replicas.orValue([]).map(r, r.name + r.?uid.orValue('')) && object.?status.?replicas.orValue([]).map(r, r.state == 'Removing') == oldObject.?status.?replicas.orValue([]).map(r, r.state == 'Removing')" "message" "only the manager adds and removes replicas")))
+      (dict "expression" (replace "KEYS" "['open', 'needsRestart', 'replicas', 'current', 'rebuild', 'filesystem', 'verification', 'lastStageFailure', 'verdict']" $ofStatus | printf "(!has(object.status.verdict) || object.status.?verdict == oldObject.?status.?verdict) && %s") "message" "a holder writes what it does with the replicas; the other fields of status are the manager's")
+      (dict "expression" (replace "KEYS" "['state', 'since', 'message', 'progress', 'failedRebuilds', 'awaySince', 'unreadable', 'attachmentID', 'granted']" $ofReplica | printf $eachReplica) "message" "a holder writes the state and the progress of a replica; its other fields are the manager's")
+      (dict "expression" (printf $eachReplica "r.?attachmentID == old.?attachmentID && r.?granted == old.?granted || r.state == 'Stale' && !has(r.attachmentID) && !has(r.granted)") "message" "a holder only ends the attachment of a stale replica")
+      (dict "expression" (printf $eachReplica "r.state == old.state || r.state == 'Stale' && old.state != 'Removing' || r.state == 'Current' && old.state == 'Syncing'") "message" "a holder makes a replica stale, or current after its rebuild")
+      (dict "expression" "object.?status.?replicas.orValue([]).map(r, r.name) == oldObject.?status.?replicas.orValue([]).map(r, r.name)" "message" "only the manager adds and removes replicas")))
   (dict "name" "features" "component" "csi-node" "group" "storage.k8s.io" "version" "v1"
     "resources" (list "csinodes")
     "of" "OBJECT.metadata.name"

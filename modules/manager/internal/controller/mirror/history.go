@@ -40,12 +40,20 @@ func (p *plan) binding() *medium.Binding {
 	return cmp.Or(known, &medium.Binding{Claim: p.Annotations[v1alpha1.RequestedByAnnotation], Since: since})
 }
 
+// clockTolerance is how far the clock of a node may be ahead.
+const clockTolerance = 5 * time.Minute
+
 // distrust makes all replicas stale when a storage node knows of a later state than the objects have. The replica with
 // the latest writes may be on a node that is silent, or one that the objects do not know, so an administrator must choose.
 func (p *plan) distrust() {
 	chosen, reported := v1alpha1.TimeIn(p, v1alpha1.ChosenAnnotation), map[string]string{}
 	for _, r := range p.members() {
-		if v := p.facts[r.Name].volume; v != nil && v1alpha1.TimeIn(v, v1alpha1.RolledBackAnnotation).After(chosen) {
+		v := p.facts[r.Name].volume
+		if v == nil {
+			continue
+		}
+		// No node knows of the future, and no choice could settle such a report.
+		if at := v1alpha1.TimeIn(v, v1alpha1.RolledBackAnnotation); at.After(chosen) && at.Before(p.now.Add(clockTolerance)) {
 			reported[r.Name] = "; its node knows that it was current at " + v.GetAnnotations()[v1alpha1.RolledBackAnnotation] + ", when another replica was not"
 		}
 	}

@@ -17,6 +17,8 @@ func TestOutdatedStatesOfReplicasAreNotBelieved(t *testing.T) {
 	}
 
 	p := given(current, current)
+	v1alpha1.SetTimeIn(p.partition("a"), v1alpha1.RolledBackAnnotation, start.AddDate(1, 0, 0))
+	p.expect(t, "a=Current, b=Current, Replicated")
 	v1alpha1.SetTimeIn(p.partition("a"), v1alpha1.RolledBackAnnotation, start)
 	p.expect(t, "a=Stale, b=Stale, NoCurrentReplica")
 	if a, b := p.Status.Replica("a").Message, p.Status.Replica("b").Message; !strings.Contains(a, "was current at") || strings.Contains(b, "was current at") {
