@@ -35,6 +35,9 @@ spec:
     - jsonPath: .status.holder.nodeID
       name: Holder
       type: string
+    - jsonPath: .status.verdict.reason
+      name: Broken
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -134,6 +137,13 @@ spec:
                 required:
                 - name
                 type: object
+              initialReplicas:
+                description: InitialReplicas is how many it is created with, if the
+                  storage nodes for the others are down then.
+                format: int32
+                maximum: 3
+                minimum: 1
+                type: integer
               migration:
                 description: Migration asks for one replica to be migrated. Removing
                   it cancels that, unless the copy is current already.
@@ -557,6 +567,40 @@ spec:
                 maximum: 3
                 minimum: 1
                 type: integer
+              seed:
+                description: |-
+                  Seed is set if no replica can be a clone of the source, because the source has another backend or its
+                  drive or pool cannot take the volume.
+                properties:
+                  backend:
+                    description: Backend is that of the source.
+                    enum:
+                    - lvm-thin
+                    - spdk
+                    - zfs
+                    type: string
+                  encryption:
+                    description: Encryption is that of a source which ZFS encrypts.
+                    properties:
+                      secretName:
+                        description: |-
+                          SecretName names a Secret in the driver's namespace whose field "key" has the 32
+                          bytes of the key. distort-agent reads it when ZFS needs it.
+                        maxLength: 253
+                        pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    type: object
+                  size:
+                    description: Size of the source in bytes.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                required:
+                - backend
+                - size
+                type: object
               skipUnreadable:
                 description: SkipUnreadable is the ID of unreadable data without which
                   a rebuild may finish. Written by `kubectl distort skip-unreadable`.
@@ -1036,6 +1080,9 @@ spec:
                 || !has(self.volume.encryption)'
             - message: minCurrentReplicas must not be above replicas
               rule: self.minCurrentReplicas <= self.replicas
+            - message: seed is immutable
+              rule: has(self.seed) == has(oldSelf.seed) && (!has(self.seed) || self.seed
+                == oldSelf.seed)
           status:
             description: |-
               VolumeMirrorStatus is written by distort-manager, distort-csi and the holder, each under the resourceVersion
@@ -1375,6 +1422,59 @@ spec:
                   absent until all first replicas exist.
                 format: int64
                 type: integer
+              verdict:
+                description: Verdict is condition Broken. Written by distort-manager.
+                properties:
+                  lastTransitionTime:
+                    description: |-
+                      lastTransitionTime is the last time the condition transitioned from one status to another.
+                      This should be when the underlying condition changed.  If that is not known, then using the time when the API field changed is acceptable.
+                    format: date-time
+                    type: string
+                  message:
+                    description: |-
+                      message is a human readable message indicating details about the transition.
+                      This may be an empty string.
+                    maxLength: 32768
+                    type: string
+                  observedGeneration:
+                    description: |-
+                      observedGeneration represents the .metadata.generation that the condition was set based upon.
+                      For instance, if .metadata.generation is currently 12, but the .status.conditions[x].observedGeneration is 9, the condition is out of date
+                      with respect to the current state of the instance.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  reason:
+                    description: |-
+                      reason contains a programmatic identifier indicating the reason for the condition's last transition.
+                      Producers of specific condition types may define expected values and meanings for this field,
+                      and whether the values are considered a guaranteed API.
+                      The value should be a CamelCase string.
+                      This field may not be empty.
+                    maxLength: 1024
+                    minLength: 1
+                    pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                    type: string
+                  status:
+                    description: status of the condition, one of True, False, Unknown.
+                    enum:
+                    - "True"
+                    - "False"
+                    - Unknown
+                    type: string
+                  type:
+                    description: type of condition in CamelCase or in foo.example.com/CamelCase.
+                    maxLength: 316
+                    pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                    type: string
+                required:
+                - lastTransitionTime
+                - message
+                - reason
+                - status
+                - type
+                type: object
               verification:
                 description: Verification is the last one.
                 properties:
