@@ -55,8 +55,11 @@ func (r *Reporter) audit(ctx context.Context, s *observation, p zfs.Pool, sample
 }
 
 // auditSnapshots adds the snapshots that no object owns. There may be many, so a pool that had none
-// such is read again only after statusPeriod, or when a volume is an orphan.
+// such is read again only after statusPeriod, when a volume is an orphan, or when a Snapshot was lost.
 func (r *Reporter) auditSnapshots(ctx context.Context, s *observation, p zfs.Pool) error {
+	if r.snapshotLost.Swap(false) {
+		clear(r.snapshotsOwned)
+	}
 	if len(s.described) == 0 && r.Now().Sub(r.snapshotsOwned[p.GUID]) < statusPeriod {
 		return nil
 	}

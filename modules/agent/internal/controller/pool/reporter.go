@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -59,6 +60,8 @@ type Reporter struct {
 	running sync.Mutex
 	// snapshotsOwned is when each snapshot of a pool was last seen to have an object. It is under running.
 	snapshotsOwned map[string]time.Time
+	// snapshotLost is set when a Snapshot has gone without a confirmed deletion.
+	snapshotLost atomic.Bool
 	// nextAudit is when the pools are compared with the objects again. It is under running.
 	nextAudit time.Time
 

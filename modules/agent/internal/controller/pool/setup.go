@@ -32,12 +32,20 @@ func (r *Reporter) SetupWithManager(mgr ctrl.Manager) error {
 		For(&v1alpha1.StorageNode{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&corev1.Node{}, handler.EnqueueRequestsFromMapFunc(request), builder.WithPredicates(readinessChanged())).
 		Watches(&v1alpha1.Volume{}, r.later(), builder.WithPredicates(accountingChanged())).
+		Watches(&v1alpha1.Snapshot{}, handler.Funcs{DeleteFunc: r.snapshotDeleted}).
 		WithOptions(reconcileutil.Options(1)).
 		Complete(r)
 }
 
 func (r *Reporter) request() reconcile.Request {
 	return reconcile.Request{NamespacedName: types.NamespacedName{Name: r.NodeName}}
+}
+
+func (r *Reporter) snapshotDeleted(_ context.Context, e event.DeleteEvent, q workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+	if v1alpha1.DeletionProtected(e.Object) {
+		r.snapshotLost.Store(true)
+		q.AddAfter(r.request(), gather)
+	}
 }
 
 // later asks for a sample a little later, so that volumes that are created together
