@@ -194,3 +194,22 @@ func TestGetCapacityLetsTheClaimsOfAnInvalidClassReachCreateVolume(t *testing.T)
 		}
 	}
 }
+
+func TestGetCapacityCountsOnANodeThatIsOnlyDown(t *testing.T) {
+	for name, free := range map[string]int64{"away-up": 300 * mib, "away-down": 100 * mib, "away-disabled": 100 * mib} {
+		s := controlplanetest.NewStorage(name, "rack-away", "S-"+name, free)
+		if s.Owner.Spec.Enabled = new(name != "away-disabled"); name != "away-up" {
+			untrue(&s.Node.Status.Conditions, v1alpha1.ConditionReady, v1alpha1.ReasonHeartbeatExpired)
+		}
+		server.Provide(t, s)
+	}
+	h := newHarness(t, controlplanetest.Behaviour{})
+	for counts, want := range map[[2]string]int64{{"1", "1"}: 300 * mib, {"2", "1"}: 100 * mib, {"2", "2"}: 0, {"3", "1"}: 0} {
+		request := capacityIn("rack-away")
+		request.Parameters["replicas"], request.Parameters["min-current-replicas"] = counts[0], counts[1]
+		r, err := h.GetCapacity(h.within(enough), request)
+		if h.must(err); r.GetAvailableCapacity() != want || r.GetMaximumVolumeSize().GetValue() != want {
+			t.Errorf("%s replicas, of which %s must be current: %v, want %d", counts[0], counts[1], r, want)
+		}
+	}
+}

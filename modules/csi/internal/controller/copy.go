@@ -11,7 +11,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
-	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
@@ -50,7 +49,7 @@ func (s *Server) createCopy(ctx context.Context, want request.CreateVolume, limi
 	return s.tryEach(ctx, want, append(clones, copies...))
 }
 
-// tryEach returns the first volume that finds capacity. An attempt that fails is withdrawn.
+// tryEach returns the first volume that is created. An attempt that fails is withdrawn.
 func (s *Server) tryEach(ctx context.Context, want request.CreateVolume, sources []request.Source) (p v1alpha1.Slice, failure error) {
 	failure = refusef(errNotYet, "the replicas of %s have just changed", want.Source.Handle)
 	for _, from := range sources {
@@ -60,7 +59,7 @@ func (s *Server) tryEach(ctx context.Context, want request.CreateVolume, sources
 			return nil, err
 		}
 		if want.Source = &from; slices.ContainsFunc(now, func(c content) bool { return c.stored == from.Stored }) {
-			if p, failure = s.create(ctx, want, nil); !errors.Is(failure, errNoCapacity) {
+			if p, failure = s.create(ctx, want, nil); !errors.Is(failure, errNoCapacity) && !errors.Is(failure, errFailed) {
 				break
 			}
 		}
@@ -116,7 +115,10 @@ func (c content) refusesClone(want request.CreateVolume) string {
 // surelyAlike is false if only the storage node can tell: two Secrets may have the same key, and a clone need not
 // name the block size that it has inherited. A clone is then tried only if there is no other way.
 func (c content) surelyAlike(want request.CreateVolume) bool {
-	has := cmp.Or(int64(ptr.Deref(c.storage, model.Storage{}).VolBlockSize), capacity.DefaultVolBlockSize)
+	if c.storage == nil {
+		return true // the snapshot has outlived its volume, and mostly is restored into the same class
+	}
+	has := cmp.Or(int64(c.storage.VolBlockSize), capacity.DefaultVolBlockSize)
 	return ptr.Equal(c.keyFor(want), want.OnPool.Encryption) && (want.BlockSize == 0 || int64(want.BlockSize) == has)
 }
 

@@ -128,6 +128,9 @@ func (s *Server) create(ctx context.Context, want request.CreateVolume, p v1alph
 		s.warn(ctx, claimOf(want), v1alpha1.ReasonDegraded, fmt.Sprintf(
 			"The volume was created with %d of its %d replicas, because a storage node is down. The others are added when it is back", m.Spec.InitialReplicas, m.Spec.Replicas))
 	}
+	if c := want.Context.Connection; isMirror(ready) && (c.FailsFast() || !c.WaitsForever()) {
+		s.warn(ctx, claimOf(want), "TimeoutsIgnored", "The volume was copied to another drive or pool, so its I/O waits in an outage, whatever its class says")
+	}
 	return ready, nil
 }
 

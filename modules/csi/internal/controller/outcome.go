@@ -2,6 +2,7 @@ package controller
 
 import (
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -56,7 +57,7 @@ func provisioned(p v1alpha1.Slice) (bool, error) {
 
 // progress says, for one who ran out of time, what the volume waits for.
 func progress(p v1alpha1.Slice) string {
-	if v := model.Of(p); v.Filling() && v.Mirror.Status.Rebuild != "" {
+	if v := model.Of(p); v.Filling() && v.Mirror.Status.Rebuild != "" && !slices.ContainsFunc(v.Replicas, func(r v1alpha1.Replica) bool { return r.Unreadable != nil }) {
 		return v.Mirror.Status.Rebuild + " of the data is copied"
 	}
 	for _, kind := range []string{

@@ -80,7 +80,7 @@ func (m Modify) Replicas(volume v1alpha1.Slice) (int32, error) {
 	if err != nil || n < least || n > maxReplicas {
 		return 0, invalidf("mutable_parameters %s %s: want %d (%s) to %d", ParameterReplicas, shown(text), least, ParameterMinCurrent, maxReplicas)
 	}
-	if why := v1alpha1.Immovable(volume); why != "" && n > 1 && has.Mirror == nil {
+	if why := v1alpha1.Immovable(volume); why != "" && n > 1 && (has.Mirror == nil || has.Mirror.Spec.Seed != nil) {
 		return 0, invalidf("mutable_parameters %s %s: the volume cannot have replicas: %s", ParameterReplicas, shown(text), why)
 	}
 	return int32(n), nil

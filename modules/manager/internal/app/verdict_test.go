@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/app"
 )
 
 func failedFor(age time.Duration, kind, reason, message string) metav1.Condition {
@@ -78,4 +79,20 @@ func TestVerdictFollowsTheFirstBrokenBoundary(t *testing.T) {
 		n.Status.Conditions[0] = failedFor(time.Minute, v1alpha1.ConditionReady, v1alpha1.ReasonHeartbeatExpired, "")
 	})
 	eventually(t, "storage", brokenAt(v1alpha1.ReasonStorage, "the agent on node a is silent"))
+}
+
+func TestAMirrorGetsAVerdict(t *testing.T) {
+	empty(t)
+	m := exported(t, "a", "b")
+	alter(t, m, func(m *v1alpha1.VolumeMirror) {
+		m.Status.Replicas[0].State, m.Status.Replicas[1].State = v1alpha1.ReplicaStale, v1alpha1.ReplicaStale
+		m.Status.Conditions = []metav1.Condition{failedFor(time.Minute, v1alpha1.ConditionReplicated, v1alpha1.ReasonNoCurrentReplica, "")}
+	})
+	manage(t, func(*app.Options) {})
+	eventually(t, "a verdict", func(ctx context.Context) error {
+		if err := server.client.Get(ctx, client.ObjectKeyFromObject(m), m); err != nil || m.Status.Verdict != nil && strings.Contains(m.Status.Verdict.Message, "use-replica m") {
+			return err
+		}
+		return fmt.Errorf("verdict %+v", m.Status.Verdict)
+	})
 }

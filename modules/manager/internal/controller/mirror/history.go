@@ -41,7 +41,7 @@ func (p *plan) binding() *medium.Binding {
 }
 
 // clockTolerance is how far the clock of a node may be ahead.
-const clockTolerance = 5 * time.Minute
+const clockTolerance = time.Minute
 
 // distrust makes all replicas stale when a storage node knows of a later state than the objects have. The replica with
 // the latest writes may be on a node that is silent, or one that the objects do not know, so an administrator must choose.

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -16,11 +17,14 @@ import (
 // adopt lists the replicas that come from a backup or were recovered. Nothing says which writes they have.
 func (p *plan) adopt() {
 	for _, name := range slices.Sorted(maps.Keys(p.facts)) {
-		if v := p.facts[name].volume; v != nil && !v1alpha1.Deleting(v) && p.Status.Replica(name) == nil {
+		if v := p.facts[name].volume; v != nil && !v1alpha1.Deleting(v) && p.Status.Replica(name) == nil && !retired(v) {
 			p.add(v1alpha1.Replica{Name: name}, v1alpha1.ReplicaStale, "its object was restored")
 		}
 	}
 }
+
+// retired reports whether the object was only recovered for its snapshots. kubectl distort recover deletes it once they have objects.
+func retired(v v1alpha1.Slice) bool { return medium.Label{Binding: medium.BindingOf(v)}.Retired() }
 
 func (p *plan) add(r v1alpha1.Replica, state v1alpha1.ReplicaState, message string) {
 	r.Set(state, message, p.now)

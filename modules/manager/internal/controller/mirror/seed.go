@@ -44,7 +44,7 @@ func (p *plan) retireSeed() {
 func (p *plan) setFilling(troubles string) {
 	seed := p.Status.Replica(model.SeedName(p.VolumeHandle()))
 	p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonCopying, "the data is copied from node "+seed.Node+"; "+troubles)
-	if p.lost() || p.expired(seed) {
+	if p.expired(seed) {
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonSourceGone, "the source on node "+seed.Node+" was lost during the copy: "+p.unavailable(seed))
 	}
 }

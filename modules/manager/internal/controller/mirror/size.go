@@ -50,10 +50,11 @@ func (p *plan) resize() {
 // Otherwise a replica is only larger because an expansion was withdrawn that another one had no capacity for.
 func (p *plan) recoverSize() {
 	var sizes []int64
-	served := meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionExported)
-	for _, r := range p.sources() {
+	exported := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported)
+	justChosen := !p.IsCarved() || exported != nil && exported.Reason == v1alpha1.ReasonNoCurrentReplica
+	for _, r := range p.Status.In(v1alpha1.ReplicaCurrent) {
 		v := p.facts[r.Name].volume
-		if outdated := v.GetActualSize() > v.GetSize() || v1alpha1.Restored(v) && !served; !outdated {
+		if outdated := v != nil && (v.GetActualSize() > v.GetSize() || v1alpha1.Restored(v) && justChosen); !outdated {
 			return
 		}
 		sizes = append(sizes, v.GetActualSize())

@@ -47,12 +47,22 @@ func (r *Reconciler) warnReplaced(ctx context.Context, p *plan, base *v1alpha1.V
 // warnSnapshots puts an event on the snapshots at a place, and on their VolumeSnapshots. givenUp returns the reason
 // for the replica that one was taken of, or nothing.
 func (r *Reconciler) warnSnapshots(ctx context.Context, place string, givenUp func(v1alpha1.Slice) string) error {
-	var snapshots v1alpha1.SnapshotList
+	var (
+		snapshots v1alpha1.SnapshotList
+		targets   v1alpha1.RDMAStorageNodeList
+		owners    v1alpha1.StorageNodeList
+		claims    v1alpha1.NVMeDeviceClaimList
+		devices   v1alpha1.NVMeDeviceList
+	)
 	replicas, err := gather.Replicas(ctx, r.Client)
-	if err = errors.Join(err, r.Client.List(ctx, &snapshots, client.UnsafeDisableDeepCopy)); err != nil {
+	for _, list := range []client.ObjectList{&snapshots, &targets, &owners, &claims, &devices} {
+		err = errors.Join(err, r.Client.List(ctx, list, client.UnsafeDisableDeepCopy))
+	}
+	if err != nil {
 		return err
 	}
-	for _, c := range whatif.Copies(snapshots.Items, replicas, place, func(v v1alpha1.Slice) bool { return givenUp(v) != "" }) {
+	inventory := &gather.Inventory{Snapshots: snapshots.Items, Targets: targets.Items, Owners: owners.Items, Claims: claims.Items, Devices: devices.Items}
+	for _, c := range whatif.Copies(inventory, replicas, place) {
 		// Only in a pool can a snapshot outlive the object of its source.
 		var source v1alpha1.Slice = &v1alpha1.Volume{Spec: v1alpha1.VolumeSpec{OwnerNode: c.Spec.NodeName}}
 		if i := slices.IndexFunc(replicas, func(v v1alpha1.Slice) bool { return v.GetName() == c.Spec.Source.Name }); i >= 0 {

@@ -43,7 +43,7 @@ func (p *plan) setConditions() {
 	case v1alpha1.Deleting(p):
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonDeleting, "the volume is being deleted")
 		meta.RemoveStatusCondition(&p.Status.Conditions, v1alpha1.ConditionReplicated)
-	case p.filling() && p.IsCarved():
+	case p.filling() && p.IsCarved() && !p.lost(): // after a restore of etcd, a lost seed may have been copied and removed
 		p.setFilling(troubles)
 	case p.lost():
 		message := fmt.Sprintf("no replica is known to have all writes; choose one with: kubectl distort use-replica %s", p.Name)

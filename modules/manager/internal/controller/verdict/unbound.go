@@ -20,7 +20,7 @@ func (r *Reconciler) unbound(ctx context.Context, s v1alpha1.Slice) (*metav1.Con
 	if _, replica := v1alpha1.ReplicaOf(s); replica {
 		return nil, nil
 	}
-	due := s.GetCreationTimestamp().Add(binding.Grace)
+	due := binding.Due(s)
 	if all, err := r.Bindings.Handles(ctx, s); err != nil || binding.Matches(all, s) || !binding.Expected(s, due) {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
@@ -41,7 +42,16 @@ func Matches(handles []handle.Handle, s v1alpha1.Slice) bool {
 
 // Expected reports whether the volume should have a PersistentVolume by now.
 func Expected(s v1alpha1.Slice, now time.Time) bool {
-	return !s.IsImported() && !v1alpha1.Deleting(s) && !model.Of(s).Filling() && now.Sub(s.GetCreationTimestamp().Time) >= Grace
+	return !s.IsImported() && !v1alpha1.Deleting(s) && !model.Of(s).Filling() && !now.Before(Due(s))
+}
+
+// Due is the end of the volume's Grace. For a copy that begins when it has its data.
+func Due(s v1alpha1.Slice) time.Time {
+	since := s.GetCreationTimestamp()
+	if m, c := model.Of(s).Mirror, meta.FindStatusCondition(s.GetConditions(), v1alpha1.ConditionExported); m != nil && m.Spec.Seed != nil && c != nil {
+		since = c.LastTransitionTime
+	}
+	return since.Add(Grace)
 }
 
 // Finder returns the handles of the PersistentVolumes that name a volume's object. Cache.Handles is one.

@@ -42,7 +42,7 @@ func RemoveDevice(i *gather.Inventory, serial string) (*Plan, error) {
 			p.Notes = append(p.Notes, fmt.Sprintf("the drive is not in node %s now", d.Spec.NodeName))
 		}
 	}
-	for _, c := range Copies(i.Snapshots, i.Slices(), serial, func(v1alpha1.Slice) bool { return false }) {
+	for _, c := range Copies(i, i.Slices(), serial) {
 		p.Notes = append(p.Notes, fmt.Sprintf("snapshot %s is on the drive, and %s", cmp.Or(c.Annotations[v1alpha1.RequestedByAnnotation], c.Name), c.Consequence()))
 	}
 	if len(devices) > 1 {

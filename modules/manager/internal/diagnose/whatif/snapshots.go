@@ -1,51 +1,70 @@
 package whatif
 
 import (
-	"fmt"
+	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 // Copy is one copy of a snapshot on a drive or node that is given up.
 type Copy struct {
 	*v1alpha1.Snapshot
-	// Elsewhere is how many copies remain.
-	Elsewhere int
+	// Elsewhere are the nodes of the other copies that can be read and are not being given up too.
+	Elsewhere []string
 }
 
 // Consequence says what giving it up means for the snapshot.
 func (c Copy) Consequence() string {
-	if c.Elsewhere == 0 {
-		return "this is its only copy. To keep its data, restore it into a new claim"
+	if len(c.Elsewhere) == 0 {
+		return "this is its only copy that is in service. To keep its data, restore it into a new claim"
 	}
-	return fmt.Sprintf("it has a copy elsewhere, and is left with %d. A new snapshot has a copy on each replica", c.Elsewhere)
+	return "it has a copy elsewhere, on " + strings.Join(c.Elsewhere, " and ") + ". A new snapshot has a copy on each replica"
 }
 
-// Copies lists the snapshots at a place, which is a node, a serial number or a pool's GUID. Those that are
-// at other places count as remaining, unless leaving is true for them. The replicas are all that the cluster has.
-func Copies(all []v1alpha1.Snapshot, replicas []v1alpha1.Slice, place string, leaving func(v1alpha1.Slice) bool) (here []Copy) {
-	sources, elsewhere := map[types.UID]v1alpha1.Slice{}, map[handle.Handle]int{}
+// Copies lists the snapshots at a place, which is a node, a serial number or a pool's GUID. The replicas are all that the cluster has.
+func Copies(i *gather.Inventory, replicas []v1alpha1.Slice, place string) (here []Copy) {
+	drives, elsewhere := map[types.UID]string{}, map[handle.Handle][]string{}
 	for _, v := range replicas {
-		sources[v1alpha1.OriginalUID(v)] = v
+		drives[v1alpha1.OriginalUID(v)] = model.StorageOf(v).Serial
 	}
-	for i := range all {
-		s := &all[i]
-		source := sources[s.Spec.Source.UID]
+	for n := range i.Snapshots {
+		s := &i.Snapshots[n]
+		at := model.Location{Node: s.Spec.NodeName, Serial: drives[s.Spec.Source.UID], Pool: s.Status.PoolGUID}
 		switch parent, isCopy := v1alpha1.ReplicaOf(s); {
 		case v1alpha1.Deleting(s):
-		case model.Location{Node: s.Spec.NodeName, Serial: model.StorageOf(source).Serial, Pool: s.Status.PoolGUID}.Is(place):
+		case at.Is(place):
 			here = append(here, Copy{Snapshot: s})
-		case isCopy && s.Status.BackendGUID != "" && (source == nil || !leaving(source)):
-			elsewhere[parent]++
+		case isCopy && s.Status.BackendGUID != "" && inService(i, at):
+			elsewhere[parent] = append(elsewhere[parent], at.Node)
 		}
 	}
-	for i := range here {
-		parent, _ := v1alpha1.ReplicaOf(here[i])
-		here[i].Elsewhere = elsewhere[parent]
+	for n := range here {
+		parent, _ := v1alpha1.ReplicaOf(here[n])
+		here[n].Elsewhere = slices.Sorted(slices.Values(elsewhere[parent]))
 	}
 	return here
+}
+
+// inService is false for a drive or pool that is known to be down, missing or evacuated.
+func inService(i *gather.Inventory, at model.Location) bool {
+	switch node := target(i, at.Node); {
+	case node != nil && meta.IsStatusConditionFalse(node.Status.Conditions, v1alpha1.ConditionReady):
+	case slices.ContainsFunc(i.Claims, func(c v1alpha1.NVMeDeviceClaim) bool { return c.Spec.SerialNumber == at.Serial && c.Spec.Evacuate }):
+	case slices.ContainsFunc(i.Devices, func(d v1alpha1.NVMeDevice) bool {
+		return d.Spec.NodeName == at.Node && d.Spec.SerialNumber == at.Serial && meta.IsStatusConditionFalse(d.Status.Conditions, v1alpha1.ConditionHardwareAvailable)
+	}):
+	case slices.ContainsFunc(i.Owners, func(o v1alpha1.StorageNode) bool {
+		return o.Name == at.Node && (o.Spec.Evacuate || at.Pool != "" && !slices.ContainsFunc(o.Status.Pools, func(p v1alpha1.PoolStatus) bool { return p.GUID == at.Pool && p.Ready }))
+	}):
+	default:
+		return true
+	}
+	return false
 }

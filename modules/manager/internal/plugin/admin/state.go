@@ -20,6 +20,7 @@ import (
 
 // State is the objects that those commands decide by.
 type State struct {
+	Targets                []v1alpha1.RDMAStorageNode
 	Devices                []v1alpha1.NVMeDevice
 	Claims                 []v1alpha1.NVMeDeviceClaim
 	Owners                 []v1alpha1.StorageNode
@@ -35,6 +36,7 @@ type State struct {
 // Read needs every list: what cannot be seen may be in use.
 func Read(ctx context.Context, reader client.Reader) (*State, error) {
 	var (
+		targets     v1alpha1.RDMAStorageNodeList
 		devices     v1alpha1.NVMeDeviceList
 		claims      v1alpha1.NVMeDeviceClaimList
 		owners      v1alpha1.StorageNodeList
@@ -47,7 +49,7 @@ func Read(ctx context.Context, reader client.Reader) (*State, error) {
 		persistent  corev1.PersistentVolumeList
 		requests    corev1.PersistentVolumeClaimList
 	)
-	for _, list := range []client.ObjectList{&devices, &claims, &owners, &partitions, &pooled, &mirrors, &snapshots, &imports, &attachments, &persistent, &requests} {
+	for _, list := range []client.ObjectList{&targets, &devices, &claims, &owners, &partitions, &pooled, &mirrors, &snapshots, &imports, &attachments, &persistent, &requests} {
 		if err := reader.List(ctx, list); err != nil {
 			return nil, fmt.Errorf("read the cluster: %w", err)
 		}
@@ -55,7 +57,7 @@ func Read(ctx context.Context, reader client.Reader) (*State, error) {
 	return &State{
 		Devices: devices.Items, Claims: claims.Items, Owners: owners.Items, Snapshots: snapshots.Items, Imports: imports.Items, Attachments: attachments.Items,
 		Volumes: (&gather.Inventory{Partitions: partitions.Items, Pooled: pooled.Items}).Slices(),
-		Mirrors: mirrors.Items, PersistentVolumes: persistent.Items, PersistentVolumeClaims: requests.Items,
+		Targets: targets.Items, Mirrors: mirrors.Items, PersistentVolumes: persistent.Items, PersistentVolumeClaims: requests.Items,
 	}, nil
 }
 

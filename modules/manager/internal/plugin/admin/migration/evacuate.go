@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,7 +46,7 @@ func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 	if e.owner == nil && len(e.claims) == 0 {
 		return nil, fmt.Errorf("%q: must be a storage node, or the serial number of a claimed drive; see kubectl distort capacity", place)
 	}
-	inventory := gather.Inventory{Mirrors: s.Mirrors}
+	inventory := &gather.Inventory{Mirrors: s.Mirrors, Snapshots: s.Snapshots, Targets: s.Targets, Owners: s.Owners, Claims: s.Claims, Devices: s.Devices}
 	for _, v := range s.Volumes {
 		if !model.StorageOf(v).Is(place) || v1alpha1.Deleting(v) {
 			continue
@@ -58,19 +57,12 @@ func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 		}
 		e.Contents = append(e.Contents, c)
 	}
-	for _, c := range whatif.Copies(s.Snapshots, s.Volumes, place, func(v v1alpha1.Slice) bool { return evacuated(s, v) }) {
+	for _, c := range whatif.Copies(inventory, s.Volumes, place) {
 		e.Contents = append(e.Contents, Content{
 			Object: admin.Name(c.Snapshot), Claim: c.Annotations[v1alpha1.RequestedByAnnotation], Obstacle: "snapshots do not move, and " + c.Consequence(),
 		})
 	}
 	return e, nil
-}
-
-// evacuated reports whether the drive or node of a replica is being evacuated already.
-func evacuated(s *admin.State, v v1alpha1.Slice) bool {
-	at := model.StorageOf(v)
-	return s.Owner(at.Node) != nil && s.Owner(at.Node).Spec.Evacuate ||
-		slices.ContainsFunc(s.Claims, func(c v1alpha1.NVMeDeviceClaim) bool { return c.Spec.Evacuate && c.Spec.SerialNumber == at.Serial })
 }
 
 // Set begins or ends the evacuation. A node without a StorageNode gets it on the claims of its drives.

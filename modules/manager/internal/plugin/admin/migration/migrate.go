@@ -44,10 +44,9 @@ func Find(s *admin.State, namespace, name string) (*Volume, error) {
 		_, replica := v1alpha1.ReplicaOf(stored)
 		switch {
 		case model.HandleOf(stored).Name != object || v1alpha1.Deleting(stored) || !stored.IsCarved():
+		case v1alpha1.Immovable(stored) != "" && (!replica || v1alpha1.PlacementOf(stored).TogetherGroup != ""):
+			return nil, fmt.Errorf("volume %s cannot be migrated: %s", object, v1alpha1.Immovable(stored))
 		case !replica:
-			if why := v1alpha1.Immovable(stored); why != "" {
-				return nil, fmt.Errorf("volume %s cannot be migrated: %s", object, why)
-			}
 			v.Mirror, v.Replicas = cmp.Or(v.Mirror, v1alpha1.NewMirrorOver(stored)), append(v.Replicas, stored)
 		case v.Mirror != nil:
 			if r := v.Mirror.Status.Replica(stored.GetName()); r != nil && r.Replaces == "" && r.State != v1alpha1.ReplicaRemoving {

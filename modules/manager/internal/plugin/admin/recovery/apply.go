@@ -172,13 +172,13 @@ func retireStandIns(ctx context.Context, c client.Client, items []*Item) error {
 		if i.label.Retired() {
 			created = append(created, i.object.(v1alpha1.Slice))
 		}
-		if !i.standIn {
+		if !i.standIn && !slices.Contains(created, i.source) {
 			continue
 		}
 		if err := i.awaitSnapshot(ctx, c); err != nil {
 			return err
 		}
-		if i.source.GetUID() != "" {
+		if i.standIn && i.source.GetUID() != "" {
 			created = append(created, i.source)
 		}
 	}

@@ -283,3 +283,20 @@ func TestARestoredVolumeGetsAPersistentVolumeForItsClaim(t *testing.T) {
 		t.Errorf("its PersistentVolume has %+v", pv)
 	}
 }
+
+func TestAMigratedVolumeIsRecoveredWithOneReplica(t *testing.T) {
+	replica := func(name string, b medium.Binding) v1alpha1.Orphan {
+		o := thin(name, "db", 1)
+		label, _ := medium.ParseLabel(o.Label, o.Name)
+		label.ParentUID, label.ParentName, label.Binding = uid("volume"), "volume", &b
+		o.Label = label.String()
+		return o
+	}
+	api := newAPI(t, drive("a", replica("former", medium.Binding{Retired: true})), drive("b", replica("latest", medium.Binding{Claim: "shop/db", Replicas: 1})))
+	m, former := &v1alpha1.VolumeMirror{}, &v1alpha1.NVMePartition{}
+	err := errors.Join(recovery.Recover(t.Context(), api, find(t, api, recovery.Options{}).Items),
+		api.Get(t.Context(), client.ObjectKey{Name: "volume"}, m), api.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "former"}, former))
+	if err != nil || m.Spec.Replicas != 1 || !v1alpha1.Deleting(former) {
+		t.Errorf("%d replicas, and the retired one is being deleted: %t; %v", m.Spec.Replicas, v1alpha1.Deleting(former), err)
+	}
+}

@@ -33,11 +33,12 @@ func (p *planner) restoredItems() (items []*Item) {
 			continue
 		}
 		stored, label := p.Volumes[at], medium.LabelOf(v)
+		size := max(v.GetSize(), stored.GetActualSize()) // it may have been expanded after the backup
 		label.Binding = medium.BindingOf(v)
 		label.Created = 0 // an orphan of the same claim is younger than the backup
 		items = append(items, &Item{
 			Kind: v1alpha1.HandleOf(v).Kind, Name: v.GetName(), Node: stored.GetTargetNode(), Location: model.StorageOf(stored).ID(), Format: formatOf(v),
-			Orphan: v1alpha1.Orphan{Name: medium.Name(stored), Backend: string(backend.Of(stored).Name), Size: v.GetSize()},
+			Orphan: v1alpha1.Orphan{Name: medium.Name(stored), Backend: string(backend.Of(stored).Name), Size: size},
 			Note:   "it was restored without its PersistentVolume", label: label, object: v, restored: true,
 		})
 	}

@@ -62,7 +62,7 @@ func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
 		i.Refusal = "another PersistentVolume has its name"
 	}
 	if p.fronts[front] == nil {
-		p.fronts[front] = p.newPersistentVolume(v, i.Node, p.reserve(i, front.Name))
+		p.fronts[front] = p.newPersistentVolume(v, i, p.reserve(i, front.Name))
 		if b := i.label.Binding; b != nil {
 			if binding.Apply(b, p.fronts[front]); b.Partial {
 				i.Note = cmp.Or(i.Note, "its label had no space for the options of its class")
@@ -202,13 +202,13 @@ func volumeModeOf(v v1alpha1.Slice) corev1.PersistentVolumeMode {
 }
 
 // newPersistentVolume has no class: Kubernetes binds one that is reserved to a claim of any.
-func (p *planner) newPersistentVolume(v v1alpha1.Slice, node string, claim *corev1.ObjectReference) *corev1.PersistentVolume {
-	domain := corev1.NodeSelectorRequirement{Key: p.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{string(p.Domain(node, p.DefaultDomain))}}
+func (p *planner) newPersistentVolume(v v1alpha1.Slice, i *Item, claim *corev1.ObjectReference) *corev1.PersistentVolume {
+	domain := corev1.NodeSelectorRequirement{Key: p.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{string(p.Domain(i.Node, p.DefaultDomain))}}
 	return &corev1.PersistentVolume{
 		// With the annotation, external-provisioner deletes the volume if the policy is changed to Delete.
 		ObjectMeta: metav1.ObjectMeta{Name: v.GetName(), Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": v1alpha1.DriverName}},
 		Spec: corev1.PersistentVolumeSpec{
-			Capacity:    corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(v.GetSize()-v1alpha1.SecurityOf(v).Overhead(), resource.BinarySI)},
+			Capacity:    corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(max(v.GetSize(), i.Orphan.Size)-v1alpha1.SecurityOf(v).Overhead(), resource.BinarySI)},
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.PersistentVolumeAccessMode(v.GetAccessMode())},
 			VolumeMode:  new(volumeModeOf(v)), ClaimRef: claim, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
