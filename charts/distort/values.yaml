@@ -365,6 +365,16 @@ storageClasses:
       volume-manager: lvm
       transport: tcp
       replicas: "2"
+  # The same on thin LVM, which adds snapshots and clones.
+  - name: distort-replicated-thin-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm-thin
+      transport: tcp
+      replicas: "2"
 
 # VolumeSnapshots of volumes of lvm-thin, ZFS and SPDK. The cluster needs the CRDs and the
 # snapshot-controller of external-snapshotter, which are not part of this chart.
