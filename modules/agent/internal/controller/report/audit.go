@@ -24,7 +24,7 @@ import (
 
 // driveAudit is a cached comparison of a drive's table with the objects. It is
 // repeated when this agent has changed the table, with each new probe of the medium, while there
-// are orphans, and when objects have gone.
+// are orphans, and when objects have come or gone.
 type driveAudit struct {
 	changes     uint64
 	probed      time.Time
@@ -34,7 +34,7 @@ type driveAudit struct {
 	partitionLimit *int32
 	// group is nil for a drive without a volume group.
 	group *groupAudit
-	// objects is how many NVMePartitions distort-manager counted on the drive.
+	// objects is how many NVMePartitions the drive had.
 	objects       int
 	orphans       []v1alpha1.Orphan
 	orphanedBytes int64
@@ -57,11 +57,9 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 	}
 	// A thin pool fills without a change by this agent.
 	thin := last.group != nil && last.group.Manager == v1alpha1.VolumeManagerLVMThin
-	var count int
-	if have != nil {
-		count = int(have.Status.Tally.Count) + len(have.Status.Reservations)
-	}
-	if ok && !thin && len(last.orphans) == 0 && count >= last.objects && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
+	partitions, err := objects.OnDrive(ctx, r.Client, d.Serial)
+	count := len(partitions)
+	if ok && err == nil && !thin && len(last.orphans) == 0 && count == last.objects && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
 		return
 	}
 	found, err := r.compareDrive(ctx, s)
