@@ -63,9 +63,13 @@ ifdef FROM
 export DISTORT_RELEASE := $(FROM)
 endif
 
-# The soak's seed, also where it runs among other suites.
+# The seed of soak and walk, also where they run among other tests, and the length of the walk.
 ifdef SEED
 export DISTORT_SOAK_SEED := $(SEED)
+export DISTORT_WALK_SEED := $(SEED)
+endif
+ifdef STEPS
+export DISTORT_WALK_STEPS := $(STEPS)
 endif
 
 # A built or installed SPDK, for the images, the lab and the conformance suite.
@@ -101,6 +105,12 @@ e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no 
 .PHONY: soak
 soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, CPUS=2, BACKENDS=partition,zvol)
 	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
+
+.PHONY: walk walk-memory
+walk: preflight $(BIN)/lab ## Take volumes through a seeded sequence of features in the fast lab (SEED=1, STEPS=20)
+	$(BIN)/lab e2e --fresh --suites=walk -- -timeout=0
+walk-memory: $(BIN)/lab ## The same with storage in memory, until every ordered pair of steps was taken (SEED=1, STEPS=)
+	$(WITH_API_SERVER) go test -vet=off -count=1 -timeout=0 -v ./e2e/walk
 
 .PHONY: e2e-upstream
 e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|replicated|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)

@@ -48,9 +48,8 @@ func (f *Flow) waitReadyToUse(ctx context.Context, object *unstructured.Unstruct
 	})
 }
 
-// TakeSnapshot makes a VolumeSnapshot of a claim and waits until a volume can be made
-// of it. It returns the Snapshot behind it.
-func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1alpha1.Snapshot, error) {
+// RequestSnapshot creates a VolumeSnapshot of a claim, without waiting.
+func (f *Flow) RequestSnapshot(ctx context.Context, name, class, claim string) (*unstructured.Unstructured, error) {
 	object := snapshotObject("VolumeSnapshot", f.Namespace, name)
 	object.Object["spec"] = map[string]any{
 		"volumeSnapshotClassName": class, "source": map[string]any{"persistentVolumeClaimName": claim},
@@ -58,7 +57,16 @@ func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1
 	if err := f.client.Create(ctx, object); err != nil {
 		return nil, fmt.Errorf("make VolumeSnapshot %s: %w", name, err)
 	}
-	if err := f.waitReadyToUse(ctx, object); err != nil {
+	return object, nil
+}
+
+// TakeSnapshot is RequestSnapshot, and waits until it can be restored. It returns the Snapshot behind it.
+func (f *Flow) TakeSnapshot(ctx context.Context, name, class, claim string) (*v1alpha1.Snapshot, error) {
+	object, err := f.RequestSnapshot(ctx, name, class, claim)
+	if err == nil {
+		err = f.waitReadyToUse(ctx, object)
+	}
+	if err != nil {
 		return nil, err
 	}
 	var all v1alpha1.SnapshotList

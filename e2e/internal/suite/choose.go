@@ -40,7 +40,7 @@ const EnvSoakReplicas = "DISTORT_SOAK_REPLICAS"
 
 // StorageNodes is how many the test's lab has.
 func (t Test) StorageNodes() int {
-	if t.Suite == "replication" || t.Suite == "maintenance" || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
+	if slices.Contains([]string{"replication", "maintenance", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
 		return ReplicaNodes
 	}
 	return 1

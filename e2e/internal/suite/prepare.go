@@ -18,7 +18,7 @@ var steps = map[string][]string{
 	"speed":   {prepare.StepZFS, prepare.StepApplications},
 	"upgrade": {prepare.StepZFS, prepare.StepReleased},
 	"velero":  {prepare.StepVeleroImage, prepare.StepS3},
-
+	"walk":    {prepare.StepZFS},
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
 	"replication/TestPostgreSQL":                                     {prepare.StepPostgres},
 }

@@ -16,14 +16,21 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-// shop is the application of that page: a filesystem and a raw volume, whose checksums are known.
+// shop is the application of that page: a replicated filesystem, a raw volume, and a partition that is migrated to get snapshots.
 type shop struct {
 	*world.World
-	files, raw *world.Volume
+	files, raw, moved *world.Volume
+}
+
+// classes are by the name of their claim.
+var classes = map[string]map[string]string{
+	"files": {"volume-manager": "lvm-thin", "transport": "tcp", "keep-alive-tmo": "15", "replicas": "2"},
+	"raw":   suite.Thin.Class("tcp", ""),
+	"moved": {"transport": "tcp", "keep-alive-tmo": "15"},
 }
 
 func TestVelero(t *testing.T) {
-	s, ctx := shop{World: world.Open(t, "shop")}, t.Context()
+	s, ctx := shop{World: world.OpenForReplicas(t, "shop")}, t.Context()
 	stop, err := s.Lab.ServeS3(ctx, suite.Prepared(t, prepare.StepS3))
 	s.Must(err)
 	defer func() { s.Must(stop(ctx)) }()
@@ -31,9 +38,11 @@ func TestVelero(t *testing.T) {
 	s.Must(err)
 	s.EnableSnapshots()
 	s.install()
-	s.Provide(suite.Thin)
-	s.files, s.raw = s.Create(suite.Thin, "files", "tcp", "ext4", "50Mi"), s.Create(suite.Thin, "raw", "tcp", "", "10M")
-	s.Start(world.NodeA, s.files, s.raw)
+	s.ProvideApart(suite.Thin, suite.Partition)
+	request := func(c flow.Claim) *world.Volume { return s.Request(c, classes[c.Name]) }
+	s.files, s.raw, s.moved = request(flow.Claim{Name: "files", Size: "50Mi"}), request(flow.Claim{Name: "raw", Size: "10M", Block: true}), request(flow.Claim{Name: "moved", Size: "16Mi"})
+	s.Start(world.NodeA, s.files, s.raw, s.moved)
+	s.migrate()
 
 	t.Log("CSI snapshots; the namespace is deleted")
 	first := s.write()
@@ -44,6 +53,7 @@ func TestVelero(t *testing.T) {
 	s.mustHave(first)
 
 	t.Log("objects only; etcd is wiped, and the drives are kept")
+	s.migrate()
 	s.run("backup create distort --wait --include-resources " +
 		"nvmedeviceclaims,nvmepartitions,storagenodes,volumes.storage.distort.io,volumemirrors,snapshots.storage.distort.io,volumeimports")
 	s.run("backup create shop-objects --include-namespaces shop --snapshot-volumes=false --wait")
@@ -51,9 +61,12 @@ func TestVelero(t *testing.T) {
 	s.On(world.NodeA, "sync")
 	s.loseCluster(false, "distort", "shop-objects", "shop-local")
 	s.run("restore create --from-backup distort --wait")
-	s.UntilDistort("restored without its PersistentVolume", 2, "recover")
-	s.UntilKubectl("true true", "get", "snapshots.storage.distort.io", "-o", "jsonpath={.items[*].status.readyToUse}")
+	s.UntilDistort("restored without its PersistentVolume", 3, "recover")
+	s.UntilKubectl("true true true true", "get", "snapshots.storage.distort.io", "-o", "jsonpath={.items[*].status.readyToUse}")
 	s.Distort("recover", "--apply")
+	for mirror := range strings.FieldsSeq(s.Kubectl("get", "volumemirrors", "-o", "jsonpath={.items[*].metadata.name}")) {
+		s.Distort("use-replica", mirror, "--apply", s.Kubectl("get", "volumemirror", mirror, "-o", "jsonpath={.status.replicas[0].name}"))
+	}
 	s.run("restore create --from-backup shop-objects --wait")
 	s.mustHave(latest)
 
@@ -63,15 +76,22 @@ func TestVelero(t *testing.T) {
 	s.mustHave(first)
 
 	t.Log("the data mover; cluster and drives are wiped")
+	s.migrate()
 	moved := s.write()
 	s.run("backup create shop-s3 --include-namespaces shop --snapshot-move-data --wait")
 	s.loseCluster(true, "shop-s3")
-	s.Provide(suite.Thin)
+	s.ProvideApart(suite.Thin, suite.Partition)
 	s.run("restore create --from-backup shop-s3 --wait")
 	s.mustHave(moved)
 
 	s.Kubectl("delete", "--namespace=velero", "deployment/velero", "daemonset/node-agent")
-	s.Finish(s.files, s.raw)
+	s.Finish(s.files, s.raw, s.moved)
+}
+
+// migrate follows each restore too, which gives the claim a partition again. It also waits for all replicas.
+func (s shop) migrate() {
+	s.Distort("migrate", "--namespace="+s.Namespace, s.moved.Claim, "--backend=lvm-thin", "--apply")
+	s.Await(s.Bound(s.files), "has all its replicas", flow.Replicated)
 }
 
 func (s shop) velero(args ...string) string {
@@ -107,8 +127,8 @@ func (s shop) install() {
 func (s shop) loseCluster(wipeDrives bool, backups ...string) {
 	s.LoseCluster(wipeDrives)
 	s.install()
-	for name, filesystem := range map[string]string{"shop-files": "ext4", "shop-raw": ""} {
-		s.Must(s.CreateClass(s.T.Context(), flow.Class{Name: name, Parameters: suite.Thin.Class("tcp", filesystem)}))
+	for claim, parameters := range classes {
+		s.Must(s.CreateClass(s.T.Context(), flow.Class{Name: "shop-" + claim, Parameters: parameters}))
 	}
 	for _, name := range backups {
 		s.UntilKubectl("Completed", "get", "backups.velero.io/"+name, "--namespace=velero", "--ignore-not-found", "-o", "jsonpath={.status.phase}")
@@ -125,16 +145,17 @@ func (s shop) deleteNamespace() {
 func (s shop) write() string {
 	s.In(s.files.Name, "head -c 2097152 /dev/urandom >"+world.File)
 	s.In(s.raw.Name, "head -c 2097152 /dev/urandom >"+flow.DevicePath)
+	s.In(s.moved.Name, "head -c 2097152 /dev/urandom >"+world.File)
 	return s.sums()
 }
 
 func (s shop) sums() string {
-	return s.In(s.files.Name, "sha256sum "+world.File) + ", " + s.In(s.raw.Name, "sha256sum "+flow.DevicePath)
+	return s.In(s.files.Name, "sha256sum "+world.File) + ", " + s.In(s.raw.Name, "sha256sum "+flow.DevicePath) + ", " + s.In(s.moved.Name, "sha256sum "+world.File)
 }
 
 func (s shop) mustHave(want string) {
 	s.T.Helper()
-	for _, v := range []*world.Volume{s.files, s.raw} {
+	for _, v := range []*world.Volume{s.files, s.raw, s.moved} {
 		s.Must(s.WaitRunning(s.T.Context(), v.Name, world.NodeA))
 	}
 	if got := s.sums(); got != want {

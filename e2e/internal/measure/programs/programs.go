@@ -54,7 +54,8 @@ type System struct {
 	CSI *grpc.ClientConn
 
 	t         *testing.T
-	agent     io.Writer
+	built     string
+	agents    map[string]io.Writer
 	logs      map[string]*output
 	metrics   map[string]string
 	processes map[string]process
@@ -91,7 +92,7 @@ func Start(t *testing.T, o Options) *System {
 	config.QPS = -1
 	api, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
 	must(t, err)
-	s := &System{t: t, API: api, Config: config, Kubeconfig: kubeconfig, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]process{}}
+	s := &System{t: t, API: api, Config: config, Kubeconfig: kubeconfig, logs: map[string]*output{}, metrics: map[string]string{}, processes: map[string]process{}, agents: map[string]io.Writer{}}
 	must(t, api.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: Namespace}}))
 	consumer := metav1.ObjectMeta{Name: Consumer}
 	if o.Keys {
@@ -118,21 +119,27 @@ func Start(t *testing.T, o Options) *System {
 		"--kubeconfig=" + kubeconfig, "--mode=controller", "--endpoint=unix://" + socket, "--namespace=" + Namespace,
 		"--health-probe-bind-address=0", "--metrics-bind-address=" + s.free(CSI),
 	}, o.Flags[CSI]...)...))
-	agent := exec.Command(filepath.Join(built, "agent.test"), "-test.run=^TestHelperAgent$", "-test.timeout=0")
-	agent.Env = append([]string{
-		"DISTORT_HELPER_KUBECONFIG=" + kubeconfig,
-		"DISTORT_HELPER_FLAGS=--node-name=" + Storage + " --namespace=" + Namespace + " --health-probe-bind-address=0 --metrics-bind-address=" +
-			s.free(Agent) + " " + strings.Join(o.Flags[Agent], " "),
-	}, o.Node...)
-	orders, err := agent.StdinPipe()
-	must(t, err)
-	s.agent = orders
-	s.run(Agent, o.Env, agent)
+	s.built = built
+	s.StartAgent(Agent, Storage, o)
 
 	s.CSI, err = grpc.NewClient("unix://"+socket, grpc.WithTransportCredentials(insecure.NewCredentials()))
 	must(t, err)
 	t.Cleanup(func() { must(t, s.CSI.Close()) })
 	return s
+}
+
+// StartAgent starts the agent of a storage node, as the program with this name.
+func (s *System) StartAgent(program, node string, o Options) {
+	agent := exec.Command(filepath.Join(s.built, "agent.test"), "-test.run=^TestHelperAgent$", "-test.timeout=0")
+	agent.Env = append([]string{
+		"DISTORT_HELPER_KUBECONFIG=" + s.Kubeconfig,
+		"DISTORT_HELPER_FLAGS=--node-name=" + node + " --namespace=" + Namespace + " --health-probe-bind-address=0 --metrics-bind-address=" +
+			s.free(program) + " " + strings.Join(o.Flags[Agent], " "),
+	}, o.Node...)
+	orders, err := agent.StdinPipe()
+	must(s.t, err)
+	s.agents[program] = orders
+	s.run(program, o.Env, agent)
 }
 
 // build builds the programs, as the test itself was built, so that the build cache
@@ -194,7 +201,9 @@ func (s *System) start(name string, command *exec.Cmd) {
 			s.t.Errorf("%s: %v", name, err)
 		}
 		if s.t.Failed() {
-			s.t.Logf("log of %s:\n%s", name, log)
+			const most = 16 << 10
+			text := log.String()
+			s.t.Logf("the log of %s ends with:\n%s", name, text[max(0, len(text)-most):])
 		}
 	})
 	s.processes[name] = process{command, stop}
@@ -212,23 +221,38 @@ func (s *System) Restart(program string) {
 }
 
 // Order tells the agent's storage node what happens to it (TestHelperAgent).
-func (s *System) Order(text string) {
+func (s *System) Order(text string) { s.OrderAgent(Agent, text) }
+
+// OrderAgent is Order for any agent.
+func (s *System) OrderAgent(program, text string) {
 	s.t.Helper()
-	_, err := fmt.Fprintln(s.agent, text)
+	_, err := fmt.Fprintln(s.agents[program], text)
 	must(s.t, err)
 }
 
 // Kubectl runs kubectl-distort and returns what it prints.
 func (s *System) Kubectl(args ...string) string {
 	s.t.Helper()
-	command := exec.CommandContext(s.t.Context(), "go", append([]string{"run", "./modules/manager/cmd/kubectl-distort", "--kubeconfig=" + s.Kubeconfig}, args...)...)
-	command.Dir = repository(s.t)
-	command.Env = append(command.Environ(), "CGO_ENABLED=0") // as the images are built, whose packages are in Go's cache
-	out, err := command.CombinedOutput()
+	out, err := s.Plugin(args...)
 	if err != nil {
 		s.t.Fatalf("kubectl distort %v: %v\n%s", args, err, out)
 	}
-	return string(out)
+	return out
+}
+
+// Plugin is Kubectl for a command that may fail.
+func (s *System) Plugin(args ...string) (string, error) {
+	plugin := filepath.Join(s.built, "kubectl-distort")
+	if _, err := os.Stat(plugin); err != nil {
+		command := exec.CommandContext(s.t.Context(), "go", "build", "-ldflags=-w", "-o", plugin, "./modules/manager/cmd/kubectl-distort")
+		command.Dir = repository(s.t)
+		command.Env = append(command.Environ(), "CGO_ENABLED=0") // as the images are built, whose packages are in Go's cache
+		if out, err := command.CombinedOutput(); err != nil {
+			s.t.Fatalf("build kubectl-distort: %v\n%s", err, out)
+		}
+	}
+	out, err := exec.CommandContext(s.t.Context(), plugin, append([]string{"--kubeconfig=" + s.Kubeconfig}, args...)...).CombinedOutput()
+	return string(out), err
 }
 
 // PID is the process of a program.

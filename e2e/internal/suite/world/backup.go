@@ -48,8 +48,10 @@ func (w *World) LoseCluster(wipeDrives bool) {
 	ctx := w.T.Context()
 	w.Must(w.Lab.Rebuild(ctx))
 	if wipeDrives {
-		for _, serial := range w.drives {
-			w.On(Storage, "blkdiscard --force --zeroout "+DrivePath(serial))
+		for _, node := range w.stores {
+			for _, serial := range node.Drives[:w.perNode] {
+				w.On(node.Name, "blkdiscard --force --zeroout "+DrivePath(serial))
+			}
 		}
 		w.drives, w.perNode = nil, 0
 	}

@@ -2,9 +2,13 @@ package world
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/install"
@@ -115,6 +119,21 @@ func (w *World) Provide(b suite.Backend) {
 	}
 }
 
+// ProvideApart is Provide for backends on drives, each of which keeps its drives for itself.
+func (w *World) ProvideApart(backends ...suite.Backend) {
+	w.T.Helper()
+	for _, b := range backends {
+		w.Provide(b)
+		var claims v1alpha1.NVMeDeviceClaimList
+		w.Must(w.Client().List(w.T.Context(), &claims))
+		for _, claim := range claims.Items {
+			if claim.Spec.Layout == "" {
+				w.Must(w.Client().Patch(w.T.Context(), &claim, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"layout":%q}}`, b.Name))))
+			}
+		}
+	}
+}
+
 // ImportPool does what a storage node does at boot, and creates the pool the first time. It follows a Provide for a pool.
 func (w *World) ImportPool(ctx context.Context, node string) (guid string, err error) {
 	guest, err := w.Lab.Guest(node)
@@ -163,11 +182,11 @@ func (w *World) releaseStorage() {
 	w.drives, w.perNode, w.hasPool = nil, 0, false
 }
 
-// Configure adds a value to the lab's installation, until the test ends.
-func (w *World) Configure(value string) {
+// Configure adds values to the lab's installation, until the test ends.
+func (w *World) Configure(values ...string) {
 	w.T.Helper()
-	if !slices.Contains(w.values, value) {
-		w.values = append(w.values, value)
+	if values = slices.DeleteFunc(values, func(v string) bool { return slices.Contains(w.values, v) }); len(values) > 0 {
+		w.values = append(w.values, values...)
 		suite.Upgrade(w.T, w.Lab, install.Chart{Values: w.values})
 	}
 }

@@ -41,6 +41,7 @@ type Process struct {
 	Exporter *export.Exporter
 	Manager  gpt.Partitioner
 	ZFS      *zfs.Manager
+	LVM      *lvm.Host
 	Target   export.KernelTarget
 
 	node *Node
@@ -76,6 +77,7 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	if err != nil {
 		t.Fatal(err)
 	}
+	p.LVM = host.LVM
 	if n.SPDK != nil {
 		host.SPDK = &app.SPDK{Client: n.dial(), Bus: pci.New(n.Sysfs), Kernel: n, KeyDir: spdk.KeyDirBeside(n.SPDK.Socket())}
 	}

@@ -30,7 +30,8 @@ import (
 //
 // The node has one drive, or so many that answer at once, which are instant.Serial's.
 // Lines on standard input change it: "use DEVICE" and "free DEVICE" of the one drive;
-// "restart" ends the agent and starts another one on the same node.
+// "restart" ends the agent and starts another one on the same node. After "stop" it logs
+// "stopped", and the next one waits for "start". With DISTORT_HELPER_POOL the node has LVM, and a pool of that GUID.
 func TestHelperAgent(t *testing.T) {
 	kubeconfig := os.Getenv("DISTORT_HELPER_KUBECONFIG")
 	if kubeconfig == "" {
@@ -51,6 +52,10 @@ func TestHelperAgent(t *testing.T) {
 	node := agenttest.NewNode(o.NodeName, os.Getenv("DISTORT_HELPER_SERIAL"), scenario.DriveSize)
 	process := node.Boot(t, nil)
 	host := app.Host{Hardware: node, Media: media.NewProber(node.Drive.Runner(), node, node.Drive), Manager: process.Manager, ZFS: process.ZFS, Target: process.Target, Placeholders: node.Placeholders()}
+	if guid := os.Getenv("DISTORT_HELPER_POOL"); guid != "" {
+		node.Pools.Import("tank", guid, 4*scenario.DriveSize)
+		host.LVM = process.LVM
+	}
 	if drives := os.Getenv("DISTORT_HELPER_DRIVES"); drives != "" {
 		count, err := strconv.Atoi(drives)
 		if err != nil {
@@ -62,15 +67,15 @@ func TestHelperAgent(t *testing.T) {
 	if host.Key.Key, err = nodekey.Generate(); err != nil {
 		t.Fatal(err)
 	}
-	restart := make(chan struct{})
-	go obey(node, restart)
+	stops, starts := make(chan struct{}), make(chan struct{})
+	go obey(node, stops, starts)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	for ctx.Err() == nil {
 		life, end := context.WithCancel(ctx)
 		go func() {
 			select {
-			case <-restart:
+			case <-stops:
 			case <-life.Done():
 			}
 			end()
@@ -80,6 +85,11 @@ func TestHelperAgent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		logger.Info("stopped")
+		select {
+		case <-starts:
+		case <-ctx.Done():
+		}
 	}
 }
 
@@ -87,7 +97,7 @@ func TestHelperAgent(t *testing.T) {
 const instantDrive = 16 << 30
 
 // obey does what standard input says, until it ends.
-func obey(node *agenttest.Node, restart chan<- struct{}) {
+func obey(node *agenttest.Node, stops, starts chan<- struct{}) {
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		switch order, device, _ := strings.Cut(lines.Text(), " "); order {
@@ -96,7 +106,12 @@ func obey(node *agenttest.Node, restart chan<- struct{}) {
 		case "free":
 			node.Use(device, "")
 		case "restart":
-			restart <- struct{}{}
+			stops <- struct{}{}
+			starts <- struct{}{}
+		case "stop":
+			stops <- struct{}{}
+		case "start":
+			starts <- struct{}{}
 		}
 	}
 }
