@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
+	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -101,7 +103,19 @@ func New(ctx context.Context, o Options) (*Server, error) {
 }
 
 // Run does the work that no call asks for, until the context of New ends.
-func (s *Server) Run(ctx context.Context) { s.protection.Run(ctx) }
+func (s *Server) Run(ctx context.Context) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { s.protection.Run(ctx) })
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(abandonedPeriod):
+			s.deleteAbandoned(ctx)
+		}
+	}
+}
 
 // CacheOptions are those of a cache that sees what the service needs: of the
 // volumes only those in the driver's namespace.
