@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/e2e/internal/measure/programs"
 	"github.com/distort-io/distort/e2e/internal/walk"
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -62,7 +63,29 @@ func TestWalk(t *testing.T) {
 		return "", nil
 	})
 	c.runHolders()
+	c.restoreFromFullStorage(640, map[string]string{"transport": "tcp", "volume-manager": "lvm-thin"})
+	c.restoreFromFullStorage(2560, map[string]string{"transport": "tcp", "target-backend": "zfs"})
 	walk.Run(t, c, o)
+}
+
+// restoreFromFullStorage restores a volume that takes more than half of its drive or pool, which the walk's never do.
+func (c *cluster) restoreFromFullStorage(mib int64, class map[string]string) {
+	volume := func(name string) *walk.Volume {
+		return &walk.Volume{Name: fmt.Sprint(name, mib), Node: "consumer-a", Content: walk.Content{MiB: mib}}
+	}
+	source, restored, snapshot := volume("source"), volume("restored"), &walk.Snapshot{Name: "full"}
+	c.Create(source, walk.Request{Parameters: class})
+	c.Start(source)
+	c.Write(source, "kept")
+	c.Stop(source)
+	c.Snapshot(snapshot, source, "")
+	c.Create(restored, walk.Request{Parameters: class, Snapshot: snapshot})
+	if got := c.Read(restored); restored.Handle.Kind != handle.VolumeMirror || !slices.Equal(got.Files, []string{"kept"}) {
+		c.t.Fatalf("%s has %+v, want a copy with the file", restored.Handle, got)
+	}
+	c.Delete(restored)
+	c.DeleteSnapshot(snapshot)
+	c.Delete(source)
 }
 
 // poolOf is the GUID of the pool that each of the first three nodes has.

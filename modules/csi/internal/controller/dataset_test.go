@@ -62,8 +62,8 @@ func TestCopyOfAPoolHasTypeAndKeyOfItsSource(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	source := fromVolume(h.created("source", dataset))
 	for says, r := range map[string]*csi.CreateVolumeRequest{
-		"type of its source, filesystem": createRequest("copy", pool, source),
-		"has the key of its source":      createRequest("copy", dataset, source, func(r *csi.CreateVolumeRequest) { r.Parameters["encryption-secret"] = "key" }),
+		"only one of the two is a dataset": createRequest("copy", pool, source),
+		"the source has no key":            createRequest("copy", dataset, source, func(r *csi.CreateVolumeRequest) { r.Parameters["encryption-secret"] = "key" }),
 	} {
 		_, err := h.CreateVolume(h.within(enough), r)
 		wantError(t, err, codes.InvalidArgument, says)

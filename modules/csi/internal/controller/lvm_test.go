@@ -21,7 +21,7 @@ func TestOnlyThinLogicalVolumesHaveSnapshots(t *testing.T) {
 	s, err := h.snapshot("snap-2", h.created("thin", withManager("lvmthin")))
 	h.must(err)
 	_, err = h.CreateVolume(h.within(enough), createRequest("copy", onSPDK, fromSnapshot(s.GetSnapshotId())))
-	wantError(t, err, codes.InvalidArgument, `which has volume-manager "lvm-thin"`)
+	wantError(t, err, codes.FailedPrecondition, `the source has volume-manager "lvm-thin"`, "cannot mirror")
 	_, err = h.CreateVolume(h.within(enough), createRequest("wrong", onSPDK, withManager("lvm")))
 	wantError(t, err, codes.InvalidArgument, `needs target-backend "kernel"`)
 }

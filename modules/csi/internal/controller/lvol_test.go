@@ -35,7 +35,7 @@ func TestRateLimitsChangeAsFarAsTheyAreNamed(t *testing.T) {
 	wantError(t, h.modify(brief, id, map[string]string{"rw-ios-per-sec": "0"}), codes.DeadlineExceeded, "not read back yet")
 }
 
-func TestCopiesOfLogicalVolumesStayWithTheirBackend(t *testing.T) {
+func TestCopiesOfLogicalVolumesNeedAMirrorToLeaveTheirBackend(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	source := h.created("source", onSPDK)
 	s, err := h.snapshot("snap-1", source)
@@ -50,11 +50,10 @@ func TestCopiesOfLogicalVolumesStayWithTheirBackend(t *testing.T) {
 		t.Errorf("sources: %+v", got)
 	}
 	for says, r := range map[string]*csi.CreateVolumeRequest{
-		`which has target-backend "spdk"`:   createRequest("pvc-1", pool, fromSnapshot(s.GetSnapshotId())),
-		`which has target-backend "zfs"`:    createRequest("pvc-1", onSPDK, fromVolume(h.created("zvol", pool))),
-		`which has target-backend "kernel"`: createRequest("pvc-1", onSPDK, fromVolume(h.created("partition"))),
+		`the source has target-backend "spdk"`: createRequest("pvc-1", pool, fromSnapshot(s.GetSnapshotId())),
+		`the source has target-backend "zfs"`:  createRequest("pvc-1", onSPDK, fromVolume(h.created("zvol", pool))),
 	} {
 		_, err := h.CreateVolume(h.within(enough), r)
-		wantError(t, err, codes.InvalidArgument, "target-backend", says)
+		wantError(t, err, codes.FailedPrecondition, "cannot mirror", says)
 	}
 }

@@ -53,10 +53,10 @@ func TestWhatPartitionsCannotDoIsRefusedWithTheReason(t *testing.T) {
 		"delete that of tomorrow": {deleteSnapshot("lvolsnap::s:" + otherUID), codes.InvalidArgument, []string{"unknown kind"}},
 		"clone": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{
 			Volume: &csi.VolumeContentSource_VolumeSource{VolumeId: id},
-		}}), codes.InvalidArgument, []string{"neither restored nor cloned"}},
-		"restore": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Snapshot{
+		}}), codes.InvalidArgument, []string{"a clone needs a snapshot"}},
+		"restore what never was": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Snapshot{
 			Snapshot: &csi.VolumeContentSource_SnapshotSource{SnapshotId: "s"},
-		}}), codes.InvalidArgument, []string{"neither restored nor cloned"}},
+		}}), codes.NotFound, nil},
 	} {
 		t.Run(name, func(t *testing.T) { wantError(t, c.err, c.code, c.says...) })
 	}

@@ -127,7 +127,7 @@ func TestAVolumeIsMadeOfASnapshotOrOfAVolume(t *testing.T) {
 		h.requests.Take()
 		r, err := h.CreateVolume(h.within(enough), createRequest(name, pool, from))
 		h.must(err)
-		h.wantRequests("POST volumes")
+		h.wantRequests("GET nvmepartitions/NAME", "GET volumes/NAME", "GET volumemirrors/NAME", "POST volumes")
 		if r.GetVolume().GetContentSource() == nil {
 			t.Errorf("%s: the answer names no source: %v", name, r)
 		}
@@ -241,7 +241,7 @@ func (h *harness) formatted(name string, t v1alpha1.FilesystemType) {
 	shows(h, key, func(v *v1alpha1.Volume) bool { return v.Status.Filesystem != nil })
 }
 
-// ... and its block size, which ZFS cannot change: another one is refused before anything
+// ... and its block size, which ZFS cannot change: where no node can copy the data, another one is refused before anything
 // is made, of a volume and of its snapshot.
 func TestAVolumeHasTheBlockSizeOfItsSource(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
@@ -254,7 +254,7 @@ func TestAVolumeHasTheBlockSizeOfItsSource(t *testing.T) {
 	for i, from := range []func(*csi.CreateVolumeRequest){fromVolume(volume), fromSnapshot(snapshot.GetSnapshotId())} {
 		name := []string{"pvc-2", "pvc-3"}[i]
 		_, err := h.CreateVolume(h.within(enough), createRequest(name, pool, from, blocks("4096")))
-		wantError(t, err, codes.InvalidArgument, "blocksize 4096", "8192")
+		wantError(t, err, codes.FailedPrecondition, "blocksize 4096", "8192")
 		_, err = h.CreateVolume(h.within(enough), createRequest(name, pool, from, blocks("8192")))
 		h.must(err)
 	}

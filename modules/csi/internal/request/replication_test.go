@@ -28,9 +28,10 @@ func TestOneReplicaIsAPlainVolume(t *testing.T) {
 	var fingerprints []string
 	for _, parameters := range []map[string]string{nil, {"replicas": "1"}} {
 		c, err := request.ParseCreateVolume(valid(func(r *create) { r.Parameters = parameters }), defaults)
-		fingerprint, _ := c.Fingerprint()
-		if fingerprints = append(fingerprints, fingerprint); err != nil || c.ObjectKind() != v1alpha1.KindNVMePartition || fingerprint != fingerprints[0] {
-			t.Errorf("%v: %s with the fingerprint %s, %v", parameters, c.ObjectKind(), fingerprint, err)
+		o, _ := c.Object()
+		fingerprint := o.GetRequestFingerprint()
+		if fingerprints = append(fingerprints, fingerprint); err != nil || o.GetReference().Kind != v1alpha1.KindNVMePartition || fingerprint != fingerprints[0] {
+			t.Errorf("%v: %s with the fingerprint %s, %v", parameters, o.GetReference().Kind, fingerprint, err)
 		}
 	}
 }
