@@ -44,6 +44,12 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [csinodes]
     verbs: [get]
+  {{- if .Values.snapshots.enabled }}
+  # The UID for an event on a snapshot whose drive is given up.
+  - apiGroups: [snapshot.storage.k8s.io]
+    resources: [volumesnapshots]
+    verbs: [get]
+  {{- end }}
   {{- if or .Values.drainGuard .Values.autoscalerGuard }}
   # Cordons, and the annotations for autoscalers. A policy refuses any other change.
   - apiGroups: [""]

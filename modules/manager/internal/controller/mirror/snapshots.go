@@ -1,15 +1,14 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -69,7 +68,7 @@ func (r *Reconciler) warnSnapshots(ctx context.Context, place string, givenUp fu
 			source = replicas[i]
 		}
 		if why := givenUp(source); why != "" {
-			for _, o := range concernedBy(c.Snapshot) {
+			for _, o := range r.concernedBy(ctx, c.Snapshot) {
 				r.Recorder.Eventf(o, nil, corev1.EventTypeWarning, reasonSnapshotStays, "Replicate",
 					"The snapshot stays on node %s, although %s; %s", c.Spec.NodeName, why, c.Consequence())
 			}
@@ -78,15 +77,14 @@ func (r *Reconciler) warnSnapshots(ctx context.Context, place string, givenUp fu
 	return nil
 }
 
-// concernedBy are a Snapshot and its VolumeSnapshot, after whose UID csi-snapshotter names it.
-func concernedBy(s *v1alpha1.Snapshot) []runtime.Object {
-	namespace, name, requested := strings.Cut(s.Annotations[v1alpha1.RequestedByAnnotation], "/")
-	if !requested {
+// concernedBy are a Snapshot and its VolumeSnapshot, if that can be read.
+func (r *Reconciler) concernedBy(ctx context.Context, s *v1alpha1.Snapshot) []runtime.Object {
+	ref := &corev1.ObjectReference{APIVersion: "snapshot.storage.k8s.io/v1", Kind: "VolumeSnapshot"}
+	ref.Namespace, ref.Name, _ = strings.Cut(s.Annotations[v1alpha1.RequestedByAnnotation], "/")
+	o := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
+	if ref.Name == "" || r.Live.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, o) != nil {
 		return []runtime.Object{s}
 	}
-	parent, _ := v1alpha1.ReplicaOf(s)
-	return []runtime.Object{s, &corev1.ObjectReference{
-		APIVersion: "snapshot.storage.k8s.io/v1", Kind: "VolumeSnapshot", Namespace: namespace, Name: name,
-		UID: types.UID(strings.TrimPrefix(cmp.Or(parent.Name, s.Name), "snapshot-")),
-	}}
+	ref.UID = o.UID
+	return []runtime.Object{s, ref}
 }
