@@ -34,7 +34,7 @@ type driveAudit struct {
 	partitionLimit *int32
 	// group is nil for a drive without a volume group.
 	group *groupAudit
-	// objects is how many NVMePartitions the drive had.
+	// objects is how many NVMePartitions and Snapshots the drive had.
 	objects       int
 	orphans       []v1alpha1.Orphan
 	orphanedBytes int64
@@ -57,12 +57,14 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 	}
 	// A thin pool fills without a change by this agent.
 	thin := last.group != nil && last.group.Manager == v1alpha1.VolumeManagerLVMThin
-	partitions, err := objects.OnDrive(ctx, r.Client, d.Serial)
-	count := len(partitions)
-	if ok && err == nil && !thin && len(last.orphans) == 0 && count == last.objects && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
+	before, err := r.partsOf(ctx, s.serial)
+	if ok && err == nil && !thin && len(last.orphans) == 0 && len(before) == last.objects && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
 		return
 	}
-	found, err := r.compareDrive(ctx, s)
+	var found driveAudit
+	if err == nil {
+		found, err = r.compareDrive(ctx, s, before)
+	}
 	if err != nil && p.changes != changes && !errors.Is(err, context.DeadlineExceeded) {
 		// This agent may have given the drive another layout since the probe.
 		delete(r.probes, d.Serial)
@@ -75,18 +77,14 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 		log.FromContext(ctx).Info("table of the drive could not be compared with the partitions", "serial", d.Serial, "reason", err.Error())
 		return
 	}
-	found.changes, found.probed, found.objects = changes, p.at, count
+	found.changes, found.probed, found.objects = changes, p.at, len(before)
 	r.audits[d.Serial] = found
 	s.audit = &found
 }
 
 // compareDrive reads the table between two reads of the objects: what is created or deleted
 // meanwhile is neither an orphan nor missing.
-func (r *Reporter) compareDrive(ctx context.Context, s *observation) (driveAudit, error) {
-	before, err := r.partsOf(ctx, s.serial)
-	if err != nil {
-		return driveAudit{}, err
-	}
+func (r *Reporter) compareDrive(ctx context.Context, s *observation, before map[types.UID]part) (driveAudit, error) {
 	bounded, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	table, err := r.Tables.List(bounded, s.drives[0], s.found.Verdict)
