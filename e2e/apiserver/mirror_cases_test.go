@@ -24,6 +24,7 @@ func mirrorRefusals() []refusal {
 		keep("spec", "the kind of the replicas is immutable", mirror, onPools),
 		keep("spec", "minCurrentReplicas is immutable", mirror, func(m *aMirror) { m.Spec.MinCurrentReplicas = 2 }),
 		keep("spec", "origin is immutable", mirror, func(m *aMirror) { m.Spec.Origin = "another" }),
+		keep("spec", "seed is immutable", mirror, func(m *aMirror) { m.Spec.Seed = &v1alpha1.MirrorSeed{Backend: "zfs", Size: mib} }),
 		keep("spec.partition", "transport is immutable", mirror, func(m *aMirror) { m.Spec.Partition.Transport = v1alpha1.TransportRDMA }),
 	}
 }

@@ -189,7 +189,7 @@ func completeObjects() []client.Object {
 		Current: "1/2", Rebuild: "40%", Holder: &v1alpha1.MirrorHolder{NodeID: "consumer-a", ID: uidA},
 		Conditions: append(condition(v1alpha1.ConditionReplicated), condition(v1alpha1.ConditionMigrating)...),
 	}
-	m.Status.Conditions[0].Message = "1 of 2 replicas are current"
+	m.Status.Conditions[0].Message, m.Status.Verdict = "1 of 2 replicas are current", p.Status.Verdict
 	for _, text := range []*string{
 		&d.Spec.TotalText, &d.Status.FreeText, &r.Status.TotalText, &r.Status.FreeText, &p.Status.SizeText, &v.Status.SizeText, &s.Status.SizeText,
 	} {

@@ -214,7 +214,7 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 
 		"a source": {func(r *create) {
 			r.VolumeContentSource = &csi.VolumeContentSource{}
-		}, []string{"volume_content_source", "neither restored nor cloned"}},
+		}, []string{"volume_content_source", "neither a snapshot nor a volume"}},
 		"mutable parameters": {func(r *create) { r.MutableParameters = map[string]string{"iops": "canary"} }, []string{`mutable_parameters "iops"`, "cannot change; want replicas"}},
 	} {
 		t.Run(name, func(t *testing.T) {
