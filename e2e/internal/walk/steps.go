@@ -1,7 +1,6 @@
 package walk
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -74,11 +73,7 @@ func (w *walk) restore() {
 }
 
 func (w *walk) clone() {
-	r, b := Request{Clone: w.current()}, backend.Of(w.object())
-	if !b.Snapshots {
-		r.Refusal = "a clone needs a snapshot"
-	}
-	w.add(r, w.current().Content, pick(w.random, append(w.backends(), b.MirrorName())))
+	w.add(Request{Clone: w.current()}, w.current().Content, pick(w.random, append(w.backends(), backend.Of(w.object()).MirrorName())))
 }
 
 // add creates a volume, which becomes the current one.
@@ -93,7 +88,7 @@ func (w *walk) add(r Request, source Content, on string) {
 		r.Parameters["target-backend"] = zfs
 	}
 	if replicas > len(without(w.Nodes[on], w.evacuated)) {
-		r.Refusal = cmp.Or(r.Refusal, "can hold")
+		r.Refusal = "can hold"
 	}
 	v := &Volume{Name: fmt.Sprint("v", w.number), Content: Content{MiB: source.MiB + growthMiB*w.random.Int64N(2), Files: slices.Clone(source.Files)}}
 	w.t.Logf("  %s with %d MiB and %d replicas on %s", v.Name, v.MiB, replicas, on)

@@ -6,7 +6,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// SeedName is the name of the replica that v1alpha1.MirrorSeed describes, for the volume with this handle.
+// SeedName is the name of the temporary replica that v1alpha1.MirrorSeed describes, for the volume with this handle.
 func SeedName(volume handle.Handle) string {
 	return identity.ReplicaName(volume.Name, "seed-"+volume.UID)
 }

@@ -77,7 +77,7 @@ type VolumeMirrorSpec struct {
 	// Volume is the same for replicas on pools.
 	// +optional
 	Volume *VolumeSpec `json:"volume,omitempty"`
-	// Seed is set if no replica can be a clone of the source, because the source has another backend or its
+	// Seed is set if no replica can be a clone of the source, because the source has no snapshots or another backend, or its
 	// drive or pool cannot take the volume.
 	// +optional
 	Seed *MirrorSeed `json:"seed,omitempty"`
@@ -102,15 +102,19 @@ type VolumeMirrorSpec struct {
 	SkipUnreadable string `json:"skipUnreadable,omitempty"`
 }
 
-// MirrorSeed describes a temporary first replica: a clone beside the source, to which nothing is written. It is
-// removed when another replica has been copied from it, and only then can the volume be used.
+// MirrorSeed describes what a volume is copied from, before it can be used. If the source has snapshots, that is a
+// temporary first replica: a clone beside the source, to which nothing is written.
 type MirrorSeed struct {
 	// Backend is that of the source.
-	// +kubebuilder:validation:Enum=lvm-thin;spdk;zfs
+	// +kubebuilder:validation:Enum=partition;lvm;lvm-thin;spdk;zfs
 	Backend string `json:"backend"`
 	// Size of the source in bytes.
 	// +kubebuilder:validation:Minimum=1
 	Size int64 `json:"size"`
+	// Volume is the handle of a source that has no snapshots. Its own VolumeMirror writes the first replica of this one.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	Volume string `json:"volume,omitempty"`
 	// Encryption is that of a source which ZFS encrypts.
 	// +optional
 	Encryption *Encryption `json:"encryption,omitempty"`
@@ -269,7 +273,7 @@ type VolumeMirrorStatus struct {
 	// NeedsRestart is written by a holder whose pods use a device that no new mirror can be put under.
 	// +optional
 	NeedsRestart bool `json:"needsRestart,omitempty"`
-	// Replicas are the volume's, with those that replace others.
+	// Replicas are the volume's, with those that replace others, and the first one of a clone that is being copied.
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=16

@@ -569,12 +569,14 @@ spec:
                 type: integer
               seed:
                 description: |-
-                  Seed is set if no replica can be a clone of the source, because the source has another backend or its
+                  Seed is set if no replica can be a clone of the source, because the source has no snapshots or another backend, or its
                   drive or pool cannot take the volume.
                 properties:
                   backend:
                     description: Backend is that of the source.
                     enum:
+                    - partition
+                    - lvm
                     - lvm-thin
                     - spdk
                     - zfs
@@ -597,6 +599,11 @@ spec:
                     format: int64
                     minimum: 1
                     type: integer
+                  volume:
+                    description: Volume is the handle of a source that has no snapshots.
+                      Its own VolumeMirror writes the first replica of this one.
+                    maxLength: 128
+                    type: string
                 required:
                 - backend
                 - size
@@ -1296,7 +1303,8 @@ spec:
                 description: Rebuild is the progress of a rebuild, such as "40%".
                 type: string
               replicas:
-                description: Replicas are the volume's, with those that replace others.
+                description: Replicas are the volume's, with those that replace others,
+                  and the first one of a clone that is being copied.
                 items:
                   description: Replica is one NVMePartition or Volume of a replicated
                     volume.

@@ -43,6 +43,12 @@ func (s *Server) createCopy(ctx context.Context, want request.CreateVolume, limi
 	if len(clones)+len(copies) == 0 {
 		return nil, refusal
 	}
+	if v := sources[0].mirrored; v != nil {
+		if _, err := s.ensureMirror(ctx, v); err != nil {
+			return nil, fmt.Errorf("volume_content_source: %w", err)
+		}
+		copies[0].Seed.Volume = want.Source.Handle.String()
+	}
 	if want.Source.Content.GetVolume() != nil {
 		s.flush(ctx, want.Source.Handle, claimOf(want))
 	}
@@ -102,6 +108,8 @@ func (c content) keyFor(want request.CreateVolume) *v1alpha1.Encryption {
 // refusesClone says what the class asks for that a clone cannot have; it is empty if there is nothing.
 func (c content) refusesClone(want request.CreateVolume) string {
 	switch wanted := backend.For(want.Kind, want.Backend, want.VolumeManager); {
+	case c.mirrored != nil:
+		return "a " + c.backend.Noun + " has no snapshots"
 	case c.backend != wanted:
 		return fmt.Sprintf("the class has %s and the source has %s", request.Selector(wanted), request.Selector(c.backend))
 	case c.keyFor(want) == nil && want.OnPool.Encryption != nil:
@@ -132,11 +140,36 @@ func (s *Server) refusesCopy(ctx context.Context, c content, want request.Create
 	case want.Security.TLS && c.backend.Target == v1alpha1.BackendSPDK:
 		return refusef(request.ErrInvalid, "parameter %s \"true\": SPDK would send the data without TLS", request.ParameterTLS)
 	}
+	if err := s.refusesMirror(ctx, c, want); err != nil {
+		return err
+	}
 	if node, err := s.knownNode(ctx, c.node); err != nil || !node.mirrors {
 		return refusef(errState, "node %s cannot mirror: it needs a CSI plugin, and the kernel modules that kubectl distort preflight names", c.node)
 	}
 	if alive, err := s.alive(ctx, c.node); !alive {
 		return cmp.Or(err, refusef(errNotYet, "node %s is down", c.node))
+	}
+	return nil
+}
+
+// refusesMirror is for a source without snapshots. Its node connects to the copy as it does to the source.
+func (s *Server) refusesMirror(ctx context.Context, c content, want request.CreateVolume) error {
+	if c.mirrored == nil {
+		return nil
+	}
+	domain, err := s.inventory.Domain(ctx, c.node)
+	has := v1alpha1.SecurityOf(c.mirrored)
+	switch t := want.Topology; {
+	case err != nil:
+		return err
+	case !isMirror(c.mirrored) && v1alpha1.Immovable(c.mirrored) != "":
+		return refusef(request.ErrInvalid, "%s", v1alpha1.Immovable(c.mirrored))
+	case has.TLS != want.Security.TLS:
+		return refusef(request.ErrInvalid, "parameter %s \"%t\": must be as for the source", request.ParameterTLS, want.Security.TLS)
+	case want.Security.Authentication == v1alpha1.AuthenticationRequired && cmp.Or(has.Authentication, s.authentication) != v1alpha1.AuthenticationRequired:
+		return refusef(request.ErrInvalid, "parameter %s %q: must be as for the source", request.ParameterAuthentication, want.Security.Authentication)
+	case t != nil && len(t.Requisite) > 0 && !slices.Contains(t.Requisite, domain):
+		return refusef(errNoCapacity, "the source is in network domain %q, requested are %v", domain, t.Requisite)
 	}
 	return nil
 }

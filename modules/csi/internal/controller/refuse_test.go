@@ -53,7 +53,7 @@ func TestWhatPartitionsCannotDoIsRefusedWithTheReason(t *testing.T) {
 		"delete that of tomorrow": {deleteSnapshot("lvolsnap::s:" + otherUID), codes.InvalidArgument, []string{"unknown kind"}},
 		"clone": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Volume{
 			Volume: &csi.VolumeContentSource_VolumeSource{VolumeId: id},
-		}}), codes.InvalidArgument, []string{"a clone needs a snapshot"}},
+		}}), codes.FailedPrecondition, []string{"a partition has no snapshots", "cannot mirror"}},
 		"restore what never was": {source(&csi.VolumeContentSource{Type: &csi.VolumeContentSource_Snapshot{
 			Snapshot: &csi.VolumeContentSource_SnapshotSource{SnapshotId: "s"},
 		}}), codes.NotFound, nil},

@@ -28,6 +28,8 @@ type content struct {
 	// storage is that of the replica that it is, or is a snapshot of. Where that has gone it is nil,
 	// and distort-agent refuses what does not fit.
 	storage *model.Storage
+	// mirrored is its volume if that has no snapshots, so that only a mirror over it can copy it.
+	mirrored v1alpha1.Slice
 }
 
 // contents returns the copies of a snapshot or volume that can be used. Without an error there is at least one.
@@ -80,8 +82,6 @@ func (s *Server) volumeContents(ctx context.Context, h handle.Handle) (all []con
 		return nil, refusef(errState, "%s %s was imported, and has no clones", h.Kind, h.Name)
 	case !v.IsCarved():
 		return nil, refusef(errNotYet, "%s %s is not created yet", h.Kind, h.Name)
-	case request.CheckClone(v) != nil:
-		return nil, request.CheckClone(v)
 	}
 	replicas, err := s.replicasToCopy(ctx, v)
 	for _, r := range replicas {
@@ -89,6 +89,10 @@ func (s *Server) volumeContents(ctx context.Context, h handle.Handle) (all []con
 			stored: v1alpha1.HandleOf(r), node: r.GetTargetNode(), backend: backend.Of(r), storage: new(model.StorageOf(r)),
 			size: r.GetActualSize(), filesystem: r.GetFilesystemStatus(), encrypted: v1alpha1.SecurityOf(v).Encrypted,
 		})
+		if !backend.Of(r).Snapshots {
+			all[0].mirrored = v
+			break // the mirror chooses the replica that it reads
+		}
 	}
 	return all, err
 }

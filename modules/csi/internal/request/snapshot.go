@@ -62,14 +62,6 @@ func (CreateSnapshot) Suits(volume v1alpha1.Slice) error {
 	return nil
 }
 
-// CheckClone reports why a volume cannot be cloned; the error is ErrInvalid.
-func CheckClone(volume v1alpha1.Slice) error {
-	if b := backend.Of(volume); !b.Snapshots {
-		return invalidf("the source is a %s, and a clone needs a snapshot of it; first migrate it to one of these: %s", b.Noun, withSnapshots())
-	}
-	return nil
-}
-
 // Fingerprint is equal for a request and its retries and differs for another
 // snapshot of the same name.
 func (c CreateSnapshot) Fingerprint() (string, error) {

@@ -99,6 +99,9 @@ func (v *volume) prepare(ctx context.Context, o *v1alpha1.VolumeMirror, params i
 	h := o.Status.Holder
 	s := &state{Volume: v.String(), Holder: h.ID, Published: h.Published, Params: params, MinCurrent: int(o.Spec.MinCurrentReplicas)}
 	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
+		if other := v.otherUser(r.Name); other != "" {
+			return fmt.Errorf("%w: replica %s is still connected for volume %s", ErrAway, r.Name, other)
+		}
 		if r.Granted {
 			leg, err := v.Objects.Leg(ctx, o, r)
 			if err != nil {
@@ -126,6 +129,18 @@ func (v *volume) prepare(ctx context.Context, o *v1alpha1.VolumeMirror, params i
 		return err
 	}
 	return v.save(s)
+}
+
+// otherUser names another volume that has this replica as a leg, and will disconnect it: the source of a clone.
+func (v *volume) otherUser(replica string) string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for _, other := range v.volumes {
+		if s := other.state.Load(); other != v && s != nil && has(s.legs(), replica) {
+			return other.Name
+		}
+	}
+	return ""
 }
 
 // connect returns the legs that are up, in their order. Once one is, the others get Patience.

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -29,6 +30,9 @@ func (p *plan) effects(namespace string) (all []effect) {
 	}
 	for i := range p.Status.Replicas {
 		r := &p.Status.Replicas[i]
+		if p.atSource(r.Name) != nil {
+			continue
+		}
 		f := p.facts[r.Name]
 		switch a := f.attachment; {
 		case a != nil && a.Spec.AttachmentID != r.AttachmentID && !v1alpha1.Deleting(a):
@@ -37,6 +41,7 @@ func (p *plan) effects(namespace string) (all []effect) {
 			all = append(all, create(p.newAttachment(r, namespace)))
 		}
 		switch {
+		case p.isGuest(r.Name):
 		case f.volume == nil && r.UID == "" && r.State != v1alpha1.ReplicaRemoving:
 			all = append(all, create(p.newReplica(r, namespace)))
 		case f.volume == nil, v1alpha1.Deleting(f.volume):
@@ -99,7 +104,7 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 		annotations[v1alpha1.BindingAnnotation] = p.binding().String()
 	}
 	if r.State != v1alpha1.ReplicaCurrent {
-		annotations[v1alpha1.BlockSizeAnnotation] = p.blockSize()
+		annotations[v1alpha1.BlockSizeAnnotation] = cmp.Or(p.source, p).blockSize()
 	}
 	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
 	v.SetAnnotations(annotations)

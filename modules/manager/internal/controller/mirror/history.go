@@ -22,7 +22,9 @@ func (p *plan) annotate(v v1alpha1.Slice) {
 		return
 	}
 	for _, r := range p.Status.Replicas {
-		if since := r.Since.Truncate(time.Second); r.State != v1alpha1.ReplicaCurrent && since.After(v1alpha1.TimeIn(v, v1alpha1.AheadSinceAnnotation)) {
+		// Objects from before a guest was current would have it copied again.
+		behind := r.State != v1alpha1.ReplicaCurrent && !p.isGuest(r.Name) || r.Name == guestName(p.VolumeMirror)
+		if since := r.Since.Truncate(time.Second); behind && since.After(v1alpha1.TimeIn(v, v1alpha1.AheadSinceAnnotation)) {
 			v1alpha1.SetTimeIn(v, v1alpha1.AheadSinceAnnotation, since)
 		}
 	}
@@ -49,7 +51,7 @@ func (p *plan) distrust() {
 	chosen, reported := v1alpha1.TimeIn(p, v1alpha1.ChosenAnnotation), map[string]string{}
 	for _, r := range p.members() {
 		v := p.facts[r.Name].volume
-		if v == nil {
+		if v == nil || p.isGuest(r.Name) {
 			continue
 		}
 		// No node knows of the future, and no choice could settle such a report.

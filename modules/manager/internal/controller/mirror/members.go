@@ -17,7 +17,7 @@ import (
 // adopt lists the replicas that come from a backup or were recovered. Nothing says which writes they have.
 func (p *plan) adopt() {
 	for _, name := range slices.Sorted(maps.Keys(p.facts)) {
-		if v := p.facts[name].volume; v != nil && !v1alpha1.Deleting(v) && p.Status.Replica(name) == nil && !retired(v) {
+		if v := p.facts[name].volume; v != nil && !v1alpha1.Deleting(v) && p.Status.Replica(name) == nil && !retired(v) && !p.isGuest(name) {
 			p.add(v1alpha1.Replica{Name: name}, v1alpha1.ReplicaStale, "its object was restored")
 		}
 	}
@@ -96,7 +96,7 @@ func (p *plan) missing() int32 {
 		n = min(n, cmp.Or(p.Spec.InitialReplicas, n))
 	}
 	for _, r := range p.members() {
-		if r.Replaces == "" && !p.isSeed(r.Name) {
+		if r.Replaces == "" && !p.temporary(r.Name) {
 			n--
 		}
 	}
@@ -110,6 +110,9 @@ func (p *plan) supply() {
 	}
 	state, message := v1alpha1.ReplicaStale, "it is new"
 	switch creating := !v1alpha1.MayHoldData(p.VolumeMirror); {
+	case p.awaitsGuest() && p.Status.Replica(guestName(p.VolumeMirror)) == nil:
+		return
+	case p.awaitsGuest(): // a lack of capacity shows before the copy
 	case creating && len(p.members()) == 0 && p.Spec.Seed != nil:
 		p.add(v1alpha1.Replica{Name: model.SeedName(p.VolumeHandle())}, v1alpha1.ReplicaCurrent, "")
 		return
@@ -126,7 +129,7 @@ func (p *plan) supply() {
 	var replaced []string
 	for _, r := range p.members() {
 		migrates := p.misplaced(r) != "" && r.Replaces == "" && !r.Leaving && !p.unopened() && !p.facts[r.Name].beingCopied
-		if (p.expired(r) || migrates) && p.replacementOf(r) == nil && !p.isSeed(r.Name) {
+		if (p.expired(r) || migrates) && p.replacementOf(r) == nil && !p.temporary(r.Name) {
 			replaced = append(replaced, r.Name)
 		}
 	}
@@ -142,6 +145,7 @@ func (p *plan) supply() {
 func (p *plan) forget() {
 	p.Status.Replicas = slices.DeleteFunc(p.Status.Replicas, func(r v1alpha1.Replica) bool {
 		f := p.facts[r.Name]
-		return r.State == v1alpha1.ReplicaRemoving && (f.volume == nil || v1alpha1.Deleting(f.volume)) && (f.attachment == nil || v1alpha1.Deleting(f.attachment))
+		return r.State == v1alpha1.ReplicaRemoving && (f.volume == nil || v1alpha1.Deleting(f.volume) || p.isGuest(r.Name)) &&
+			(f.attachment == nil || v1alpha1.Deleting(f.attachment))
 	})
 }

@@ -16,7 +16,7 @@ import (
 // replica that works, and is cancelled by whatever takes its reason away.
 func (p *plan) misplaced(r *v1alpha1.Replica) string {
 	switch f := p.facts[r.Name]; {
-	case f.volume == nil || !p.IsCarved() || p.isSeed(r.Name):
+	case f.volume == nil || !p.IsCarved() || p.temporary(r.Name):
 		return ""
 	case p.destination(r.Name) != "":
 		return "its migration was requested"

@@ -22,6 +22,8 @@ type facts struct {
 	beingCopied bool
 	// evacuated is why it must leave its drive or pool; empty if it may stay.
 	evacuated string
+	// clone is the mirror that a guest belongs to; nil for any other replica.
+	clone *v1alpha1.VolumeMirror
 }
 
 // plan is a mirror while it is decided on.
@@ -29,8 +31,10 @@ type plan struct {
 	*v1alpha1.VolumeMirror
 	// facts are by the name of the replica. They include objects that the status does not list yet.
 	facts map[string]facts
-	now   time.Time
-	newID func() string
+	// source is the plan of its awaitedMirror, or nil. It is only read.
+	source *plan
+	now    time.Time
+	newID  func() string
 	// rebuilder returns the holder that a node would be for a rebuild, or nil if it cannot be one.
 	rebuilder func(node string) *v1alpha1.MirrorHolder
 	// hasSlot reports whether one more rebuild may involve these nodes.
@@ -61,8 +65,10 @@ func (p *plan) decide() {
 			p.remove(r, "the volume is being deleted")
 		}
 	} else {
+		p.followSource()
 		p.retire()
 		p.supply()
+		p.admitGuest()
 		p.resize()
 		p.release()
 		p.chooseRebuilder()

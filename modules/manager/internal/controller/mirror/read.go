@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -41,7 +42,43 @@ func (r *Reconciler) read(ctx context.Context, reader client.Reader, name string
 			return nil, fmt.Errorf("read replica %s of VolumeMirror %s: %w", replica, name, err)
 		}
 	}
+	if h, awaited := awaitedMirror(m); awaited {
+		p.source, err = r.readSource(ctx, reader, h)
+	} else {
+		err = r.readGuests(ctx, reader, p)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the source or the clones of VolumeMirror %s: %w", name, err)
+	}
 	return p, nil
+}
+
+// readSource returns the plan of the mirror with this handle, or nil.
+func (r *Reconciler) readSource(ctx context.Context, reader client.Reader, h handle.Handle) (*plan, error) {
+	m := &v1alpha1.VolumeMirror{}
+	if err := reader.Get(ctx, client.ObjectKey{Name: h.Name}, m); err != nil || m.VolumeHandle() != h || !v1alpha1.MayHoldData(m) {
+		return nil, client.IgnoreNotFound(err)
+	}
+	return r.read(ctx, reader, h.Name)
+}
+
+// readGuests adds the facts of the first replica of each clone that waits for the mirror.
+func (r *Reconciler) readGuests(ctx context.Context, reader client.Reader, p *plan) error {
+	for _, request := range r.related(ctx, p.VolumeHandle().String()) {
+		clone := &v1alpha1.VolumeMirror{}
+		if err := reader.Get(ctx, request.NamespacedName, clone); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+		if h, _ := awaitedMirror(clone); h == p.VolumeHandle() && clone.Status.Replica(guestName(clone)) != nil {
+			f, err := r.readReplica(ctx, reader, clone, guestName(clone))
+			if err != nil {
+				return err
+			}
+			f.clone = clone
+			p.facts[guestName(clone)] = f
+		}
+	}
+	return nil
 }
 
 // replicasOf lists those of the status, and the objects that name the mirror.

@@ -11,6 +11,7 @@ func (p *plan) retire() {
 	for _, r := range p.members() {
 		r.Leaving = false
 	}
+	p.retireGuest()
 	if p.retireSeed(); len(p.sources()) > 0 {
 		p.endReplacements()
 		p.removeSurplus()
@@ -44,7 +45,7 @@ func (p *plan) removeSurplus() {
 	var settled, misplaced []*v1alpha1.Replica
 	for _, r := range sources {
 		switch {
-		case slices.Contains(sources, p.replacementOf(r)), p.isSeed(r.Name):
+		case slices.Contains(sources, p.replacementOf(r)), p.temporary(r.Name):
 		case p.misplaced(r) != "":
 			misplaced = append(misplaced, r)
 		default:
@@ -59,7 +60,7 @@ func (p *plan) removeSurplus() {
 		p.dismiss(r, why)
 	}
 	for _, r := range p.members() {
-		if !slices.Contains(sources, r) && !slices.Contains(best[:p.Spec.Replicas], p.Status.Replica(r.Replaces)) {
+		if !slices.Contains(sources, r) && !p.isGuest(r.Name) && !slices.Contains(best[:p.Spec.Replicas], p.Status.Replica(r.Replaces)) {
 			p.remove(r, why)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // A restore or clone that cannot stay beside its source begins with a seed; see v1alpha1.MirrorSeed. The seed is
-// an ordinary current replica to the node that copies. It does not count as one of the volume's, and is never replaced.
+// an ordinary current replica to the node that copies.
 
 func (p *plan) isSeed(name string) bool {
 	return p.Spec.Seed != nil && name == model.SeedName(p.VolumeHandle())

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -24,7 +25,7 @@ const (
 	byMirror = "mirror"
 	// byAwaitedSource finds the snapshots and clones that are not taken yet, by the UID of their source.
 	byAwaitedSource = "awaitedSource"
-	// byRelative finds mirrors by the storage nodes and the UIDs of their replicas.
+	// byRelative finds mirrors by the storage nodes and the UIDs of their replicas, and by their awaitedMirror.
 	byRelative = "relative"
 	// byRebuildingNode finds mirrors by their rebuildingNodes.
 	byRebuildingNode = "rebuildingNode"
@@ -48,14 +49,22 @@ func awaitedSource(o client.Object) []string {
 			return []string{string(o.Spec.Source.UID)}
 		}
 	case v1alpha1.Slice:
-		if source := o.GetSource().Volume; source != nil && !v1alpha1.MayHoldData(o) {
+		if source := o.GetSource().Volume; source != nil && !v1alpha1.MayHoldData(o) && !copiedByMirror(o) {
 			return []string{string(source.UID)}
 		}
 	}
 	return nil
 }
 
+func copiedByMirror(v v1alpha1.Slice) bool {
+	m := model.Of(v).Mirror
+	return m != nil && m.Spec.Seed != nil && m.Spec.Seed.Volume != ""
+}
+
 func relatives(o client.Object) (all []string) {
+	if h, awaited := awaitedMirror(model.Of(o.(v1alpha1.Slice)).Mirror); awaited {
+		all = append(all, h.String())
+	}
 	for _, r := range model.Of(o.(v1alpha1.Slice)).Replicas {
 		all = append(all, r.Node, string(r.UID))
 	}
@@ -118,9 +127,22 @@ func (r *Reconciler) concerned(ctx context.Context, o client.Object) (requests [
 	for _, source := range awaitedSource(o) {
 		requests = append(requests, r.related(ctx, source)...)
 	}
+	if v, ok := o.(v1alpha1.Slice); ok {
+		requests = append(requests, r.sharingGuests(ctx, model.HandleOf(v))...)
+	}
 	return requests
 }
 
+// sharingGuests are the awaitedMirror of a volume, or the clones that wait for it.
+func (r *Reconciler) sharingGuests(ctx context.Context, volume handle.Handle) []ctrl.Request {
+	m := &v1alpha1.VolumeMirror{}
+	if r.Client.Get(ctx, client.ObjectKey{Name: volume.Name}, m, client.UnsafeDisableDeepCopy) == nil {
+		if h, awaited := awaitedMirror(m); awaited {
+			return []ctrl.Request{requestFor(h.Name)}
+		}
+	}
+	return r.related(ctx, volume.String())
+}
 func (r *Reconciler) related(ctx context.Context, relative string) (requests []ctrl.Request) {
 	var list v1alpha1.VolumeMirrorList
 	if err := r.Client.List(ctx, &list, client.MatchingFields{byRelative: relative}, client.UnsafeDisableDeepCopy); err != nil {

@@ -12,7 +12,7 @@ import (
 func (p *plan) resize() {
 	needed := p.Status.In(v1alpha1.ReplicaCurrent)
 	if !v1alpha1.MayHoldData(p.VolumeMirror) {
-		if needed = p.members(); p.missing() > 0 {
+		if needed = p.members(); p.missing() > 0 || p.awaitsGuest() {
 			return
 		}
 	}

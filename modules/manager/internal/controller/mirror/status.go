@@ -52,6 +52,9 @@ func (p *plan) setConditions() {
 	case creating && slices.ContainsFunc(p.members(), func(r *v1alpha1.Replica) bool { return p.facts[r.Name].silent }):
 		// distort-csi starts again, without that node.
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonStorageNodeSilent, troubles)
+	case p.awaitsGuest():
+		reason, message := p.guestProgress()
+		p.set(v1alpha1.ConditionExported, false, reason, message)
 	case !p.IsCarved():
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonDegraded, "the replicas are being created")
 	case len(p.sources()) == 0:
