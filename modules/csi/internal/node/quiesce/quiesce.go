@@ -17,10 +17,12 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
 
 // answerTimeout bounds the write of an answer. Without one, the controller goes on as for a silent node.
@@ -126,7 +128,7 @@ func (s *Server) flush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r 
 		return
 	}
 	r.flushed = request
-	t, err := s.Stacks.Locate(ctx, volumeOf(a))
+	t, err := s.locateAfterFailover(ctx, volumeOf(a))
 	if err == nil && t != (Target{}) {
 		err = s.Freezer.Flush(t)
 	}
@@ -135,6 +137,18 @@ func (s *Server) flush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r 
 	if err := s.Answers.AnswerFlush(ctx, a, v1alpha1.Flush{Request: request, Error: textOf(err)}); err != nil {
 		s.Log.Error(err, "a flush was not reported", "volume", volumeOf(a).Name)
 	}
+}
+
+// failoverPatience leaves a flush some of the 30 s for which the controller waits.
+const failoverPatience, failoverPoll = 20 * time.Second, 500 * time.Millisecond
+
+// locateAfterFailover waits while a mirror gives up a replica, as it also does at the end of a migration.
+func (s *Server) locateAfterFailover(ctx context.Context, volume handle.Handle) (t Target, err error) {
+	_ = wait.PollUntilContextTimeout(ctx, failoverPoll, failoverPatience, true, func(context.Context) (bool, error) {
+		t, err = s.Stacks.Locate(ctx, volume)
+		return !errors.Is(err, mirror.ErrAway), nil
+	})
+	return t, err
 }
 
 // freeze returns nil only if nothing was written between its first answer and the withdrawal of the request.

@@ -9,21 +9,23 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
 
 // node is the kernel, the stacks and the API server of a node with one volume.
 type node struct {
-	frozen, unstaged, cutOff atomic.Bool
-	flushes                  atomic.Int32
-	flush                    atomic.Pointer[v1alpha1.Flush]
-	freeze                   atomic.Pointer[v1alpha1.Freeze]
+	frozen, unstaged, cutOff, failingOver atomic.Bool
+	flushes                               atomic.Int32
+	flush                                 atomic.Pointer[v1alpha1.Flush]
+	freeze                                atomic.Pointer[v1alpha1.Freeze]
 }
 
 func (n *node) Flush(quiesce.Target) error { n.flushes.Add(1); return nil }
@@ -38,6 +40,9 @@ func (n *node) Freeze(quiesce.Target) (io.Closer, error) {
 func (n *node) Thaw(quiesce.Target) (bool, error) { return n.frozen.Swap(false), nil }
 
 func (n *node) Locate(context.Context, handle.Handle) (quiesce.Target, error) {
+	if n.failingOver.Load() {
+		return quiesce.Target{}, mirror.ErrAway
+	}
 	if n.unstaged.Load() {
 		return quiesce.Target{}, nil
 	}
@@ -84,6 +89,21 @@ func TestEachRequestIsFlushedOnce(t *testing.T) {
 			t.Errorf("%d flushes, and the answer %+v", r.flushes.Load(), got)
 		}
 	})
+}
+
+func TestAFlushWaitsForAFailover(t *testing.T) {
+	for pause, want := range map[time.Duration]string{10 * time.Second: "", time.Minute: mirror.ErrAway.Error()} {
+		synctest.Test(t, func(t *testing.T) {
+			r := begin(t)
+			r.failingOver.Store(true)
+			time.AfterFunc(pause, func() { r.failingOver.Store(false) })
+			r.ask(v1alpha1.FlushRequestAnnotation, "1")
+			<-time.After(25 * time.Second)
+			if got := r.flush.Load(); got == nil || got.Error != want {
+				t.Errorf("a failover of %s gives the answer %+v, want the error %q", pause, got, want)
+			}
+		})
+	}
 }
 
 func TestAFreezeEnds(t *testing.T) {
