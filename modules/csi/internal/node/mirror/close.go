@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 )
 
@@ -63,8 +64,12 @@ func (v *volume) down(ctx context.Context) error {
 			return err
 		}
 	}
-	legs = slices.Clone(legs)
-	if err := forEach(legs, func(leg *Leg) error { return v.Links.Disconnect(ctx, *leg) }); err != nil {
+	legs, watched := slices.Clone(legs), v.Objects.Held()[v.Handle]
+	// Only a pod's node keeps its attachments until it has disconnected.
+	fenced := func(leg Leg) bool {
+		return watched == nil || !watched.Status.Holder.Published || !is(watched, leg, v1alpha1.ReplicaCurrent)
+	}
+	if err := forEach(legs, func(leg *Leg) error { return v.disconnect(ctx, *leg, fenced(*leg)) }); err != nil {
 		return err
 	}
 	if err := v.endDevices(ctx, cmp.Or(v.state.Load(), &state{}), legs); err != nil {

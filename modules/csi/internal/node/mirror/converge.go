@@ -107,6 +107,11 @@ func (l *layout) redirect(ctx context.Context, leg Leg) (err error) {
 	return l.Links.Redirect(ctx, leg, to)
 }
 
+func (v *volume) disconnect(ctx context.Context, leg Leg, fenced bool) error {
+	leg.Fenced = fenced
+	return v.Links.Disconnect(ctx, leg)
+}
+
 // endLegs disconnects the legs that are given up, and removes those that nothing waits for. One that still
 // works is disconnected when parted is closed, unless that is nil.
 func (v *volume) endLegs(ctx context.Context, parted <-chan struct{}) error {
@@ -123,11 +128,11 @@ func (v *volume) endLegs(ctx context.Context, parted <-chan struct{}) error {
 				<-parted
 			}
 			leg.Disconnected = true
-			return v.Links.Disconnect(ctx, *leg)
+			return v.disconnect(ctx, *leg, true)
 		})
 	}, func() error {
 		return forEach(s.Unused, func(leg *Leg) error {
-			if err := v.Links.Disconnect(ctx, *leg); err != nil {
+			if err := v.disconnect(ctx, *leg, true); err != nil {
 				return err
 			}
 			return v.Links.Remove(ctx, *leg)

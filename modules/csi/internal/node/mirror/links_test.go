@@ -90,6 +90,9 @@ func (links) Grow(context.Context, Leg, int64) error { return nil }
 func (l links) Disconnect(_ context.Context, leg Leg) error {
 	<-time.After(2 * effectTime)
 	return l.effect("disconnect "+leg.Name, func() error {
+		if r := l.object.Status.Replica(leg.Name); r != nil && r.Leaving && !leg.Fenced {
+			return context.DeadlineExceeded // the fence has overtaken the shutdown of the controller
+		}
 		for _, c := range l.kernel.connections {
 			c.closed = c.closed || c.name == leg.Name
 		}

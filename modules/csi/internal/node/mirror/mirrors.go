@@ -47,8 +47,11 @@ type Leg struct {
 	WriteCache string `json:"writeCache,omitempty"`
 	// Disconnected is true once a leg that was given up has no controller.
 	Disconnected bool `json:"disconnected,omitempty"`
-	// Hangs: it was given up as too slow, so Disconnect must not wait for its requests.
+	// Hangs: it was given up as too slow, so nothing must wait for its requests.
 	Hangs bool `json:"hangs,omitempty"`
+	// Fenced: its target may close the connection at any moment, so Disconnect must send it nothing. If that happens
+	// during the orderly shutdown of a controller, the kernel waits a minute for the answer.
+	Fenced bool `json:"-"`
 	// Scanned asks Up and Repair for a connection whose Disk does not wait for ever, because a job reads it.
 	Scanned bool `json:"-"`
 }

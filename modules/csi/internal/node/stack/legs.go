@@ -100,9 +100,9 @@ func (l legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
 
 func (l legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
 	s := l.stack(leg)
-	if leg.Hangs {
+	if leg.Hangs || leg.Fenced {
 		if err := l.Initiator.Interrupt(ctx, s.NQN()); err != nil {
-			l.Log.Error(err, "the requests of a slow replica wait for their timeout", "replica", leg.Name)
+			l.Log.Error(err, "a disconnect may wait for a timeout", "replica", leg.Name)
 		}
 	}
 	return fabric{s}.down(ctx)
