@@ -125,7 +125,7 @@ const leastSpecs, leastThinSpecs = 57, 97
 // reason tells why a spec cannot run against these volumes of the kernel's target.
 func reason(spec, manager string) string {
 	if manager == "partition" && regexp.MustCompile(copies).MatchString(spec) {
-		return "partitions have no snapshots or clones"
+		return "partitions have no snapshots, and the suite walk clones volumes without them"
 	}
 	for part, why := range map[string]string{
 		modifications:                           "no parameter of such a volume can change later",

@@ -22,6 +22,9 @@ func (v Volume) Filling() bool {
 	if v.Mirror == nil || v.Mirror.Spec.Seed == nil {
 		return false
 	}
+	if v.Mirror.Spec.Seed.Volume != "" {
+		return !v1alpha1.MayHoldData(v.Mirror)
+	}
 	seed := v.Mirror.Status.Replica(SeedName(v.Mirror.VolumeHandle()))
 	return seed != nil && seed.State == v1alpha1.ReplicaCurrent
 }

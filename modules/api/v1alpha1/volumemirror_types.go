@@ -188,6 +188,9 @@ type Replica struct {
 	// Leaving asks the holder to stop using it, since enough other replicas are current.
 	// +optional
 	Leaving bool `json:"leaving,omitempty"`
+	// Guest is true for the first replica of a clone, which is only listed while it is copied.
+	// +optional
+	Guest bool `json:"guest,omitempty"`
 	// Unreadable is present while its rebuild lacks only data that no current replica can read.
 	// +optional
 	Unreadable *UnreadableData `json:"unreadable,omitempty"`

@@ -1329,6 +1329,10 @@ spec:
                       description: Granted is true once the target has admitted that
                         attachment.
                       type: boolean
+                    guest:
+                      description: Guest is true for the first replica of a clone,
+                        which is only listed while it is copied.
+                      type: boolean
                     leaving:
                       description: Leaving asks the holder to stop using it, since
                         enough other replicas are current.

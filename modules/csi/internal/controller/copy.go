@@ -44,7 +44,7 @@ func (s *Server) createCopy(ctx context.Context, want request.CreateVolume, limi
 		return nil, refusal
 	}
 	if v := sources[0].mirrored; v != nil {
-		if _, err := s.ensureMirror(ctx, v); err != nil {
+		if err := s.mirrorSource(ctx, v, want); err != nil {
 			return nil, fmt.Errorf("volume_content_source: %w", err)
 		}
 		copies[0].Seed.Volume = want.Source.Handle.String()
@@ -144,32 +144,10 @@ func (s *Server) refusesCopy(ctx context.Context, c content, want request.Create
 		return err
 	}
 	if node, err := s.knownNode(ctx, c.node); err != nil || !node.mirrors {
-		return refusef(errState, "node %s cannot mirror: it needs a CSI plugin, and the kernel modules that kubectl distort preflight names", c.node)
+		return cannotMirror(c.node)
 	}
 	if alive, err := s.alive(ctx, c.node); !alive {
 		return cmp.Or(err, refusef(errNotYet, "node %s is down", c.node))
-	}
-	return nil
-}
-
-// refusesMirror is for a source without snapshots. Its node connects to the copy as it does to the source.
-func (s *Server) refusesMirror(ctx context.Context, c content, want request.CreateVolume) error {
-	if c.mirrored == nil {
-		return nil
-	}
-	domain, err := s.inventory.Domain(ctx, c.node)
-	has := v1alpha1.SecurityOf(c.mirrored)
-	switch t := want.Topology; {
-	case err != nil:
-		return err
-	case !isMirror(c.mirrored) && v1alpha1.Immovable(c.mirrored) != "":
-		return refusef(request.ErrInvalid, "%s", v1alpha1.Immovable(c.mirrored))
-	case has.TLS != want.Security.TLS:
-		return refusef(request.ErrInvalid, "parameter %s \"%t\": must be as for the source", request.ParameterTLS, want.Security.TLS)
-	case want.Security.Authentication == v1alpha1.AuthenticationRequired && cmp.Or(has.Authentication, s.authentication) != v1alpha1.AuthenticationRequired:
-		return refusef(request.ErrInvalid, "parameter %s %q: must be as for the source", request.ParameterAuthentication, want.Security.Authentication)
-	case t != nil && len(t.Requisite) > 0 && !slices.Contains(t.Requisite, domain):
-		return refusef(errNoCapacity, "the source is in network domain %q, requested are %v", domain, t.Requisite)
 	}
 	return nil
 }

@@ -94,8 +94,11 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 	keep := working
 	intact := slices.IndexFunc(usable, func(m member) bool { return (m.Away == nil || m.hopeless) && m.health != devmapper.FailedWrite })
 	staying := slices.DeleteFunc(slices.Clone(working), func(m member) bool { return o.Status.Replica(m.Name).Leaving })
+	if len(staying) < int(o.Spec.Replicas) { // only a guest leaves a degraded volume
+		staying = slices.DeleteFunc(slices.Clone(working), func(m member) bool { return o.Status.Replica(m.Name).Leaving && o.Status.Replica(m.Name).Guest })
+	}
 	switch {
-	case len(staying) < len(working) && len(staying) >= int(o.Spec.Replicas):
+	case len(staying) < len(working) && len(staying) > 0:
 		keep = staying
 		for _, m := range working {
 			d.reasons[m.Name] = "enough other replicas are current"

@@ -92,6 +92,16 @@ func TestAReplicaThatLeavesGetsNoRequestOnceItIsStale(t *testing.T) {
 	})
 }
 
+func TestOnlyAGuestLeavesADegradedVolume(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, b *replica) {
+		m.object.Status.Replica("a").Leaving, m.object.ResourceVersion = true, m.next()
+		m.pass(10 * time.Second)
+		m.expect(len(m.current()) == 2, "one of its own replicas has left")
+		m.object.Status.Replica("a").Guest, m.object.ResourceVersion = true, m.next()
+		m.awaitOnly(b)
+	})
+}
+
 func TestAReplicaDoesNotLeaveWithTheOnlyCopyOfAWrite(t *testing.T) {
 	for moment := range time.Duration(16) {
 		scenario(t, 2, 1, func(m *model, _, b *replica) {

@@ -199,6 +199,6 @@ func is(o *v1alpha1.VolumeMirror, leg Leg, state v1alpha1.ReplicaState) bool {
 // complete reports whether the members are all the replicas that the volume has or should have.
 func complete(o *v1alpha1.VolumeMirror, members []Leg) bool {
 	return len(members) >= int(o.Spec.Replicas) && !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool {
-		return r.State == v1alpha1.ReplicaSyncing || r.State == v1alpha1.ReplicaStale && r.Node != "" && !r.Leaving
+		return !r.Guest && (r.State == v1alpha1.ReplicaSyncing || r.State == v1alpha1.ReplicaStale && r.Node != "" && !r.Leaving)
 	})
 }

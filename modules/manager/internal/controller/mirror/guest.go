@@ -41,7 +41,8 @@ func (p *plan) temporary(name string) bool { return p.isSeed(name) || p.isGuest(
 // needsCopy reports whether the clone of a guest still waits for step 2.
 func (f facts) needsCopy() bool {
 	r := f.clone.Status.Replica(guestName(f.clone))
-	return r != nil && r.State == v1alpha1.ReplicaStale && f.volume != nil && !v1alpha1.Deleting(f.volume) && !v1alpha1.Deleting(f.clone) && !f.rolledBack()
+	return r != nil && r.State == v1alpha1.ReplicaStale && f.volume != nil && !v1alpha1.Deleting(f.volume) && !f.rolledBack() &&
+		!v1alpha1.Deleting(f.clone) && failure(f.clone) == ""
 }
 
 // rolledBack reports whether the replica's node knows of a later state than its object has.
@@ -56,7 +57,7 @@ func (p *plan) admitGuest() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.facts)) {
 		if f := p.facts[name]; p.isGuest(name) && f.needsCopy() && f.volume.IsCarved() {
-			p.add(v1alpha1.Replica{Name: name, UID: v1alpha1.OriginalUID(f.volume), Node: f.volume.GetTargetNode()}, v1alpha1.ReplicaStale, "it belongs to a new clone")
+			p.add(v1alpha1.Replica{Name: name, Guest: true, UID: v1alpha1.OriginalUID(f.volume), Node: f.volume.GetTargetNode()}, v1alpha1.ReplicaStale, "it belongs to a new clone")
 			return
 		}
 	}
@@ -64,17 +65,42 @@ func (p *plan) admitGuest() {
 
 // retireGuest is step 3. It also ends the copy for a clone that was deleted.
 func (p *plan) retireGuest() {
-	const why = "it belongs to a clone"
-	own := slices.DeleteFunc(p.sources(), func(r *v1alpha1.Replica) bool { return p.isGuest(r.Name) })
+	hasOwn := slices.ContainsFunc(p.sources(), func(r *v1alpha1.Replica) bool { return !p.isGuest(r.Name) })
 	for _, r := range p.members() {
-		switch {
-		case !p.isGuest(r.Name), p.facts[r.Name].needsCopy():
-		case len(own) >= int(p.Spec.Replicas):
-			p.dismiss(r, why)
-		case len(own) > 0, r.State != v1alpha1.ReplicaCurrent: // the holder of a degraded volume would not let it go
-			p.remove(r, why)
+		r.Guest = p.isGuest(r.Name) // a holder of version 0.1.0 drops the field
+		if r.Guest && !p.facts[r.Name].needsCopy() && (hasOwn || r.State != v1alpha1.ReplicaCurrent) {
+			p.dismiss(r, "it belongs to a clone")
 		}
 	}
+}
+
+// guestYields reports whether the copy of a guest must pause for the volume's own replicas. A guest may share a
+// drive with one of them, so it must not make up for one that writes wait for.
+func (p *plan) guestYields() bool {
+	return len(p.Status.In(v1alpha1.ReplicaCurrent)) < int(p.Spec.MinCurrentReplicas) ||
+		slices.ContainsFunc(p.rebuildable(), func(r *v1alpha1.Replica) bool { return !r.Guest && r.Granted })
+}
+
+// pauseGuest ends its rebuild if it must yield.
+func (p *plan) pauseGuest() {
+	for _, r := range p.Status.In(v1alpha1.ReplicaSyncing) {
+		if r.Guest && p.guestYields() {
+			r.Set(v1alpha1.ReplicaStale, "the volume's own replicas are rebuilt first", p.now)
+		}
+	}
+}
+
+// formatting reports whether the holder may be creating the filesystem, of which a clone must not get half.
+func (p *plan) formatting() bool {
+	return p.published() && p.GetFilesystem() != "" && (p.Status.Filesystem == nil || p.Status.Filesystem.FormattedAt == nil)
+}
+
+// failure says why the copy of a clone was given up for good, or is empty.
+func failure(clone *v1alpha1.VolumeMirror) string {
+	if c := firstFalse(clone, v1alpha1.ConditionExported); c != nil && c.Reason == v1alpha1.ReasonSourceGone {
+		return c.Message
+	}
+	return ""
 }
 
 // atSource returns a replica of a clone as the source lists it, or nil.
@@ -103,6 +129,7 @@ func (p *plan) followSource() {
 		p.add(v1alpha1.Replica{Name: name}, v1alpha1.ReplicaStale, "it is new")
 	case p.facts[name].rolledBack():
 		p.Status.Size = p.GetSize() // etcd was restored, and pods may have used the clone
+	case p.source.formatting():
 	case r != nil && r.State == v1alpha1.ReplicaStale && guest != nil && guest.State == v1alpha1.ReplicaCurrent && guest.UID == r.UID:
 		r.Set(v1alpha1.ReplicaCurrent, "", p.now)
 		p.takeFormat(p.source.Status.Filesystem)
@@ -113,6 +140,8 @@ func (p *plan) followSource() {
 func (p *plan) guestProgress() (reason, message string) {
 	name := guestName(p.VolumeMirror)
 	switch r, guest := p.Status.Replica(name), p.atSource(name); {
+	case failure(p.VolumeMirror) != "":
+		return v1alpha1.ReasonSourceGone, failure(p.VolumeMirror)
 	case p.source == nil, v1alpha1.Deleting(p.source):
 		return v1alpha1.ReasonSourceGone, "the source was deleted during the copy"
 	case r == nil && len(p.Status.Replicas) > 0:
@@ -124,6 +153,8 @@ func (p *plan) guestProgress() (reason, message string) {
 	case guest != nil && guest.State == v1alpha1.ReplicaSyncing && guest.Unreadable == nil:
 		p.Status.Rebuild = p.source.Status.Rebuild
 		return v1alpha1.ReasonCopying, p.Status.Rebuild + " of the data is copied"
+	case p.source.formatting():
+		return v1alpha1.ReasonCopying, "it waits for node " + p.source.Status.Holder.NodeID + " to format the source"
 	}
 	return v1alpha1.ReasonCopying, "it waits for the copy from VolumeMirror " + p.source.Name + "; " + cmp.Or(p.source.troubles(), p.troubles())
 }

@@ -17,7 +17,7 @@ type cloning struct {
 // beginClone leaves the guest Syncing.
 func beginClone(t *testing.T) cloning {
 	c := cloning{source: given(current), clone: given()}
-	c.source.Spec.Replicas, c.source.Status.Filesystem = 1, &v1alpha1.FilesystemStatus{UUID: "of the source"}
+	c.source.Spec.Replicas, c.source.Status.Filesystem = 1, &v1alpha1.FilesystemStatus{UUID: "of the source", FormattedAt: &metav1.Time{Time: start}}
 	c.source.publish()
 	c.clone.Name, c.clone.Status, c.clone.source = "clone", v1alpha1.VolumeMirrorStatus{}, c.source
 	c.clone.Spec.Replicas, c.clone.Spec.Seed = 1, &v1alpha1.MirrorSeed{Backend: "partition", Size: size, Volume: c.source.VolumeHandle().String()}
@@ -69,17 +69,29 @@ func TestTheLastCurrentReplicaOfASourceOutlivesItsClone(t *testing.T) {
 	c.source.expect(t, "a=Syncing, g=Current, held by pod, Replicated")
 }
 
-func TestADegradedSourceLetsItsGuestGo(t *testing.T) {
+func TestTheReplicasOfTheSourceAreRebuiltFirst(t *testing.T) {
 	c := beginClone(t)
 	c.source.Spec.Replicas = 2
+	c.source.decide()
+	c.source.export(c.source.Status.Replicas[2].Name, "b")
+	c.source.grant()
+	c.source.expect(t, "a=Current, g=Stale, b=Syncing, held by pod, Rebuilding")
+}
+
+func TestACloneWaitsForTheFormatOfItsSource(t *testing.T) {
+	c := beginClone(t)
+	c.source.Spec.Partition.Filesystem, c.source.Status.Filesystem.FormattedAt = "ext4", nil
 	c.record(c.guest, current)
-	c.source.expect(t, "a=Current, g=Removing, Stale, held by pod, Degraded")
+	c.clone.expect(t, "g=Stale")
+	c.source.Status.Filesystem.FormattedAt = &metav1.Time{Time: start}
+	c.clone.expect(t, "g=Current")
 }
 
 func TestACloneFailsIfItsSourceOutgrowsIt(t *testing.T) {
 	c := beginClone(t)
 	c.source.Status.Size *= 2
 	c.clone.expectExported(t, v1alpha1.ReasonSourceGone, 0)
+	c.source.expect(t, "a=Current, g=Removing, held by pod, Degraded")
 }
 
 func TestACloneIsNotCopiedAgainAfterARestoreOfEtcd(t *testing.T) {

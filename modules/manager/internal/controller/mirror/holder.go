@@ -127,7 +127,7 @@ func (p *plan) startRebuild() {
 	slices.SortStableFunc(waiting, func(a, b *v1alpha1.Replica) int { return int(a.FailedRebuilds - b.FailedRebuilds) })
 	for _, r := range waiting {
 		switch {
-		case !r.Granted:
+		case !r.Granted, r.Guest && p.guestYields():
 		case p.hasSlot(involved(p.VolumeMirror, r)...):
 			r.Set(v1alpha1.ReplicaSyncing, r.Message, p.now)
 			return

@@ -73,6 +73,7 @@ func (p *plan) decide() {
 		p.release()
 		p.chooseRebuilder()
 		p.attach()
+		p.pauseGuest()
 		p.startRebuild()
 	}
 	p.forget()

@@ -14,7 +14,9 @@ func (p *plan) isSeed(name string) bool {
 	return p.Spec.Seed != nil && name == model.SeedName(p.VolumeHandle())
 }
 
-func (p *plan) filling() bool { return model.Of(p.VolumeMirror).Filling() }
+func (p *plan) filling() bool {
+	return model.Of(p.VolumeMirror).Filling() && !copiedByMirror(p.VolumeMirror)
+}
 
 // seedTemplate has the storage of the source, and is reached as the other replicas are.
 func (p *plan) seedTemplate() v1alpha1.Slice {

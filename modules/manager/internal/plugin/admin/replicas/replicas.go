@@ -59,6 +59,8 @@ func Refusal(m *v1alpha1.VolumeMirror, name string) string {
 	switch r := m.Status.Replica(name); {
 	case r == nil || r.State == v1alpha1.ReplicaRemoving:
 		return fmt.Sprintf("replica %q: must be one that kubectl distort use-replica %s lists", name, m.Name)
+	case r.Guest:
+		return "replica " + name + " belongs to a clone, and may be half copied"
 	case r.State == v1alpha1.ReplicaCurrent && r.AwaySince != nil:
 		return "replica " + name + " is current already, and is unavailable"
 	case r.State == v1alpha1.ReplicaCurrent && m.Status.Holder != nil:
