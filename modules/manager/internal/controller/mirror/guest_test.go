@@ -18,6 +18,7 @@ type cloning struct {
 func beginClone(t *testing.T) cloning {
 	c := cloning{source: given(current), clone: given()}
 	c.source.Spec.Replicas, c.source.Status.Filesystem = 1, &v1alpha1.FilesystemStatus{UUID: "of the source", FormattedAt: &metav1.Time{Time: start}}
+	c.source.facts["a"].volume.SetFilesystemStatus(c.source.Status.Filesystem)
 	c.source.publish()
 	c.clone.Name, c.clone.Status, c.clone.source = "clone", v1alpha1.VolumeMirrorStatus{}, c.source
 	c.clone.Spec.Replicas, c.clone.Spec.Seed = 1, &v1alpha1.MirrorSeed{Backend: "partition", Size: size, Volume: c.source.VolumeHandle().String()}
