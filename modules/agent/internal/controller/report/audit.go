@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
@@ -34,8 +35,8 @@ type driveAudit struct {
 	partitionLimit *int32
 	// group is nil for a drive without a volume group.
 	group *groupAudit
-	// objects is how many NVMePartitions and Snapshots the drive had.
-	objects       int
+	// objects are the NVMePartitions and Snapshots that the drive had.
+	objects       sets.Set[types.UID]
 	orphans       []v1alpha1.Orphan
 	orphanedBytes int64
 }
@@ -58,7 +59,7 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 	// A thin pool fills without a change by this agent.
 	thin := last.group != nil && last.group.Manager == v1alpha1.VolumeManagerLVMThin
 	before, err := r.partsOf(ctx, s.serial)
-	if ok && err == nil && !thin && len(last.orphans) == 0 && len(before) == last.objects && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
+	if ok && err == nil && !thin && len(last.orphans) == 0 && sets.KeySet(before).Equal(last.objects) && last.changes == changes && last.probed.Equal(p.at) || p.timeouts > 0 {
 		return
 	}
 	var found driveAudit
@@ -77,7 +78,7 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 		log.FromContext(ctx).Info("table of the drive could not be compared with the partitions", "serial", d.Serial, "reason", err.Error())
 		return
 	}
-	found.changes, found.probed, found.objects = changes, p.at, len(before)
+	found.changes, found.probed, found.objects = changes, p.at, sets.KeySet(before)
 	r.audits[d.Serial] = found
 	s.audit = &found
 }

@@ -67,6 +67,19 @@ func TestTableIsComparedWithTheObjectsBothWays(t *testing.T) {
 	}
 }
 
+func TestAnOrphanIsReportedWhenARestoredObjectTakesThePlaceOfItsOwn(t *testing.T) {
+	lost, restored := withBackend("lost"), withBackend("restored")
+	restored.Status.Backend = nil
+	w := newWorld(t, lost)
+	w.tables["B"] = drive.Contents{Volumes: []drive.Volume{volumeOf(lost)}}
+	w.report(t)
+	if err := errors.Join(w.Client.Delete(t.Context(), lost), w.Client.Create(t.Context(), restored)); err != nil {
+		t.Fatal(err)
+	}
+	w.report(t)
+	want(t, w.device(t, "B").Status.Conditions, v1alpha1.ConditionAudited, metav1.ConditionFalse, v1alpha1.ReasonStrangersFound, volumeOf(lost).UUID)
+}
+
 // A node with many drives does not read all its partitions for each of them.
 func TestALookReadsAPartitionWithItsOwnDriveAndOnceMore(t *testing.T) {
 	var objects []client.Object
