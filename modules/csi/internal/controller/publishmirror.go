@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/await"
@@ -166,7 +167,7 @@ func (s *Server) awaitMirror(ctx context.Context, latest *v1alpha1.VolumeMirror,
 	ctx, cancel := withAnswerMargin(ctx)
 	defer cancel()
 	_, err := s.family(v1alpha1.KindVolumeMirror).volumes.WaitFor(ctx, client.ObjectKeyFromObject(latest), await.Present(latest.UID, func(v v1alpha1.Slice) (bool, error) {
-		latest = v.(*v1alpha1.VolumeMirror)
+		latest = model.Of(v).Mirror
 		return done(latest)
 	}))
 	if errors.Is(err, context.DeadlineExceeded) {

@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -50,7 +51,7 @@ const modifyTimeout = 2 * time.Minute
 // describeAttributes says in words what a successful modification has set.
 func describeAttributes(v v1alpha1.Slice) string {
 	a := v.GetAttributes()
-	if v.GetReference().Kind == v1alpha1.KindVolume {
+	if backend.Of(v).Target != v1alpha1.BackendSPDK {
 		return "compression " + cmp.Or(a.Compression, "unchanged")
 	}
 	l := a.RateLimits
