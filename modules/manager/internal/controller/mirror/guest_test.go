@@ -1,9 +1,12 @@
 package mirror
 
 import (
+	"slices"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -100,4 +103,17 @@ func TestACloneIsNotCopiedAgainAfterARestoreOfEtcd(t *testing.T) {
 	v1alpha1.SetTimeIn(c.clone.facts[c.guest].volume, v1alpha1.RolledBackAnnotation, start)
 	c.source.expect(t, "a=Current, g=Removing, held by pod, Replicated")
 	c.clone.expectExported(t, v1alpha1.ReasonNoCurrentReplica, size)
+}
+
+func TestTheEndOfTheSourcesAttachmentConcernsTheClone(t *testing.T) {
+	c, scheme := beginClone(t), runtime.NewScheme()
+	if err := v1alpha1.AddToScheme(scheme); err != nil {
+		t.Fatal(err)
+	}
+	r := &Reconciler{Client: fake.NewClientBuilder().WithScheme(scheme).WithIndex(&v1alpha1.VolumeMirror{}, byRelative, relatives).WithObjects(c.clone.VolumeMirror).Build()}
+	a := c.source.facts[c.guest].attachment
+	a.DeletionTimestamp = &metav1.Time{Time: start}
+	if got := r.concerned(t.Context(), a); !slices.Contains(got, requestFor(c.clone.Name)) {
+		t.Errorf("only %v are reconciled", got)
+	}
 }

@@ -129,6 +129,8 @@ func (r *Reconciler) concerned(ctx context.Context, o client.Object) (requests [
 	}
 	if v, ok := o.(v1alpha1.Slice); ok {
 		requests = append(requests, r.sharingGuests(ctx, model.HandleOf(v))...)
+	} else if a, ok := o.(*v1alpha1.NVMeVolumeAttachment); ok && v1alpha1.Deleting(a) {
+		requests = append(requests, r.related(ctx, string(a.Spec.VolumeRef.UID))...) // a clone waits for the fence of its source's holder
 	}
 	return requests
 }
