@@ -64,13 +64,23 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) (err error) {
 // Interrupt takes back the requests that a target has not answered, for which Disconnect would wait until they
 // time out. The controllers then count as lost, and connect again after their delay.
 func (i *Initiator) Interrupt(ctx context.Context, nqn string) error {
-	controllers, err := i.sysfs.controllers(nqn)
-	for _, c := range controllers {
-		if c.state == stateLive {
+	// A target that is fencing this host answers the request that should time out, so one attempt is not enough.
+	const attempts = 40
+	var pace pacer
+	for range attempts {
+		controllers, err := i.sysfs.controllers(nqn)
+		controllers = slices.DeleteFunc(controllers, func(c controller) bool { return c.state != stateLive })
+		for _, c := range controllers {
 			err = errors.Join(err, i.calls.Do(ctx, "interrupt "+c.dir, func() error { return i.kernel.Interrupt(filepath.Join(i.dev, c.name)) }))
 		}
+		if err != nil || len(controllers) == 0 {
+			return err
+		}
+		if err := pace.wait(ctx); err != nil {
+			return err
+		}
 	}
-	return err
+	return fmt.Errorf("interrupt %s: %w", nqn, ErrBusy)
 }
 
 // Drop removes these paths of a subsystem, unless they have come back.

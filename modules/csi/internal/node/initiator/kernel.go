@@ -128,7 +128,9 @@ func (LinuxKernel) Interrupt(path string) error {
 	// NVME_IOCTL_ADMIN_CMD takes a struct nvme_passthru_cmd, of which these are the words.
 	const adminCommand, eventRequest, opcodeAt, timeoutAt, words = 0xc0484e41, 0x0c, 0, 16, 18
 	fd, err := unix.Open(path, unix.O_RDWR|unix.O_CLOEXEC|unix.O_NOFOLLOW, 0)
-	if err != nil {
+	if errors.Is(err, unix.EAGAIN) {
+		return nil // it has just lost its link
+	} else if err != nil {
 		return &os.PathError{Op: "open", Path: path, Err: err}
 	}
 	defer unix.Close(fd)

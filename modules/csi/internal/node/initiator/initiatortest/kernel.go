@@ -66,6 +66,7 @@ type Kernel struct {
 }
 
 type controller struct {
+	hadEvent bool
 	instance int
 	options  map[string]string
 	state    string
@@ -170,7 +171,11 @@ func (k *Kernel) Interrupt(path string) error {
 	if at < 0 {
 		return unix.ENOENT
 	}
-	k.controllers[at].state = "connecting"
+	// As during a fence, the first request is answered with an event, and does not time out.
+	if c := k.controllers[at]; c.hadEvent {
+		c.state = "connecting"
+	}
+	k.controllers[at].hadEvent = true
 	return k.sync()
 }
 
