@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -306,6 +307,15 @@ func TestDisconnectEndsEveryControllerOfTheSubsystemOnly(t *testing.T) {
 	}
 	if a, b := k.Controllers(nqn1), k.Controllers(nqn2); a != 0 || b != 1 {
 		t.Fatalf("controllers %d and %d, want 0 and 1", a, b)
+	}
+}
+
+func TestInterruptLeavesNoLiveController(t *testing.T) {
+	_, i := onKernel(t, exported())
+	must(t, i.Connect(t.Context(), target(portalA, portalB)))
+	must(t, i.Interrupt(t.Context(), nqn1))
+	if _, paths, _ := i.Observe(volume1); len(paths) != 2 || slices.ContainsFunc(paths, initiator.Path.Live) {
+		t.Fatalf("the paths are %+v", paths)
 	}
 }
 
