@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -33,8 +34,28 @@ func (o objects) backup() (saved []client.Object) {
 // restoreObjects mostly takes a recent backup, since an old one has none of today's volumes.
 func (w *walk) restoreObjects() {
 	age := w.random.IntN(min(len(w.backups), pick(w.random, []int{3, 6, 12, len(w.backups)})))
+	if age <= 1 {
+		w.replaceObjects(w.outdatedBackup())
+		return
+	}
 	w.t.Logf("  %d later backups are ignored", age)
 	w.replaceObjects(w.backups[len(w.backups)-1-age])
+}
+
+// outdatedBackup takes a backup, after which a snapshot of the volume expires and the volume is expanded.
+// Chance seldom leaves a volume with the same replicas for that long.
+func (w *walk) outdatedBackup() []client.Object {
+	w.t.Log("  the backup is from before an expansion")
+	kept := len(w.snapshots)
+	if backend.Of(w.object()).Snapshots {
+		w.snapshot()
+	}
+	backup := w.settle().backup()
+	if len(w.snapshots) > kept {
+		w.deleteSnapshot(w.snapshots[kept])
+	}
+	w.expand()
+	return backup
 }
 
 // replaceObjects loses all volumes' and snapshots' objects, and then does what docs/operations/disaster-recovery.md says.
