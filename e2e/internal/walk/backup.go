@@ -34,7 +34,7 @@ func (o objects) backup() (saved []client.Object) {
 // restoreObjects mostly takes a recent backup, since an old one has none of today's volumes.
 func (w *walk) restoreObjects() {
 	age := w.random.IntN(min(len(w.backups), pick(w.random, []int{3, 6, 12, len(w.backups)})))
-	if age <= 1 {
+	if age <= 1 && w.number%2 == 1 { // the other half keeps the backups from just before and after the last step
 		w.replaceObjects(w.outdatedBackup())
 		return
 	}
