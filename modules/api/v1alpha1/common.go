@@ -26,6 +26,9 @@ const (
 	// ForceDetachAnnotation on an NVMeVolumeAttachment names the node that may
 	// be detached although it does not answer.
 	ForceDetachAnnotation = "storage.distort.io/force-detach-node"
+	// PodFailoverAnnotation with the value "false" on a pod keeps distort-manager from deleting it when its node or
+	// its volume has failed. A label of this name works too.
+	PodFailoverAnnotation = "storage.distort.io/pod-failover"
 	// CordonedAnnotation on an NVMeDevice or StorageNode keeps new volumes away; see
 	// Cordoned.
 	CordonedAnnotation = "storage.distort.io/cordoned"

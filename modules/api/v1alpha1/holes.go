@@ -23,4 +23,9 @@ type Holes struct {
 	// +kubebuilder:validation:MaxItems=1024
 	// +optional
 	Ranges []ByteRange `json:"ranges,omitempty"`
+	// Unchanged are the largest ranges that were not written since the checkpoint holesSince, in order.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=1024
+	// +optional
+	Unchanged []ByteRange `json:"unchanged,omitempty"`
 }

@@ -49,6 +49,8 @@ const (
 	FeatureModules = "modules"
 	// FeatureNoTarget: the node's kernel has no module nvmet, so it cannot be a storage node.
 	FeatureNoTarget = "no-target"
+	// FeatureShuttingDown: the node is shutting down, so its pods cannot wait for a storage node's reboot.
+	FeatureShuttingDown = "shutting-down"
 )
 
 // InitiatorModule is the kernel module that a node needs to use volumes over the transport.
@@ -191,6 +193,16 @@ type NVMeVolumeAttachmentStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	HolesRequest string `json:"holesRequest,omitempty"`
+	// HolesSince is the ID of a checkpoint. With it, holesRequest also asks what is unchanged since then.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	HolesSince string `json:"holesSince,omitempty"`
+	// CheckpointRequest is written by distort-csi on the node that holds a replicated volume.
+	// +optional
+	CheckpointRequest *CheckpointRequest `json:"checkpointRequest,omitempty"`
+	// Checkpoint answers checkpointRequest.
+	// +optional
+	Checkpoint *CheckpointAnswer `json:"checkpoint,omitempty"`
 	// Holes answer holesRequest.
 	// +optional
 	Holes *Holes `json:"holes,omitempty"`

@@ -273,6 +273,9 @@ type VolumeMirrorStatus struct {
 	// current replicas may differ in writes that were not acknowledged.
 	// +optional
 	Open bool `json:"open,omitempty"`
+	// Checkpoint is the last one. Written by the holder. Without it, replicas are compared as a whole after a holder's crash.
+	// +optional
+	Checkpoint *Checkpoint `json:"checkpoint,omitempty"`
 	// NeedsRestart is written by a holder whose pods use a device that no new mirror can be put under.
 	// +optional
 	NeedsRestart bool `json:"needsRestart,omitempty"`

@@ -176,6 +176,37 @@ spec:
                   I/O that relied on that cache, and is then admitted again.
                 maxLength: 128
                 type: string
+              checkpoint:
+                description: Checkpoint answers checkpointRequest.
+                properties:
+                  counting:
+                    description: Counting is false if the writes to this replica cannot
+                      be counted.
+                    type: boolean
+                  id:
+                    description: ID is that of the request.
+                    maxLength: 64
+                    type: string
+                required:
+                - id
+                type: object
+              checkpointRequest:
+                description: CheckpointRequest is written by distort-csi on the node
+                  that holds a replicated volume.
+                properties:
+                  id:
+                    description: ID names the new counters.
+                    maxLength: 64
+                    pattern: ^[0-9a-z-]+$
+                    type: string
+                  keep:
+                    description: Keep names earlier counters that are still needed.
+                      All others are deleted.
+                    maxLength: 64
+                    type: string
+                required:
+                - id
+                type: object
               conditions:
                 description: Conditions are AccessReady, Authenticated and Retained.
                 items:
@@ -341,6 +372,29 @@ spec:
                     description: Request is the holesRequest that they answer.
                     maxLength: 64
                     type: string
+                  unchanged:
+                    description: Unchanged are the largest ranges that were not written
+                      since the checkpoint holesSince, in order.
+                    items:
+                      description: ByteRange is a part of a volume.
+                      properties:
+                        length:
+                          description: Length in bytes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                        offset:
+                          description: Offset of its first byte.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                      required:
+                      - length
+                      - offset
+                      type: object
+                    maxItems: 1024
+                    type: array
+                    x-kubernetes-list-type: atomic
                 required:
                 - request
                 type: object
@@ -348,6 +402,11 @@ spec:
                 description: |-
                   HolesRequest asks for holes, once for each new value. distort-csi on the node writes it when it compares
                   replicas, and removes it together with the answer.
+                maxLength: 64
+                type: string
+              holesSince:
+                description: HolesSince is the ID of a checkpoint. With it, holesRequest
+                  also asks what is unchanged since then.
                 maxLength: 64
                 type: string
               hostCannotAuthenticate:

@@ -1095,6 +1095,59 @@ spec:
               VolumeMirrorStatus is written by distort-manager, distort-csi and the holder, each under the resourceVersion
               that it has decided with. That orders the loss of a replica against a change of the holder.
             properties:
+              checkpoint:
+                description: Checkpoint is the last one. Written by the holder. Without
+                  it, replicas are compared as a whole after a holder's crash.
+                properties:
+                  behind:
+                    additionalProperties:
+                      type: string
+                    description: |-
+                      Behind maps the name of a replica that was flushed and given up in order to that of one which went on.
+                      The two differ only where the second was written, so the first needs no counters.
+                    maxProperties: 16
+                    type: object
+                  busy:
+                    description: Busy are the ranges that had requests in flight.
+                      They are always compared.
+                    items:
+                      description: ByteRange is a part of a volume.
+                      properties:
+                        length:
+                          description: Length in bytes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                        offset:
+                          description: Offset of its first byte.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                      required:
+                      - length
+                      - offset
+                      type: object
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  id:
+                    description: ID names the counters on the storage nodes. It begins
+                      with the ID of the holder that has taken it.
+                    maxLength: 64
+                    type: string
+                  replicas:
+                    description: Replicas are the names of those whose writes are
+                      counted.
+                    items:
+                      maxLength: 253
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                required:
+                - id
+                - replicas
+                type: object
               compression:
                 description: Compression is what was last read back from the replicas.
                 type: string
