@@ -101,15 +101,16 @@ func (s *session) hangUp(sub *subsystem) error {
 			return err
 		}
 	}
-	return s.share(func() error {
-		// Leaving a port ends the controllers there. Until the link is back, a host that
-		// connects is refused for good.
-		return s.onPorts(sub, func(link string) error {
-			if err := s.unlink(link); err != nil {
-				return err
-			}
-			return s.link(sub.dir, link)
-		})
+	return s.share(func() error { return s.endControllers(sub) })
+}
+
+// endControllers has the subsystem leave each port and return. Until it is back, a host that connects is refused for good.
+func (s *session) endControllers(sub *subsystem) error {
+	return s.onPorts(sub, func(link string) error {
+		if err := s.unlink(link); err != nil {
+			return err
+		}
+		return s.link(sub.dir, link)
 	})
 }
 
