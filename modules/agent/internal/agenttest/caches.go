@@ -16,8 +16,8 @@ type Caches struct {
 	Sequence string
 	// Fixed: the cache cannot be switched off.
 	Fixed bool
-	// Drained counts the flushes at a shutdown.
-	Drained int
+	// Flushing answers the flushes at a shutdown. It may be nil.
+	Flushing func(device string) error
 }
 
 func (c *Caches) open(t testing.TB) *writecache.Caches {
@@ -48,8 +48,10 @@ func (c *Caches) DisableCache(writecache.Disk) error {
 // SyncAlways implements writecache.Host.
 func (*Caches) SyncAlways(context.Context, writecache.Disk) error { return nil }
 
-// Drain implements writecache.Host.
-func (c *Caches) Drain(context.Context, string) error {
-	c.Drained++
+// Flush implements writecache.Host.
+func (c *Caches) Flush(device string) error {
+	if c.Flushing != nil {
+		return c.Flushing(device)
+	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"os/signal"
+	"syscall"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -16,6 +18,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -52,6 +55,8 @@ const component = "distort-agent"
 
 // Run runs distort-agent until the context ends.
 func Run(ctx context.Context, o Options) error {
+	// When the node goes down, the reader of the log may end first. By default the next line would then end the agent.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: o.LogLevel}))
 	ctrl.SetLogger(logger)
 	host, err := OpenHost(ctx, o, logger)
@@ -106,7 +111,7 @@ func restConfig(o Options) (*rest.Config, error) {
 func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *telemetry.Tracer) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme,
+		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, storagev1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
 			return nil, fmt.Errorf("create the scheme: %w", err)
@@ -155,7 +160,9 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	if err := mgr.AddReadyzCheck("targets", started(gate)); err != nil {
 		return nil, fmt.Errorf("add readiness probe: %w", err)
 	}
-	return withShutdown(mgr, &shutdown{exporter: exporter, live: mgr.GetAPIReader(), options: o})
+	// At a shutdown the API server may be gone, and a discovery has no deadline.
+	_, _ = mgr.GetRESTMapper().RESTMapping(storagev1.SchemeGroupVersion.WithKind("CSINode").GroupKind(), "v1")
+	return mgr, mgr.Add(&shutdown{exporter: exporter, live: mgr.GetAPIReader(), options: o})
 }
 
 // cacheOptions keep other nodes' objects out: an agent's load on the API server
@@ -215,7 +222,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 	snapshots := &snapshot.Reconciler{Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Delay: delay, Tracer: tracer}
 	attachments := &attachment.Reconciler{
 		Client: c, Recorder: recorder, NodeName: o.NodeName, Drivers: node.Drivers, Exporter: exporter,
-		Latest: volumes.Latest, Restored: restore.Done(), Delay: delay, Tracer: tracer,
+		Counters: host.Counters, Latest: volumes.Latest, Restored: restore.Done(), Delay: delay, Tracer: tracer,
 	}
 	records := &record.Reconciler{Client: c, Drivers: node.Drivers, History: host.History, Started: gate.Opened()}
 	err = errors.Join(pools.SetupWithManager(mgr), records.SetupWithManager(mgr),

@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
 	"github.com/distort-io/distort/modules/agent/internal/controller/wipe"
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/counters"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
 	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
@@ -64,6 +65,8 @@ type Host struct {
 	Health *health.Monitor
 	// Caches is nil where every write is durable.
 	Caches *writecache.Caches
+	// Counters is nil where writes cannot be counted.
+	Counters *counters.Counters
 	// Placeholders stand in for missing devices.
 	Placeholders export.Placeholders
 	// LVM, SPDK and NFS are nil on a node without them.
@@ -126,12 +129,14 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	if host.Caches, err = openCaches(o, run); err != nil {
 		return Host{}, err
 	}
+	mapper := &devmapper.Host{Sys: o.SysfsRoot, Dev: o.DevRoot}
+	host.Counters = &counters.Counters{Mapper: mapper, Off: o.NoWriteCounters}
 	host.Keyring = nodekey.KernelKeyring{}
 	host.Placeholders = &placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
 	if _, err := exec.LookPath("lvm"); err != nil {
 		logger.Info("volume managers lvm and lvm-thin are not available", "reason", err.Error())
 	} else if host.LVM, err = lvm.New(lvm.Config{
-		Runner: run, Mapper: &devmapper.Host{Sys: o.SysfsRoot, Dev: o.DevRoot}, Prober: prober, Tables: manager, Blocks: blockdev.Host{},
+		Runner: run, Mapper: mapper, Prober: prober, Tables: manager, Blocks: blockdev.Host{},
 		LockDir: filepath.Join(os.TempDir(), "distort-lvm"),
 	}); err != nil {
 		return Host{}, err

@@ -55,6 +55,8 @@ type Options struct {
 	ShutdownMarker string
 	// KeepWriteCaches leaves the write caches of drives and zvols on.
 	KeepWriteCaches bool
+	// NoWriteCounters keeps the writes to replicas from being counted.
+	NoWriteCounters bool
 	// TCPPort, RDMAPort and TLSPort are the ports of the targets.
 	TCPPort, RDMAPort, TLSPort int32
 	// DeviceDeny lists drives that are never touched, by serial number or PCI address.
@@ -156,6 +158,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.Int32Var(&o.RDMAPort, "rdma-port", o.RDMAPort, "port of NVMe/RDMA targets")
 	flags.Int32Var(&o.TLSPort, "tls-port", o.TLSPort, "port of NVMe/TCP targets with TLS")
 	flags.StringVar(&o.ShutdownMarker, "shutdown-marker", o.ShutdownMarker, "file that exists while the node goes down, at which volatile write caches are flushed (DISTORT_SHUTDOWN_MARKER)")
+	flags.BoolVar(&o.NoWriteCounters, "no-write-counters", false, "do not count the writes to replicas; they are then compared as a whole after a crash of their pod's node")
 	flags.BoolVar(&o.KeepWriteCaches, "keep-write-caches", o.KeepWriteCaches, "leave the write caches of drives and zvols on; their pods must then be restarted after a power loss (DISTORT_KEEP_WRITE_CACHES)")
 	flags.StringVar(&o.StateDir, "state-dir", o.StateDir, "folder of the node's key, which must survive a reboot; without it hosts are not authenticated (DISTORT_STATE_DIR)")
 	flags.StringSliceVar(&o.SharedSerials, "shared-serials", nil, "serial numbers that several NVMe drives have, with * for any text; those drives are identified by node and PCI address")

@@ -2,24 +2,30 @@ package app
 
 import (
 	"context"
+	"maps"
 	"os"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const (
 	// shutdownPatience is how long the marker may come after SIGTERM: systemd ends containers and creates it at the same time.
 	shutdownPatience = 3 * time.Second
-	// flushLimit keeps the flush within the 30 s after which kubelet kills a container.
+	// hostPatience is how long after SIGTERM other nodes may say that they shut down too.
+	hostPatience = 2 * time.Second
+	// flushLimit is how long a drive that hangs is waited for.
 	flushLimit = 20 * time.Second
 )
 
@@ -28,68 +34,62 @@ type shutdown struct {
 	exporter *export.Exporter
 	live     client.Reader
 	options  Options
-	volatile []export.Volatile
 }
 
-// flushingManager ends with its shutdown.
-type flushingManager struct {
-	manager.Manager
-	shutdown *shutdown
-}
-
-func withShutdown(mgr manager.Manager, s *shutdown) (manager.Manager, error) {
-	return flushingManager{mgr, s}, mgr.Add(s)
-}
-
-func (m flushingManager) Start(ctx context.Context) error {
-	err := m.Manager.Start(ctx)
-	if err == nil { // else a controller may still be running
-		m.shutdown.run(context.WithoutCancel(ctx))
-	}
-	return err
-}
-
-// Start implements manager.Runnable. It reads what run needs while the cache still answers.
+// Start implements manager.Runnable. It does not wait for the controllers, which a dead drive may hold up. It logs only
+// at its end, since nobody may be reading the log.
 func (s *shutdown) Start(ctx context.Context) error {
 	<-ctx.Done()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownPatience)
+	asked := time.Now()
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushLimit)
 	defer cancel()
-	if volatile, err := s.exporter.ListVolatile(ctx); err != nil {
-		log.FromContext(ctx).Error(err, "the volumes with volatile write caches are not known")
+	volumes, err := s.exporter.ListVolatile(ctx)
+	if err == nil && (len(volumes) == 0 || !s.nodeGoesDown(ctx)) {
+		return nil
+	}
+	if err == nil {
+		<-time.After(time.Until(asked.Add(hostPatience)))
+		s.dropLeavingHosts(ctx, volumes)
+		err = s.exporter.FlushForShutdown(ctx, volumes)
+	}
+	if err != nil {
+		log.FromContext(ctx).Error(err, "some write caches were not flushed; their pods must be restarted after a reboot")
 	} else {
-		s.volatile = volatile
+		log.FromContext(ctx).Info("the node goes down; write caches are flushed, and hosts queue their I/O", "volumes", len(volumes), "seconds", time.Since(asked).Seconds())
 	}
 	return nil
 }
 
-// run is called when the controllers have stopped.
-func (s *shutdown) run(ctx context.Context) {
-	if len(s.volatile) == 0 || !s.nodeGoesDown(ctx) {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, flushLimit)
+// dropLeavingHosts leaves out the volumes whose hosts all shut down too. Their pods need the storage for their last writes.
+func (s *shutdown) dropLeavingHosts(ctx context.Context, volumes map[types.UID][]v1alpha1.NVMeVolumeAttachment) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	if err := s.exporter.FlushForShutdown(ctx, s.volatile); err != nil {
-		log.FromContext(ctx).Error(err, "the node goes down, and its write caches were not flushed; pods of volatile volumes must be restarted afterwards")
-		return
+	leaves := map[string]bool{s.options.NodeName: true}
+	stays := func(a v1alpha1.NVMeVolumeAttachment) bool {
+		if _, known := leaves[a.Spec.NodeID]; !known {
+			node := &storagev1.CSINode{}
+			leaves[a.Spec.NodeID] = s.live.Get(ctx, client.ObjectKey{Name: a.Spec.NodeID}, node) == nil &&
+				slices.Contains(strings.Split(node.Annotations[v1alpha1.NodeFeaturesAnnotation], ","), v1alpha1.FeatureShuttingDown)
+		}
+		return !leaves[a.Spec.NodeID]
 	}
-	log.FromContext(ctx).Info("the node goes down; write caches are flushed, and hosts queue their I/O", "volumes", len(s.volatile))
+	maps.DeleteFunc(volumes, func(_ types.UID, all []v1alpha1.NVMeVolumeAttachment) bool { return !slices.ContainsFunc(all, stays) })
 }
 
 // nodeGoesDown looks for the marker file, and for the condition that kubelet sets before a graceful shutdown.
 func (s *shutdown) nodeGoesDown(ctx context.Context) bool {
-	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, shutdownPatience, true, func(context.Context) (bool, error) {
-		_, missing := os.Lstat(s.options.ShutdownMarker)
-		return missing == nil, nil
-	})
-	if err == nil {
-		return true
-	}
 	ctx, cancel := context.WithTimeout(ctx, shutdownPatience)
 	defer cancel()
-	var own corev1.NodeList // an agent may list nodes, and not get one
-	return s.live.List(ctx, &own, client.MatchingFields{"metadata.name": s.options.NodeName}) == nil && len(own.Items) == 1 &&
-		slices.ContainsFunc(own.Items[0].Status.Conditions, func(c corev1.NodeCondition) bool {
-			return c.Type == corev1.NodeReady && strings.Contains(c.Message, "node is shutting down")
-		})
+	var graceful atomic.Bool
+	go func() {
+		var own corev1.NodeList // an agent may list nodes, and not get one
+		graceful.Store(s.live.List(ctx, &own, client.MatchingFields{"metadata.name": s.options.NodeName}) == nil && len(own.Items) == 1 &&
+			slices.ContainsFunc(own.Items[0].Status.Conditions, func(c corev1.NodeCondition) bool {
+				return c.Type == corev1.NodeReady && strings.Contains(c.Message, "node is shutting down")
+			}))
+	}()
+	return wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(context.Context) (bool, error) {
+		_, missing := os.Lstat(s.options.ShutdownMarker)
+		return missing == nil || graceful.Load(), nil
+	}) == nil
 }

@@ -45,6 +45,8 @@ type Volume struct {
 	// missing. DevicePath is then a placeholder of the same geometry, which no I/O reaches.
 	// Only the kernel target can.
 	Standby bool
+	// Replica: it belongs to a VolumeMirror, so its writes should be counted.
+	Replica bool
 	// Share is how a dataset is exported.
 	Share Share
 }

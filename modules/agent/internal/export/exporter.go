@@ -117,7 +117,10 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 	last, known := e.last(v.UID)
 	result, err := backend.Ensure(ctx, v)
 	if err != nil {
-		e.set(v.UID, nil)
+		// A call that the end of the agent has interrupted must not keep the volume from being flushed.
+		if !errors.Is(err, context.Canceled) || !reflect.DeepEqual(last, v) {
+			e.set(v.UID, nil)
+		}
 		return Outcome{}, err
 	}
 	e.set(v.UID, &v)
@@ -130,7 +133,7 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 // onlyHosts reports whether the volumes differ in their hosts or keys, and in nothing else.
 func onlyHosts(a, b Volume) bool {
 	same := slices.Equal(a.Hosts, b.Hosts) && reflect.DeepEqual(a.Keys, b.Keys)
-	a.Keys = b.Keys
+	a.Keys, a.Replica = b.Keys, b.Replica
 	a.Hosts, a.Dedicated, a.Share.Clients, a.Share.Blank = b.Hosts, b.Dedicated, b.Share.Clients, b.Share.Blank
 	return !same && reflect.DeepEqual(a, b)
 }
@@ -197,6 +200,7 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 		return Volume{}, err
 	}
 	v.Hosts, v.Dedicated = Hosts(s, attachments)
+	_, v.Replica = v1alpha1.ReplicaOf(now)
 	if dataset := datasetOf(s); dataset != nil {
 		v.Share = shareOf(dataset, attachments)
 	} else if len(v.Hosts) > 0 {
@@ -269,6 +273,7 @@ func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.T
 			return nil, err
 		}
 		out = append(out, evidence)
+		e.releaseDevice(ctx, backend, volume, host)
 	}
 	return out, nil
 }

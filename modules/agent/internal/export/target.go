@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/export/counters"
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -25,6 +26,9 @@ type Target struct {
 	fresh  func(context.Context) (bool, error)
 	// names lists all subsystems; nil for a target that has no dedicated ones.
 	names func(context.Context) ([]string, error)
+	// pause and counters are nil except for the kernel's target.
+	pause    func(ctx context.Context, nqn string) error
+	counters *counters.Counters
 	// keyring is nil for a target without TLS.
 	keyring nodekey.Keyring
 
@@ -38,12 +42,13 @@ var _ Backend = (*Target)(nil)
 type KernelTarget interface {
 	nvmeof.Target
 	Names(ctx context.Context) ([]string, error)
+	Pause(ctx context.Context, nqn string) error
 }
 
 // NewKernel returns the backend over the kernel's nvmet.
 func NewKernel(target KernelTarget) *Target {
 	return &Target{
-		name: v1alpha1.BackendKernel, source: "configfs", target: target, names: target.Names, probing: lock.New("probe"),
+		name: v1alpha1.BackendKernel, source: "configfs", target: target, names: target.Names, pause: target.Pause, probing: lock.New("probe"),
 		fresh: func(context.Context) (bool, error) { return false, nil },
 	}
 }
@@ -93,6 +98,9 @@ func (t *Target) Ensure(ctx context.Context, v Volume) (Result, error) {
 			return r, classify(err)
 		}
 	}
+	if wanted[0].Namespaces[0].DevicePath == v.DevicePath {
+		return r, t.retireFront(ctx, v)
+	}
 	return r, nil
 }
 
@@ -114,7 +122,10 @@ func (t *Target) EnsureAll(ctx context.Context, each time.Duration, all []Volume
 
 // prepare returns the volume's subsystems, with the former portals that each still listens on, and installs
 // their TLS keys.
-func (t *Target) prepare(ctx context.Context, v Volume) ([]nvmeof.Subsystem, error) {
+func (t *Target) prepare(ctx context.Context, v Volume) (_ []nvmeof.Subsystem, err error) {
+	if v.DevicePath, err = t.front(ctx, v); err != nil {
+		return nil, err
+	}
 	all, err := subsystems(v)
 	if err == nil {
 		err = t.syncPSKs(v, all)
@@ -186,7 +197,7 @@ func (t *Target) Remove(ctx context.Context, volume types.UID) error {
 			return err
 		}
 	}
-	return t.dropPSKs(nqn(volume), "")
+	return errors.Join(t.counters.Remove(ctx, volume), t.dropPSKs(nqn(volume), ""))
 }
 
 // Revoke implements Backend. A dedicated subsystem is removed, which no other host notices.
@@ -215,7 +226,7 @@ func (t *Target) Revoke(ctx context.Context, volume types.UID, host Host) (Evide
 // Revalidate implements Backend.
 func (t *Target) Revalidate(ctx context.Context, volume types.UID) error {
 	names, err := t.dedicated(ctx, volume)
-	if err != nil {
+	if err := errors.Join(err, t.counters.Expand(volume)); err != nil {
 		return err
 	}
 	for _, name := range append(names, nqn(volume)) {
@@ -231,6 +242,11 @@ func (t *Target) Observe(ctx context.Context) (Observation, error) {
 	states, err := t.target.List(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list the subsystems of backend %s: %w", t.name, err)
+	}
+	for _, state := range states {
+		for i, ns := range state.Namespaces {
+			state.Namespaces[i].DevicePath = t.counters.Behind(ns.DevicePath)
+		}
 	}
 	return observationOf(states), nil
 }

@@ -15,6 +15,10 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 )
 
+// FrontPrefix begins the name of the mapping through which a replica on a partition or a zvol is exported. The name
+// of no logical volume can have a colon.
+const FrontPrefix = "distort_front:"
+
 const (
 	namePoll = 20 * time.Millisecond
 	// namePatience is how long a mapping may be without a name before it counts as somebody else's.
@@ -40,16 +44,19 @@ func (r *Reader) holders(of []member) ([]Use, error) {
 	return out, nil
 }
 
-// foreignHolder reports whether a holder is anything but a logical volume of DISTORT's on a drive.
-// Inside a volume, a tenant can make one with such a name.
+// foreignHolder reports whether a holder is anything but a logical volume of DISTORT's on a drive, or the front of
+// a replica. Inside a volume, a tenant can make a logical volume with a name like ours.
 func (r *Reader) foreignHolder(d member, holder string) bool {
 	own := identity.VolumeGroupPrefix
 	_, err := os.Stat(r.sys("block", d.name))
 	if group, spare := r.spares.Load(d.name); spare {
 		own, err = group.(string)+"-", nil
 	}
-	if err != nil || strings.HasPrefix(d.name, "dm-") || strings.HasPrefix(d.name, "zd") || !strings.HasPrefix(holder, "dm-") {
+	if strings.HasPrefix(d.name, "dm-") || !strings.HasPrefix(holder, "dm-") {
 		return true
+	}
+	if err != nil || strings.HasPrefix(d.name, "zd") {
+		own = FrontPrefix
 	}
 	// A mapping that is being created or removed holds its drive and has no name, and sysfs does not
 	// tell when that ends.

@@ -3,6 +3,7 @@ package instant
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -108,3 +109,5 @@ func stateOf(s nvmeof.Subsystem) nvmeof.State {
 // Names implements export.KernelTarget, which looks there for the subsystems of shared
 // volumes. Nobody shares volumes of this node.
 func (*target) Names(context.Context) ([]string, error) { return nil, nil }
+
+func (*target) Pause(context.Context, string) error { return errors.ErrUnsupported }

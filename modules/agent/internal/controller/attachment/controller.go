@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/counters"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/telemetry"
@@ -24,7 +25,7 @@ import (
 const targetTimeout = 30 * time.Second
 
 // Reconciler reconciles the NVMeVolumeAttachments of one node. All fields but
-// Latest, Restored and Tracer are required.
+// Counters, Latest, Restored and Tracer are required.
 type Reconciler struct {
 	// Client reads from a cache that holds this node's objects only, with
 	// objects.Indexes.
@@ -33,6 +34,7 @@ type Reconciler struct {
 	NodeName string
 	Drivers  storage.Registry
 	Exporter *export.Exporter
+	Counters *counters.Counters
 	// Latest returns a volume as this agent wrote it last, when that is newer than the
 	// cached one: an attachment is often made within a moment of the export. Nil: there is
 	// only the cache.

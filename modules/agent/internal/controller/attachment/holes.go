@@ -57,8 +57,8 @@ func (r *Reconciler) ReconcileHoles(ctx context.Context, req ctrl.Request) (ctrl
 	}
 	// An answer names its request, so a late one does no harm. It replaces the ranges of any other.
 	base, answered := a.DeepCopy(), a.DeepCopy()
-	base.Status.Holes = &v1alpha1.Holes{Ranges: []v1alpha1.ByteRange{{}}}
-	answered.Status.Holes = &v1alpha1.Holes{Request: a.Status.HolesRequest, Ranges: ranges}
+	base.Status.Holes = &v1alpha1.Holes{Ranges: []v1alpha1.ByteRange{{}}, Unchanged: []v1alpha1.ByteRange{{}}}
+	answered.Status.Holes = &v1alpha1.Holes{Request: a.Status.HolesRequest, Ranges: ranges, Unchanged: r.findUnchanged(ctx, a)}
 	if err := r.Client.Status().Patch(ctx, answered, client.MergeFrom(base)); client.IgnoreNotFound(err) != nil {
 		return ctrl.Result{}, fmt.Errorf("write the holes to NVMeVolumeAttachment %s: %w", a.Name, err)
 	}

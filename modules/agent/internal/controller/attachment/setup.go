@@ -49,6 +49,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err != nil {
 		return err
 	}
+	err = ctrl.NewControllerManagedBy(mgr).
+		Named("checkpoint").
+		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(predicate.NewPredicateFuncs(wantsCheckpoint))).
+		WithOptions(reconcileutil.Options(admitConcurrency)).
+		Complete(reconcile.Func(r.ReconcileCheckpoint))
+	if err != nil {
+		return err
+	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("access").
 		For(&v1alpha1.NVMeVolumeAttachment{}, builder.WithPredicates(attachmentChanged())).

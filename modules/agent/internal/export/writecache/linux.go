@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/nvmeadmin"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
@@ -119,18 +118,8 @@ func (l Linux) SyncAlways(ctx context.Context, d Disk) error {
 	return l.Zvols.syncAlways(ctx, dataset)
 }
 
-// Drain implements Host.
-func (l Linux) Drain(ctx context.Context, device string) error {
-	dir, err := l.sysfsOf(device)
-	if err != nil {
-		return err
-	}
-	err = wait.PollUntilContextCancel(ctx, 100*time.Millisecond, false, func(context.Context) (bool, error) {
-		return strings.Trim(attribute(dir, "inflight"), " 0") == "", nil
-	})
-	if err != nil {
-		return fmt.Errorf("wait for the requests of %s: %w", device, err)
-	}
+// Flush implements Host.
+func (Linux) Flush(device string) error {
 	f, err := os.Open(device)
 	if err != nil {
 		return err

@@ -36,13 +36,14 @@ type Host interface {
 	DisableCache(d Disk) error
 	// SyncAlways has ZFS log every write to a zvol before it acknowledges it.
 	SyncAlways(ctx context.Context, d Disk) error
-	// Drain waits for the requests that a device is working on, and flushes it.
-	Drain(ctx context.Context, device string) error
+	// Flush makes the writes durable that a device has acknowledged. It waits for as long as the device does.
+	Flush(device string) error
 }
 
 // Cache is where a volume's writes are between their acknowledgement and the next flush.
 type Cache struct {
 	// ID is <epoch>/<boot ID>/<sequence numbers of the disks>. The last part is empty for a zvol, and while the device is missing.
+	// A cache that was flushed for a reboot keeps its ID.
 	ID string
 	// Volatile is false where every acknowledged write is durable.
 	Volatile bool
@@ -90,10 +91,10 @@ const (
 // Prepare makes the volume's writes durable if that can be done, and returns its cache. device is
 // empty while it is missing. Only volumes of the kernel target are known.
 func (c *Caches) Prepare(ctx context.Context, v v1alpha1.Slice, device string) Cache {
-	if c == nil || v.GetTargetBackend() != v1alpha1.BackendKernel {
+	if c == nil || v.GetTargetBackend() != v1alpha1.BackendKernel || onlyRead(v) {
 		return Cache{}
 	}
-	cache := Cache{ID: c.Epoch.ID + "/" + c.Epoch.Boot + "/", Volatile: true}
+	cache := Cache{ID: c.Epoch.cacheID(v1alpha1.OriginalUID(v), ""), Volatile: true}
 	if device == "" {
 		return cache
 	}
@@ -106,16 +107,23 @@ func (c *Caches) Prepare(ctx context.Context, v v1alpha1.Slice, device string) C
 	thin := backend.Of(v).Name == backend.LVMThin
 	onPool := backend.Of(v).Name == backend.ZFS
 	cache.Volatile = thin
+	var sequences strings.Builder
 	for _, d := range disks {
 		// A zvol gets a new number with each size, and its pool loses nothing while the node runs.
 		if !onPool {
-			cache.ID += d.Sequence + "."
+			sequences.WriteString(d.Sequence + ".")
 		}
 		if !thin && !c.durable(ctx, d, onPool) {
 			cache.Volatile = true
 		}
 	}
+	cache.ID = c.Epoch.cacheID(v1alpha1.OriginalUID(v), sequences.String())
 	return cache
+}
+
+// onlyRead reports whether no host writes to the volume. The first reader of a filesystem does, to replay its journal.
+func onlyRead(v v1alpha1.Slice) bool {
+	return v.GetAccessMode() == v1alpha1.ReadOnlyMany && (v.GetAccessType() == v1alpha1.AccessBlock || v.GetFilesystemStatus().Recovered())
 }
 
 func (c *Caches) durable(ctx context.Context, d Disk, onPool bool) bool {

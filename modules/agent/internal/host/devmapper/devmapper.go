@@ -1,5 +1,5 @@
-// Package devmapper reads the kernel's device-mapper devices from sysfs, removes them and undoes
-// unfinished changes of them, without starting a program.
+// Package devmapper reads the kernel's device-mapper devices from sysfs and changes them,
+// without starting a program.
 package devmapper
 
 import (

@@ -66,17 +66,40 @@ func (h *Host) ioctl(command uintptr, name string) error {
 	if !h.Loaded("dm_mod") {
 		return nil
 	}
-	control, err := os.OpenFile(filepath.Join(h.Dev, "mapper", "control"), os.O_RDWR, 0)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil // lvm has never run here, or it would have made the node
-	} else if err != nil {
+	// Without the control node, lvm has never run here.
+	if _, err := h.request(command, name, unix.DmIoctl{}, nil); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, unix.ENXIO) {
 		return err
 	}
-	defer control.Close()
-	request := unix.DmIoctl{Version: [3]uint32{unix.DM_VERSION_MAJOR}, Data_size: unix.SizeofDmIoctl}
-	copy(request.Name[:], name)
-	if _, _, errno := unix.Syscall(unix.SYS_IOCTL, control.Fd(), command, uintptr(unsafe.Pointer(&request))); errno != 0 && errno != unix.ENXIO {
-		return errno
-	}
 	return nil
+}
+
+// answer is that of a request.
+type answer struct {
+	device uint64
+	// inactive: a table is loaded, and not in use yet.
+	inactive bool
+	text     string
+}
+
+// request makes one. The header's Data_size is the space for the answer, if it needs any.
+func (h *Host) request(command uintptr, name string, header unix.DmIoctl, data []byte) (answer, error) {
+	control, err := os.OpenFile(filepath.Join(h.Dev, "mapper", "control"), os.O_RDWR, 0)
+	if err != nil {
+		return answer{}, err
+	}
+	defer control.Close()
+	buffer := slices.Concat(make([]byte, unix.SizeofDmIoctl), data, make([]byte, header.Data_size+1))
+	header.Version[0], header.Data_start, header.Data_size = unix.DM_VERSION_MAJOR, unix.SizeofDmIoctl, uint32(len(buffer))
+	copy(header.Name[:], name)
+	shared := (*unix.DmIoctl)(unsafe.Pointer(&buffer[0]))
+	*shared = header
+	switch _, _, errno := unix.Syscall(unix.SYS_IOCTL, control.Fd(), command, uintptr(unsafe.Pointer(shared))); {
+	case errno != 0:
+		return answer{}, errno
+	case shared.Flags&unix.DM_BUFFER_FULL_FLAG != 0:
+		return answer{}, unix.EOVERFLOW
+	case shared.Flags&unix.DM_DATA_OUT_FLAG != 0:
+		return answer{text: unix.ByteSliceToString(buffer[shared.Data_start:])}, nil
+	}
+	return answer{device: shared.Dev, inactive: shared.Flags&unix.DM_INACTIVE_PRESENT_FLAG != 0}, nil
 }
