@@ -80,9 +80,9 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	if host.Quiesce != nil {
 		can = append(can, v1alpha1.FeatureQuiesce)
 	}
-	announcer := features.NewAnnouncer(c, o.NodeID, public, can...)
+	p.announcer = features.NewAnnouncer(c, o.NodeID, public, can...)
 	p.group.Go(func() error {
-		announcer.Run(logr.NewContext(ctx, log))
+		p.announcer.Run(logr.NewContext(ctx, log))
 		return nil
 	})
 	stacks, err := stack.NewHost(stack.Options{
@@ -94,7 +94,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		return nil, err
 	}
 	server, err := node.New(node.Options{
-		Host: stacks, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup, Registering: announcer.Announce,
+		Host: stacks, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup, Registering: p.announcer.Announce,
 	})
 	if err != nil {
 		return nil, err

@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller"
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
+	"github.com/distort-io/distort/modules/csi/internal/features"
 	"github.com/distort-io/distort/modules/csi/internal/node/registration"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
@@ -83,6 +84,7 @@ type parts struct {
 	tracer     *telemetry.Tracer
 	controller *controller.Server
 	node       csi.NodeServer
+	announcer  *features.Announcer
 }
 
 func (p *parts) assemble(ctx context.Context, o Options, config *rest.Config, host Host, log logr.Logger) error {

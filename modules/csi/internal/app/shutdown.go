@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
@@ -20,6 +21,9 @@ import (
 // shutdownTimeout bounds what is done at the end, within the 30 s after which
 // kubelet kills a container.
 const shutdownTimeout = 25 * time.Second
+
+// announceTimeout is longer than storage nodes wait for the news of a shutdown.
+const announceTimeout = 3 * time.Second
 
 // startNode makes the Node service, has it look after what is staged, and
 // prepares the end of the node.
@@ -57,6 +61,13 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		if p.asked.Err() != nil && nodeGoesDown(context.WithoutCancel(p.asked), o, c, log) {
 			end, cancel := context.WithTimeout(context.WithoutCancel(p.asked), shutdownTimeout-maxShutdownPatience)
 			defer cancel()
+			p.group.Go(func() error {
+				// Storage nodes that shut down too then go on serving this one. The API server may be gone.
+				brief, cancel := context.WithTimeout(context.WithoutCancel(end), announceTimeout)
+				defer cancel()
+				_ = p.announcer.Write(brief, v1alpha1.FeatureShuttingDown)
+				return nil
+			})
 			s.FailFast(end)
 		}
 		return nil

@@ -38,8 +38,8 @@ func TestOnlyTheEndOfTheNodeTouchesConnections(t *testing.T) {
 		want   string // ctrl_loss_tmo
 	}{
 		"an upgrade of the pod":       {stays, false, "off"},
-		"the host's shutdown":         {stays, true, "10"},
-		"kubelet's graceful shutdown": {leaves, false, "10"},
+		"the host's shutdown":         {stays, true, "0"},
+		"kubelet's graceful shutdown": {leaves, false, "0"},
 	} {
 		h, marker := newHost(t), filepath.Join(t.TempDir(), "nologin")
 		if c.marked {

@@ -65,13 +65,6 @@ const (
 
 // Run writes until it succeeds, each time that it is asked, until ctx ends.
 func (a *Announcer) Run(ctx context.Context) {
-	all := strings.Join(append([]string{v1alpha1.FeatureUniqueNQNs}, a.more...), ",")
-	key := "null" // removes one that was published under another kernel
-	if a.publicKey != "" {
-		key = strconv.Quote(a.publicKey)
-	}
-	patch := client.RawPatch(types.MergePatchType,
-		fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q,%q:%s}}}`, v1alpha1.NodeFeaturesAnnotation, all, v1alpha1.PublicKeyAnnotation, key))
 	var again <-chan time.Time
 	for pause := firstPause; ; {
 		select {
@@ -82,9 +75,21 @@ func (a *Announcer) Run(ctx context.Context) {
 		case <-again:
 		}
 		again = nil
-		if err := a.client.Patch(ctx, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: a.nodeID}}, patch); err != nil && ctx.Err() == nil {
+		if err := a.Write(ctx); err != nil && ctx.Err() == nil {
 			log.FromContext(ctx).Error(err, "attachments of this node get no unique NQNs and no keys until its CSINode is annotated", "retryIn", pause.String())
 			again, pause = time.After(pause), min(2*pause, longestPause)
 		}
 	}
+}
+
+// Write makes one attempt, with further features that last until the next one.
+func (a *Announcer) Write(ctx context.Context, further ...string) error {
+	all := strings.Join(slices.Concat([]string{v1alpha1.FeatureUniqueNQNs}, a.more, further), ",")
+	key := "null" // removes one that was published under another kernel
+	if a.publicKey != "" {
+		key = strconv.Quote(a.publicKey)
+	}
+	patch := client.RawPatch(types.MergePatchType,
+		fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q,%q:%s}}}`, v1alpha1.NodeFeaturesAnnotation, all, v1alpha1.PublicKeyAnnotation, key))
+	return a.client.Patch(ctx, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: a.nodeID}}, patch)
 }

@@ -15,6 +15,8 @@ type Writes struct {
 	// Area is the size of each in bytes, a multiple of 1 MiB.
 	Area   int64
 	Counts []uint64
+	// Busy are the indexes of the areas that have a request in flight, in order. That may be a read.
+	Busy []int
 }
 
 // At returns the count of the area that has this offset.
@@ -86,7 +88,7 @@ func (l Linux) ClearWrites(d Device) error {
 
 // Writes implements Mapper.
 func (l Linux) Writes(d Device) (Writes, error) {
-	const writesAt = 5
+	const writesAt, inFlightAt = 5, 9
 	c, err := l.counters(d)
 	if err != nil {
 		return Writes{}, err
@@ -97,7 +99,10 @@ func (l Linux) Writes(d Device) (Writes, error) {
 	}
 	w := Writes{Area: c.area}
 	for line := range strings.Lines(text) {
-		if fields := strings.Fields(line); len(fields) > writesAt {
+		if fields := strings.Fields(line); len(fields) > inFlightAt {
+			if fields[inFlightAt] != "0" {
+				w.Busy = append(w.Busy, len(w.Counts))
+			}
 			if count, err := strconv.ParseUint(fields[writesAt], 10, 64); err == nil {
 				w.Counts = append(w.Counts, count)
 			}

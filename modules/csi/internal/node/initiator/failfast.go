@@ -4,51 +4,21 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 )
-
-// How long connections may hold up a host that is going down, in seconds. Its
-// sum with the keep-alive (5 s by default) and the kernel's timeout for one
-// connection attempt (3 s) is far below the 60 s that a reboot may take.
-const (
-	lastReconnectDelay = 5
-	lastFastIOFail     = 5
-	lastCtrlLoss       = 10
-)
-
-// atMost returns the parameters with their timeouts bounded so that I/O on a
-// lost connection fails within seconds. Shorter ones stay.
-func (p Params) atMost(delay, fast, loss int) Params {
-	bound := func(value *int, never bool, limit int) *int {
-		if value == nil || never && *value < 0 || *value > limit {
-			return &limit
-		}
-		return value
-	}
-	p.ReconnectDelay = bound(p.ReconnectDelay, false, delay)
-	p.CtrlLossTimeout = bound(p.CtrlLossTimeout, true, loss)
-	p.FastIOFailTimeout = bound(p.FastIOFailTimeout, true, min(fast, *p.CtrlLossTimeout))
-	return p
-}
 
 // wanted are the parameters that a connection gets now.
 func (i *Initiator) wanted(p Params) Params {
 	if i.failFast.Load() {
-		return p.atMost(lastReconnectDelay, lastFastIOFail, lastCtrlLoss)
+		p.CtrlLossTimeout, p.FastIOFailTimeout = new(0), nil
 	}
 	return p
 }
 
-// FailFast makes every connection with a host NQN of ours, present and future, give up
-// within seconds of losing its target, so that a host that is going down does
-// not wait for ever for a filesystem to be unmounted. What is live stays live:
-// pods still write back what they have. It returns how many controllers it
-// found.
+// FailFast makes every connection with a host NQN of ours, present and future, end when it loses its target, so that
+// a host that is going down does not wait for ever for a filesystem to be unmounted. What serves I/O stays: pods still
+// write back what they have. It returns how many controllers it found.
 //
-// The kernel reads fast_io_fail_tmo when a connection is lost, at
-// ctrl_loss_tmo at every failed attempt. A controller that is reconnecting
-// already therefore goes at its next attempt; where that may be too far away, it
-// goes now.
+// None may connect again, because it could find a target that is shutting down too and has its I/O queued. No timeout ends that wait.
 func (i *Initiator) FailFast(ctx context.Context, isOurs func(hostNQN string) bool) (int, error) {
 	i.failFast.Store(true)
 	list, err := i.sysfs.controllers("")
@@ -71,20 +41,9 @@ func (i *Initiator) FailFast(ctx context.Context, isOurs func(hostNQN string) bo
 }
 
 func (i *Initiator) giveUpSoon(ctx context.Context, c controller) error {
-	var p Params
-	for name, field := range map[string]**int{
-		"reconnect_delay": &p.ReconnectDelay, "ctrl_loss_tmo": &p.CtrlLossTimeout, "fast_io_fail_tmo": &p.FastIOFailTimeout,
-	} {
-		text, err := attribute(c.dir, name)
-		if err != nil {
-			return err
-		}
-		if n, err := strconv.Atoi(text); err == nil { // else off, or gone
-			*field = &n
-		}
-	}
-	if c.state != stateLive && p.ReconnectDelay != nil && *p.ReconnectDelay > 2*lastReconnectDelay {
+	err := i.set(ctx, c, "ctrl_loss_tmo", "0")
+	if state, _ := attribute(c.dir, "state"); state != stateLive || !i.accessible(c.dir) {
 		return i.set(ctx, c, deleteAttribute, "1")
 	}
-	return i.adjust(ctx, c, p)
+	return err
 }

@@ -37,7 +37,7 @@ func TestFailFastShortensOurTimeoutsOnly(t *testing.T) {
 		t.Error("a controller stayed that would try again in ten minutes")
 	}
 	for attribute, want := range map[string][]string{
-		"reconnect_delay": {"5", "1", "10"}, "ctrl_loss_tmo": {"10", "3", "600"}, "fast_io_fail_tmo": {"5", "2", "off"},
+		"reconnect_delay": {"10", "1", "10"}, "ctrl_loss_tmo": {"0", "0", "600"}, "fast_io_fail_tmo": {"off", "2", "off"},
 		"state": {"live", "live", "live"},
 	} {
 		if diff := cmp.Diff(want, shown(t, k, attribute)); diff != "" {
@@ -49,7 +49,7 @@ func TestFailFastShortensOurTimeoutsOnly(t *testing.T) {
 	must(t, i.Disconnect(t.Context(), nqn2))
 	connect(nqn2, initiator.Params{})
 	must(t, i.Maintain(t.Context(), target(portalA)))
-	if diff := cmp.Diff([]string{"10", "600", "10"}, shown(t, k, "ctrl_loss_tmo")); diff != "" {
+	if diff := cmp.Diff([]string{"0", "600", "0"}, shown(t, k, "ctrl_loss_tmo")); diff != "" {
 		t.Error(diff)
 	}
 	// A driver that restarts, because the shutdown was called off, does.

@@ -10,10 +10,11 @@ var pathName = regexp.MustCompile(`^nvme[0-9]+c[0-9]+n[0-9]+$`)
 
 // Serves reports whether I/O takes a path now. That of a standby export is live, and its I/O waits.
 func (i *Initiator) Serves(p Path) bool {
-	if !p.Live() {
-		return false
-	}
-	dir := filepath.Join(i.sysfs.classDir("nvme"), p.Controller)
+	return p.Live() && i.accessible(filepath.Join(i.sysfs.classDir("nvme"), p.Controller))
+}
+
+// accessible reads the ANA state of the controller with this directory.
+func (*Initiator) accessible(dir string) bool {
 	list, _ := entries(dir) // one that cannot be read is judged by its state alone
 	for _, entry := range list {
 		if pathName.MatchString(entry.name) {

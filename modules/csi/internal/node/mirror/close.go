@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
+	"time"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -31,13 +31,10 @@ func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
 		if err := v.ensure(ctx, view.Top.Name, dead(view.Top)); err != nil {
 			return err
 		}
-		return retryConflicts(func() error {
-			o, err := v.get(ctx, v.state.Load().Holder)
-			if err != nil {
-				return err
+		return v.update(ctx, func(status *v1alpha1.VolumeMirrorStatus) {
+			if status.Open = false; v.state.Load().Complete {
+				status.Checkpoint = nil // no counter sees what an administrator repairs on a storage node
 			}
-			o.Status.Open = false
-			return v.Objects.Update(ctx, o)
 		})
 	})
 }
@@ -52,7 +49,7 @@ func (m *Mirrors) Down(ctx context.Context, h handle.Handle) error {
 }
 
 func (v *volume) down(ctx context.Context) error {
-	v.settled, v.converged = "", ""
+	v.settled, v.converged, v.heat.next = "", "", time.Time{}
 	if err := v.stopJob(ctx); err != nil {
 		return err
 	}
@@ -121,21 +118,4 @@ func (m *Mirrors) Release(h handle.Handle, shown func(node string) bool) error {
 		}
 	}
 	return err
-}
-
-// Reduce prepares for the end of this node. The kernel's mirror would hold its writes for ever if one of several
-// legs failed while no plugin runs. So each volume goes on with one, as its next holder would after a crash.
-func (m *Mirrors) Reduce(ctx context.Context) error {
-	m.closing.Store(true)
-	m.mu.Lock()
-	handles := slices.Collect(maps.Keys(m.volumes))
-	m.mu.Unlock()
-	var all []func() error
-	for _, h := range handles {
-		all = append(all, func() error {
-			_, err := m.Repair(ctx, h)
-			return err
-		})
-	}
-	return together(all...)
 }

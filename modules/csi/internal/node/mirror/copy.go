@@ -64,7 +64,7 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 	if err := c.each(ctx, chunksOf(saved.Unreadable), c.copyChunk); err != nil {
 		return err
 	}
-	checkpoint := func(offset int64) error {
+	endBatch := func(offset int64) error {
 		if offset < s.Size && len(c.written) > 0 && len(c.written) < batchSize {
 			return nil
 		}
@@ -74,12 +74,14 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 		j.progress.Store(&progress{Offset: offset, Unreadable: merged(slices.Concat(slices.Collect(maps.Values(c.unreadable))...))})
 		return nil
 	}
+	base := s.Joining.Baseline
+	member := max(0, slices.IndexFunc(s.Members, func(leg Leg) bool { return base != nil && leg.Name == base.Member }))
 	err = v.scan(ctx, j, scan{
-		legs: []Leg{s.Members[0], s.Joining.Leg}, size: s.Size, visit: c.copyChunk, stepped: checkpoint,
+		legs: []Leg{s.Members[member], s.Joining.Leg}, size: s.Size, baseline: base, visit: c.copyChunk, stepped: endBatch,
 		skips: func(offset int64) bool { return c.unchanged(offset, devmapper.Healthy) },
 	})
 	if err == nil {
-		err = checkpoint(s.Size)
+		err = endBatch(s.Size)
 	}
 	if err != nil {
 		return err

@@ -73,7 +73,7 @@ func current(o *v1alpha1.VolumeMirror, leg Leg) bool {
 	return r != nil && r.State == v1alpha1.ReplicaCurrent
 }
 
-// decide keeps the members that work. With a leaving node it keeps one, on another node if it can.
+// decide keeps the members that work. With a leaving node it keeps as few as it may, on other nodes if it can.
 func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision {
 	d := decision{reasons: map[string]string{}, failure: "its replicas cannot be used any more"}
 	var usable, working []member
@@ -91,7 +91,7 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 			d.reasons[m.Name], usable, working = "that node is going down", append(usable, m), append(working, m)
 		}
 	}
-	keep := working
+	keep, least := working, max(1, int(o.Spec.MinCurrentReplicas))
 	intact := slices.IndexFunc(usable, func(m member) bool { return (m.Away == nil || m.hopeless) && m.health != devmapper.FailedWrite })
 	staying := slices.DeleteFunc(slices.Clone(working), func(m member) bool { return o.Status.Replica(m.Name).Leaving })
 	if len(staying) < int(o.Spec.Replicas) { // only a guest leaves a degraded volume
@@ -103,8 +103,11 @@ func decide(o *v1alpha1.VolumeMirror, members []member, leaving string) decision
 		for _, m := range working {
 			d.reasons[m.Name] = "enough other replicas are current"
 		}
-	case len(working) > 1 && leaving != "":
-		keep = working[max(0, slices.IndexFunc(working, func(m member) bool { return m.Node != leaving })):][:1]
+	case len(working) > least && leaving != "":
+		if keep = slices.DeleteFunc(slices.Clone(working), func(m member) bool { return m.Node == leaving }); len(keep) < least {
+			keep = working
+		}
+		keep = keep[:least]
 	case len(working) > 0, len(usable) == 0:
 	case intact >= 0:
 		keep, d.reset = usable[intact:][:1], true

@@ -2,14 +2,8 @@ package mirror
 
 import (
 	"context"
-	"encoding/json"
 	"sort"
 	"time"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/uuid"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -34,61 +28,43 @@ func (all holes) skip(offset, size int64) int64 {
 // holesPatience is how long a job waits for the holes before it begins without them.
 const holesPatience = time.Second
 
-// askForHoles gives the job the holes of these legs when they arrive.
-func (v *volume) askForHoles(ctx context.Context, j *job, legs []Leg) {
-	found, done := make(holes, len(legs)), make(chan struct{})
+// askForHoles tells the job where the legs of a scan are equal, when the answers arrive.
+func (v *volume) askForHoles(ctx context.Context, j *job, s scan) {
+	answers, done, since, patience := make([]v1alpha1.Holes, len(s.legs)), make(chan struct{}), "", holesPatience
+	if s.baseline != nil {
+		since, patience = s.baseline.ID, 2*v.Patience
+	}
 	var questions []func() error
-	for i, leg := range legs {
+	for i, leg := range s.legs {
 		questions = append(questions, func() (err error) {
-			found[i], err = v.Objects.Holes(ctx, leg)
+			answers[i], err = v.Objects.Holes(ctx, leg, since)
 			return err
 		})
 	}
 	go func() {
 		defer close(done)
 		if together(questions...) == nil {
-			j.holes.Store(&found)
+			j.holes.Store(new(s.equal(answers)))
 		}
 	}()
 	select {
 	case <-done:
-	case <-time.After(holesPatience):
+	case <-time.After(patience):
 	}
 }
 
-// The pause between two reads of an attachment that has no answer yet grows from the first to the longest.
-// A node does not watch its attachments.
-const firstHolesPause, longestHolesPause = 200 * time.Millisecond, 30 * time.Second
-
-// Holes implements Objects. It repeats what fails, until ctx ends.
-func (c *Client) Holes(ctx context.Context, leg Leg) ([]v1alpha1.ByteRange, error) {
-	request := string(uuid.NewUUID())
-	defer func() { _ = c.requestHoles(context.WithoutCancel(ctx), leg, nil) }() // the answer is large, and goes with the attachment otherwise
-	for pause := firstHolesPause; ; pause = min(pause*5/4, longestHolesPause) {
-		a, key := &v1alpha1.NVMeVolumeAttachment{}, client.ObjectKey{Namespace: leg.Attachment.Namespace, Name: leg.Attachment.Name}
-		switch err := c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, key, a) }); {
-		case err != nil, a.Spec.AttachmentID != leg.AttachmentID:
-		case a.Status.Holes != nil && a.Status.Holes.Request == request:
-			return a.Status.Holes.Ranges, nil
-		case a.Status.HolesRequest != request:
-			_ = c.requestHoles(ctx, leg, &request) // the next read shows whether it was written
-		}
-		select {
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		case <-time.After(pause):
-		}
+// equal returns the ranges that are empty in each leg, and those that are unchanged since the baseline.
+func (s scan) equal(answers []v1alpha1.Holes) []holes {
+	var empty holes
+	for _, answer := range answers {
+		empty = append(empty, answer.Ranges)
 	}
-}
-
-// requestHoles replaces the request of a leg's attachment, and removes the answer. Nil removes both.
-func (c *Client) requestHoles(ctx context.Context, leg Leg, request *string) error {
-	patch, err := json.Marshal(map[string]map[string]*string{"status": {"holesRequest": request, "holes": nil}})
-	if err != nil {
-		return err
+	if s.baseline == nil {
+		return []holes{empty}
 	}
-	a := &v1alpha1.NVMeVolumeAttachment{ObjectMeta: metav1.ObjectMeta{Namespace: leg.Attachment.Namespace, Name: leg.Attachment.Name}}
-	return c.request(ctx, func(ctx context.Context) error {
-		return c.client.Status().Patch(ctx, a, client.RawPatch(types.MergePatchType, patch))
-	})
+	unchanged := holes{s.baseline.idle(s.size), answers[0].Unchanged}
+	if !s.baseline.Behind {
+		unchanged = append(unchanged, answers[1].Unchanged)
+	}
+	return []holes{empty, unchanged}
 }

@@ -30,7 +30,7 @@ type job struct {
 	// offset is how far it has got, and different how many bytes a verification has found.
 	offset, different atomic.Int64
 	// holes is nil until the storage nodes have answered.
-	holes atomic.Pointer[holes]
+	holes atomic.Pointer[[]holes]
 }
 
 func (j *job) ended() bool {

@@ -64,7 +64,7 @@ func (v *volume) judge(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, 
 		return decideDiverged(o, members, reader), err
 	}
 	candidates := members
-	if v.lastResort(s) != "" && len(members) > 1 {
+	if v.lastResort(s) != "" {
 		candidates = v.markSilent(ctx, members)
 	}
 	d := decide(o, candidates, v.lastResort(s))
@@ -147,7 +147,7 @@ func (v *volume) countFromNow(s *state, top devmapper.Device) bool {
 
 // lastResort is the node whose replica goes first when this node is going down; it is empty otherwise.
 func (v *volume) lastResort(s *state) string {
-	if v.closing.Load() && s.Published && s.MinCurrent == 1 {
+	if v.closing.Load() && s.Published && len(s.Members) > s.MinCurrent {
 		return v.NodeID
 	}
 	return ""
@@ -171,6 +171,10 @@ func (v *volume) recordStale(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 	}
 	if !changed {
 		return nil
+	}
+	// Only a whole comparison finds all that a failing drive has lost.
+	if why != nil || len(s.Judged) > 0 || slices.ContainsFunc(d.drop, func(m member) bool { return m.absence().Health != devmapper.Healthy }) {
+		o.Status.Checkpoint = nil
 	}
 	return v.Objects.Update(ctx, o)
 }

@@ -98,7 +98,10 @@ type Objects interface {
 	// Leg reads the attachment of a replica.
 	Leg(context.Context, *v1alpha1.VolumeMirror, *v1alpha1.Replica) (Leg, error)
 	// Holes asks the storage node for those of a replica, and waits for the answer. An older agent gives none.
-	Holes(context.Context, Leg) ([]v1alpha1.ByteRange, error)
+	// since is the ID of a checkpoint, or empty.
+	Holes(ctx context.Context, leg Leg, since string) (v1alpha1.Holes, error)
+	// Count has the storage node begin new counters of the writes to a replica, and reports whether it can.
+	Count(context.Context, Leg, v1alpha1.CheckpointRequest) (bool, error)
 	// Held are the mirrors that this node holds, as far as a watch has shown; nil before it has begun. Callers must not modify them.
 	Held() map[handle.Handle]*v1alpha1.VolumeMirror
 }
@@ -164,6 +167,7 @@ type volume struct {
 	state atomic.Pointer[state]
 	job   atomic.Pointer[job]
 	pace  pace
+	heat  heat
 	// blinding: the queue of the joining leg fails on purpose.
 	blinding atomic.Bool
 	// draining: the gate is being suspended, or is about to be.

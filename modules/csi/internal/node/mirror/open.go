@@ -94,6 +94,18 @@ func (v *volume) get(ctx context.Context, holder string) (*v1alpha1.VolumeMirror
 	return o, err
 }
 
+// update changes the latest status, as long as this node holds the volume.
+func (v *volume) update(ctx context.Context, change func(*v1alpha1.VolumeMirrorStatus)) error {
+	return retryConflicts(func() error {
+		o, err := v.get(ctx, v.state.Load().Holder)
+		if err != nil {
+			return err
+		}
+		change(&o.Status)
+		return v.Objects.Update(ctx, o)
+	})
+}
+
 // prepare saves a state with the legs to connect. It keeps those of an earlier attempt that are still wanted.
 func (v *volume) prepare(ctx context.Context, o *v1alpha1.VolumeMirror, params initiator.Params) error {
 	h := o.Status.Holder
@@ -171,7 +183,10 @@ func (v *volume) distance(leg Leg) int {
 func (v *volume) recordOpen(ctx context.Context, o *v1alpha1.VolumeMirror, reached []Leg) ([]Leg, error) {
 	members := reached
 	if o.Status.Open {
-		members = reached[:1] // they may differ in writes that were in flight, and reads must not alternate between them
+		// They may differ in writes that were in flight, and reads must not alternate between them. If this node has
+		// crashed itself, its own replica has lost its counters.
+		crashed := o.Status.Checkpoint != nil && strings.HasPrefix(o.Status.Checkpoint.ID, o.Status.Holder.ID)
+		members = reached[max(0, slices.IndexFunc(reached, func(leg Leg) bool { return crashed && leg.Node != v.NodeID })):][:1]
 	}
 	for _, r := range slices.Concat(o.Status.In(v1alpha1.ReplicaCurrent), o.Status.In(v1alpha1.ReplicaSyncing)) {
 		switch {

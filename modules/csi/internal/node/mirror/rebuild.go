@@ -46,15 +46,25 @@ func (v *volume) join(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1
 	if err != nil {
 		return err
 	}
+	base := baselineOf(o.Status.Checkpoint, v.state.Load().Members, leg.Name)
+	if c := o.Status.Checkpoint; c != nil && c.Behind[leg.Name] != "" {
+		delete(c.Behind, leg.Name) // from now on it may get a write that no member gets
+		if err := v.Objects.Update(ctx, o); err != nil {
+			return err
+		}
+	}
 	err = v.change(func(s *state) {
 		leg.Params = s.Params
 		s.Joining = &joining{Leg: leg}
+		if was, known := s.Absent[leg.UID]; !known || was.Rebuilt != nil {
+			s.Joining.Baseline = base
+		}
 	})
 	if err != nil {
 		return err
 	}
 	s := v.state.Load()
-	v.Log.Info("rebuilding a replica", "volume", v.Name, "replica", r.Name)
+	v.Log.Info("rebuilding a replica", "volume", v.Name, "replica", leg.Name)
 	return v.advance(ctx, o, s)
 }
 

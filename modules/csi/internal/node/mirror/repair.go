@@ -75,6 +75,7 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		return "it was disconnected", nil
 	case watched != nil && watched.ResourceVersion == settled && well && !v.closing.Load():
 		v.settled = settled
+		v.renewCheckpoint(ctx, watched, all[s.top()])
 		return "", v.repairLinks(ctx, members)
 	}
 	o, err := v.Objects.Get(ctx, v.Handle)

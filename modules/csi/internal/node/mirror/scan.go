@@ -3,6 +3,8 @@ package mirror
 import (
 	"context"
 	"time"
+
+	"k8s.io/utils/ptr"
 )
 
 const (
@@ -17,6 +19,8 @@ const (
 type scan struct {
 	legs []Leg
 	size int64
+	// baseline may be nil. The first leg is its Member.
+	baseline *baseline
 	// visit gets two buffers of the chunk's size.
 	visit func(offset int64, a, b []byte) error
 	// skips and stepped may be nil. stepped is called when all chunks below an offset were visited.
@@ -29,7 +33,7 @@ func (v *volume) scan(ctx context.Context, j *job, s scan) error {
 	if j.offset.Load() >= s.size {
 		return nil
 	}
-	v.askForHoles(ctx, j, s.legs)
+	v.askForHoles(ctx, j, s)
 	var buffers [][]byte
 	for offset, width := j.offset.Load(), 1; offset < s.size; j.offset.Store(offset) {
 		var visits []func() error
@@ -64,13 +68,15 @@ func (v *volume) scan(ctx context.Context, j *job, s scan) error {
 }
 
 // next returns the first chunk to visit from this one on, or the size.
-func (s scan) next(offset int64, known *holes) int64 {
-	for ; ; offset += chunkSize {
-		if known != nil {
-			offset = known.skip(offset, s.size)
+func (s scan) next(offset int64, equal *[]holes) int64 {
+	for before := int64(-1); offset != before && offset < s.size; {
+		before = offset
+		for _, ranges := range ptr.Deref(equal, nil) {
+			offset = ranges.skip(offset, s.size)
 		}
-		if offset >= s.size || s.skips == nil || !s.skips(offset) {
-			return min(offset, s.size)
+		if offset < s.size && s.skips != nil && s.skips(offset) {
+			offset += chunkSize
 		}
 	}
+	return min(offset, s.size)
 }

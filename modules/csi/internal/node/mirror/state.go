@@ -33,6 +33,8 @@ type state struct {
 	Front string `json:"front,omitempty"`
 	// Complete: no replica is missing.
 	Complete bool `json:"complete,omitempty"`
+	// Checkpointed is the generation of the last checkpoint.
+	Checkpointed int `json:"checkpointed,omitempty"`
 	// Judged are the mirrors that have diverged, and whose legs that may be behind are given up.
 	Judged []string `json:"judged,omitempty"`
 	// Members are the legs of the current replicas. There are none until the mirror is open.
@@ -61,6 +63,8 @@ type joining struct {
 	// Connected: it has a queue, and gets all writes of the pods.
 	Connected bool     `json:"connected,omitempty"`
 	Progress  progress `json:"progress"`
+	// Baseline is nil if the checkpoint does not help, or if Absent says more.
+	Baseline *baseline `json:"baseline,omitempty"`
 	// CopiedByKernel was set by version 0.1.0. Such a rebuild is ended, and begins again.
 	CopiedByKernel bool `json:"copying,omitempty"`
 }

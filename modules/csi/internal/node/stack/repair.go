@@ -2,14 +2,10 @@ package stack
 
 import (
 	"context"
-	"errors"
-	"slices"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
 
 // Repair keeps a volume as its record says, beside any call about it. It returns why the stack has failed, or "".
@@ -188,27 +184,6 @@ func (s *Stack) askAttachment(ctx context.Context) (a attachment.State, known bo
 		s.attachment = a.Ref
 	}
 	return a, true
-}
-
-// FailFast prepares for the end of this node: from now on no I/O waits longer than seconds for a target
-// that is lost. What is live stays live, and nothing is unmounted.
-func (h *Host) FailFast(ctx context.Context) {
-	reducing, cancel := context.WithTimeout(ctx, h.Patience)
-	defer cancel()
-	if err := h.mirrors.Reduce(reducing); err != nil {
-		h.Log.Error(err, "a replicated volume may hold up the shutdown")
-	}
-	queues, err := h.Mapper.List(queuePrefix)
-	tops, noTops := h.Mapper.List(mirror.Prefix)
-	err = errors.Join(err, noTops)
-	for _, d := range slices.DeleteFunc(append(tops, queues...), func(d devmapper.Device) bool { return !d.Queueing }) {
-		err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))
-	}
-	connections, failed := h.Initiator.FailFast(ctx, identity.IsHostNQN)
-	if err = errors.Join(err, failed); err != nil {
-		h.Log.Error(err, "some connections may hold up the shutdown")
-	}
-	h.Log.Info("connections give up soon", "connections", connections)
 }
 
 // Paths lists the connections of all volumes.
