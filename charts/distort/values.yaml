@@ -299,6 +299,13 @@ seLinuxMount: false
 # Each node with such replicas gets an idle pod and a PodDisruptionBudget for that.
 drainGuard: true
 
+podFailover:
+  # Fence and delete the pods of a node that stays unreachable, and restart pods whose volume has failed. The manager
+  # may then list and delete pods in all namespaces. It and the CSI controller get two pods each, unless they are pinned to one node.
+  enabled: false
+  # How long Kubernetes must have marked a node as unreachable before that.
+  delaySeconds: 10
+
 # Annotate the nodes that store volumes, so that cluster-autoscaler and Karpenter do not remove them.
 autoscalerGuard: true
 

@@ -75,7 +75,12 @@ imagePullSecrets:
 nodeSelector:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- with .values.tolerations }}
+{{- $tolerations := .values.tolerations | default list }}
+{{- if and (include "distort.podFailover" .root) (hasKey .values "replicas") }}
+{{- /* After a drain both pods may be on one node. Kubernetes would replace them after five minutes. */}}
+{{- $tolerations = prepend $tolerations (dict "key" "node.kubernetes.io/unreachable" "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 30) }}
+{{- end }}
+{{- with $tolerations }}
 tolerations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -94,12 +99,28 @@ tolerations:
   valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
 {{- end -}}
 
+{{/* Not empty if pods fail over. The value is absent after `helm upgrade --reuse-values` from an older chart. */}}
+{{- define "distort.podFailover" -}}
+{{- if (.Values.podFailover).enabled }}true{{ end -}}
+{{- end -}}
+
+{{/* How many pods a Deployment has. Pod failover needs one that outlives any node. */}}
+{{- define "distort.replicas" -}}
+{{- if and (include "distort.podFailover" .root) (eq (int .values.replicas) 1) (not (hasKey (.values.nodeSelector | default dict) "kubernetes.io/hostname")) }}2{{ else }}{{ .values.replicas }}{{ end -}}
+{{- end -}}
+
 {{/* Replicas of a Deployment go to different nodes where there are several. */}}
 {{- define "distort.spread" -}}
 topologySpreadConstraints:
   - maxSkew: 1
     topologyKey: kubernetes.io/hostname
+    {{- if include "distort.podFailover" .root }}
+    whenUnsatisfiable: DoNotSchedule
+    nodeTaintsPolicy: Honor
+    matchLabelKeys: [pod-template-hash]
+    {{- else }}
     whenUnsatisfiable: ScheduleAnyway
+    {{- end }}
     labelSelector:
       matchLabels:
         {{- include "distort.selector" . | nindent 8 }}

@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "distort.labels" $args | nindent 4 }}
 spec:
-  replicas: {{ .Values.csiController.replicas }}
+  replicas: {{ include "distort.replicas" $args }}
   selector:
     matchLabels:
       {{- include "distort.selector" $args | nindent 6 }}

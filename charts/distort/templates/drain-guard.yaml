@@ -1,5 +1,5 @@
 {{- if .Values.drainGuard }}
-{{- /* The manager creates a pod from this on each node that stores a replica. The template owns those
+{{- /* The manager creates two pods from this on each node that stores a replica. The template owns those
        pods and their budgets, so Kubernetes deletes them with it. */}}
 {{- $args := dict "root" . "component" "drain-guard" }}
 apiVersion: v1
@@ -18,8 +18,9 @@ template:
     enableServiceLinks: false
     {{- /* So a guard is gone at once, even if its node is dead. */}}
     terminationGracePeriodSeconds: 0
+    {{- /* Karpenter does not wait for a pod that tolerates its NoSchedule taint. */}}
     tolerations:
-      - operator: Exists
+      - {operator: Exists, effect: NoExecute}
     {{- with .Values.images.pullSecrets }}
     imagePullSecrets:
       {{- toYaml . | nindent 6 }}

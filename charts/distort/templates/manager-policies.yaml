@@ -13,7 +13,7 @@ spec:
   failurePolicy: Fail
   matchConstraints:
     resourceRules:
-      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes]}
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes, nodes/status]}
   matchConditions:
     - name: manager
       expression: {{ printf "request.userInfo.username == '%s'" (include "distort.user" $args) | quote }}
@@ -22,9 +22,17 @@ spec:
         object.?spec == oldObject.?spec && object.metadata.?labels == oldObject.metadata.?labels &&
         object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.metadata.?finalizers == oldObject.metadata.?finalizers &&
         [object, oldObject].all(o, o.metadata.?annotations.orValue({}).all(a,
-        a in ['cluster-autoscaler.kubernetes.io/scale-down-disabled', 'karpenter.sh/do-not-disrupt', 'storage.distort.io/autoscaler-annotations'] ||
+        a in ['cluster-autoscaler.kubernetes.io/scale-down-disabled', 'karpenter.sh/do-not-disrupt', 'storage.distort.io/autoscaler-annotations', 'storage.distort.io/failing-over'] ||
         object.metadata.?annotations[?a] == oldObject.metadata.?annotations[?a]))
-      message: the manager changes nothing of a node but the annotations for autoscalers
+      message: the manager changes nothing of a node but its own annotations and those for autoscalers
+      reason: Forbidden
+    - expression: >-
+        [dyn(object.status), dyn(oldObject.status)].all(s, s.all(k, k == 'volumesInUse' || dyn(object.status)[?k] == dyn(oldObject.status)[?k])) &&
+        (object.status.?volumesInUse == oldObject.status.?volumesInUse ||
+        !oldObject.status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True') &&
+        object.status.?volumesInUse.orValue([]).filter(v, !v.startsWith('kubernetes.io/csi/storage.distort.io^')) ==
+        oldObject.status.?volumesInUse.orValue([]).filter(v, !v.startsWith('kubernetes.io/csi/storage.distort.io^')))
+      message: the manager changes only DISTORT's volumesInUse in the status, and only of a node that is not ready
       reason: Forbidden
 {{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}
 ---
@@ -41,12 +49,19 @@ spec:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, DELETE], resources: [pods]}
       - {apiGroups: [policy], apiVersions: [v1], operations: [CREATE, DELETE], resources: [poddisruptionbudgets]}
+      - {apiGroups: [storage.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [volumeattachments]}
   matchConditions:
     - name: manager
       expression: {{ printf "request.userInfo.username == '%s'" (include "distort.user" $args) | quote }}
   validations:
-    - expression: request.name.startsWith('distort-last-replica-guard-')
-      message: the manager creates and deletes only drain guards
+    - expression: >-
+        request.name.startsWith('distort-last-replica-guard-')
+        {{- if include "distort.podFailover" . }}
+        || request.operation == 'DELETE' && (dyn(oldObject).spec.?attacher.orValue('') == 'storage.distort.io' ||
+        oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) &&
+        dyn(oldObject).spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)))
+        {{- end }}
+      message: the manager creates and deletes only drain guards, and deletes what fails over
       reason: Forbidden
 {{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}
 ---

@@ -7,7 +7,7 @@ metadata:
   labels:
     {{- include "distort.labels" $args | nindent 4 }}
 spec:
-  replicas: {{ .Values.manager.replicas }}
+  replicas: {{ include "distort.replicas" $args }}
   selector:
     matchLabels:
       {{- include "distort.selector" $args | nindent 6 }}
@@ -31,6 +31,10 @@ spec:
             {{- if .Values.metrics.enabled }}
             - --metrics-bind-address=:8080
             {{- end }}
+            {{- if include "distort.podFailover" . }}
+            - --pod-failover
+            - --pod-failover-delay={{ .Values.podFailover.delaySeconds | default 10 }}s
+            {{- end }}
             {{- with .Values.autoClaim }}
             - {{ printf "--auto-claim=%s" (toJson .) | quote }}
             {{- end }}
@@ -39,6 +43,7 @@ spec:
             {{- end }}
           env:
             {{- include "distort.memoryLimit" . | nindent 12 }}
+            - {name: DISTORT_WATCH_NODES, value: "true"}
             {{- if .Values.drainGuard }}
             - {name: DISTORT_DRAIN_GUARD_TEMPLATE, value: {{ include "distort.name" "drain-guard" }}}
             {{- end }}

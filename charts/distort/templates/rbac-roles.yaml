@@ -50,11 +50,21 @@ rules:
     resources: [volumesnapshots]
     verbs: [get]
   {{- end }}
-  {{- if or .Values.drainGuard .Values.autoscalerGuard }}
-  # Cordons, and the annotations for autoscalers. A policy refuses any other change.
+  # Cordons, unreachable nodes and their volumesInUse, and the annotations for autoscalers. A policy refuses any other change.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch{{ if .Values.autoscalerGuard }}, patch{{ end }}]
+  - apiGroups: [""]
+    resources: [nodes/status]
+    verbs: [patch]
+  {{- if include "distort.podFailover" . }}
+  # Pod failover. Policies refuse pods without a claim or a controller, and the attachments of other drivers.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, delete]
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [delete]
   {{- end }}
   # The objects of drives that were taken out for good.
   - apiGroups: [storage.distort.io]
@@ -148,6 +158,10 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
+  # At a shutdown, whether the nodes of its hosts shut down too.
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [get]
   # Those about volumes of pools, which have no namespace.
   - apiGroups: [events.k8s.io]
     resources: [events]

@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
 	policyv1 "k8s.io/api/policy/v1"
+	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -35,6 +36,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/autoclaim"
 	"github.com/distort-io/distort/modules/manager/internal/controller/capacity"
 	"github.com/distort-io/distort/modules/manager/internal/controller/claim"
+	"github.com/distort-io/distort/modules/manager/internal/controller/failover"
 	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
 	"github.com/distort-io/distort/modules/manager/internal/controller/mirror"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodeguard"
@@ -45,6 +47,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/verdict"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
+	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 	"github.com/distort-io/distort/modules/manager/internal/kube/slim"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler/ledger"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
@@ -119,7 +122,7 @@ type informerFactory func(toolscache.ListerWatcher, runtime.Object, time.Duratio
 func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, policyv1.AddToScheme,
+		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, policyv1.AddToScheme, storagev1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
 			return nil, fmt.Errorf("create the scheme: %w", err)
@@ -137,7 +140,7 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 				&v1alpha1.NVMeVolumeAttachment{}: {Namespaces: maps.Clone(local)},
 				&corev1.PersistentVolume{}:       {Transform: binding.Transform},
 				&v1alpha1.NVMePartition{}:        {Transform: slim.Partition},
-				&corev1.Node{}:                   {Transform: nodeguard.SlimNode},
+				&corev1.Node{}:                   {Transform: nodes.Slim},
 				&corev1.PodTemplate{}:            {Namespaces: maps.Clone(local)},
 				&corev1.Pod{}:                    {Namespaces: maps.Clone(local), Label: nodeguard.Guards()},
 				&policyv1.PodDisruptionBudget{}:  {Namespaces: maps.Clone(local), Label: nodeguard.Guards()},
@@ -221,7 +224,17 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		"mirror": func() error {
 			r := &mirror.Reconciler{
 				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Bindings: bindings, Recorder: recorder, Tracer: tracer, Clock: clock,
-				Namespace: o.Namespace, DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain), MaxRebuilds: o.MaxRebuildsPerNode,
+				Namespace: o.Namespace, DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain), MaxRebuilds: o.MaxRebuildsPerNode, WatchNodes: o.watchesNodes(),
+			}
+			return r.SetupWithManager(ctx, mgr)
+		},
+		"pod failover": func() error {
+			if !o.watchesNodes() {
+				return nil
+			}
+			r := &failover.Reconciler{
+				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Bindings: bindings, Recorder: recorder, Clock: clock,
+				Namespace: o.Namespace, Enabled: o.PodFailover, Delay: o.PodFailoverDelay,
 			}
 			return r.SetupWithManager(ctx, mgr)
 		},

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/failover"
 )
 
 // Options are the settings of distort-manager, a flag each.
@@ -26,6 +27,11 @@ type Options struct {
 	DrainGuardTemplate string
 	// AnnotateNodes keeps autoscalers away from the nodes that store volumes.
 	AnnotateNodes bool
+	// WatchNodes lets the manager see which nodes are unreachable. The chart of version 0.1.0 does not permit that.
+	WatchNodes bool
+	// PodFailover moves the pods of a node that has been unreachable for PodFailoverDelay.
+	PodFailover      bool
+	PodFailoverDelay time.Duration
 	// AutoClaim is a list of autoclaim.Rule as JSON.
 	AutoClaim string
 	// Idle makes the program do nothing, as the pod of a drain guard.
@@ -57,6 +63,7 @@ func Defaults(getenv func(string) string) Options {
 		Namespace: getenv("POD_NAMESPACE"), DefaultNetworkDomain: v1alpha1.DefaultNetworkDomain, LeaderElect: true, LeaseDuration: 15 * time.Second,
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
 		DrainGuardTemplate: getenv("DISTORT_DRAIN_GUARD_TEMPLATE"), AnnotateNodes: getenv("DISTORT_ANNOTATE_NODES") == "true",
+		WatchNodes: getenv("DISTORT_WATCH_NODES") == "true", PodFailoverDelay: 10 * time.Second,
 	}
 	if o.Namespace == "" {
 		o.Namespace = v1alpha1.DefaultNamespace
@@ -73,6 +80,9 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out, receive or migrate away at a time")
 	flags.StringVar(&o.DrainGuardTemplate, "drain-guard-template", o.DrainGuardTemplate, "PodTemplate of the pods that make a drain wait for replicas; default none (DISTORT_DRAIN_GUARD_TEMPLATE)")
 	flags.BoolVar(&o.AnnotateNodes, "annotate-nodes", o.AnnotateNodes, "keep autoscalers from removing nodes that store volumes (DISTORT_ANNOTATE_NODES)")
+	flags.BoolVar(&o.WatchNodes, "watch-nodes", o.WatchNodes, "free the rebuild slots of unreachable nodes, and follow the annotation force-detach-node (DISTORT_WATCH_NODES)")
+	flags.BoolVar(&o.PodFailover, "pod-failover", false, "fence and delete the pods of unreachable nodes, and restart pods whose volume has failed; implies --watch-nodes")
+	flags.DurationVar(&o.PodFailoverDelay, "pod-failover-delay", o.PodFailoverDelay, "how long Kubernetes must have marked a node as unreachable before its pods fail over")
 	flags.StringVar(&o.AutoClaim, "auto-claim", "", "rules by which blank drives are claimed, as JSON; see the chart's value autoClaim")
 	flags.BoolVar(&o.Idle, "idle", false, "do nothing until a signal comes, as the pod of a drain guard")
 	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas work, by the Lease "+leaderElectionID)
@@ -93,6 +103,8 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	return o, o.Validate()
 }
 
+func (o Options) watchesNodes() bool { return o.WatchNodes || o.PodFailover }
+
 // minLeaseDuration leaves a leader time for more than one renewal.
 const minLeaseDuration = 3 * time.Second
 
@@ -110,6 +122,9 @@ func (o Options) Validate() error {
 	}
 	if o.MaxRebuildsPerNode < 1 {
 		errs = append(errs, fmt.Errorf("--max-rebuilds-per-node %d: must be at least 1", o.MaxRebuildsPerNode))
+	}
+	if o.PodFailover && o.PodFailoverDelay < failover.MinDelay {
+		errs = append(errs, fmt.Errorf("--pod-failover-delay %v: must be at least %v", o.PodFailoverDelay, failover.MinDelay))
 	}
 	if o.LeaseDuration < minLeaseDuration {
 		errs = append(errs, fmt.Errorf("--leader-elect-lease-duration %v: must be at least %v", o.LeaseDuration, minLeaseDuration))

@@ -31,9 +31,11 @@ type Reconciler struct {
 	DefaultDomain v1alpha1.DomainName
 	// MaxRebuilds is how many may involve one node at a time.
 	MaxRebuilds int
-
+	// WatchNodes is false if the manager may not read Nodes. Each holder then counts as alive.
+	WatchNodes bool
 	// started has the rebuildingNodes of each mirror, as last read from the API server or written.
 	started map[string][]string
+	waiting map[string]slotRequest
 }
 
 // Reconcile implements reconcile.Reconciler. The cache only reports whether there is work. An attachment that

@@ -13,6 +13,8 @@ import (
 const (
 	// fencePatience is how long an agent that is alive gets to fence a holder, as long as one that is silent.
 	fencePatience = v1alpha1.LeaseStaleSeconds * time.Second
+	// lostPatience is what it gets on the holder's own node if that is unreachable. Only its kubelet may be dead.
+	lostPatience = 2 * time.Second
 	// The pause after a failed rebuild doubles from the first to the longest.
 	firstPause   = 5 * time.Second
 	longestPause = 2 * time.Minute
@@ -29,7 +31,11 @@ func (p *plan) release() {
 	var unfenced []*v1alpha1.Replica
 	for _, r := range p.Status.In(v1alpha1.ReplicaCurrent) {
 		if f := p.facts[r.Name]; f.attachment != nil {
-			if !f.silent && (!v1alpha1.Deleting(f.attachment) || !p.passed(f.attachment.DeletionTimestamp.Add(fencePatience))) {
+			patience := fencePatience
+			if r.Node == p.lostHolder {
+				patience = lostPatience
+			}
+			if !f.silent && (!v1alpha1.Deleting(f.attachment) || !p.passed(f.attachment.DeletionTimestamp.Add(patience))) {
 				return
 			}
 			unfenced = append(unfenced, r)
@@ -123,15 +129,18 @@ func (p *plan) startRebuild() {
 	if h == nil || h.Releasing || p.unopened() || len(p.Status.In(v1alpha1.ReplicaSyncing)) > 0 || len(p.sources()) == 0 {
 		return
 	}
-	waiting := p.rebuildable()
+	waiting, current := p.rebuildable(), len(p.sources())
 	slices.SortStableFunc(waiting, func(a, b *v1alpha1.Replica) int { return int(a.FailedRebuilds - b.FailedRebuilds) })
 	for _, r := range waiting {
-		switch {
+		switch q := (slotRequest{involved(p.VolumeMirror, r), current, current < int(p.Spec.Replicas)}); {
 		case !r.Granted, r.Guest && p.guestYields():
-		case p.hasSlot(involved(p.VolumeMirror, r)...):
+		case h.NodeID == p.lostHolder:
+			p.passed(p.now.Add(slotPause))
+		case p.hasSlot(q):
 			r.Set(v1alpha1.ReplicaSyncing, r.Message, p.now)
 			return
 		default:
+			p.waits = &q
 			p.passed(p.now.Add(slotPause))
 		}
 	}

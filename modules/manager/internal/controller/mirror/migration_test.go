@@ -137,9 +137,9 @@ func TestAMigrationThatWaitsForUnreadableDataSaysSoAndHoldsNoSlot(t *testing.T) 
 
 func TestAnOpenMirrorThatCannotBeConvertedAsksForARestart(t *testing.T) {
 	p := given(current, stale)
-	p.hasSlot = func(...string) bool { return false }
+	p.hasSlot = func(slotRequest) bool { return false }
 	p.publish()
-	p.hasSlot, p.Status.NeedsRestart = func(...string) bool { return true }, true
+	p.hasSlot, p.Status.NeedsRestart = func(slotRequest) bool { return true }, true
 	request(p)
 	p.expect(t, "a=Current, b=Stale, held by pod, Degraded")
 	p.expectMigrating(t, v1alpha1.ReasonRestartRequired)

@@ -37,9 +37,11 @@ type plan struct {
 	newID  func() string
 	// rebuilder returns the holder that a node would be for a rebuild, or nil if it cannot be one.
 	rebuilder func(node string) *v1alpha1.MirrorHolder
-	// hasSlot reports whether one more rebuild may involve these nodes.
-	hasSlot func(nodes ...string) bool
-
+	// hasSlot reports whether one more rebuild may begin. waits is a request that it has refused, or nil.
+	hasSlot func(slotRequest) bool
+	waits   *slotRequest
+	// lostHolder is the node of the holder, if that is unreachable.
+	lostHolder string
 	// due is when time alone may change a decision; zero if it will not.
 	due time.Time
 }

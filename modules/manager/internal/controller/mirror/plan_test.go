@@ -30,7 +30,7 @@ func given(states ...v1alpha1.ReplicaState) *plan {
 		facts: map[string]facts{}, now: start,
 		newID:     func() string { ids++; return fmt.Sprint("id-", ids) },
 		rebuilder: func(node string) *v1alpha1.MirrorHolder { return &v1alpha1.MirrorHolder{NodeID: node, ID: "rebuild"} },
-		hasSlot:   func(...string) bool { return true },
+		hasSlot:   func(slotRequest) bool { return true },
 	}
 	for i, state := range states {
 		name := string(rune('a' + i))
@@ -222,7 +222,7 @@ func TestRelease(t *testing.T) {
 
 func TestRebuildWaits(t *testing.T) {
 	for name, hinder := range map[string]func(*plan){
-		"for a slot":            func(p *plan) { p.hasSlot = func(...string) bool { return false } },
+		"for a slot":            func(p *plan) { p.hasSlot = func(slotRequest) bool { return false } },
 		"for a snapshot":        func(p *plan) { p.with("b", func(f *facts) { f.beingCopied = true }) },
 		"after a failed one":    func(p *plan) { p.Status.Replica("b").FailedRebuilds = 1 },
 		"for the silent source": func(p *plan) { p.silence("a", true) },
@@ -232,7 +232,7 @@ func TestRebuildWaits(t *testing.T) {
 			hinder(p)
 			p.publish()
 			p.expect(t, "a=Current, b=Stale, held by pod, Degraded")
-			p.hasSlot, p.now = func(...string) bool { return true }, p.now.Add(firstPause)
+			p.hasSlot, p.now = func(slotRequest) bool { return true }, p.now.Add(firstPause)
 			p.with("b", func(f *facts) { f.beingCopied = false })
 			p.silence("a", false)
 			p.expect(t, "a=Current, b=Syncing, held by pod, Rebuilding")

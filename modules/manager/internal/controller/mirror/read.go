@@ -35,7 +35,10 @@ func (r *Reconciler) read(ctx context.Context, reader client.Reader, name string
 	p := &plan{
 		VolumeMirror: m, facts: map[string]facts{}, now: r.Clock(), newID: func() string { return string(uuid.NewUUID()) },
 		rebuilder: func(node string) *v1alpha1.MirrorHolder { return r.rebuilder(ctx, m, node) },
-		hasSlot:   func(nodes ...string) bool { return r.hasSlot(ctx, name, nodes) },
+		hasSlot:   func(q slotRequest) bool { return r.hasSlot(ctx, name, q) },
+	}
+	if r.holderLost(ctx, m) {
+		p.lostHolder = m.Status.Holder.NodeID
 	}
 	for _, replica := range names {
 		if p.facts[replica], err = r.readReplica(ctx, reader, m, replica); err != nil {

@@ -18,10 +18,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
 
-// Drains keeps a guard on each node that stores a replica, and removes it from a cordoned node that no volume needs.
+// Drains keeps a guard on each node that stores a replica, and removes it when the node is being drained and no volume needs it.
 type Drains struct {
 	// Client reads from the cache, and Live from the API server.
 	Client   client.Client
@@ -56,8 +57,8 @@ type changes struct {
 // leastLife is how old a pod that has ended must be before it is replaced. A full node refuses each new one at once.
 const leastLife = time.Minute
 
-// Reconcile implements reconcile.Reconciler. Before a change the guards are read from the API server, since the
-// cache may still show one that was just removed.
+// Reconcile implements reconcile.Reconciler. Before a change, guards and nodes are read from the API server. The
+// cache may still show a guard that was just removed, or lack a cordon.
 func (r *Drains) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result, error) {
 	c, err := r.plan(ctx, r.Client)
 	if err == nil && len(c.missing)+len(c.surplus) > 0 {
@@ -79,23 +80,28 @@ func (r *Drains) plan(ctx context.Context, guards client.Reader) (c changes, err
 	var (
 		template corev1.PodTemplate
 		mirrors  v1alpha1.VolumeMirrorList
-		nodes    corev1.NodeList
+		all      corev1.NodeList
 	)
 	if err := r.Client.Get(ctx, r.Template, &template); err != nil {
 		return c, client.IgnoreNotFound(err)
 	}
 	parts, err := r.existing(ctx, guards)
-	if err := errors.Join(err, r.Client.List(ctx, &mirrors, client.UnsafeDisableDeepCopy), r.Client.List(ctx, &nodes, client.UnsafeDisableDeepCopy)); err != nil {
+	if err := errors.Join(err, r.Client.List(ctx, &mirrors, client.UnsafeDisableDeepCopy), guards.List(ctx, &all, client.UnsafeDisableDeepCopy)); err != nil {
 		return c, fmt.Errorf("read the drain guards and what they depend on: %w", err)
 	}
-	draining, guarded := map[string]bool{}, map[string]bool{}
-	for i := range nodes.Items {
+	draining, guarded, signalled := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	for i := range all.Items {
 		const podAndBudget = 2
-		n := &nodes.Items[i]
-		draining[n.Name], guarded[n.Name] = n.Spec.Unschedulable, len(parts[n.Name]) == podAndBudget
+		n := &all.Items[i]
+		signalled[n.Name] = slices.ContainsFunc(parts[n.Name], isSignal)
+		draining[n.Name] = nodes.Cordoned(n) && !signalled[n.Name]
+		guarded[n.Name] = len(slices.DeleteFunc(slices.Clone(parts[n.Name]), isSignal)) == podAndBudget
 	}
 	wanted := decide(mirrors.Items, draining, guarded)
 	for node := range wanted {
+		if !signalled[node] && !draining[node] {
+			c.missing = append(c.missing, newSignal(&template, node))
+		}
 		if !guarded[node] {
 			c.missing = append(c.missing, newGuard(&template, node)...)
 		}
@@ -109,7 +115,7 @@ func (r *Drains) plan(ctx context.Context, guards client.Reader) (c changes, err
 			}
 		}
 	}
-	r.report(nodes.Items, wanted)
+	r.report(all.Items, wanted)
 	return c, nil
 }
 
@@ -136,16 +142,16 @@ func (r *Drains) existing(ctx context.Context, reader client.Reader) (parts map[
 }
 
 // report tells on each node why its drain waits.
-func (r *Drains) report(nodes []corev1.Node, waiting map[string][]string) {
+func (r *Drains) report(all []corev1.Node, waiting map[string][]string) {
 	const named = 3
-	for i := range nodes {
-		switch node, volumes := &nodes[i], waiting[nodes[i].Name]; {
+	for i := range all {
+		switch node, volumes := &all[i], waiting[all[i].Name]; {
 		case slices.Equal(volumes, r.reported[node.Name]):
 		case len(volumes) == 0:
 			r.Recorder.Eventf(node, nil, corev1.EventTypeNormal, "DrainAllowed", "Drain", "no drain waits for a replica on this node any more")
 		default:
 			r.Recorder.Eventf(node, nil, corev1.EventTypeWarning, "DrainWaits", "Drain",
-				"a drain waits until these volumes are current on another node: %s (%d in all)", strings.Join(volumes[:min(len(volumes), named)], ", "), len(volumes))
+				"a drain waits until these volumes are current on another node: %s (%d in all); a drained node counts again when it is uncordoned", strings.Join(volumes[:min(len(volumes), named)], ", "), len(volumes))
 		}
 	}
 	r.reported = waiting

@@ -13,7 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// guardLabel is on the pod and on the budget of a guard. Its value is the same for both, and differs between nodes.
+const namePrefix = "distort-last-replica-guard-"
+
+// guardLabel is on the pod and on the budget of a guard, with a value for each node. On a signal it has signalValue.
 const guardLabel = "storage.distort.io/drain-guard"
 
 // nodeAnnotation has the name of a guard's node, which may be too long for a label.
@@ -33,7 +35,7 @@ func newGuard(template *corev1.PodTemplate, node string) []client.Object {
 	id := hex.EncodeToString(sum[:idBytes])
 	own := labels.Set{guardLabel: id}
 	m := metav1.ObjectMeta{
-		Namespace: template.Namespace, Name: "distort-last-replica-guard-" + strings.ReplaceAll(node[:min(len(node), nodeLength)], ".", "-") + "-" + id,
+		Namespace: template.Namespace, Name: namePrefix + strings.ReplaceAll(node[:min(len(node), nodeLength)], ".", "-") + "-" + id,
 		Labels: labels.Merge(template.Template.Labels, own), Annotations: map[string]string{nodeAnnotation: node},
 		// kubectl drain refuses a node that has a pod without a controller.
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "PodTemplate", Name: template.Name, UID: template.UID, Controller: new(true)}},
@@ -44,3 +46,16 @@ func newGuard(template *corev1.PodTemplate, node string) []client.Object {
 		MinAvailable: new(intstr.FromInt32(1)), Selector: &metav1.LabelSelector{MatchLabels: own},
 	}}, pod}
 }
+
+const signalValue = "signal"
+
+// newSignal returns a second idle pod, which has no budget. Its eviction shows that a drain has begun, which a cordon
+// does not, and a refused eviction leaves no trace. Its name sorts before the guard's, for tools that evict in that order.
+func newSignal(template *corev1.PodTemplate, node string) client.Object {
+	pod := newGuard(template, node)[1]
+	pod.SetName(strings.Replace(pod.GetName(), namePrefix, namePrefix+"0-", 1))
+	pod.GetLabels()[guardLabel] = signalValue
+	return pod
+}
+
+func isSignal(o client.Object) bool { return o.GetLabels()[guardLabel] == signalValue }

@@ -1,4 +1,4 @@
-// Package write has the only ways in which this program changes an object: with
+// Package write has the ways in which this program changes DISTORT's objects: with
 // the differences from a state that was read, and only if the object is still in
 // that state. So no write undoes what its author did not see, and of two managers
 // that act at once one is refused.

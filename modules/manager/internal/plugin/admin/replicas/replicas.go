@@ -88,6 +88,7 @@ func Use(ctx context.Context, c client.Client, base *v1alpha1.VolumeMirror, name
 		}
 	}
 	m.Status.Replica(name).Set(v1alpha1.ReplicaCurrent, "", now)
+	m.Status.Checkpoint = nil // a repair on a storage node is not counted
 	m.Summarize()
 	if err := write.Status(ctx, c, m, base); err != nil {
 		return fmt.Errorf("change %s: %w", admin.Name(m), err)

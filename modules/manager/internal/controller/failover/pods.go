@@ -1,0 +1,151 @@
+package failover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
+	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
+)
+
+// pod is one that uses volumes of DISTORT, and has not ended.
+type pod struct {
+	*corev1.Pod
+	volumes []handle.Handle
+	// foreign names a writable volume that DISTORT cannot fence, or is empty.
+	foreign string
+}
+
+func (p pod) uses(volume handle.Handle) bool { return slices.Contains(p.volumes, volume) }
+
+func used(pods []pod, volume handle.Handle) bool {
+	return slices.ContainsFunc(pods, func(p pod) bool { return p.uses(volume) })
+}
+
+func (v *visit) listPods(ctx context.Context) (found []pod, _ error) {
+	var all corev1.PodList
+	if err := v.Live.List(ctx, &all, client.MatchingFields{"spec.nodeName": v.node.Name}); err != nil {
+		return nil, fmt.Errorf("list the pods: %w", err)
+	}
+	for i := range all.Items {
+		p := pod{Pod: &all.Items[i]}
+		for _, volume := range p.Spec.Volumes {
+			bound, err := v.Bindings.OfClaim(ctx, p.Namespace+"/"+detach.ClaimOf(p.Pod, volume))
+			if err != nil {
+				return nil, err
+			}
+			for _, record := range bound {
+				p.volumes = append(p.volumes, record.Handle)
+			}
+			if len(bound) == 0 && outlivesPod(volume) && writes(p.Pod, volume) {
+				p.foreign = volume.Name
+			}
+		}
+		// One that has ended and is being deleted still keeps its StatefulSet from replacing it.
+		ended := p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
+		if len(p.volumes) > 0 && (!ended || p.DeletionTimestamp != nil) {
+			found = append(found, p)
+		}
+	}
+	return found, nil
+}
+
+func outlivesPod(v corev1.Volume) bool {
+	return v.EmptyDir == nil && v.ConfigMap == nil && v.Secret == nil && v.Projected == nil && v.DownwardAPI == nil && v.Image == nil
+}
+
+// writes reports whether a container of the pod can write to the volume.
+func writes(p *corev1.Pod, v corev1.Volume) bool {
+	if v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ReadOnly || v.CSI != nil && ptr.Deref(v.CSI.ReadOnly, false) || v.NFS != nil && v.NFS.ReadOnly {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(p.Spec.InitContainers, p.Spec.Containers), func(c corev1.Container) bool {
+		return slices.ContainsFunc(c.VolumeMounts, func(m corev1.VolumeMount) bool { return m.Name == v.Name && !m.ReadOnly }) ||
+			slices.ContainsFunc(c.VolumeDevices, func(d corev1.VolumeDevice) bool { return d.Name == v.Name })
+	})
+}
+
+// protected says why a pod is never deleted, or is empty.
+func (p pod) protected() string {
+	for _, value := range []string{p.Annotations[v1alpha1.PodFailoverAnnotation], p.Labels[v1alpha1.PodFailoverAnnotation]} {
+		switch strings.ToLower(strings.TrimSpace(value)) {
+		case "", "true", "yes", "on", "1", "enabled":
+		case "false", "no", "off", "0", "disabled":
+			return "it has opted out by " + v1alpha1.PodFailoverAnnotation
+		default:
+			return fmt.Sprintf("its %s is %q, and must be true or false", v1alpha1.PodFailoverAnnotation, value)
+		}
+	}
+	if metav1.GetControllerOf(p) == nil {
+		return "no controller would replace it"
+	}
+	return ""
+}
+
+// immovable says why the pod itself must stay on its unreachable node, or is empty.
+func (p pod) immovable(dead *corev1.Node, all []corev1.Node) string {
+	affinity := nodeaffinity.GetRequiredNodeAffinity(p.Pod)
+	fits := func(n corev1.Node) bool {
+		matches, _ := affinity.Match(&n) // the API server has validated it
+		return matches && nodes.Ready(&n).Status == corev1.ConditionTrue
+	}
+	switch {
+	case p.protected() != "":
+		return p.protected()
+	case p.foreign != "":
+		return "it can write to its volume " + p.foreign + ", which DISTORT cannot fence"
+	case p.CreationTimestamp.After(nodes.Ready(dead).LastTransitionTime.Add(taintDelay)):
+		return "it was put on the node when that was unreachable already, and so might its replacement"
+	case !slices.ContainsFunc(all, fits):
+		return "no ready node matches its node selector and affinity"
+	}
+	return ""
+}
+
+// taintDelay is how long the scheduler may go on using a node that was marked.
+const taintDelay = 2 * time.Second
+
+// MinDelay is the shortest Delay with which the replacement of a pod is told from the pods before the node was marked.
+const MinDelay = 5 * time.Second
+
+// unserved says why no pod could use a volume now, or is empty.
+func (v *visit) unserved(ctx context.Context, volume handle.Handle) string {
+	var s v1alpha1.Slice = &v1alpha1.VolumeMirror{}
+	err := v.Client.Get(ctx, client.ObjectKey{Name: volume.Name}, s)
+	if apierrors.IsNotFound(err) || err == nil && model.Of(s).Mirror.AwaitsOrigin() {
+		s = v1alpha1.NewSlice(v1alpha1.VolumeKind(volume.Kind))
+		err = v.Client.Get(ctx, client.ObjectKey{Namespace: volume.Namespace, Name: volume.Name}, s)
+	}
+	if err != nil || !meta.IsStatusConditionTrue(s.GetConditions(), v1alpha1.ConditionExported) {
+		return "volume " + volume.Name + " is not exported"
+	}
+	if !slices.ContainsFunc(model.Of(s).Current(), func(r v1alpha1.Replica) bool { return r.AwaySince == nil && v.alive(ctx, r.Node) }) {
+		return "volume " + volume.Name + " has no current replica on a node that is alive"
+	}
+	return ""
+}
+
+// alive reports whether the kubelet and the agent of a storage node are.
+func (v *visit) alive(ctx context.Context, name string) bool {
+	node, storage := &corev1.Node{}, &v1alpha1.RDMAStorageNode{}
+	if errors.Join(v.Client.Get(ctx, client.ObjectKey{Name: name}, node), v.Client.Get(ctx, client.ObjectKey{Name: name}, storage)) != nil {
+		return false
+	}
+	ready := meta.FindStatusCondition(storage.Status.Conditions, v1alpha1.ConditionReady)
+	return !nodes.Unreachable(node) && (ready == nil || ready.Reason != v1alpha1.ReasonHeartbeatExpired)
+}
