@@ -2,6 +2,7 @@ package chart
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -37,4 +38,33 @@ func TestManagerOnlyAnnotatesNodes(t *testing.T) {
 		denied(t, "distort-manager-nodes", func(ctx context.Context) error { return c.Patch(ctx, node.DeepCopy(), patch, client.DryRunAll) })
 	}
 	own(t, "its annotation", c.Patch(t.Context(), node, set("/metadata/annotations", map[string]string{"karpenter.sh/do-not-disrupt": "true"})))
+}
+
+func TestManagerReleasesOnlyOurVolumesOfANodeThatIsNotReady(t *testing.T) {
+	installed(t)
+	const ours, other = "kubernetes.io/csi/storage.distort.io^a", "kubernetes.io/csi/other^a"
+	c, nodes := on(t, "manager", ""), map[corev1.ConditionStatus]*corev1.Node{}
+	for name, ready := range map[string]corev1.ConditionStatus{"node-alive": corev1.ConditionTrue, "node-dead": corev1.ConditionUnknown} {
+		nodes[ready] = made(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NodeStatus{
+			Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: ready}}, VolumesInUse: []corev1.UniqueVolumeName{ours, other},
+		}})
+	}
+	patch := func(ready corev1.ConditionStatus, p client.Patch) func(context.Context) error {
+		return func(ctx context.Context) error {
+			return c.Status().Patch(ctx, nodes[ready].DeepCopy(), p, client.DryRunAll)
+		}
+	}
+	release := set("/status/volumesInUse", []string{other})
+	denied(t, "distort-manager-nodes", patch(corev1.ConditionTrue, release))
+	denied(t, "distort-manager-nodes", patch(corev1.ConditionUnknown, set("/status/volumesInUse", []string{ours})))
+	denied(t, "distort-manager-nodes", patch(corev1.ConditionTrue, set("/status/conditions/0/status", "Unknown")))
+	own(t, "our volume", patch(corev1.ConditionUnknown, release)(t.Context()))
+}
+
+// Karpenter does not wait for a pod that tolerates its taint, whose effect is NoSchedule.
+func TestGuardsTolerateOnlyNoExecute(t *testing.T) {
+	tolerations := typed[corev1.PodTemplate](t, render(t), "PodTemplate")[0].Template.Spec.Tolerations
+	if !slices.Equal(tolerations, []corev1.Toleration{{Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute}}) {
+		t.Errorf("the guards have %+v", tolerations)
+	}
 }

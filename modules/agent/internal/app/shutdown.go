@@ -53,7 +53,7 @@ func (s *shutdown) Start(ctx context.Context) error {
 		err = s.exporter.FlushForShutdown(ctx, volumes)
 	}
 	if err != nil {
-		log.FromContext(ctx).Error(err, "some write caches were not flushed; their pods must be restarted after a reboot")
+		log.FromContext(ctx).Error(err, "some write caches were not flushed; their pods must be restarted after a reboot", "seconds", time.Since(asked).Seconds())
 	} else {
 		log.FromContext(ctx).Info("the node goes down; write caches are flushed, and hosts queue their I/O", "volumes", len(volumes), "seconds", time.Since(asked).Seconds())
 	}

@@ -85,6 +85,8 @@ type flow struct {
 	done func(context.Context) error
 	// guards is true if the manager guards nodes.
 	guards bool
+	// failsOver is true if it moves pods.
+	failsOver bool
 	// within limits the crash points to one controller, where other flows have those of the rest.
 	within string
 }
@@ -98,7 +100,7 @@ func within(controller string, flows ...flow) []flow {
 
 func (f flow) configure(o *app.Options) {
 	o.AutoClaim = `[{"model":"wanted"}]`
-	if f.guards {
+	if o.PodFailover = f.failsOver; f.guards {
 		o.AnnotateNodes, o.DrainGuardTemplate = true, guardTemplate
 	}
 }
@@ -379,7 +381,7 @@ func TestCrashPoints(t *testing.T) {
 	// Controllers run side by side, so a single run of a flow can miss a write.
 	const rounds = 4
 	for range rounds {
-		for _, f := range slices.Concat(flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow)) {
+		for _, f := range slices.Concat(flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow), failoverFlows()) {
 			t.Run(f.name, func(t *testing.T) { f.crash(t, reached) })
 		}
 		if t.Failed() {

@@ -18,7 +18,7 @@ const root = ".."
 
 // writers are the names of the functions that pass a write on; what counts is
 // who calls them.
-var writers = []string{"Create", "Patch", "Status", "Delete", "Destroy", "patch", "patchStatus"}
+var writers = []string{"Create", "Patch", "Status", "Delete", "Remove", "Destroy", "patch", "patchStatus"}
 
 // effectsInCode searches the code for writes: "controller/claim/release.go:44". It fails the
 // test when one does not go through package write.

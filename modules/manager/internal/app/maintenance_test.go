@@ -47,7 +47,7 @@ func nodeToGuard(t *testing.T) {
 func nodeIsGuarded(ctx context.Context) error {
 	node, pods, budgets := &corev1.Node{}, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}
 	err := errors.Join(server.client.Get(ctx, client.ObjectKey{Name: "a"}, node), server.client.List(ctx, pods), server.client.List(ctx, budgets))
-	if len(pods.Items) != 1 || len(budgets.Items) != 1 || budgets.Items[0].Name != pods.Items[0].Name || node.Annotations["karpenter.sh/do-not-disrupt"] != "true" {
+	if len(pods.Items) != 2 || len(budgets.Items) != 1 || budgets.Items[0].Name != pods.Items[1].Name || node.Annotations["karpenter.sh/do-not-disrupt"] != "true" {
 		return errors.Join(err, fmt.Errorf("%d pods, %d budgets and the annotations %v", len(pods.Items), len(budgets.Items), node.Annotations))
 	}
 	return err

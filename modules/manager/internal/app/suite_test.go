@@ -96,7 +96,7 @@ func changesOurs(request *http.Request) bool {
 	return request.Method != http.MethodGet && ours.MatchString(request.URL.Path)
 }
 
-var ours = regexp.MustCompile(`/(storage\.distort\.io|nodes|pods|poddisruptionbudgets)(/|$)`)
+var ours = regexp.MustCompile(`/(storage\.distort\.io|nodes|volumeattachments|pods|poddisruptionbudgets)(/|$)`)
 
 // to lists the writes whose path contains the text.
 func (w *writes) to(text string) []string {
@@ -184,7 +184,7 @@ func empty(t *testing.T) {
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
 			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeImportList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
 			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{},
-			&corev1.PodTemplateList{}, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &corev1.NodeList{}, &storagev1.CSINodeList{},
+			&corev1.PodTemplateList{}, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &corev1.NodeList{}, &storagev1.CSINodeList{}, &storagev1.VolumeAttachmentList{},
 		} {
 			if err := server.client.List(ctx, list); err != nil {
 				t.Fatalf("list %T: %v", list, err)
@@ -196,7 +196,7 @@ func empty(t *testing.T) {
 						t.Fatalf("remove finalizers of %s: %v", object.GetName(), err)
 					}
 				}
-				if err := server.client.Delete(ctx, object); client.IgnoreNotFound(err) != nil {
+				if err := server.client.Delete(ctx, object, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
 					t.Fatalf("remove %s: %v", object.GetName(), err)
 				}
 			}

@@ -1,6 +1,10 @@
 package attachment_test
 
 import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
@@ -22,9 +26,11 @@ func TestAHostGoesOnOnlyIfNoWriteCanHaveBeenLost(t *testing.T) {
 	shutDown := func(t *testing.T, n *node) {
 		volatile, err := n.agent.Exporter.ListVolatile(t.Context())
 		n.Must(err)
+		flushed := 0
+		n.Flushing = func(string) error { flushed++; return nil }
 		n.Must(n.agent.Exporter.FlushForShutdown(t.Context(), volatile))
-		if len(volatile) != 1 || n.Drained != 1 || !n.States()[0].Namespaces[0].Inaccessible {
-			t.Errorf("%d of %d volumes were flushed; the export is %+v", n.Drained, len(volatile), n.States())
+		if len(volatile) != 1 || flushed != 1 || !n.States()[0].Namespaces[0].Inaccessible {
+			t.Errorf("%d of %d volumes were flushed; the export is %+v", flushed, len(volatile), n.States())
 		}
 	}
 	for name, c := range map[string]struct {
@@ -37,7 +43,33 @@ func TestAHostGoesOnOnlyIfNoWriteCanHaveBeenLost(t *testing.T) {
 		"the agent restarts":              {true, func(*testing.T, *node) {}, true},
 		"the drive is plugged in again":   {true, func(_ *testing.T, n *node) { n.Sequence += "1" }, false},
 		"an orderly reboot":               {true, func(t *testing.T, n *node) { shutDown(t, n); reboot(n) }, true},
-		"a cancelled shutdown":            {true, shutDown, true},
+		"the drive is plugged in again after an orderly reboot": {true, func(t *testing.T, n *node) {
+			shutDown(t, n)
+			reboot(n)
+			n.World.Boot().MustSettle()
+			n.Sequence += "1"
+		}, false},
+		"a shutdown with a drive that fails": {true, func(t *testing.T, n *node) {
+			volatile, _ := n.agent.Exporter.ListVolatile(t.Context())
+			n.Flushing = func(string) error { return io.ErrUnexpectedEOF }
+			if n.agent.Exporter.FlushForShutdown(t.Context(), volatile) == nil {
+				t.Error("the error is hidden")
+			}
+			reboot(n)
+		}, false},
+		"a shutdown beside a volume that fails": {true, func(t *testing.T, n *node) {
+			volatile, _ := n.agent.Exporter.ListVolatile(t.Context())
+			volatile["broken"] = make([]v1alpha1.NVMeVolumeAttachment, 1)
+			if n.agent.Exporter.FlushForShutdown(t.Context(), volatile) == nil {
+				t.Error("the error is hidden")
+			}
+			reboot(n)
+		}, true},
+		"an orderly reboot under version 0.1.0": {true, func(_ *testing.T, n *node) {
+			n.Must(os.WriteFile(filepath.Join(n.Dir, "epoch.json"), []byte(`{"id":"first","boot":"first","flushed":true}`), 0o600))
+			reboot(n)
+		}, true},
+		"a cancelled shutdown": {true, shutDown, true},
 		"a power loss after a cancelled shutdown": {true, func(t *testing.T, n *node) {
 			shutDown(t, n)
 			n.World.Boot().MustSettle()
@@ -60,7 +92,7 @@ func TestAHostGoesOnOnlyIfNoWriteCanHaveBeenLost(t *testing.T) {
 			c.happens(t, &node{w, w.Node.Caches, a})
 
 			a = w.Boot()
-			if !c.goesOn && w.Node.Caches.Boot != "first" && w.Admits(at, p) {
+			if !c.goesOn && !strings.Contains(name, "plugged in") && w.Admits(at, p) {
 				t.Error("the host is admitted when the exports are restored")
 			}
 			a.MustSettle()

@@ -22,7 +22,7 @@ const (
 	checkpointPause = 2 * time.Minute
 	// A new checkpoint must spare a comparison half of its work, this share of the volume, and so many bytes.
 	leastShare  = 32
-	leastSaving = 8 << 20
+	leastSaving = 4 << 20
 )
 
 // heat is what decides when the next checkpoint is due. The lock of the volume guards it.

@@ -18,7 +18,7 @@ func (m *model) disturb(random *rand.Rand) string {
 	r := m.replicas[m.object.Status.Replicas[random.IntN(len(m.replicas))].Name]
 	// One drive fails at a time.
 	allWell := !m.diverging() && !slices.ContainsFunc(slices.Collect(maps.Values(m.replicas)), func(r *replica) bool { return r.ill() || r.lostCache() })
-	switch kind := random.IntN(24); {
+	switch kind := random.IntN(26); {
 	case kind < 2:
 		r.cut, r.unnoticed = true, kind == 0
 		return "cut " + r.name
@@ -56,6 +56,9 @@ func (m *model) disturb(random *rand.Rand) string {
 	case kind == 11 && m.former != nil:
 		m.writeAsFormer(random.IntN(regions))
 		return "the former holder's pod writes"
+	case kind == 14, kind == 15:
+		m.beginCheckpoint()
+		return "checkpoint"
 	case kind == 12, kind == 13:
 		r.lagging = true
 		return "lag of " + r.name

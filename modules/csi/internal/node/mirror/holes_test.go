@@ -16,12 +16,12 @@ type answers struct {
 	holes map[string][]v1alpha1.ByteRange
 }
 
-func (a answers) Holes(ctx context.Context, leg Leg) ([]v1alpha1.ByteRange, error) {
+func (a answers) Holes(ctx context.Context, leg Leg, _ string) (v1alpha1.Holes, error) {
 	if ranges, found := a.holes[leg.Name]; found {
-		return ranges, nil
+		return v1alpha1.Holes{Ranges: ranges}, nil
 	}
 	<-ctx.Done()
-	return nil, ctx.Err()
+	return v1alpha1.Holes{}, ctx.Err()
 }
 
 func TestScanSkipsOnlyWhatNoReplicaHas(t *testing.T) {

@@ -62,6 +62,7 @@ type device struct {
 	writing  int64
 	// counts is nil unless it counts writes.
 	counts []uint64
+	busy   [regions]int
 	// suspending: a load waits for the I/O in flight.
 	suspending, removing bool
 	// wasQueueing is restored by a resume.
@@ -151,7 +152,9 @@ func (d *device) submit(b *bio) {
 	if d.activity.InFlight++; !b.reads() {
 		d.writing++
 	}
+	d.busy[b.region]++
 	d.dispatch(b.clone(func(result status) {
+		d.busy[b.region]--
 		if d.activity.InFlight--; b.reads() {
 			d.activity.Reads++
 		} else if d.activity.Writes, d.writing = d.activity.Writes+1, d.writing-1; d.counts != nil && b.op != flush {

@@ -39,6 +39,8 @@ const (
 	flushHidden
 	// notDrained: a suspend does not wait for I/O.
 	notDrained
+	// busyHidden: no area seems to have a request in flight.
+	busyHidden
 )
 
 // model runs the real Mirrors between a pod, a kernel, an API server and a manager that are simulated. The test has

@@ -69,17 +69,32 @@ func (p *process) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.R
 	return leg, err
 }
 
-func (p *process) Holes(_ context.Context, leg Leg) (found []v1alpha1.ByteRange, err error) {
+func (p *process) Holes(_ context.Context, leg Leg, since string) (found v1alpha1.Holes, err error) {
 	err = p.look(func() error {
 		r := p.replicas[leg.Name]
 		for region := range regions {
+			chunk := v1alpha1.ByteRange{Offset: int64(region) * chunkSize, Length: chunkSize}
 			if !r.allocated[region] && r.data[region] == 0 {
-				found = append(found, v1alpha1.ByteRange{Offset: int64(region) * chunkSize, Length: chunkSize})
+				found.Ranges = append(found.Ranges, chunk)
+			}
+			if written := r.counters[since+r.cache]; written != nil && !written[region] {
+				found.Unchanged = append(found.Unchanged, chunk)
 			}
 		}
 		return nil
 	})
 	return found, err
+}
+
+func (p *process) Count(_ context.Context, leg Leg, request v1alpha1.CheckpointRequest) (bool, error) {
+	return true, p.effect("", func() error {
+		r := p.replicas[leg.Name]
+		if p.apiDown || r.silent || r.admitted != leg.AttachmentID {
+			return errAgain
+		}
+		r.counters = map[string]*[regions]bool{request.Keep + r.cache: r.counters[request.Keep+r.cache], request.ID + r.cache: {}}
+		return nil
+	})
 }
 
 func (p *process) Held() map[handle.Handle]*v1alpha1.VolumeMirror {

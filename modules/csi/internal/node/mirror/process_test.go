@@ -253,7 +253,14 @@ func (p *process) counters(d devmapper.Device, use func([]uint64)) error {
 }
 
 func (p *process) Writes(d devmapper.Device) (w devmapper.Writes, err error) {
-	err = p.counters(d, func(counts []uint64) { w = devmapper.Writes{Area: chunkSize, Counts: slices.Clone(counts)} })
+	err = p.counters(d, func(counts []uint64) {
+		w = devmapper.Writes{Area: chunkSize, Counts: slices.Clone(counts)}
+		for region, requests := range p.kernel.named(d.Name).busy {
+			if requests > 0 && p.sabotage != busyHidden {
+				w.Busy = append(w.Busy, region)
+			}
+		}
+	})
 	return w, err
 }
 

@@ -32,6 +32,8 @@ type replica struct {
 	silent bool
 	// cache names its write cache. admitted is the attachment that it serves, and admittedWith the cache at that time.
 	cache, admitted, admittedWith string
+	// counters have what was written since each checkpoint, by its ID and the cache.
+	counters map[string]*[regions]bool
 	// errors counts those that it has answered with, and compared the chunks that a program has read.
 	errors, compared int
 }
@@ -53,6 +55,11 @@ func (r *replica) serve(b *bio) (result status) {
 		*b.value = r.data[b.region]
 	default:
 		r.data[b.region], r.allocated[b.region], r.bad[b.region] = *b.value, b.op == write, false
+		for _, written := range r.counters {
+			if written != nil {
+				written[b.region] = true
+			}
+		}
 	}
 	if result != done {
 		r.errors++

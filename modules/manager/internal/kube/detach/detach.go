@@ -62,7 +62,7 @@ func AttachmentName(volume handle.Handle, node string) string {
 // If only DISTORT's own attachment were ended, the attacher would publish the volume to the node again.
 func Fence(ctx context.Context, c client.Client, volume handle.Handle, node string) error {
 	a := &storagev1.VolumeAttachment{ObjectMeta: metav1.ObjectMeta{Name: AttachmentName(volume, node)}}
-	if err := c.Delete(ctx, a); client.IgnoreNotFound(err) != nil {
+	if err := write.Remove(ctx, c, a); err != nil {
 		return fmt.Errorf("delete VolumeAttachment %s: %w", a.Name, err)
 	}
 	return nil
@@ -70,11 +70,11 @@ func Fence(ctx context.Context, c client.Client, volume handle.Handle, node stri
 
 // DeletePod deletes exactly this pod. With force it does not wait for kubelet.
 func DeletePod(ctx context.Context, c client.Client, pod *corev1.Pod, force bool) error {
-	options := []client.DeleteOption{client.Preconditions{UID: &pod.UID}}
+	var options []client.DeleteOption
 	if force {
 		options = append(options, client.GracePeriodSeconds(0))
 	}
-	if err := write.IgnoreLost(c.Delete(ctx, pod, options...)); err != nil {
+	if err := write.Remove(ctx, c, pod, options...); err != nil {
 		return fmt.Errorf("delete pod %s/%s: %w", pod.Namespace, pod.Name, err)
 	}
 	return nil

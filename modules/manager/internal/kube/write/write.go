@@ -1,4 +1,4 @@
-// Package write has the ways in which this program changes DISTORT's objects: with
+// Package write has the only ways in which this program changes an object: with
 // the differences from a state that was read, and only if the object is still in
 // that state. So no write undoes what its author did not see, and of two managers
 // that act at once one is refused.
@@ -35,6 +35,14 @@ func Status(ctx context.Context, c client.Client, object, base client.Object) er
 func Delete(ctx context.Context, c client.Client, object client.Object) error {
 	uid, version := object.GetUID(), object.GetResourceVersion()
 	return c.Delete(ctx, object, client.Preconditions{UID: &uid, ResourceVersion: &version})
+}
+
+// Remove is Delete for an object of Kubernetes, whatever its state. Only its UID must be the same, if that is known.
+func Remove(ctx context.Context, c client.Client, object client.Object, options ...client.DeleteOption) error {
+	if uid := object.GetUID(); uid != "" {
+		options = append(options, client.Preconditions{UID: &uid})
+	}
+	return IgnoreLost(c.Delete(ctx, object, options...))
 }
 
 // Destroy confirms the deletion of a protected object, and begins it.

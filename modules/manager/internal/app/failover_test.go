@@ -1,0 +1,212 @@
+package app_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/app"
+	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
+)
+
+// night is a cluster whose node "dead" has just become unreachable. Its pod has a volume on the nodes a and b.
+type night struct {
+	nodes      map[string]*corev1.Node
+	pods       []*corev1.Pod
+	volume     *v1alpha1.VolumeMirror
+	attachment *storagev1.VolumeAttachment
+}
+
+func (n *night) mark(node string, status corev1.ConditionStatus, ago time.Duration) {
+	n.nodes[node].Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status, LastTransitionTime: metav1.NewTime(time.Now().Add(-ago))}}
+}
+
+// later is a clock by which what was just created is old enough.
+func later() time.Time { return time.Now().Add(15 * time.Second) }
+
+func withFailover(o *app.Options) { o.PodFailover = true }
+
+func unwrapped(next http.RoundTripper) http.RoundTripper { return next }
+
+func newNight(t *testing.T, change func(*night)) *night {
+	n := &night{nodes: map[string]*corev1.Node{}, volume: exported(t, "a", "b")}
+	for _, name := range []string{"a", "b", "c", "d", "dead"} {
+		n.nodes[name] = &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{corev1.LabelHostname: name}}}
+		n.mark(name, corev1.ConditionTrue, time.Hour)
+	}
+	h := n.volume.VolumeHandle()
+	n.mark("dead", corev1.ConditionUnknown, -3*time.Second)
+	n.nodes["dead"].Status.VolumesInUse = []corev1.UniqueVolumeName{"other", corev1.UniqueVolumeName(detach.InUsePrefix + h.String())}
+	n.pods = []*corev1.Pod{{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "app", OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "StatefulSet", Name: "app", UID: "set", Controller: new(true)}}},
+		Spec: corev1.PodSpec{NodeName: "dead", Containers: []corev1.Container{{Name: "app", Image: "app", VolumeMounts: []corev1.VolumeMount{{Name: "host", MountPath: "/host", ReadOnly: true}}}}, Volumes: []corev1.Volume{
+			{Name: "data", VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "data"}}},
+			{Name: "host", VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/etc"}}},
+		}},
+	}}
+	n.attachment = &storagev1.VolumeAttachment{
+		ObjectMeta: metav1.ObjectMeta{Name: detach.AttachmentName(h, "dead")},
+		Spec:       storagev1.VolumeAttachmentSpec{Attacher: v1alpha1.DriverName, NodeName: "dead", Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: new("pv")}},
+	}
+	pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv"}, Spec: corev1.PersistentVolumeSpec{
+		Capacity: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("8Mi")}, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+		ClaimRef:               &corev1.ObjectReference{Namespace: namespace, Name: "data"},
+		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: h.String()}},
+	}}
+	change(n)
+	for _, p := range n.pods {
+		create(t, p)
+	}
+	for _, node := range n.nodes {
+		create(t, node)
+	}
+	create(t, n.attachment, pv)
+	alter(t, pv, func(pv *corev1.PersistentVolume) { pv.Status.Phase = corev1.VolumeBound })
+	n.hold(t, &v1alpha1.MirrorHolder{NodeID: "dead", ID: firstUID, Published: true})
+	return n
+}
+
+func (n *night) hold(t *testing.T, h *v1alpha1.MirrorHolder) {
+	alter(t, n.volume, func(m *v1alpha1.VolumeMirror) { m.SetHolder(h, time.Now()) })
+}
+
+func nodeIsReleased(ctx context.Context) error {
+	node := &corev1.Node{}
+	if err := server.client.Get(ctx, client.ObjectKey{Name: "dead"}, node); err != nil || fmt.Sprint(node.Status.VolumesInUse, node.Annotations) != "[other] map[]" {
+		return errors.Join(err, fmt.Errorf("the node has %v in use, and the annotations %v", node.Status.VolumesInUse, node.Annotations))
+	}
+	return nil
+}
+
+// failoverFlows begin when the node is fenced, since no attacher runs.
+func failoverFlows() (flows []flow) {
+	for _, within := range []string{"controller/failover/", "kube/detach/"} {
+		flows = append(flows, flow{
+			name: "pod failover", failsOver: true, within: within,
+			found: func(t *testing.T) {
+				n := newNight(t, func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) })
+				n.hold(t, nil)
+				alter(t, n.nodes["dead"], func(node *corev1.Node) {
+					node.Annotations = map[string]string{"storage.distort.io/failing-over": string(n.pods[0].UID)}
+				})
+			},
+			done: all(gone(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "app"}}), nodeIsReleased),
+		})
+	}
+	return flows
+}
+
+func terminating(pod *corev1.Pod) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if err := server.client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil || pod.DeletionTimestamp != nil {
+			return err
+		}
+		return errors.New("it is not being deleted")
+	}
+}
+
+func TestAPodIsDeletedOnlyAfterItsFence(t *testing.T) {
+	for _, returns := range []bool{false, true} {
+		t.Run(fmt.Sprint("the node returns: ", returns), func(t *testing.T) {
+			empty(t)
+			n := newNight(t, func(*night) {})
+			stop := manageWith(t, later, unwrapped, withFailover)
+			eventually(t, "the fence is asked for", gone(n.attachment))
+			stop()
+			if get(t, n.pods[0]); n.pods[0].DeletionTimestamp != nil || nodeIsReleased(t.Context()) == nil {
+				t.Fatal("the pod or its volume was given up before the fence")
+			}
+			done := all(gone(n.pods[0]), nodeIsReleased)
+			if n.hold(t, nil); returns {
+				alter(t, n.nodes["dead"], func(node *corev1.Node) { node.Status.Conditions[0].Status = corev1.ConditionTrue })
+				done = terminating(n.pods[0])
+			}
+			manageWith(t, later, unwrapped, withFailover)
+			eventually(t, "the next manager has finished", done)
+		})
+	}
+}
+
+func TestPodsThatStay(t *testing.T) {
+	for name, change := range map[string]func(*night){
+		"no controller":        func(n *night) { n.pods[0].OwnerReferences = nil },
+		"opted out":            func(n *night) { n.pods[0].Labels = map[string]string{v1alpha1.PodFailoverAnnotation: "False"} },
+		"a misspelled opt-out": func(n *night) { n.pods[0].Annotations = map[string]string{v1alpha1.PodFailoverAnnotation: "never"} },
+		"a foreign volume":     func(n *night) { n.pods[0].Spec.Containers[0].VolumeMounts[0].ReadOnly = false },
+		"pinned":               func(n *night) { n.pods[0].Spec.NodeSelector = n.nodes["dead"].Labels },
+		"a replacement":        func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) },
+		"no replica is alive":  func(n *night) { n.mark("a", corev1.ConditionUnknown, 0); delete(n.nodes, "b") },
+		"most nodes are lost":  func(n *night) { n.mark("c", corev1.ConditionUnknown, 0); n.mark("d", corev1.ConditionUnknown, 0) },
+		"most have just returned": func(n *night) {
+			n.mark("c", corev1.ConditionTrue, -10*time.Second)
+			n.mark("d", corev1.ConditionTrue, -10*time.Second)
+		},
+		"its volume is shared with one that stays": func(n *night) {
+			n.pods = append(n.pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "bare"}, Spec: n.pods[0].Spec})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			empty(t)
+			n := newNight(t, change)
+			manageWith(t, later, unwrapped, withFailover)
+			eventually(t, "the pod says why it stays", told(n.pods[0], "PodFailoverSkipped"))
+			settles(t, "nothing else has happened", func(ctx context.Context) error {
+				if gone(n.attachment)(ctx) == nil || nodeIsReleased(ctx) == nil {
+					return errors.New("the volume was taken from the node")
+				}
+				return nil
+			})
+		})
+	}
+}
+
+func TestTheAnnotationReleasesAVolumeWithoutPodFailover(t *testing.T) {
+	empty(t)
+	n := newNight(t, func(*night) {})
+	metav1.SetMetaDataAnnotation(&n.volume.ObjectMeta, v1alpha1.ForceDetachAnnotation, "dead")
+	if err := server.client.Update(t.Context(), n.volume); err != nil {
+		t.Fatal(err)
+	}
+	manage(t, func(o *app.Options) { o.WatchNodes = true })
+	eventually(t, "the volume is released", nodeIsReleased)
+	get(t, n.pods[0])
+}
+
+func TestPodsOfAFailedVolumeAreRestartedThreeTimes(t *testing.T) {
+	empty(t)
+	n := newNight(t, func(n *night) { n.mark("dead", corev1.ConditionTrue, time.Hour) })
+	var pods []*corev1.Pod
+	began := time.Now().Add(-time.Hour)
+	for i := range time.Duration(4) {
+		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "app-", OwnerReferences: n.pods[0].OwnerReferences}, Spec: n.pods[0].Spec}
+		create(t, pod)
+		alter(t, pod, func(p *corev1.Pod) {
+			p.Status.Phase, p.Status.StartTime = corev1.PodRunning, &metav1.Time{Time: began.Add(i * time.Minute)}
+		})
+		pods = append(pods, pod)
+	}
+	manage(t, withFailover)
+	for i, pod := range pods {
+		if terminating(pod)(t.Context()) == nil {
+			t.Fatalf("pod %d was deleted for a failure before its start", i)
+		}
+		alter(t, n.volume, func(m *v1alpha1.VolumeMirror) {
+			m.Status.LastStageFailure = &v1alpha1.StageFailure{Message: "lost", Time: metav1.NewTime(pod.Status.StartTime.Add(time.Second))}
+		})
+		if i < 3 {
+			eventually(t, "the pod is deleted", terminating(pod))
+		} else {
+			eventually(t, "the pod stays", told(pod, "PodFailoverSkipped"))
+		}
+	}
+}
