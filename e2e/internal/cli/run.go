@@ -26,7 +26,7 @@ func newDemo() *cobra.Command {
 		Short: "From nothing to data on NVMe-oF and back to nothing; KEEP=1 keeps the lab",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			p := plan{storageNodes: 2, snapshots: true, chart: install.Chart{Set: append(traced(), controllerNodes()...), Values: []string{snapshotsEnabled}}}
+			p := plan{storageNodes: 2, snapshots: true, chart: install.Chart{Set: append(traced(), controllerNodes()...), Values: []string{snapshotsEnabled, "podFailover.enabled=true"}}}
 			if err := p.check(); err != nil {
 				return err
 			}
@@ -35,7 +35,7 @@ func newDemo() *cobra.Command {
 	})
 }
 
-// controllerNodes keep the controllers off the node that loses its power. If an emulated node starts them beside
+// controllerNodes keep the controllers off the nodes that lose their power. If an emulated node starts them beside
 // its agent, the sidecars keep failing, and their restarts starve the agent.
 func controllerNodes() []string {
 	const on = `.nodeSelector.kubernetes\.io/hostname=`

@@ -3,6 +3,7 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -91,9 +92,11 @@ type Demo struct {
 type shown struct {
 	way Way
 	sum string
+	// setPod is the pod of its StatefulSet, if it has one.
+	setPod string
 }
 
-func (s shown) pod() string { return s.way.Pod("", "").Name }
+func (s shown) pod() string { return cmp.Or(s.setPod, s.way.Pod("", "").Name) }
 
 // Run shows everything, the ways beside each other, and returns when a step has
 // failed.
@@ -261,10 +264,13 @@ func (d *Demo) failOver(ctx context.Context, s *shown) error {
 	if err == nil {
 		err = d.step(s.way.Title+": ", "the node returns, and its replica is rebuilt")(func() (string, error) { return d.heal(ctx, s, volume) })
 	}
+	if err == nil {
+		err = d.step(s.way.Title+": ", "the pod's node %s loses its power, and the pod moves by itself", d.Nodes[0])(func() (string, error) { return d.losePod(ctx, s) })
+	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(d.Flow.DeletePod(ctx, s.pod()), d.Flow.DeleteClaim(ctx, s.way.Claim().Name), d.Flow.DeleteClass(ctx, s.way.Class().Name))
+	return errors.Join(d.Lab.PowerOn(ctx, d.Nodes[0]), d.Flow.DeleteSet(ctx, s.way.Pod("", "").Name), d.Flow.DeleteClaim(ctx, s.way.Claim().Name), d.Flow.DeleteClass(ctx, s.way.Class().Name))
 }
 
 func (d *Demo) finish(ctx context.Context) error {

@@ -40,7 +40,10 @@ func (d *Demo) replicate(ctx context.Context, s *shown) (string, error) {
 	}
 	bound, err := d.Flow.WaitBound(ctx, s.way.Claim().Name, since)
 	if err == nil {
-		_, err = d.Flow.StartPod(ctx, s.way.Pod(d.Image, d.Nodes[0]))
+		s.setPod, err = d.Flow.CreateSet(ctx, s.way.Pod(d.Image, d.Nodes[0]))
+	}
+	if err == nil {
+		err = d.Flow.WaitRunning(ctx, s.pod(), d.Nodes[0])
 	}
 	if err == nil {
 		s.sum, err = d.Flow.WriteFile(ctx, s.pod(), file, fileMiB)
@@ -100,4 +103,18 @@ func (d *Demo) heal(ctx context.Context, s *shown, volume string) (string, error
 	}
 	_, err = ledger.AwaitRound(ctx, d.Flow, s.pod())
 	return replicas + "; kubectl distort verify finds them equal", err
+}
+
+// losePod cuts the power of the pod's node, and waits for the StatefulSet's next pod.
+func (d *Demo) losePod(ctx context.Context, s *shown) (string, error) {
+	if err := errors.Join(d.Lab.PowerOff(ctx, d.Nodes[0]), d.Flow.WaitNode(ctx, d.Nodes[0], false)); err != nil {
+		return "", err
+	}
+	marked := time.Now()
+	if err := d.Flow.WaitRunning(ctx, s.pod(), d.Nodes[1]); err != nil {
+		return "", err
+	}
+	took := time.Since(marked)
+	same, err := d.sameSum(ctx, s, s.pod())
+	return fmt.Sprintf("it runs on %s, %s after Kubernetes has marked the node; %s", d.Nodes[1], seconds(took), same), err
 }

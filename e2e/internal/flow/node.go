@@ -143,3 +143,8 @@ func PodReady(pod *corev1.Pod) bool {
 func (f *Flow) RunAgent(ctx context.Context, node string, run bool) error {
 	return f.changeNode(ctx, node, func(n *corev1.Node) { n.Labels["storage.distort.io/storage-node"] = strconv.FormatBool(run) })
 }
+
+// LabelNode sets a label.
+func (f *Flow) LabelNode(ctx context.Context, node, key, value string) error {
+	return f.changeNode(ctx, node, func(n *corev1.Node) { n.Labels[key] = value })
+}

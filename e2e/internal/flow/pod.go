@@ -48,6 +48,8 @@ type Pod struct {
 	Command []string
 	// CPU is what it requests; empty means 200m, so that four pods fit on a guest.
 	CPU string
+	// Change has the last word on the pod, or on the template of a StatefulSet. It may be nil.
+	Change func(*metav1.ObjectMeta, *corev1.PodSpec)
 }
 
 // Started is how long after its creation a pod reached each state.
@@ -91,6 +93,9 @@ func (f *Flow) CreatePod(ctx context.Context, pod Pod) error {
 	object := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: pod.Name, Namespace: f.Namespace}, Spec: pod.spec()}
 	if pod.Node != "" {
 		object.Spec.NodeSelector = map[string]string{corev1.LabelHostname: pod.Node}
+	}
+	if pod.Change != nil {
+		pod.Change(&object.ObjectMeta, &object.Spec)
 	}
 	if err := f.client.Create(ctx, object); err != nil {
 		return fmt.Errorf("make pod %s: %w", pod.Name, err)

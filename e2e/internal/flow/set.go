@@ -33,6 +33,9 @@ func (f *Flow) CreateSet(ctx context.Context, pod Pod) (string, error) {
 			Template: corev1.PodTemplateSpec{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: spec},
 		},
 	}
+	if template := &object.Spec.Template; pod.Change != nil {
+		pod.Change(&template.ObjectMeta, &template.Spec)
+	}
 	if err := f.client.Create(ctx, object); err != nil {
 		return "", fmt.Errorf("make StatefulSet %s: %w", pod.Name, err)
 	}

@@ -3,9 +3,11 @@ package lab
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
@@ -32,4 +34,17 @@ func (l *Lab) Plugin(ctx context.Context, out io.Writer, args ...string) error {
 		return nil // that is the news
 	}
 	return err
+}
+
+// Kubectl runs kubectl as the administrator.
+func (l *Lab) Kubectl(ctx context.Context, args ...string) error {
+	state, err := l.State()
+	if err != nil {
+		return err
+	}
+	program := filepath.Join(state.Artifacts[prepare.StepKubernetes], "kubectl")
+	if out, err := exec.CommandContext(ctx, program, append([]string{"--kubeconfig", l.Kubeconfig()}, args...)...).CombinedOutput(); err != nil {
+		return fmt.Errorf("kubectl %s: %w: %s", strings.Join(args, " "), err, out)
+	}
+	return nil
 }

@@ -26,8 +26,11 @@ func (t Test) String() string { return t.Suite + "/" + t.Name }
 
 // Fast reports whether the test runs in the fast lab.
 func (t Test) Fast() bool {
-	return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1
+	return t != withSystemd && (!slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1)
 }
+
+// withSystemd has a full lab of its own, with two storage nodes, one of which keeps systemd.
+var withSystemd = Test{"deadnode", "TestWithKubeletAndSystemd"}
 
 // IsBenchmark reports whether the test measures.
 func (t Test) IsBenchmark() bool { return t.Suite == benchmark }
@@ -40,7 +43,10 @@ const EnvSoakReplicas = "DISTORT_SOAK_REPLICAS"
 
 // StorageNodes is how many the test's lab has.
 func (t Test) StorageNodes() int {
-	if slices.Contains([]string{"replication", "maintenance", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
+	if t == withSystemd {
+		return 2
+	}
+	if slices.Contains([]string{"deadnode", "replication", "maintenance", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
 		return ReplicaNodes
 	}
 	return 1

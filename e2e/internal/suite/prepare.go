@@ -20,11 +20,13 @@ var steps = map[string][]string{
 	"velero":  {prepare.StepVeleroImage, prepare.StepS3},
 	"walk":    {prepare.StepZFS},
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
-	"replication/TestPostgreSQL":                                     {prepare.StepPostgres},
+	"deadnode/TestPostgreSQLKeepsEveryCommit":                        {prepare.StepPostgres},
+	withSystemd.String():         {prepare.StepPostgres, prepare.StepSystemd},
+	"replication/TestPostgreSQL": {prepare.StepPostgres},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
-var ofScenarios = []string{"outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication", "maintenance"}
+var ofScenarios = []string{"deadnode", "outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication", "maintenance"}
 
 // Prepare makes what the tests need. It is done before the lab runs, whose guests it would starve.
 func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -14,27 +12,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
-	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
 // drain runs kubectl drain. Its result comes on the channel.
 func drain(w *world.World, node string) <-chan error {
-	state, err := w.Lab.State()
-	w.Must(err)
-	kubectl, done := filepath.Join(state.Artifacts[prepare.StepKubernetes], "kubectl"), make(chan error, 1)
-	go func() {
-		out, err := exec.CommandContext(w.T.Context(), kubectl, "--kubeconfig", w.Lab.Kubeconfig(), "drain", node, "--ignore-daemonsets").CombinedOutput()
-		if err != nil {
-			err = fmt.Errorf("kubectl drain %s: %w: %s", node, err, out)
-		}
-		done <- err
-	}()
+	done := make(chan error, 1)
+	go func() { done <- w.Lab.Kubectl(w.T.Context(), "drain", node, "--ignore-daemonsets") }()
 	return done
 }
 
-// awaitGuards waits until so many nodes have a running guard, a budget, and the annotation for autoscalers.
+// awaitGuards waits until so many nodes have the two running pods of a guard, a budget, and the annotation for autoscalers.
 func awaitGuards(w *world.World, want int) {
 	w.T.Helper()
 	w.Must(w.Eventually(w.T.Context(), fmt.Sprint(want, " nodes are guarded"), func(ctx context.Context) (string, error) {
@@ -43,14 +32,14 @@ func awaitGuards(w *world.World, want int) {
 		err := errors.Join(w.Client().List(ctx, pods, guards), w.Client().List(ctx, budgets, guards), w.Client().List(ctx, nodes))
 		marked := slices.DeleteFunc(nodes.Items, func(n corev1.Node) bool { return n.Annotations["karpenter.sh/do-not-disrupt"] != "true" })
 		starting := slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return !flow.PodReady(&p) })
-		if starting || len(pods.Items) != want || len(budgets.Items) != want || len(marked) != want {
+		if starting || len(pods.Items) != 2*want || len(budgets.Items) != want || len(marked) != want {
 			return fmt.Sprintf("%d pods (starting: %t), %d budgets, %d annotations", len(pods.Items), starting, len(budgets.Items), len(marked)), err
 		}
 		return "", err
 	}))
 }
 
-// Each drain begins while the node before is still cordoned, as an impatient upgrade would have it.
+// All nodes are cordoned first. Each drain begins while the node before is still cordoned, as an impatient upgrade would have it.
 func TestStorageNodesAreDrainedAndRebootedInTurn(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-drain")
 	w.Provide(suite.Partition)
@@ -64,6 +53,9 @@ func TestStorageNodesAreDrainedAndRebootedInTurn(t *testing.T) {
 	checks := []func(*world.World){write(w, volumes[0]), write(w, volumes[1])}
 	awaitGuards(w, len(nodes))
 
+	for _, node := range []string{second, third, first} {
+		w.Must(w.CordonNode(ctx, node, true))
+	}
 	drained := drain(w, first)
 	for i, node := range nodes {
 		w.Must(w.Eventually(ctx, node+" is drained", func(context.Context) (string, error) {

@@ -1,10 +1,8 @@
 package replication
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"os/exec"
 	"strconv"
 	"strings"
 	"testing"
@@ -88,10 +86,7 @@ func mustCommit(w *world.World) {
 
 func TestPostgreSQL(t *testing.T) {
 	w, ctx := world.OpenForReplicas(t, "e2e-postgres"), t.Context()
-	files, err := exec.CommandContext(ctx, "tar", "-c", "-C", suite.Prepared(t, prepare.StepPostgres), ".").Output()
-	w.Must(err)
-	_, err = suite.Guest(t, w.Lab, world.NodeA).Pipe(ctx, bytes.NewReader(files), "sh", "-ec", "mkdir -p "+home+"; tar -x -C "+home)
-	w.Must(err)
+	w.Unpack(prepare.StepPostgres, world.NodeA, home)
 	b := w.Backends(world.Block)[0]
 	w.Provide(b)
 	v := w.Bound(w.Request(flow.Claim{Name: "database", Size: "160Mi"}, class(b, map[string]string{"node-selector": ""})))

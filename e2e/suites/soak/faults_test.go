@@ -26,8 +26,9 @@ type soak struct {
 	*world.World
 	writers []*writer
 	// stores are the storage nodes, and replicas is how many of them each volume is on.
-	stores   []string
-	replicas uint64
+	stores      []string
+	replicas    uint64
+	podFailover bool
 	// targets has a mutex for each guest, and for whatever else takes one fault at a time.
 	targets   sync.Map
 	snapshots atomic.Int64
@@ -114,6 +115,9 @@ func (s *soak) draw(random *rand.Rand) fault {
 			return err
 		})
 	case kind < 7:
+		if s.podFailover && node == consumer {
+			short += long // the node returns before, during or after the failover of its pods
+		}
 		return on(node, fmt.Sprintf("cut the power of %s for %s", node, short), func(ctx context.Context) error { return s.cutPower(ctx, node, short) })
 	case kind < 8:
 		return on(consumer, "remove the controllers of "+consumer, func(ctx context.Context) error {

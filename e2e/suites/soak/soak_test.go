@@ -21,6 +21,8 @@ import (
 
 const (
 	envSeed, envFaults = "DISTORT_SOAK_SEED", "DISTORT_SOAK_FAULTS"
+	// envPodFailover set to 1 lets the manager move and restart the pods.
+	envPodFailover = "DISTORT_SOAK_POD_FAILOVER"
 	// overlap is how many faults last at the same time.
 	overlap = 3
 )
@@ -38,6 +40,9 @@ func TestSoak(t *testing.T) {
 	seed, count := number(t, envSeed, "1"), number(t, envFaults, "8")
 	s := &soak{World: world.Open(t, "e2e-soak"), replicas: number(t, suite.EnvSoakReplicas, "1")}
 	s.stores = s.UseAllStorageNodes()
+	if s.podFailover = number(t, envPodFailover, "0") > 0; s.podFailover {
+		s.Configure("podFailover.enabled=true")
+	}
 	var volumes, filesystems []*world.Volume
 	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 }) {
 		s.Provide(b)
@@ -82,7 +87,7 @@ func TestSoak(t *testing.T) {
 		return
 	}
 	for _, w := range s.writers {
-		t.Logf("%s: %d pods, %d writes checked, %d transactions, %d pods with a permitted error", w.Claim, w.pod.Load(), w.checked, w.committed, w.failures)
+		t.Logf("%s: %d pods, %d writes checked, %d transactions, %d pods with a permitted error, %d failed over", w.Claim, w.pod.Load(), w.checked, w.committed, w.failures, w.failovers)
 	}
 	t.Logf("seed %d: %d faults without a violation", seed, count)
 	s.Finish(volumes...)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -47,8 +48,8 @@ type writer struct {
 	// committed is the last transaction that SQLite has acknowledged to any pod.
 	committed int
 	// last is the latest earlier pod that got to read the volume.
-	last              *ended
-	checked, failures int
+	last                         *ended
+	checked, failures, failovers int
 }
 
 // ended is a pod that was deleted.
@@ -105,6 +106,17 @@ func (w *writer) start(ctx context.Context) error {
 	}
 	pod := w.Pod(w.Name, w.Node)
 	pod.Command = []string{"workload", path, strconv.Itoa(number)}
+	if w.podFailover {
+		// This writer is the pod's controller, and its scheduler.
+		owner := &corev1.PersistentVolumeClaim{}
+		if err := w.Client().Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Claim}, owner); err != nil {
+			return err
+		}
+		pod.Change = func(m *metav1.ObjectMeta, spec *corev1.PodSpec) {
+			m.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"))}
+			spec.NodeName, spec.NodeSelector = w.Node, nil
+		}
+	}
 	return w.CreatePod(ctx, pod)
 }
 
@@ -136,7 +148,11 @@ func (w *writer) keepRunning(ctx context.Context) (ledger.Log, error) {
 		return ledger.Log{}, err
 	}
 	if err != nil || pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
-		if err := w.replace(ctx, w.Node); err != nil {
+		node := w.Node
+		if err != nil && w.podFailover && w.crashes().since(*w.began.Load(), node) {
+			node, w.failovers = w.otherNode(node), w.failovers+1
+		}
+		if err := w.replace(ctx, node); err != nil {
 			return ledger.Log{}, err
 		}
 	}

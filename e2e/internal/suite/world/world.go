@@ -3,9 +3,11 @@
 package world
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"os/exec"
 	"strconv"
 	"strings"
 	"testing"
@@ -271,4 +273,14 @@ func (w *World) DriveOf(name string) string {
 	node, err := layout.FindIn(w.Lab.Nodes(), name)
 	w.Must(err)
 	return node.Drives[0]
+}
+
+// Unpack copies what a step of the lab has made into a directory of a node.
+func (w *World) Unpack(step, node, dir string) {
+	w.T.Helper()
+	files, err := exec.CommandContext(w.T.Context(), "tar", "-c", "-C", suite.Prepared(w.T, step), ".").Output()
+	w.Must(err)
+	script := `mkdir -p "$0"; tar -x --keep-directory-symlink --no-overwrite-dir -C "$0"; sync`
+	_, err = suite.Guest(w.T, w.Lab, node).Pipe(w.T.Context(), bytes.NewReader(files), "sh", "-ec", script, dir)
+	w.Must(err)
 }

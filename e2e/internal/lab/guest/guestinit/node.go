@@ -2,6 +2,7 @@ package guestinit
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -29,7 +30,7 @@ var systemMounts = []struct{ kind, target, data string }{
 // server starts first, so that a guest whose set-up fails can be inspected.
 func node() error {
 	for _, m := range systemMounts {
-		if err := mount(m.kind, m.target, m.kind, 0, m.data); err != nil {
+		if err := mount(m.kind, m.target, m.kind, 0, m.data); err != nil && !errors.Is(err, unix.EBUSY) { // systemd has mounted it
 			return err
 		}
 	}
@@ -37,11 +38,7 @@ func node() error {
 	if err := unix.Mount("", "/", "", unix.MS_SHARED|unix.MS_REC, ""); err != nil {
 		return fmt.Errorf("share mounts: %w", err)
 	}
-	data, err := os.ReadFile(filepath.Join(guestspec.RunDir, "spec.json"))
-	if err != nil {
-		return err
-	}
-	spec, err := guestspec.Unmarshal(data)
+	spec, err := readSpec()
 	if err != nil {
 		return err
 	}
@@ -61,6 +58,14 @@ func node() error {
 		superviseAll(spec.Services)
 	}()
 	return guestexec.Serve(listener)
+}
+
+func readSpec() (guestspec.Spec, error) {
+	data, err := os.ReadFile(filepath.Join(guestspec.RunDir, "spec.json"))
+	if err != nil {
+		return guestspec.Spec{}, err
+	}
+	return guestspec.Unmarshal(data)
 }
 
 func setUp(spec guestspec.Spec) error {

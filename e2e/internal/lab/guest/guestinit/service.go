@@ -25,6 +25,10 @@ func supervise(service guestspec.Service) {
 		}
 		time.Sleep(diskPoll)
 	}
+	if underSystemd() {
+		say("systemd starts service %s: %v", service.Name, systemctl("start", service.Name))
+		return
+	}
 	for {
 		err := runService(service)
 		if _, goingDown := os.Stat(guestspec.NoLogin); goingDown == nil {

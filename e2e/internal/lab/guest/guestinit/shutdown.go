@@ -38,6 +38,9 @@ const (
 // Volumes that are still mounted are unmounted here as on any host: whoever
 // waits for a device that does not answer holds up the shutdown.
 func shutdown() error {
+	if underSystemd() {
+		return systemctl("start", "--no-block", "--job-mode=replace-irreversibly", "reboot.target")
+	}
 	if err := writeFile(guestspec.NoLogin, []byte("the system is going down\n"), 0o644); err != nil {
 		return err
 	}
