@@ -18,6 +18,7 @@ jobs:
           - {cache: lab, make: soak FAULTS=100}
           - {cache: lab, make: soak FAULTS=100 REPLICAS=2}
           - {cache: lab, make: soak FAULTS=40 REPLICAS=3}
+          - {cache: lab, make: soak FAULTS=50 REPLICAS=2 POD_FAILOVER=1}
           - {cache: lab, make: walk STEPS=150}
           - {cache: lab, make: demo}
           - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL=6.1"}

@@ -23,7 +23,7 @@ const (
 
 // Annotations that people set.
 const (
-	// ForceDetachAnnotation on an NVMeVolumeAttachment names the node that may
+	// ForceDetachAnnotation on an NVMeVolumeAttachment or a VolumeMirror names the node that may
 	// be detached although it does not answer.
 	ForceDetachAnnotation = "storage.distort.io/force-detach-node"
 	// PodFailoverAnnotation with the value "false" on a pod keeps distort-manager from deleting it when its node or
