@@ -62,6 +62,9 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 	if err := f.CreatePod(ctx, way.Pod(prepare.WorkloadImage, consumers[0])); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := f.CreateSet(ctx, demo.Replicated().Pod(prepare.WorkloadImage, consumers[0])); err != nil {
+		t.Fatal(err)
+	}
 	for _, serial := range append(layout.Drives(), layout.SecondStorage().Drives[0]) {
 		if err := f.ClaimDrive(ctx, flow.DriveClaimName(serial), serial); err != nil {
 			t.Fatal(err)
@@ -74,7 +77,7 @@ func TestTutorialMakesWhatTheDemoMakes(t *testing.T) {
 	if diff := cmp.Diff(made, shown); diff != "" {
 		t.Errorf("-demo +%s:\n%s", tutorial, diff)
 	}
-	if want := 7 + len(layout.Drives()); len(shown) != want {
+	if want := 8 + len(layout.Drives()); len(shown) != want {
 		t.Errorf("%s shows %d objects, the demo makes %d for one way and for replicas", tutorial, len(shown), want)
 	}
 }

@@ -48,6 +48,7 @@ spec:
   matchConstraints:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE, DELETE], resources: [pods]}
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/status]}
       - {apiGroups: [policy], apiVersions: [v1], operations: [CREATE, DELETE], resources: [poddisruptionbudgets]}
       - {apiGroups: [storage.k8s.io], apiVersions: [v1], operations: [DELETE], resources: [volumeattachments]}
   matchConditions:
@@ -57,7 +58,9 @@ spec:
     - expression: >-
         request.name.startsWith('distort-last-replica-guard-')
         {{- if include "distort.podFailover" . }}
-        || request.operation == 'DELETE' && (dyn(oldObject).spec.?attacher.orValue('') == 'storage.distort.io' ||
+        || (request.operation == 'DELETE' || request.operation == 'UPDATE' && dyn(object).status.phase == 'Failed' &&
+        object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?annotations == oldObject.metadata.?annotations) &&
+        (dyn(oldObject).spec.?attacher.orValue('') == 'storage.distort.io' ||
         oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) &&
         dyn(oldObject).spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)))
         {{- end }}

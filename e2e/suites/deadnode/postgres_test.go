@@ -22,8 +22,9 @@ import (
 )
 
 const (
-	// programs has PostgreSQL on each node. The pod mounts it read-only.
-	programs = "/var/tmp/pg"
+	// programs has PostgreSQL on each node. The pod mounts it read-only, and the node's libraries too.
+	programs  = "/var/tmp/pg"
+	libraries = "/usr/lib/x86_64-linux-gnu"
 	// nextLabel is on the node that the scheduler should choose, so that each node has its turn.
 	nextLabel = "lab.distort.io/next"
 	server    = `if [ ! -e /data/created ]; then initdb --no-sync --no-locale --data-checksums --wal-segsize=1; touch /data/created; sync -f /data; fi
@@ -48,11 +49,11 @@ func asPostgres(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
 	spec.SecurityContext = &corev1.PodSecurityContext{RunAsUser: new(nobody), RunAsGroup: new(nobody)}
 	c.Command, c.Resources.Requests[corev1.ResourceCPU] = []string{"sh", "-ec", server}, resource.MustParse("500m")
 	for name, value := range map[string]string{
-		"PATH": programs + "/" + prepare.PostgresPrograms + ":/bin", "LD_LIBRARY_PATH": programs, "PGDATA": "/data/db", "PGHOST": "@postgres", "PGDATABASE": "postgres",
+		"PATH": programs + "/" + prepare.PostgresPrograms + ":/bin", "LD_LIBRARY_PATH": programs + ":" + libraries, "PGDATA": "/data/db", "PGHOST": "@postgres", "PGDATABASE": "postgres",
 	} {
 		c.Env = append(c.Env, corev1.EnvVar{Name: name, Value: value})
 	}
-	for name, path := range map[string]string{"programs": programs, "users": "/etc/passwd", "zones": "/usr/share/zoneinfo"} {
+	for name, path := range map[string]string{"programs": programs, "libraries": libraries, "users": "/etc/passwd", "zones": "/usr/share/zoneinfo"} {
 		spec.Volumes = append(spec.Volumes, corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: path}}})
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: name, MountPath: path, ReadOnly: true})
 	}

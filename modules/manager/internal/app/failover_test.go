@@ -69,6 +69,10 @@ func newNight(t *testing.T, change func(*night)) *night {
 	}
 	for _, node := range n.nodes {
 		create(t, node)
+		node.Spec.Taints = nil // the API server has added the one for a node that is not ready
+		if err := server.client.Update(t.Context(), node); err != nil {
+			t.Fatal(err)
+		}
 	}
 	create(t, n.attachment, pv)
 	alter(t, pv, func(pv *corev1.PersistentVolume) { pv.Status.Phase = corev1.VolumeBound })
@@ -94,13 +98,22 @@ func failoverFlows() (flows []flow) {
 		flows = append(flows, flow{
 			name: "pod failover", failsOver: true, within: within,
 			found: func(t *testing.T) {
-				n := newNight(t, func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) })
+				n := newNight(t, func(n *night) {
+					n.mark("dead", corev1.ConditionUnknown, time.Minute)
+					n.pods[0].Finalizers = []string{"batch.kubernetes.io/job-tracking"}
+				})
 				n.hold(t, nil)
 				alter(t, n.nodes["dead"], func(node *corev1.Node) {
 					node.Annotations = map[string]string{"storage.distort.io/failing-over": string(n.pods[0].UID)}
 				})
 			},
-			done: all(gone(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "app"}}), nodeIsReleased),
+			done: all(nodeIsReleased, func(ctx context.Context) error {
+				pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "app"}}
+				if err := terminating(pod)(ctx); err != nil || pod.Status.Phase == corev1.PodFailed {
+					return err
+				}
+				return errors.New("a Job would wait for the pod to fail")
+			}),
 		})
 	}
 	return flows
@@ -143,10 +156,13 @@ func TestPodsThatStay(t *testing.T) {
 		"opted out":            func(n *night) { n.pods[0].Labels = map[string]string{v1alpha1.PodFailoverAnnotation: "False"} },
 		"a misspelled opt-out": func(n *night) { n.pods[0].Annotations = map[string]string{v1alpha1.PodFailoverAnnotation: "never"} },
 		"a foreign volume":     func(n *night) { n.pods[0].Spec.Containers[0].VolumeMounts[0].ReadOnly = false },
-		"pinned":               func(n *night) { n.pods[0].Spec.NodeSelector = n.nodes["dead"].Labels },
-		"a replacement":        func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) },
-		"no replica is alive":  func(n *night) { n.mark("a", corev1.ConditionUnknown, 0); delete(n.nodes, "b") },
-		"most nodes are lost":  func(n *night) { n.mark("c", corev1.ConditionUnknown, 0); n.mark("d", corev1.ConditionUnknown, 0) },
+		"it tolerates every taint": func(n *night) {
+			n.pods[0].Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
+		},
+		"pinned":              func(n *night) { n.pods[0].Spec.NodeSelector = n.nodes["dead"].Labels },
+		"a replacement":       func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) },
+		"no replica is alive": func(n *night) { n.mark("a", corev1.ConditionUnknown, 0); delete(n.nodes, "b") },
+		"most nodes are lost": func(n *night) { n.mark("c", corev1.ConditionUnknown, 0); n.mark("d", corev1.ConditionUnknown, 0) },
 		"most have just returned": func(n *night) {
 			n.mark("c", corev1.ConditionTrue, -10*time.Second)
 			n.mark("d", corev1.ConditionTrue, -10*time.Second)

@@ -30,7 +30,7 @@ func rights() []client.Object {
 			{APIGroups: group, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"volumeimports", "volumeimports/status"}},
 			{APIGroups: group, Verbs: []string{"create", "delete"}, Resources: []string{"volumes"}},
 			{APIGroups: group, Verbs: []string{"get", "list", "watch", "create", "patch", "delete"}, Resources: []string{"volumemirrors"}},
-			{APIGroups: []string{""}, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"nodes", "nodes/status"}},
+			{APIGroups: []string{""}, Verbs: []string{"list", "watch", "patch"}, Resources: []string{"nodes", "nodes/status", "pods/status"}},
 			{APIGroups: []string{""}, Verbs: []string{"list", "delete"}, Resources: []string{"pods"}},
 			{APIGroups: []string{"storage.k8s.io"}, Verbs: []string{"delete"}, Resources: []string{"volumeattachments"}},
 			{APIGroups: group, Verbs: []string{"patch"}, Resources: []string{"volumemirrors/status"}},

@@ -14,7 +14,7 @@ import (
 
 // A checkpoint has three steps. The storage nodes begin new counters. The holder then reads which areas have requests
 // in flight, and records those with the checkpoint. Any other write has reached all members, or is counted by each
-// replica that it reaches. So pods never wait for a checkpoint.
+// replica that it reaches. So the holder pauses no I/O. A storage node does for a moment, to create its counters.
 
 const (
 	// samplePause is the least time between two looks at where pods write, and checkpointPause that after a failure.
@@ -159,41 +159,4 @@ func busyRanges(w devmapper.Writes) (ranges []v1alpha1.ByteRange) {
 			return ranges
 		}
 	}
-}
-
-// baseline is a checkpoint at which the replica that is being rebuilt was equal to a member.
-type baseline struct {
-	ID   string               `json:"id"`
-	Busy []v1alpha1.ByteRange `json:"busy,omitempty"`
-	// Member names that one. With Behind, its counters alone say where the two differ.
-	Member string `json:"member"`
-	Behind bool   `json:"behind,omitempty"`
-}
-
-// baselineOf returns nil if the checkpoint says nothing about a replica.
-func baselineOf(c *v1alpha1.Checkpoint, members []Leg, replica string) *baseline {
-	if c == nil {
-		return nil
-	}
-	if ahead := c.Behind[replica]; has(members, ahead) {
-		return &baseline{ID: c.ID, Busy: c.Busy, Member: ahead, Behind: true}
-	}
-	for _, m := range members {
-		if slices.Contains(c.Replicas, m.Name) && slices.Contains(c.Replicas, replica) {
-			return &baseline{ID: c.ID, Busy: c.Busy, Member: m.Name}
-		}
-	}
-	return nil
-}
-
-// idle returns the ranges of a volume that were not busy.
-func (b *baseline) idle(size int64) (ranges []v1alpha1.ByteRange) {
-	var from int64
-	for _, r := range append(slices.Clip(b.Busy), v1alpha1.ByteRange{Offset: size}) {
-		if r.Offset > from {
-			ranges = append(ranges, v1alpha1.ByteRange{Offset: from, Length: r.Offset - from})
-		}
-		from = r.Offset + r.Length
-	}
-	return ranges
 }

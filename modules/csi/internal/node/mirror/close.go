@@ -32,9 +32,8 @@ func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
 			return err
 		}
 		return v.update(ctx, func(status *v1alpha1.VolumeMirrorStatus) {
-			if status.Open = false; v.state.Load().Complete {
-				status.Checkpoint = nil // no counter sees what an administrator repairs on a storage node
-			}
+			// No counter sees what an administrator repairs on a storage node.
+			status.Open, status.Checkpoint = false, nil
 		})
 	})
 }

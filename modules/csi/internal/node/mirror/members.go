@@ -173,8 +173,13 @@ func (v *volume) recordStale(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 		return nil
 	}
 	// Only a whole comparison finds all that a failing drive has lost.
-	if why != nil || len(s.Judged) > 0 || slices.ContainsFunc(d.drop, func(m member) bool { return m.absence().Health != devmapper.Healthy }) {
-		o.Status.Checkpoint = nil
+	for _, m := range d.drop {
+		if len(s.Judged) > 0 || m.absence().Health != devmapper.Healthy {
+			distrust(o.Status.Checkpoint, m.Name)
+		}
+	}
+	if why != nil && s.Joining.Connected {
+		distrust(o.Status.Checkpoint, s.Joining.Name)
 	}
 	return v.Objects.Update(ctx, o)
 }

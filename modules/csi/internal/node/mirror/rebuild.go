@@ -46,18 +46,11 @@ func (v *volume) join(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1
 	if err != nil {
 		return err
 	}
-	base := baselineOf(o.Status.Checkpoint, v.state.Load().Members, leg.Name)
-	if c := o.Status.Checkpoint; c != nil && c.Behind[leg.Name] != "" {
-		delete(c.Behind, leg.Name) // from now on it may get a write that no member gets
-		if err := v.Objects.Update(ctx, o); err != nil {
-			return err
-		}
-	}
 	err = v.change(func(s *state) {
 		leg.Params = s.Params
 		s.Joining = &joining{Leg: leg}
 		if was, known := s.Absent[leg.UID]; !known || was.Rebuilt != nil {
-			s.Joining.Baseline = base
+			s.Joining.Baseline = baselineOf(o.Status.Checkpoint, s.Members, leg.Name)
 		}
 	})
 	if err != nil {
@@ -75,6 +68,12 @@ func (v *volume) advance(ctx context.Context, o *v1alpha1.VolumeMirror, s *state
 	case j == nil:
 		v.startJob(ctx, "connect "+s.Joining.AttachmentID, func(ctx context.Context, j *job) error { return v.connectJoining(ctx, j, s) })
 	case j.succeeded():
+		if c := o.Status.Checkpoint; c != nil && c.Behind[s.Joining.Name] != "" {
+			delete(c.Behind, s.Joining.Name) // from now on it may get a write that no member gets
+			if err := v.Objects.Update(ctx, o); err != nil {
+				return err
+			}
+		}
 		v.job.Store(nil)
 		return cmp.Or(v.change(func(s *state) { s.Joining.Connected = true }), errAgain)
 	}

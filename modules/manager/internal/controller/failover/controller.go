@@ -108,13 +108,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	v := &visit{Reconciler: r, node: base.DeepCopy()}
-	if !r.Enabled && nodes.Ready(base).Status == corev1.ConditionTrue {
-		return ctrl.Result{}, nil
-	}
-	err := v.readHeld(ctx)
-	if err == nil {
-		err = v.run(ctx)
-	}
+	err := v.run(ctx)
 	if !equality.Semantic.DeepEqual(v.node, base) {
 		// This fails if the node has reported meanwhile.
 		err = errors.Join(err, write.IgnoreLost(write.Status(ctx, r.Client, v.node, base)))
@@ -126,8 +120,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 }
 
 func (v *visit) run(ctx context.Context) error {
+	ready := nodes.Ready(v.node).Status == corev1.ConditionTrue
+	if !v.Enabled {
+		delete(v.node.Annotations, movingAnnotation) // its pods may be well when pod failover is next enabled
+		if ready {
+			return nil
+		}
+	}
+	if err := v.readHeld(ctx); err != nil {
+		return err
+	}
 	for volume, h := range v.held {
-		if h.forced && nodes.Ready(v.node).Status != corev1.ConditionTrue {
+		if h.forced && !ready {
 			detach.Release(v.node, volume)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -71,7 +72,7 @@ func (v *visit) choose(ctx context.Context, pods, moving []pod) (chosen []string
 		return nil, err
 	}
 	outage, reasons := v.outage(all.Items), map[types.UID]string{}
-	pods = slices.DeleteFunc(pods, removed)
+	pods = slices.DeleteFunc(pods, finished)
 	for _, p := range pods {
 		reasons[p.UID] = cmp.Or(outage, p.immovable(v.node, all.Items))
 		for _, volume := range p.volumes {
@@ -95,9 +96,9 @@ func (v *visit) choose(ctx context.Context, pods, moving []pod) (chosen []string
 	return chosen, nil
 }
 
-// removed reports whether only a finalizer keeps the pod's object.
-func removed(p pod) bool {
-	return p.DeletionGracePeriodSeconds != nil && *p.DeletionGracePeriodSeconds == 0
+// finished reports whether a pod has ended, and waits for no kubelet to delete it.
+func finished(p pod) bool {
+	return detach.Ended(p.Pod) && ptr.Deref(p.DeletionGracePeriodSeconds, 0) == 0
 }
 
 // holdBackSharers gives a reason to each pod that shares a volume with one that stays, since a fence is for the whole node.
@@ -106,7 +107,7 @@ func holdBackSharers(pods []pod, reasons map[types.UID]string) {
 		changed = false
 		for _, p := range pods {
 			for _, other := range pods {
-				if reasons[p.UID] == "" && reasons[other.UID] != "" && slices.ContainsFunc(p.volumes, other.uses) {
+				if reasons[p.UID] == "" && reasons[other.UID] != "" && slices.ContainsFunc(p.written, other.uses) {
 					reasons[p.UID], changed = "it shares a volume with pod "+other.Name+", which stays", true
 				}
 			}
@@ -133,7 +134,7 @@ func (v *visit) outage(all []corev1.Node) string {
 func (v *visit) finish(ctx context.Context, p pod) (done bool, _ error) {
 	for _, reader := range []client.Reader{v.Client, v.Live} {
 		fenced := true
-		for _, volume := range p.volumes {
+		for _, volume := range p.written {
 			use, err := detach.UseOf(ctx, reader, v.Namespace, volume, v.node.Name)
 			if err == nil && !use.Ending && (use.Object != nil || reader == v.Live) {
 				err = detach.Fence(ctx, v.Client, volume, v.node.Name) // also one that is not attached yet

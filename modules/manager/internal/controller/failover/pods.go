@@ -2,31 +2,29 @@ package failover
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/api/handle"
-	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 )
 
-// pod is one that uses volumes of DISTORT, and has not ended.
+// pod is one that uses volumes of DISTORT.
 type pod struct {
 	*corev1.Pod
-	volumes []handle.Handle
+	// written are those of its volumes that need a fence, which is all but the ReadOnlyMany ones.
+	volumes, written []handle.Handle
 	// foreign names a writable volume that DISTORT cannot fence, or is empty.
 	foreign string
 }
@@ -34,7 +32,7 @@ type pod struct {
 func (p pod) uses(volume handle.Handle) bool { return slices.Contains(p.volumes, volume) }
 
 func used(pods []pod, volume handle.Handle) bool {
-	return slices.ContainsFunc(pods, func(p pod) bool { return p.uses(volume) })
+	return slices.ContainsFunc(pods, func(p pod) bool { return p.uses(volume) && !detach.Ended(p.Pod) })
 }
 
 func (v *visit) listPods(ctx context.Context) (found []pod, _ error) {
@@ -51,14 +49,15 @@ func (v *visit) listPods(ctx context.Context) (found []pod, _ error) {
 			}
 			for _, record := range bound {
 				p.volumes = append(p.volumes, record.Handle)
+				if s := v.volume(ctx, record.Handle); s == nil || s.GetAccessMode() != v1alpha1.ReadOnlyMany {
+					p.written = append(p.written, record.Handle)
+				}
 			}
 			if len(bound) == 0 && outlivesPod(volume) && writes(p.Pod, volume) {
 				p.foreign = volume.Name
 			}
 		}
-		// One that has ended and is being deleted still keeps its StatefulSet from replacing it.
-		ended := p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed
-		if len(p.volumes) > 0 && (!ended || p.DeletionTimestamp != nil) {
+		if len(p.volumes) > 0 {
 			found = append(found, p)
 		}
 	}
@@ -102,7 +101,7 @@ func (p pod) immovable(dead *corev1.Node, all []corev1.Node) string {
 	affinity := nodeaffinity.GetRequiredNodeAffinity(p.Pod)
 	fits := func(n corev1.Node) bool {
 		matches, _ := affinity.Match(&n) // the API server has validated it
-		return matches && nodes.Ready(&n).Status == corev1.ConditionTrue
+		return matches && nodes.Ready(&n).Status == corev1.ConditionTrue && !slices.ContainsFunc(n.Spec.Taints, p.repelledBy)
 	}
 	switch {
 	case p.protected() != "":
@@ -111,10 +110,17 @@ func (p pod) immovable(dead *corev1.Node, all []corev1.Node) string {
 		return "it can write to its volume " + p.foreign + ", which DISTORT cannot fence"
 	case p.CreationTimestamp.After(nodes.Ready(dead).LastTransitionTime.Add(taintDelay)):
 		return "it was put on the node when that was unreachable already, and so might its replacement"
+	case !p.repelledBy(corev1.Taint{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}):
+		return "it tolerates the taint " + corev1.TaintNodeUnreachable + ":NoSchedule, so its replacement might be put on the same node"
 	case !slices.ContainsFunc(all, fits):
-		return "no ready node matches its node selector and affinity"
+		return "no ready node suits its node selector, affinity and tolerations"
 	}
 	return ""
+}
+
+func (p pod) repelledBy(taint corev1.Taint) bool {
+	return taint.Effect != corev1.TaintEffectPreferNoSchedule &&
+		!slices.ContainsFunc(p.Spec.Tolerations, func(t corev1.Toleration) bool { return t.ToleratesTaint(log.Log, &taint, true) })
 }
 
 // taintDelay is how long the scheduler may go on using a node that was marked.
@@ -122,30 +128,3 @@ const taintDelay = 2 * time.Second
 
 // MinDelay is the shortest Delay with which the replacement of a pod is told from the pods before the node was marked.
 const MinDelay = 5 * time.Second
-
-// unserved says why no pod could use a volume now, or is empty.
-func (v *visit) unserved(ctx context.Context, volume handle.Handle) string {
-	var s v1alpha1.Slice = &v1alpha1.VolumeMirror{}
-	err := v.Client.Get(ctx, client.ObjectKey{Name: volume.Name}, s)
-	if apierrors.IsNotFound(err) || err == nil && model.Of(s).Mirror.AwaitsOrigin() {
-		s = v1alpha1.NewSlice(v1alpha1.VolumeKind(volume.Kind))
-		err = v.Client.Get(ctx, client.ObjectKey{Namespace: volume.Namespace, Name: volume.Name}, s)
-	}
-	if err != nil || !meta.IsStatusConditionTrue(s.GetConditions(), v1alpha1.ConditionExported) {
-		return "volume " + volume.Name + " is not exported"
-	}
-	if !slices.ContainsFunc(model.Of(s).Current(), func(r v1alpha1.Replica) bool { return r.AwaySince == nil && v.alive(ctx, r.Node) }) {
-		return "volume " + volume.Name + " has no current replica on a node that is alive"
-	}
-	return ""
-}
-
-// alive reports whether the kubelet and the agent of a storage node are.
-func (v *visit) alive(ctx context.Context, name string) bool {
-	node, storage := &corev1.Node{}, &v1alpha1.RDMAStorageNode{}
-	if errors.Join(v.Client.Get(ctx, client.ObjectKey{Name: name}, node), v.Client.Get(ctx, client.ObjectKey{Name: name}, storage)) != nil {
-		return false
-	}
-	ready := meta.FindStatusCondition(storage.Status.Conditions, v1alpha1.ConditionReady)
-	return !nodes.Unreachable(node) && (ready == nil || ready.Reason != v1alpha1.ReasonHeartbeatExpired)
-}

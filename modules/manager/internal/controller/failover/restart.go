@@ -47,7 +47,7 @@ func (v *visit) restartFailed(ctx context.Context) error {
 		}
 		row.note(h.failure.Time.Time)
 		for _, p := range pods {
-			if p.uses(volume) && p.DeletionTimestamp == nil && p.mountedBy(h.failure.Time) {
+			if p.uses(volume) && !detach.Ended(p.Pod) && p.DeletionTimestamp == nil && p.mountedBy(h.failure.Time) {
 				if err := v.restart(ctx, p, volume, row); err != nil {
 					return err
 				}

@@ -134,8 +134,6 @@ func (p *plan) startRebuild() {
 	for _, r := range waiting {
 		switch q := (slotRequest{involved(p.VolumeMirror, r), current, current < int(p.Spec.Replicas)}); {
 		case !r.Granted, r.Guest && p.guestYields():
-		case h.NodeID == p.lostHolder:
-			p.passed(p.now.Add(slotPause))
 		case p.hasSlot(q):
 			r.Set(v1alpha1.ReplicaSyncing, r.Message, p.now)
 			return

@@ -52,7 +52,7 @@ func (q slotRequest) before(other slotRequest) bool {
 }
 
 // hasSlot reports whether each of the nodes has fewer rebuilds than it may, not counting that of this mirror.
-// Those that go first count while they wait. Those whose holder is unreachable make no progress, and do not count.
+// Those that go first count while they wait. Those whose holder is unreachable probably make no progress, and count only for that node.
 func (r *Reconciler) hasSlot(ctx context.Context, mirror string, q slotRequest) bool {
 	for _, node := range q.nodes {
 		var list v1alpha1.VolumeMirrorList
@@ -72,7 +72,7 @@ func (r *Reconciler) hasSlot(ctx context.Context, mirror string, q slotRequest) 
 			}
 		}
 		for i := range list.Items {
-			if m := &list.Items[i]; r.holderLost(ctx, m) {
+			if m := &list.Items[i]; r.holderLost(ctx, m) && m.Status.Holder.NodeID != node {
 				taken.Delete(m.Name)
 			} else {
 				taken.Insert(m.Name)
@@ -106,7 +106,7 @@ func (r *Reconciler) noteRebuild(name string, p *plan) {
 	case p == nil:
 	case len(rebuildingNodes(p.VolumeMirror)) > 0:
 		r.started[name] = rebuildingNodes(p.VolumeMirror)
-	case p.waits != nil:
+	case p.waits != nil && p.lostHolder == "":
 		r.waiting[name] = *p.waits
 	}
 }

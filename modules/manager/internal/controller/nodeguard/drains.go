@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
@@ -89,40 +90,50 @@ func (r *Drains) plan(ctx context.Context, guards client.Reader) (c changes, err
 	if err := errors.Join(err, r.Client.List(ctx, &mirrors, client.UnsafeDisableDeepCopy), guards.List(ctx, &all, client.UnsafeDisableDeepCopy)); err != nil {
 		return c, fmt.Errorf("read the drain guards and what they depend on: %w", err)
 	}
-	draining, guarded, signalled := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	for i := range all.Items {
-		const podAndBudget = 2
-		n := &all.Items[i]
-		signalled[n.Name] = slices.ContainsFunc(parts[n.Name], isSignal)
-		draining[n.Name] = nodes.Cordoned(n) && !signalled[n.Name]
-		guarded[n.Name] = len(slices.DeleteFunc(slices.Clone(parts[n.Name]), isSignal)) == podAndBudget
+	c, wanted := compare(&template, mirrors.Items, all.Items, parts)
+	r.report(all.Items, wanted)
+	return c, nil
+}
+
+// compare returns what must change, and the result of decide. The budget of a guard that was removed stays. It tells
+// a node whose signal was evicted from one that has not got its first yet.
+func compare(template *corev1.PodTemplate, mirrors []v1alpha1.VolumeMirror, all []corev1.Node, parts map[string][]client.Object) (c changes, wanted map[string][]string) {
+	cordoned, draining, guarded, atRest := map[string]bool{}, map[string]bool{}, map[string]bool{}, map[string]bool{}
+	has := func(node string, is func(client.Object) bool) bool { return slices.ContainsFunc(parts[node], is) }
+	for i := range all {
+		node := all[i].Name
+		cordoned[node], atRest[node] = nodes.Cordoned(&all[i]), false
+		draining[node] = cordoned[node] && has(node, isBudget) && !has(node, isSignal)
+		guarded[node] = has(node, isBudget) && has(node, isGuardPod)
 	}
-	wanted := decide(mirrors.Items, draining, guarded)
+	wanted, storing := decide(mirrors, draining, guarded), decide(mirrors, atRest, nil)
 	for node := range wanted {
-		if !signalled[node] && !draining[node] {
-			c.missing = append(c.missing, newSignal(&template, node))
-		}
-		if !guarded[node] {
-			c.missing = append(c.missing, newGuard(&template, node)...)
+		if !has(node, isSignal) && !draining[node] {
+			c.missing = append(c.missing, newSignal(template, node))
+		} else if !guarded[node] {
+			c.missing = append(c.missing, newGuard(template, node)...)
 		}
 	}
 	for node, objects := range parts {
+		_, keep := wanted[node]
+		_, stores := storing[node]
 		for _, o := range objects {
-			if _, keep := wanted[node]; !keep || ended(o) && time.Since(o.GetCreationTimestamp().Time) >= leastLife {
+			switch {
+			case stores && (isBudget(o) || isSignal(o) && cordoned[node]):
+			case !keep, ended(o) && time.Since(o.GetCreationTimestamp().Time) >= leastLife:
 				c.surplus = append(c.surplus, o)
-			} else if ended(o) {
+			case ended(o):
 				c.retry = leastLife
 			}
 		}
 	}
-	r.report(all.Items, wanted)
-	return c, nil
+	return c, wanted
 }
 
 // ended reports whether the object is a pod that kubelet will not start again, as after a shutdown of its node.
 func ended(o client.Object) bool {
 	pod, ok := o.(*corev1.Pod)
-	return ok && (pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded)
+	return ok && detach.Ended(pod)
 }
 
 // existing returns the objects of guards by their node.

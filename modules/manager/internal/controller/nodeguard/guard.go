@@ -59,3 +59,10 @@ func newSignal(template *corev1.PodTemplate, node string) client.Object {
 }
 
 func isSignal(o client.Object) bool { return o.GetLabels()[guardLabel] == signalValue }
+
+func isBudget(o client.Object) bool {
+	_, is := o.(*policyv1.PodDisruptionBudget)
+	return is
+}
+
+func isGuardPod(o client.Object) bool { return !isSignal(o) && !isBudget(o) }

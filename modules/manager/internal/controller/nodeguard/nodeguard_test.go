@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -52,4 +55,33 @@ func TestMarksLeaveThoseOfAnAdministrator(t *testing.T) {
 			t.Errorf("%v ends as %v", before, empty)
 		}
 	}
+}
+
+func TestOfCordonedNodesTheOneThatIsDrainedFirstMayGo(t *testing.T) {
+	m := v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Replicas: 2}, Status: v1alpha1.VolumeMirrorStatus{Size: 1}}
+	var all []corev1.Node
+	for _, name := range []string{"a", "b"} {
+		m.Status.Replicas = append(m.Status.Replicas, v1alpha1.Replica{Node: name, State: v1alpha1.ReplicaCurrent})
+		all = append(all, corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Unschedulable: true}})
+	}
+	parts := map[string][]client.Object{}
+	mustBeGuarded := func(when string, a, b bool) {
+		for range 4 {
+			c, _ := compare(&corev1.PodTemplate{}, []v1alpha1.VolumeMirror{m}, all, parts)
+			for _, o := range slices.Concat(c.missing, c.surplus) {
+				node := o.GetAnnotations()[nodeAnnotation]
+				parts[node] = slices.DeleteFunc(append(parts[node], o), func(o client.Object) bool { return slices.Contains(c.surplus, o) })
+			}
+		}
+		if slices.ContainsFunc(parts["a"], isGuardPod) != a || slices.ContainsFunc(parts["b"], isGuardPod) != b {
+			t.Fatalf("%s, a has %d objects and b has %d", when, len(parts["a"]), len(parts["b"]))
+		}
+	}
+	mustBeGuarded("before any drain", true, true)
+	for _, node := range []string{"b", "a"} {
+		parts[node] = slices.DeleteFunc(parts[node], isSignal)
+		mustBeGuarded("when "+node+" is drained", true, false)
+	}
+	all[1].Spec.Unschedulable = false
+	mustBeGuarded("when b is uncordoned", false, true)
 }

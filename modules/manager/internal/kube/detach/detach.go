@@ -68,8 +68,23 @@ func Fence(ctx context.Context, c client.Client, volume handle.Handle, node stri
 	return nil
 }
 
+// Ended reports whether all containers of the pod have ended for good.
+func Ended(pod *corev1.Pod) bool {
+	return pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
+}
+
 // DeletePod deletes exactly this pod. With force it does not wait for kubelet.
 func DeletePod(ctx context.Context, c client.Client, pod *corev1.Pod, force bool) error {
+	if force && len(pod.Finalizers) > 0 && !Ended(pod) {
+		// Its object stays. Until that has ended, a Job may wait for it, and Kubernetes attaches its volumes again.
+		failed := pod.DeepCopy()
+		failed.Status.Phase = corev1.PodFailed
+		failed.Status.Conditions = append(slices.DeleteFunc(failed.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.DisruptionTarget }),
+			corev1.PodCondition{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: "NodeFenced", LastTransitionTime: metav1.Now()})
+		if err := write.Status(ctx, c, failed, pod); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("mark pod %s/%s as failed: %w", pod.Namespace, pod.Name, err)
+		}
+	}
 	var options []client.DeleteOption
 	if force {
 		options = append(options, client.GracePeriodSeconds(0))
