@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -30,13 +31,17 @@ func TestFailover(t *testing.T) {
 	}
 	w.Start(world.NodeA, volumes...)
 	w.RunWorkload(volumes...)
-	w.Part("a healthy volume writes no object", func(w *world.World) {
+	w.Part("a healthy volume records nothing but checkpoints", func(w *world.World) {
 		v := volumes[0]
 		w.Await(v, "has all its replicas", flow.Replicated)
-		before := v.Mirror.ResourceVersion
+		before := v.Mirror
 		w.MustWriteOn(v)
-		if w.Await(v, "has all its replicas", flow.Replicated); v.Mirror.ResourceVersion != before {
-			w.T.Errorf("its resourceVersion went from %s to %s", before, v.Mirror.ResourceVersion)
+		w.Await(v, "has all its replicas", flow.Replicated)
+		if !reflect.DeepEqual(before.Status.Checkpoint, v.Mirror.Status.Checkpoint) {
+			before.Status.Checkpoint, before.ResourceVersion = v.Mirror.Status.Checkpoint, v.Mirror.ResourceVersion
+		}
+		if v.Mirror.ResourceVersion != before.ResourceVersion || !reflect.DeepEqual(before.Status, v.Mirror.Status) {
+			w.T.Errorf("it went from %+v to %+v", before, v.Mirror)
 		}
 	})
 	for _, node := range []string{first, second} {

@@ -37,6 +37,12 @@ func (w *World) MustBeClean(volumes ...*Volume) {
 		var replica Volume
 		replica.Partition, _ = stored.(*v1alpha1.NVMePartition)
 		replica.Pooled, _ = stored.(*v1alpha1.Volume)
+		// A node that has verified the replicas may still have them attached.
+		if err := w.Eventually(ctx, "nothing holds the device of "+v.Claim, func(ctx context.Context) (string, error) {
+			return guest.Output(ctx, "sh", "-ec", `ls /sys/dev/block/$(stat -Lc %Hr:%Lr "$0")/holders`, replica.Device())
+		}); err != nil {
+			return err
+		}
 		if out, err := guest.Output(ctx, "sh", "-ec", fsck, "sh", replica.Device(), passphrase); err != nil {
 			return fmt.Errorf("the filesystem of %s is not clean: %w\n%s", v.Claim, err, out)
 		}

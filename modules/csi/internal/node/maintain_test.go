@@ -73,7 +73,7 @@ func TestAShutdownThatWasCalledOffIsForgotten(t *testing.T) {
 		t.Fatal(diff)
 	}
 	h.stacks().FailFast(t.Context())
-	if diff := cmp.Diff(map[string]string{"ctrl_loss_tmo": "10", "reconnect_delay": "5", "fast_io_fail_tmo": "5", "state": "live"}, parameters()); diff != "" {
+	if diff := cmp.Diff(map[string]string{"ctrl_loss_tmo": "0", "reconnect_delay": "20", "fast_io_fail_tmo": "off", "state": "live"}, parameters()); diff != "" {
 		t.Error(diff)
 	}
 	h.wantStaged()
