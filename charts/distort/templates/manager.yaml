@@ -58,6 +58,10 @@ spec:
             {{- if .Values.metrics.enabled }}
             - {name: metrics, containerPort: 8080}
             {{- end }}
+          {{- if .Values.drainGuard }}
+          {{- /* If all nodes are cordoned, a manager that a drain evicts has no successor to remove that node's guard. */}}
+          lifecycle: {preStop: {sleep: {seconds: 5}}}
+          {{- end }}
           {{- include "distort.probes" dict | nindent 10 }}
           resources:
             {{- toYaml .Values.manager.resources | nindent 12 }}

@@ -10,7 +10,7 @@ import (
 )
 
 // decide returns the nodes that need a guard, each with the volumes for which its drain waits. draining has every
-// node, and guarded those that have a guard now.
+// node, and guarded those whose drain a guard holds up.
 //
 // A guard is there before any drain begins, and is removed for one node at a time. So two drains that begin at the
 // same moment cannot each rely on the other's node.

@@ -104,14 +104,18 @@ func compare(template *corev1.PodTemplate, mirrors []v1alpha1.VolumeMirror, all 
 		node := all[i].Name
 		cordoned[node], atRest[node] = nodes.Cordoned(&all[i]), false
 		draining[node] = cordoned[node] && has(node, isBudget) && !has(node, isSignal)
-		guarded[node] = has(node, isBudget) && has(node, isGuardPod)
+		guarded[node] = has(node, isBudget) && has(node, holdsDrain)
 	}
-	wanted, storing := decide(mirrors, draining, guarded), decide(mirrors, atRest, nil)
+	wanted, storing, version := decide(mirrors, draining, guarded), decide(mirrors, atRest, nil), versionOf(template)
 	for node := range wanted {
-		if !has(node, isSignal) && !draining[node] {
+		switch {
+		case !has(node, isSignal) && !draining[node]:
 			c.missing = append(c.missing, newSignal(template, node))
-		} else if !guarded[node] {
-			c.missing = append(c.missing, newGuard(template, node)...)
+		case has(node, isBudget) && has(node, isGuardPod):
+		case draining[node]:
+			c.missing = append(c.missing, newGuard(template, node, tooLate)...)
+		default:
+			c.missing = append(c.missing, newGuard(template, node, version)...)
 		}
 	}
 	for node, objects := range parts {
@@ -120,7 +124,7 @@ func compare(template *corev1.PodTemplate, mirrors []v1alpha1.VolumeMirror, all 
 		for _, o := range objects {
 			switch {
 			case stores && (isBudget(o) || isSignal(o) && cordoned[node]):
-			case !keep, ended(o) && time.Since(o.GetCreationTimestamp().Time) >= leastLife:
+			case !keep, !cordoned[node] && o.GetAnnotations()[versionAnnotation] != version, ended(o) && time.Since(o.GetCreationTimestamp().Time) >= leastLife:
 				c.surplus = append(c.surplus, o)
 			case ended(o):
 				c.retry = leastLife

@@ -3,6 +3,7 @@ package nodeguard
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -21,6 +22,23 @@ const guardLabel = "storage.distort.io/drain-guard"
 // nodeAnnotation has the name of a guard's node, which may be too long for a label.
 const nodeAnnotation = "storage.distort.io/node"
 
+// versionAnnotation on a pod has a hash of the template that it was created from, or tooLate.
+const versionAnnotation = "storage.distort.io/template"
+
+// tooLate marks a guard that was created after its node's drain had begun. That drain does not wait for it.
+const tooLate = "after-drain"
+
+func versionOf(template *corev1.PodTemplate) string {
+	text, _ := json.Marshal(template.Template.Spec) // it was decoded from JSON
+	return hash(string(text))
+}
+
+func hash(text string) string {
+	const idBytes = 5
+	sum := sha256.Sum256([]byte(text))
+	return hex.EncodeToString(sum[:idBytes])
+}
+
 // Guards selects the pods and budgets of all guards.
 func Guards() labels.Selector {
 	selector, _ := labels.Parse(guardLabel) // the text is a constant
@@ -29,10 +47,9 @@ func Guards() labels.Selector {
 
 // newGuard returns an idle pod on the node, and a budget that forbids its eviction. kubectl drain shows the pod's
 // name while it waits. The template owns both, so they go with the chart.
-func newGuard(template *corev1.PodTemplate, node string) []client.Object {
-	const idBytes, nodeLength = 5, 40
-	sum := sha256.Sum256([]byte(node))
-	id := hex.EncodeToString(sum[:idBytes])
+func newGuard(template *corev1.PodTemplate, node, version string) []client.Object {
+	const nodeLength = 40
+	id := hash(node)
 	own := labels.Set{guardLabel: id}
 	m := metav1.ObjectMeta{
 		Namespace: template.Namespace, Name: namePrefix + strings.ReplaceAll(node[:min(len(node), nodeLength)], ".", "-") + "-" + id,
@@ -41,7 +58,7 @@ func newGuard(template *corev1.PodTemplate, node string) []client.Object {
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "PodTemplate", Name: template.Name, UID: template.UID, Controller: new(true)}},
 	}
 	pod := &corev1.Pod{ObjectMeta: *m.DeepCopy(), Spec: *template.Template.Spec.DeepCopy()}
-	pod.Spec.NodeName = node
+	pod.Spec.NodeName, pod.Annotations[versionAnnotation] = node, version
 	return []client.Object{&policyv1.PodDisruptionBudget{ObjectMeta: m, Spec: policyv1.PodDisruptionBudgetSpec{
 		MinAvailable: new(intstr.FromInt32(1)), Selector: &metav1.LabelSelector{MatchLabels: own},
 	}}, pod}
@@ -52,7 +69,7 @@ const signalValue = "signal"
 // newSignal returns a second idle pod, which has no budget. Its eviction shows that a drain has begun, which a cordon
 // does not, and a refused eviction leaves no trace. Its name sorts before the guard's, for tools that evict in that order.
 func newSignal(template *corev1.PodTemplate, node string) client.Object {
-	pod := newGuard(template, node)[1]
+	pod := newGuard(template, node, versionOf(template))[1]
 	pod.SetName(strings.Replace(pod.GetName(), namePrefix, namePrefix+"0-", 1))
 	pod.GetLabels()[guardLabel] = signalValue
 	return pod
@@ -66,3 +83,7 @@ func isBudget(o client.Object) bool {
 }
 
 func isGuardPod(o client.Object) bool { return !isSignal(o) && !isBudget(o) }
+
+func holdsDrain(o client.Object) bool {
+	return isGuardPod(o) && o.GetAnnotations()[versionAnnotation] != tooLate
+}

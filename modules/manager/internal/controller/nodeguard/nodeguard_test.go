@@ -57,31 +57,83 @@ func TestMarksLeaveThoseOfAnAdministrator(t *testing.T) {
 	}
 }
 
+// cluster has cordoned nodes, and a volume on each pair that is named.
+type cluster struct {
+	template corev1.PodTemplate
+	mirrors  []v1alpha1.VolumeMirror
+	nodes    []corev1.Node
+	parts    map[string][]client.Object
+}
+
+func newCluster(pairs ...string) *cluster {
+	c := &cluster{parts: map[string][]client.Object{}}
+	for _, name := range []string{"a", "b", "c"} {
+		c.nodes = append(c.nodes, corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Unschedulable: true}})
+	}
+	for _, pair := range pairs {
+		c.mirrors = append(c.mirrors, v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Replicas: 2}, Status: v1alpha1.VolumeMirrorStatus{
+			Size: 1, Replicas: []v1alpha1.Replica{{Node: pair[:1], State: v1alpha1.ReplicaCurrent}, {Node: pair[1:], State: v1alpha1.ReplicaCurrent}},
+		}})
+	}
+	return c
+}
+
+func (c *cluster) drain(node string) { c.parts[node] = slices.DeleteFunc(c.parts[node], isSignal) }
+
+// mustGuard reconciles until nothing changes, and compares the nodes that have a guard.
+func (c *cluster) mustGuard(t *testing.T, when, want string) {
+	t.Helper()
+	for round, changed := 0, true; changed; round++ {
+		if round > 5 {
+			t.Fatalf("%s, the guards keep changing", when)
+		}
+		next, _ := compare(&c.template, c.mirrors, c.nodes, c.parts)
+		for _, o := range slices.Concat(next.missing, next.surplus) {
+			node := o.GetAnnotations()[nodeAnnotation]
+			c.parts[node] = slices.DeleteFunc(append(c.parts[node], o), func(o client.Object) bool { return slices.Contains(next.surplus, o) })
+		}
+		changed = len(next.missing)+len(next.surplus) > 0
+	}
+	got := slices.DeleteFunc(slices.Sorted(maps.Keys(c.parts)), func(node string) bool { return !slices.ContainsFunc(c.parts[node], isGuardPod) })
+	if strings.Join(got, "") != want {
+		t.Fatalf("%s, %v have a guard; want %s", when, got, want)
+	}
+}
+
 func TestOfCordonedNodesTheOneThatIsDrainedFirstMayGo(t *testing.T) {
-	m := v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Replicas: 2}, Status: v1alpha1.VolumeMirrorStatus{Size: 1}}
-	var all []corev1.Node
-	for _, name := range []string{"a", "b"} {
-		m.Status.Replicas = append(m.Status.Replicas, v1alpha1.Replica{Node: name, State: v1alpha1.ReplicaCurrent})
-		all = append(all, corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.NodeSpec{Unschedulable: true}})
-	}
-	parts := map[string][]client.Object{}
-	mustBeGuarded := func(when string, a, b bool) {
-		for range 4 {
-			c, _ := compare(&corev1.PodTemplate{}, []v1alpha1.VolumeMirror{m}, all, parts)
-			for _, o := range slices.Concat(c.missing, c.surplus) {
-				node := o.GetAnnotations()[nodeAnnotation]
-				parts[node] = slices.DeleteFunc(append(parts[node], o), func(o client.Object) bool { return slices.Contains(c.surplus, o) })
-			}
-		}
-		if slices.ContainsFunc(parts["a"], isGuardPod) != a || slices.ContainsFunc(parts["b"], isGuardPod) != b {
-			t.Fatalf("%s, a has %d objects and b has %d", when, len(parts["a"]), len(parts["b"]))
-		}
-	}
-	mustBeGuarded("before any drain", true, true)
+	c := newCluster("ab")
+	c.mustGuard(t, "before any drain", "ab")
 	for _, node := range []string{"b", "a"} {
-		parts[node] = slices.DeleteFunc(parts[node], isSignal)
-		mustBeGuarded("when "+node+" is drained", true, false)
+		c.drain(node)
+		c.mustGuard(t, "when "+node+" is drained", "a")
 	}
-	all[1].Spec.Unschedulable = false
-	mustBeGuarded("when b is uncordoned", false, true)
+	c.nodes[1].Spec.Unschedulable = false
+	c.mustGuard(t, "when b is uncordoned", "b")
+}
+
+func TestADrainedNodeDoesNotCountBecauseItIsNeededAgain(t *testing.T) {
+	c := newCluster("ab", "ac")
+	c.mustGuard(t, "before any drain", "abc")
+	for _, node := range []string{"a", "b"} {
+		c.drain(node)
+		c.mustGuard(t, "when "+node+" is drained", "bc")
+	}
+	c.mirrors[1].Status.Replicas[1].State = v1alpha1.ReplicaStale
+	c.mustGuard(t, "when c has failed", "abc")
+	c.nodes[0].Spec.Unschedulable = false
+	if c.mustGuard(t, "when a is uncordoned", "ac"); !slices.ContainsFunc(c.parts["a"], holdsDrain) {
+		t.Error("the guard of a does not count for its next drain")
+	}
+}
+
+func TestGuardsFollowTheirTemplateUnlessTheNodeIsCordoned(t *testing.T) {
+	c := newCluster("ab")
+	c.mustGuard(t, "at first", "ab")
+	c.template.Template.Spec.PriorityClassName, c.nodes[0].Spec.Unschedulable = "new", false
+	c.mustGuard(t, "after an upgrade", "ab")
+	for node, want := range map[string]string{"a": "new", "b": ""} {
+		if pod := c.parts[node][slices.IndexFunc(c.parts[node], isGuardPod)].(*corev1.Pod); pod.Spec.PriorityClassName != want {
+			t.Errorf("the guard of %s has the class %q", node, pod.Spec.PriorityClassName)
+		}
+	}
 }
