@@ -25,10 +25,25 @@ type night struct {
 	pods       []*corev1.Pod
 	volume     *v1alpha1.VolumeMirror
 	attachment *storagev1.VolumeAttachment
+	persistent *corev1.PersistentVolume
 }
 
 func (n *night) mark(node string, status corev1.ConditionStatus, ago time.Duration) {
 	n.nodes[node].Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: status, LastTransitionTime: metav1.NewTime(time.Now().Add(-ago))}}
+}
+
+// addRivals puts a pod on each of the nodes that the first pod must not run beside.
+func (n *night) addRivals(nodes ...string) {
+	rivals := map[string]string{"app": "rival"}
+	n.pods[0].Spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{
+		{TopologyKey: corev1.LabelHostname, LabelSelector: &metav1.LabelSelector{MatchLabels: rivals}},
+	}}}
+	for _, node := range nodes {
+		n.pods = append(n.pods, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "rival-" + node, Labels: rivals},
+			Spec:       corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "app", Image: "app"}}},
+		})
+	}
 }
 
 // later is a clock by which what was just created is old enough.
@@ -63,6 +78,7 @@ func newNight(t *testing.T, change func(*night)) *night {
 		ClaimRef:               &corev1.ObjectReference{Namespace: namespace, Name: "data"},
 		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: h.String()}},
 	}}
+	n.persistent = pv
 	change(n)
 	for _, p := range n.pods {
 		create(t, p)
@@ -132,7 +148,7 @@ func TestAPodIsDeletedOnlyAfterItsFence(t *testing.T) {
 	for _, returns := range []bool{false, true} {
 		t.Run(fmt.Sprint("the node returns: ", returns), func(t *testing.T) {
 			empty(t)
-			n := newNight(t, func(*night) {})
+			n := newNight(t, func(n *night) { n.addRivals("a", "b", "c") })
 			stop := manageWith(t, later, unwrapped, withFailover)
 			eventually(t, "the fence is asked for", gone(n.attachment))
 			stop()
@@ -167,6 +183,12 @@ func TestPodsThatStay(t *testing.T) {
 			n.mark("c", corev1.ConditionTrue, -10*time.Second)
 			n.mark("d", corev1.ConditionTrue, -10*time.Second)
 		},
+		"its volume is out of the others' reach": func(n *night) {
+			n.persistent.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
+				MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{"dead"}}},
+			}}}}
+		},
+		"it avoids a pod on each other node": func(n *night) { n.addRivals("a", "b", "c", "d") },
 		"its volume is shared with one that stays": func(n *night) {
 			n.pods = append(n.pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "bare"}, Spec: n.pods[0].Spec})
 		},

@@ -66,7 +66,7 @@ func (v *visit) failOver(ctx context.Context) error {
 }
 
 // choose returns the UIDs of the pods that may be moved. It also releases the volumes that have no pod on the node.
-func (v *visit) choose(ctx context.Context, pods, moving []pod) (chosen []string, _ error) {
+func (v *visit) choose(ctx context.Context, pods, moving []pod) (chosen []string, err error) {
 	var all corev1.NodeList
 	if err := v.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, err
@@ -74,9 +74,14 @@ func (v *visit) choose(ctx context.Context, pods, moving []pod) (chosen []string
 	outage, reasons := v.outage(all.Items), map[types.UID]string{}
 	pods = slices.DeleteFunc(pods, finished)
 	for _, p := range pods {
-		reasons[p.UID] = cmp.Or(outage, p.immovable(v.node, all.Items))
+		reasons[p.UID] = cmp.Or(outage, p.immovable(v.node))
 		for _, volume := range p.volumes {
 			reasons[p.UID] = cmp.Or(reasons[p.UID], v.unserved(ctx, volume))
+		}
+		if reasons[p.UID] == "" {
+			if reasons[p.UID], err = v.unplaceable(ctx, p, all.Items); err != nil {
+				return nil, err
+			}
 		}
 	}
 	holdBackSharers(pods, reasons)

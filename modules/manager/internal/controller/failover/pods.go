@@ -5,19 +5,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
-	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 )
 
 // pod is one that uses volumes of DISTORT.
@@ -25,6 +21,8 @@ type pod struct {
 	*corev1.Pod
 	// written are those of its volumes that need a fence, which is all but the ReadOnlyMany ones.
 	volumes, written []handle.Handle
+	// persistent are the names of their PersistentVolumes.
+	persistent []string
 	// foreign names a writable volume that DISTORT cannot fence, or is empty.
 	foreign string
 }
@@ -48,7 +46,7 @@ func (v *visit) listPods(ctx context.Context) (found []pod, _ error) {
 				return nil, err
 			}
 			for _, record := range bound {
-				p.volumes = append(p.volumes, record.Handle)
+				p.volumes, p.persistent = append(p.volumes, record.Handle), append(p.persistent, record.Name)
 				if s := v.volume(ctx, record.Handle); s == nil || s.GetAccessMode() != v1alpha1.ReadOnlyMany {
 					p.written = append(p.written, record.Handle)
 				}
@@ -95,36 +93,3 @@ func (p pod) protected() string {
 	}
 	return ""
 }
-
-// immovable says why the pod itself must stay on its unreachable node, or is empty.
-func (p pod) immovable(dead *corev1.Node, all []corev1.Node) string {
-	affinity := nodeaffinity.GetRequiredNodeAffinity(p.Pod)
-	fits := func(n corev1.Node) bool {
-		matches, _ := affinity.Match(&n) // the API server has validated it
-		return matches && nodes.Ready(&n).Status == corev1.ConditionTrue && !slices.ContainsFunc(n.Spec.Taints, p.repelledBy)
-	}
-	switch {
-	case p.protected() != "":
-		return p.protected()
-	case p.foreign != "":
-		return "it can write to its volume " + p.foreign + ", which DISTORT cannot fence"
-	case p.CreationTimestamp.After(nodes.Ready(dead).LastTransitionTime.Add(taintDelay)):
-		return "it was put on the node when that was unreachable already, and so might its replacement"
-	case !p.repelledBy(corev1.Taint{Key: corev1.TaintNodeUnreachable, Effect: corev1.TaintEffectNoSchedule}):
-		return "it tolerates the taint " + corev1.TaintNodeUnreachable + ":NoSchedule, so its replacement might be put on the same node"
-	case !slices.ContainsFunc(all, fits):
-		return "no ready node suits its node selector, affinity and tolerations"
-	}
-	return ""
-}
-
-func (p pod) repelledBy(taint corev1.Taint) bool {
-	return taint.Effect != corev1.TaintEffectPreferNoSchedule &&
-		!slices.ContainsFunc(p.Spec.Tolerations, func(t corev1.Toleration) bool { return t.ToleratesTaint(log.Log, &taint, true) })
-}
-
-// taintDelay is how long the scheduler may go on using a node that was marked.
-const taintDelay = 2 * time.Second
-
-// MinDelay is the shortest Delay with which the replacement of a pod is told from the pods before the node was marked.
-const MinDelay = 5 * time.Second

@@ -25,6 +25,8 @@ import (
 type Plan struct {
 	Volume handle.Handle
 	Node   string
+	// Dead: Kubernetes has marked the node as unreachable, so its kubelet is not waited for.
+	Dead bool
 	// Pods use the claim on that node.
 	Pods []corev1.Pod
 }
@@ -62,18 +64,17 @@ func Find(ctx context.Context, reader client.Reader, key client.ObjectKey, node 
 	if len(p.Pods) == 0 && !slices.Contains(attached, node) {
 		return nil, fmt.Errorf("--node %q: must have claim %s or a pod of it; the claim is attached to %v", node, key.Name, attached)
 	}
-	return p, nil
+	object := &corev1.Node{}
+	err = reader.Get(ctx, client.ObjectKey{Name: node}, object)
+	p.Dead = nodes.Unreachable(object)
+	return p, client.IgnoreNotFound(err)
 }
 
 // Apply fences the node and deletes the pods. Those of an unreachable node are removed only when the fence is proven.
 // The namespace is DISTORT's.
 func (p *Plan) Apply(ctx context.Context, c client.Client, namespace string) error {
-	node := &corev1.Node{}
-	if err := c.Get(ctx, client.ObjectKey{Name: p.Node}, node); client.IgnoreNotFound(err) != nil {
-		return err
-	}
-	dead, err := nodes.Unreachable(node), detach.Fence(ctx, c, p.Volume, p.Node)
-	if err == nil && dead {
+	err := detach.Fence(ctx, c, p.Volume, p.Node)
+	if err == nil && p.Dead {
 		err = admin.Await(ctx, func() (string, error) {
 			if use, err := detach.UseOf(ctx, c, namespace, p.Volume, p.Node); use.Object == nil {
 				return "", err
@@ -82,9 +83,9 @@ func (p *Plan) Apply(ctx context.Context, c client.Client, namespace string) err
 		})
 	}
 	for i := 0; err == nil && i < len(p.Pods); i++ {
-		err = detach.DeletePod(ctx, c, &p.Pods[i], dead)
+		err = detach.DeletePod(ctx, c, &p.Pods[i], p.Dead)
 	}
-	if err != nil || !dead {
+	if err != nil || !p.Dead {
 		return err
 	}
 	return retry.RetryOnConflict(retry.DefaultBackoff, func() error {
