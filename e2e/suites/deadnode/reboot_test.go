@@ -38,6 +38,36 @@ func mustHaveSaved(w *world.World, v *world.Volume) {
 	}
 }
 
+func TestANodeWithPodsShutsDown(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-down")
+	w.Provide(suite.Partition)
+	plain, healthy, hit := create(w, suite.Partition, "plain", third), create(w, suite.Partition, "healthy", first, second), create(w, suite.Partition, "hit", first, third)
+
+	w.Part("the host's mounts go before the pod has ended, as under systemd", func(w *world.World) {
+		startSaver(w, healthy, world.NodeA, 6)
+		w.On(world.NodeA, `touch /run/nologin; awk '$1 ~ /^.dev.(dm-|mapper)/ {print $2}' /proc/mounts | tac | xargs umount`)
+		reboot(w, world.NodeA)
+		mustHaveSaved(w, healthy)
+	})
+
+	w.Part("the API server and a storage node have gone first", func(w *world.World) {
+		w.Start(world.NodeA, plain, hit)
+		sums := map[*world.Volume]string{plain: w.Write(plain), hit: w.Write(hit)}
+		w.Await(hit, "has all its replicas", flow.Replicated)
+		away, err := layout.FindIn(w.Lab.Nodes(), third)
+		w.Must(err)
+		w.On(world.NodeA, fmt.Sprintf(`iptables -w -I INPUT -p tcp --sport %d -j DROP; iptables -w -I INPUT -s %s -j DROP
+until [ $(cat /sys/class/nvme/*/state | grep -vc live) -ge 2 ]; do sleep 1; done`, layout.APIPort, away.Address()))
+		reboot(w, world.NodeA)
+		for v, sum := range sums {
+			w.Must(w.WaitRestarted(w.T.Context(), v.Name))
+			w.MustHave(v, sum)
+		}
+	})
+	w.MustHeal(healthy, hit)
+	w.Finish(plain, healthy, hit)
+}
+
 func TestTheClusterIsSwitchedOffAndOn(t *testing.T) {
 	w, ctx := world.OpenForReplicas(t, "e2e-off"), t.Context()
 	w.Provide(suite.Thin)

@@ -18,10 +18,6 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
 
-// shutdownTimeout bounds what is done at the end, within the 30 s after which
-// kubelet kills a container.
-const shutdownTimeout = 25 * time.Second
-
 // announceTimeout is longer than storage nodes wait for the news of a shutdown.
 const announceTimeout = 3 * time.Second
 
@@ -59,11 +55,10 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		<-ctx.Done()
 		// When the program fails by itself, its node does not go down.
 		if p.asked.Err() != nil && nodeGoesDown(context.WithoutCancel(p.asked), o, c, log) {
-			end, cancel := context.WithTimeout(context.WithoutCancel(p.asked), shutdownTimeout-maxShutdownPatience)
-			defer cancel()
+			end := context.WithoutCancel(p.asked)
 			p.group.Go(func() error {
 				// Storage nodes that shut down too then go on serving this one. The API server may be gone.
-				brief, cancel := context.WithTimeout(context.WithoutCancel(end), announceTimeout)
+				brief, cancel := context.WithTimeout(end, announceTimeout)
 				defer cancel()
 				_ = p.announcer.Write(brief, v1alpha1.FeatureShuttingDown)
 				return nil

@@ -101,6 +101,8 @@ type Mapper interface {
 	Suspend(name string) error
 	// Resume reports whether the device was still suspended. Paths that have failed stay so.
 	Resume(name string) (bool, error)
+	// IsOpen reports whether a process, a filesystem or another device has the device open, in any namespace.
+	IsOpen(n blockdev.Number) (bool, error)
 	// Activity reads the statistics of a device.
 	Activity(n blockdev.Number) (Activity, error)
 	// WritesInFlight includes flushes and discards.

@@ -199,6 +199,15 @@ func (l Linux) Resume(name string) (bool, error) {
 	return err == nil, nil
 }
 
+// IsOpen implements Mapper.
+func (l Linux) IsOpen(n blockdev.Number) (bool, error) {
+	status, _, err := l.ioctl(unix.DM_DEV_STATUS, "", unix.DmIoctl{Dev: unix.Mkdev(n.Major, n.Minor)}, nil)
+	if err != nil {
+		return false, fmt.Errorf("read the status of device %s: %w", n, err)
+	}
+	return status.Open_count > 0, nil
+}
+
 // SetQueueing implements Mapper.
 func (l Linux) SetQueueing(name string, on bool) error {
 	if on {

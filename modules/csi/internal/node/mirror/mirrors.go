@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -198,6 +200,12 @@ func (m *Mirrors) volume(h handle.Handle) *volume {
 		m.volumes[h] = &volume{Mirrors: m, Handle: h, lock: make(chan struct{}, 1)}
 	}
 	return m.volumes[h]
+}
+
+func (m *Mirrors) all() []*volume {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Collect(maps.Values(m.volumes))
 }
 
 // with runs do under the volume's lock.

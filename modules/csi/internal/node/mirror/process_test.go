@@ -172,6 +172,8 @@ func (p *process) Suspend(name string) error {
 	})
 }
 
+func (*process) IsOpen(blockdev.Number) (bool, error) { return true, nil }
+
 func (p *process) Resume(name string) (was bool, err error) {
 	err = p.change("resume", name, func(d *device) error {
 		if was = d.Suspended; was {

@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"context"
-	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/labels"
@@ -14,9 +13,7 @@ import (
 // legs failed while no plugin runs. So each volume goes on with as few as it may. The others later get only
 // what was written from now on.
 func (m *Mirrors) Reduce(ctx context.Context) error {
-	m.mu.Lock()
-	volumes := slices.Collect(maps.Values(m.volumes))
-	m.mu.Unlock()
+	volumes := m.all()
 	flushed := make([][]Leg, len(volumes))
 	var parts, reductions []func() error
 	for i, v := range volumes {
@@ -36,6 +33,29 @@ func (m *Mirrors) Reduce(ctx context.Context) error {
 	_ = together(parts...)
 	m.closing.Store(true)
 	return together(reductions...)
+}
+
+// FailHeld follows Reduce. It takes down the volumes whose writes wait for a lost replica that could not be given up,
+// because there are too few others or because the API server is gone. Nothing would release them after the plugin has ended.
+func (m *Mirrors) FailHeld(ctx context.Context) error {
+	var all []func() error
+	for _, v := range m.all() {
+		all = append(all, func() error {
+			return m.with(ctx, v.Handle, func(v *volume) error {
+				s := v.state.Load()
+				if !s.open() || !s.Published {
+					return nil
+				}
+				members, _, err := v.observe(s)
+				if err != nil || s.serves() && (len(members) == 1 || !slices.ContainsFunc(members, member.troubled)) {
+					return err
+				}
+				v.Log.Info("disconnecting a replicated volume", "volume", v.Name, "reason", "its I/O waits for a replica, and would hold up the shutdown")
+				return v.down(ctx)
+			})
+		})
+	}
+	return together(all...)
 }
 
 // prepareParting renews the checkpoint if it can, and returns the members on which all writes before that are durable.

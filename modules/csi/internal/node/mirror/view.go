@@ -86,9 +86,7 @@ func (m *Mirrors) Symptoms(queues []devmapper.Device, ofLeg func(Leg) (string, d
 	for h, o := range m.Objects.Held() {
 		found[h] = "version " + o.ResourceVersion
 	}
-	m.mu.Lock()
-	volumes := slices.Collect(maps.Values(m.volumes))
-	m.mu.Unlock()
+	volumes := m.all()
 	if len(volumes) == 0 {
 		return found, nil
 	}

@@ -145,6 +145,9 @@ func paths(t devmapper.Target) int {
 // Hold implements devmapper.Mapper.
 func (m *Mapper) Hold(d devmapper.Device) error { return m.FailPaths(d.Name, paths(d.Target)) }
 
+// IsOpen implements devmapper.Mapper.
+func (m *Mapper) IsOpen(n blockdev.Number) (bool, error) { return m.InUse != nil && m.InUse(n), nil }
+
 // Activity implements devmapper.Mapper.
 func (*Mapper) Activity(blockdev.Number) (devmapper.Activity, error) {
 	return devmapper.Activity{}, nil
