@@ -80,6 +80,26 @@ dmsetup message $d 0 @stats_print $r; done; done | awk '$6 > 0 {n++} END {if (n 
 			mustReadLittle(w, v, since)
 		}
 	})
+
+	w.Part("it stops its pods first, and goes down before it is fenced", func(w *world.World) {
+		w.On(second, "pkill -STOP -x distort-agent")
+		for _, v := range volumes {
+			w.Must(w.DeletePod(ctx, v.Name))
+			w.Await(v, "is closed", func(m *v1alpha1.VolumeMirror) bool { return !m.Status.Open })
+		}
+		powerOn := cutPower(w, second)
+		w.Start(world.NodeA, volumes...)
+		for _, v := range volumes {
+			w.In(v.Name, "dd if=/dev/urandom of="+flow.DevicePath+" bs=64k count=1 seek=500 oflag=direct")
+		}
+		since := time.Now()
+		powerOn()
+		for _, v := range volumes {
+			if mustReadLittle(w, v, since) == 0 {
+				w.T.Errorf("the replica of %s did not get the write", v.Claim)
+			}
+		}
+	})
 	w.MustHeal(volumes...)
 	w.Finish(volumes...)
 }

@@ -161,6 +161,10 @@ type Replica struct {
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Message string `json:"message,omitempty"`
+	// Intact is true for a stale replica that lacks no write, because the volume was stopped in order and has not been
+	// opened since. It is current again as soon as the last holder is fenced on it.
+	// +optional
+	Intact bool `json:"intact,omitempty"`
 	// AttachmentID is that of the holder's attachment. A replica that becomes stale gets a new one, so that no
 	// write from before can land after its rebuild.
 	// +kubebuilder:validation:MaxLength=36

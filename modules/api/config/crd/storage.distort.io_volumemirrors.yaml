@@ -1386,6 +1386,11 @@ spec:
                       description: Guest is true for the first replica of a clone,
                         which is only listed while it is copied.
                       type: boolean
+                    intact:
+                      description: |-
+                        Intact is true for a stale replica that lacks no write, because the volume was stopped in order and has not been
+                        opened since. It is current again as soon as the last holder is fenced on it.
+                      type: boolean
                     leaving:
                       description: Leaving asks the holder to stop using it, since
                         enough other replicas are current.

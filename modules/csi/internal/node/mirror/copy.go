@@ -75,6 +75,9 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 		return nil
 	}
 	base := s.Joining.Baseline
+	if top, err := v.device(s.top()); err == nil && top.Name == "" && slices.Contains(s.Intact, s.Joining.UID) {
+		j.offset.Store(s.Size)
+	}
 	member := max(0, slices.IndexFunc(s.Members, func(leg Leg) bool { return base != nil && leg.Name == base.Member }))
 	err = v.scan(ctx, j, scan{
 		legs: []Leg{s.Members[member], s.Joining.Leg}, size: s.Size, baseline: base, visit: c.copyChunk, stepped: endBatch,
@@ -131,7 +134,7 @@ func (v *volume) writes(s *state) (w devmapper.Writes) {
 // unchanged reports whether the replica still has the right data at an offset, and has failed in no worse way than this.
 func (c *copier) unchanged(offset int64, worst devmapper.Health) bool {
 	was := c.s.Absent[c.s.Joining.UID]
-	return c.missed.Area > 0 && c.missed.At(offset) == 0 && was.Health <= worst && was.WriteCache == c.s.Joining.WriteCache &&
+	return c.missed.Area > 0 && c.missed.At(offset) == 0 && was.Health <= worst && (was.Flushed || was.WriteCache == c.s.Joining.WriteCache) &&
 		(was.Rebuilt == nil || was.Rebuilt.covers(offset))
 }
 

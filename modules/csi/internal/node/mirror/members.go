@@ -120,6 +120,7 @@ func (v *volume) drop(o *v1alpha1.VolumeMirror, s *state, top devmapper.Device, 
 
 // dropJoiner ends a rebuild, and notes in s what the next one need not copy again.
 func (v *volume) dropJoiner(s *state, top devmapper.Device, joiner member) {
+	s.Intact = nil
 	now := joiner.absence()
 	now.Rebuilt = new(s.Joining.Progress)
 	was, known := s.Absent[joiner.UID]

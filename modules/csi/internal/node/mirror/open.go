@@ -30,9 +30,36 @@ func (m *Mirrors) Up(ctx context.Context, h handle.Handle, holder string, params
 			if err := v.converge(ctx); err != nil {
 				return err
 			}
+			if err := v.countForIntact(); err != nil {
+				return err
+			}
 		}
 		return v.state.Load().tooFew()
 	})
+}
+
+// countForIntact is called before anything is written to a new top device. Its counters then show all that those replicas lack.
+func (v *volume) countForIntact() error {
+	if s := v.state.Load(); len(s.Intact) == 0 || v.writes(s).Area == 0 {
+		return nil
+	}
+	return v.change(func(s *state) {
+		s.Absent = map[string]absence{}
+		for _, uid := range s.Intact {
+			s.Absent[uid] = absence{Flushed: true}
+		}
+		s.Intact = nil
+	})
+}
+
+// intactBeside returns the UIDs of the other replicas that have the same data as these, all of it durable.
+func intactBeside(o *v1alpha1.VolumeMirror, reached []Leg) (uids []string) {
+	for _, r := range o.Status.Replicas {
+		if !o.Status.Open && (r.Intact || r.State == v1alpha1.ReplicaCurrent && !has(reached, r.Name)) {
+			uids = append(uids, string(r.UID))
+		}
+	}
+	return uids
 }
 
 func (s *state) tooFew() error {
@@ -69,10 +96,11 @@ func (v *volume) open(ctx context.Context, holder string, params initiator.Param
 	if len(reached) == 0 {
 		return fmt.Errorf("%w: the current replicas have just changed", ErrAway)
 	}
-	if front != "" {
-		if err := v.checkFront(ctx, front, reached[0], o.Status.Size); err != nil {
-			return err
-		}
+	var intact []string
+	if front == "" {
+		intact = intactBeside(o, reached)
+	} else if err := v.checkFront(ctx, front, reached[0], o.Status.Size); err != nil {
+		return err
 	}
 	if o.Status.Holder.Published {
 		if reached, err = v.recordOpen(ctx, o, reached); err != nil {
@@ -82,7 +110,7 @@ func (v *volume) open(ctx context.Context, holder string, params initiator.Param
 	return v.change(func(s *state) {
 		s.Unused = slices.DeleteFunc(s.Unused, func(leg Leg) bool { return has(reached, leg.Name) })
 		s.Members, s.Size, s.Generation, s.Front = reached, o.Status.Size, 1, front
-		s.Complete = complete(o, reached)
+		s.Complete, s.Intact = complete(o, reached), intact
 	})
 }
 
@@ -188,7 +216,8 @@ func (v *volume) recordOpen(ctx context.Context, o *v1alpha1.VolumeMirror, reach
 		crashed := o.Status.Checkpoint != nil && strings.HasPrefix(o.Status.Checkpoint.ID, o.Status.Holder.ID)
 		members = reached[max(0, slices.IndexFunc(reached, func(leg Leg) bool { return crashed && leg.Node != v.NodeID })):][:1]
 	}
-	for _, r := range slices.Concat(o.Status.In(v1alpha1.ReplicaCurrent), o.Status.In(v1alpha1.ReplicaSyncing)) {
+	intact := slices.DeleteFunc(o.Status.In(v1alpha1.ReplicaStale), func(r *v1alpha1.Replica) bool { return !r.Intact })
+	for _, r := range slices.Concat(o.Status.In(v1alpha1.ReplicaCurrent), o.Status.In(v1alpha1.ReplicaSyncing), intact) {
 		switch {
 		case has(members, r.Name):
 		case has(reached, r.Name):

@@ -44,8 +44,11 @@ type state struct {
 	// Unused never were members, or are not yet. Their I/O fails.
 	Unused []Leg `json:"unused,omitempty"`
 	// Absent are the former legs since whose loss all writes were counted. The key is their UID.
-	Absent  map[string]absence `json:"absent,omitempty"`
-	Joining *joining           `json:"joining,omitempty"`
+	Absent map[string]absence `json:"absent,omitempty"`
+	// Intact are the UIDs of the replicas that were missing when the volume was opened, and equal to the members.
+	// They still are for as long as there is no top device.
+	Intact  []string `json:"intact,omitempty"`
+	Joining *joining `json:"joining,omitempty"`
 }
 
 // absence is how a replica was when it was given up. If it was healthy and still has that write cache,
@@ -53,6 +56,8 @@ type state struct {
 type absence struct {
 	WriteCache string           `json:"writeCache,omitempty"`
 	Health     devmapper.Health `json:"health,omitempty"`
+	// Flushed: its write cache was empty, so it does not matter which one it has now.
+	Flushed bool `json:"flushed,omitempty"`
 	// Rebuilt is set for one that was no member yet. It also lacks what its rebuild had not copied.
 	Rebuilt *progress `json:"rebuilt,omitempty"`
 }

@@ -46,15 +46,25 @@ func (p *plan) release() {
 	}
 	for _, r := range unfenced {
 		r.Set(v1alpha1.ReplicaStale, "node "+p.Status.Holder.NodeID+" could not be fenced on it", p.now)
+		r.Intact = !p.Status.Open && !r.Guest && !r.Leaving
 	}
 	p.SetHolder(nil, p.now)
+}
+
+// readmit makes the replicas current that only had to be fenced. If a pod starts before that, its node rebuilds them.
+func (p *plan) readmit() {
+	for _, r := range p.Status.In(v1alpha1.ReplicaStale) {
+		if r.Intact && p.Status.Holder == nil && p.facts[r.Name].attachment == nil && p.unavailable(r) == "" {
+			r.Set(v1alpha1.ReplicaCurrent, "", p.now)
+		}
+	}
 }
 
 // rebuildable are the stale replicas whose rebuild could begin.
 func (p *plan) rebuildable() []*v1alpha1.Replica {
 	return slices.DeleteFunc(p.Status.In(v1alpha1.ReplicaStale), func(r *v1alpha1.Replica) bool {
 		// A copy of a stale replica is an earlier state of the volume. One of a replica that is half rebuilt is not.
-		if p.unavailable(r) != "" || p.facts[r.Name].beingCopied {
+		if p.unavailable(r) != "" || p.facts[r.Name].beingCopied || r.Intact {
 			return true
 		}
 		return r.FailedRebuilds > 0 && !p.passed(r.Since.Add(min(firstPause<<min(r.FailedRebuilds-1, 8), longestPause)))

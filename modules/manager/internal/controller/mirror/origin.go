@@ -81,8 +81,8 @@ func (p *plan) followOrigin() {
 			NodeID: a.Spec.NodeID, ID: a.Spec.AttachmentID, Published: true, Authentication: a.Spec.Authentication, HostPublicKey: a.HostPublicKey(),
 		}, p.now)
 		r.AttachmentID, r.Granted, p.Status.Open = a.Spec.AttachmentID, true, false
-		for _, other := range p.Status.In(v1alpha1.ReplicaCurrent) {
-			if other != r {
+		for _, other := range p.members() {
+			if other != r && (other.State == v1alpha1.ReplicaCurrent || other.Intact) {
 				other.Set(v1alpha1.ReplicaStale, "a node was given the first replica alone", p.now)
 			}
 		}

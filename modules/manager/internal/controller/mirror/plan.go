@@ -73,6 +73,7 @@ func (p *plan) decide() {
 		p.admitGuest()
 		p.resize()
 		p.release()
+		p.readmit()
 		p.chooseRebuilder()
 		p.attach()
 		p.pauseGuest()

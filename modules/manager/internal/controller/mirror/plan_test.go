@@ -202,6 +202,20 @@ func TestRelease(t *testing.T) {
 		fence(p, "a")
 		p.expect(t, "a=Current, b=Stale, Degraded")
 	})
+	for open, want := range map[bool]string{false: "a=Current, b=Current, Replicated", true: "a=Current, b=Stale, held by a, Degraded"} {
+		t.Run(fmt.Sprint("it returns, and the volume was left open: ", open), func(t *testing.T) {
+			p := releasing(current, current)
+			p.Status.Open, p.rebuilder = open, given().rebuilder
+			p.silence("b", true)
+			fence(p, "a")
+			p.expect(t, "a=Current, b=Stale, Degraded")
+			if p.silence("b", false); !open {
+				p.expect(t, "a=Current, b=Stale, Degraded")
+			}
+			fence(p, "b")
+			p.expect(t, want)
+		})
+	}
 	t.Run("so does one whose agent cannot fence", func(t *testing.T) {
 		p := releasing(current, current)
 		fence(p, "a")
