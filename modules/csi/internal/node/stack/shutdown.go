@@ -15,45 +15,70 @@ import (
 // FailFast prepares for the end of this node: from now on no I/O waits longer than seconds for a target
 // that is lost. What is live stays live, and nothing that a pod uses is unmounted.
 func (h *Host) FailFast(ctx context.Context) {
-	h.prepareMirrors(ctx)
+	var replicated []*Stack
+	var plain []string
+	records, _ := h.Records.List() // the last step reaches the volumes whose record cannot be read
+	for _, r := range records {
+		parsed, _ := handle.Parse(r.VolumeHandle)
+		if s, err := h.Open(Volume{ID: r.VolumeHandle, UID: parsed.UID}); err == nil && s.replicated {
+			replicated = append(replicated, s)
+		} else if err == nil {
+			plain = append(plain, s.queuePrefix())
+		}
+	}
+	if len(replicated) > 0 {
+		// Mirrors need the API server, which may be gone, and Talos kills the plugin after 10 s. So all else comes first.
+		h.stopWaiting(ctx, plain...)
+		h.prepareMirrors(ctx, replicated)
+	}
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
-	queues, err := h.Mapper.List(queuePrefix)
-	tops, noTops := h.Mapper.List(mirror.Prefix)
-	err = errors.Join(err, noTops)
-	for _, d := range slices.DeleteFunc(append(tops, queues...), func(d devmapper.Device) bool { return !d.Queueing }) {
-		err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))
-	}
-	connections, failed := h.Initiator.FailFast(ctx, identity.IsHostNQN)
-	if err = errors.Join(err, failed, h.mirrors.FailHeld(ctx)); err != nil {
-		h.Log.Error(err, "some connections may hold up the shutdown")
+	connections := h.stopWaiting(ctx, queuePrefix, mirror.Prefix)
+	if err := h.mirrors.FailHeld(ctx); err != nil {
+		h.Log.Error(err, "a replicated volume may hold up the shutdown")
 	}
 	h.Log.Info("connections give up soon", "connections", connections)
 }
 
-// prepareMirrors needs the API server, which may be gone. So it leaves time for the rest before Talos kills the plugin,
-// 10 s after SIGTERM.
-func (h *Host) prepareMirrors(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, h.Patience*4/5)
+// stopWaiting ends the queueing of the devices whose names begin with a prefix, and keeps all connections from being
+// made again. It returns how many there are.
+func (h *Host) stopWaiting(ctx context.Context, prefixes ...string) int {
+	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
-	h.closeUnused(ctx)
+	var err error
+	for _, prefix := range prefixes {
+		devices, failed := h.Mapper.List(prefix)
+		err = errors.Join(err, failed)
+		for _, d := range slices.DeleteFunc(devices, func(d devmapper.Device) bool { return !d.Queueing }) {
+			err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))
+		}
+	}
+	connections, failed := h.Initiator.FailFast(ctx, identity.IsHostNQN)
+	if err = errors.Join(err, failed); err != nil {
+		h.Log.Error(err, "some connections may hold up the shutdown")
+	}
+	return connections
+}
+
+func (h *Host) prepareMirrors(ctx context.Context, all []*Stack) {
+	ctx, cancel := context.WithTimeout(ctx, h.Patience*3/2)
+	defer cancel()
+	h.closeUnused(ctx, all)
 	if err := h.mirrors.Reduce(ctx); err != nil {
-		h.Log.Error(err, "a replicated volume may hold up the shutdown")
+		h.Log.Error(err, "a replicated volume is not prepared for the shutdown")
 	}
 }
 
 // closeUnused stops the replicated volumes in order whose pods have ended, as in kubelet's graceful shutdown. kubelet
 // may not get to unstage them. Their records stay, so a publish stages them again if the shutdown is cancelled.
-func (h *Host) closeUnused(ctx context.Context) {
+func (h *Host) closeUnused(ctx context.Context, all []*Stack) {
 	ctx, cancel := context.WithTimeout(ctx, h.Patience/2)
 	defer cancel()
-	records, _ := h.Records.List() // one that cannot be read is treated as in use
 	var closing sync.WaitGroup
 	defer closing.Wait()
-	for _, r := range records {
+	for _, s := range all {
 		closing.Go(func() {
-			parsed, _ := handle.Parse(r.VolumeHandle)
-			if s, err := h.Open(Volume{ID: r.VolumeHandle, UID: parsed.UID}); err == nil && s.replicated && s.staged() && s.unmountIfUnused(ctx) {
+			if s.staged() && s.unmountIfUnused(ctx) {
 				mirrored{s}.close(ctx)
 			}
 		})
