@@ -91,3 +91,22 @@ func TestEnsureAllListsOnceForEachSubsystemAndReadsEachLinkOnce(t *testing.T) {
 		t.Errorf("%d listings and %d reads of links for %d subsystems", lists, links, len(all))
 	}
 }
+
+func TestAPauseReadsOnlyItsOwnLinks(t *testing.T) {
+	fs := &listing{Kernel: nvmeoftest.NewKernel()}
+	var all []nvmeof.Subsystem
+	for i := range 50 {
+		all = append(all, numbered(fs.Kernel, i))
+	}
+	target := kernel.New(fs)
+	if err := errors.Join(target.EnsureAll(t.Context(), time.Hour, all)...); err != nil {
+		t.Fatal(err)
+	}
+	fs.links.Store(0)
+	if err := target.Pause(t.Context(), all[0].NQN); err != nil || int(fs.links.Load()) != len(all[0].Listeners) {
+		t.Errorf("%d reads of links, %v", fs.links.Load(), err)
+	}
+	if state, err := target.Inspect(t.Context(), all[0].NQN); err != nil || !state.Namespaces[0].Inaccessible || len(state.Ports) != len(all[0].Listeners) {
+		t.Errorf("%+v, %v", state, err)
+	}
+}

@@ -101,17 +101,17 @@ func (s *session) hangUp(sub *subsystem) error {
 			return err
 		}
 	}
-	return s.share(func() error { return s.endControllers(sub) })
+	return s.share(func() error {
+		return s.onPorts(sub, func(link string) error { return s.endControllers(sub, link) })
+	})
 }
 
-// endControllers has the subsystem leave each port and return. Until it is back, a host that connects is refused for good.
-func (s *session) endControllers(sub *subsystem) error {
-	return s.onPorts(sub, func(link string) error {
-		if err := s.unlink(link); err != nil {
-			return err
-		}
-		return s.link(sub.dir, link)
-	})
+// endControllers has the subsystem leave a port and return. Until it is back, a host that connects is refused for good.
+func (s *session) endControllers(sub *subsystem, link string) error {
+	if err := s.unlink(link); err != nil {
+		return err
+	}
+	return s.link(sub.dir, link)
 }
 
 // onPorts calls do with each link by which a port serves the subsystem.

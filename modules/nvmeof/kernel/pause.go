@@ -2,7 +2,10 @@ package kernel
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io/fs"
+	"path"
 
 	"github.com/distort-io/distort/modules/nvmeof"
 )
@@ -36,6 +39,25 @@ func (s *session) pause(nqn string) error {
 			}
 		}
 		// A write that has passed the check of its ANA state may still be waiting for its data.
-		return s.endControllers(sub)
+		return s.onOwnPorts(sub, func(link string) error { return s.endControllers(sub, link) })
 	})
+}
+
+// onOwnPorts is onPorts at a cost that does not grow with the other subsystems, for one whose links have its name,
+// as those of Ensure do.
+func (s *session) onOwnPorts(sub *subsystem, do func(link string) error) error {
+	ports, err := s.t.topLevel("ports")
+	found := false
+	for _, port := range ports {
+		link := join("ports", port, "subsystems", sub.NQN)
+		if target, unread := s.t.fs.Readlink(link); unread == nil && path.Base(target) == sub.NQN {
+			found, err = true, errors.Join(err, do(link))
+		} else if !errors.Is(unread, fs.ErrNotExist) {
+			err = errors.Join(err, unread)
+		}
+	}
+	if err != nil || found {
+		return err
+	}
+	return s.onPorts(sub, do)
 }

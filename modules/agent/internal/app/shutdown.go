@@ -26,7 +26,7 @@ const (
 	// hostPatience is how long after SIGTERM other nodes may say that they shut down too.
 	hostPatience = 2 * time.Second
 	// flushLimit is how long a drive that hangs is waited for.
-	flushLimit = 20 * time.Second
+	flushLimit = 15 * time.Second
 )
 
 // shutdown flushes the volatile write caches when the whole node goes down, and not only the agent's pod.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -26,45 +27,84 @@ func (e *Exporter) ListVolatile(ctx context.Context) (map[types.UID][]v1alpha1.N
 	return all, err
 }
 
+// stragglerPatience is how long a step of the shutdown waits for further volumes before it goes on with those that it has.
+const stragglerPatience = time.Second
+
+// paused is a volume whose hosts queue their I/O, unless it has an error.
+type paused struct {
+	volume        types.UID
+	device, cache string
+	err           error
+}
+
 // FlushForShutdown has the hosts of these volumes queue their I/O, flushes the devices, and records that,
-// so that the hosts go on after the reboot. Each volume is recorded as soon as it is flushed, because another may hang
-// and the agent may be killed. Their exports can never be changed by this Exporter again.
+// so that the hosts go on after the reboot. Their exports can never be changed by this Exporter again.
+//
+// Volumes take each step together, since a thin pool then commits once for all of them. One that hangs is left behind, and
+// the others are recorded without it, because the agent may be killed.
 func (e *Exporter) FlushForShutdown(ctx context.Context, volumes map[types.UID][]v1alpha1.NVMeVolumeAttachment) (err error) {
-	type result struct {
-		volume types.UID
-		cache  string
-		err    error
-	}
-	results := make(chan result, len(volumes))
+	began, ready, flushed := time.Now(), make(chan paused, len(volumes)), make(chan paused, len(volumes))
 	for volume, attachments := range volumes {
 		go func() {
-			cache, err := e.flush(ctx, volume, attachments)
-			results <- result{volume, cache, err}
+			p := paused{volume: volume}
+			p.device, p.cache, p.err = e.pause(ctx, volume, attachments)
+			ready <- p
 		}()
 	}
-	flushed := map[types.UID]string{}
-	for left := len(volumes); left > 0; left-- {
-		select {
-		case <-ctx.Done():
-			return errors.Join(err, e.caches.Epoch.MarkFlushed(flushed), fmt.Errorf("%d volumes do not answer: %w", left, ctx.Err()))
-		case r := <-results:
-			if r.err != nil {
-				err = errors.Join(err, fmt.Errorf("volume %s: %w", volumes[r.volume][0].Spec.VolumeRef.Name, r.err))
+	go inBatches(ctx, ready, len(volumes), func(batch []paused) {
+		for _, p := range batch {
+			go func() {
+				if p.err == nil {
+					p.err = e.caches.Host.Flush(p.device)
+				}
+				flushed <- p
+			}()
+		}
+	})
+	var took time.Duration
+	left := inBatches(ctx, flushed, len(volumes), func(batch []paused) {
+		caches := map[types.UID]string{}
+		for _, p := range batch {
+			if p.err != nil {
+				err = errors.Join(err, fmt.Errorf("volume %s: %w", volumes[p.volume][0].Spec.VolumeRef.Name, p.err))
 			} else {
-				flushed[r.volume] = r.cache
+				caches[p.volume] = p.cache
 			}
 		}
-		if len(results) == 0 {
-			err = errors.Join(err, e.caches.Epoch.MarkFlushed(flushed))
-		}
+		err, took = errors.Join(err, e.caches.Epoch.MarkFlushed(caches)), time.Since(began)
+	})
+	if left > 0 {
+		return errors.Join(err, fmt.Errorf("%d volumes do not answer, and the others took %s: %w", left, took.Round(time.Millisecond), ctx.Err()))
 	}
 	return err
 }
 
-// flush returns the ID of the volume's cache. A host on this node is not paused, since it must be able to unmount.
-func (e *Exporter) flush(ctx context.Context, volume types.UID, attachments []v1alpha1.NVMeVolumeAttachment) (cache string, _ error) {
+// inBatches passes on so many results. It returns how many were missing when ctx ended.
+func inBatches(ctx context.Context, results <-chan paused, left int, do func([]paused)) int {
+	var batch []paused
+	var due <-chan time.Time
+	for left > 0 && ctx.Err() == nil {
+		select {
+		case p := <-results:
+			if batch, left = append(batch, p), left-1; len(batch) == 1 {
+				due = time.After(stragglerPatience)
+			}
+		case <-due:
+			do(batch)
+			batch = nil
+		case <-ctx.Done():
+		}
+	}
+	if len(batch) > 0 {
+		do(batch)
+	}
+	return left
+}
+
+// pause returns the volume's device and the ID of its cache. A host on this node is not paused, since it must be able to unmount.
+func (e *Exporter) pause(ctx context.Context, volume types.UID, attachments []v1alpha1.NVMeVolumeAttachment) (device, cache string, _ error) {
 	if _, err := e.locks.Lock(ctx, string(volume)); err != nil {
-		return "", err
+		return "", "", err
 	}
 	v, _ := e.last(volume)
 	remote := slices.Clone(v.Hosts)
@@ -74,14 +114,14 @@ func (e *Exporter) flush(ctx context.Context, volume types.UID, attachments []v1
 		case a.Spec.NodeID != a.Spec.TargetNode:
 			cache = cmp.Or(cache, a.Status.WriteCache)
 		case !host.Dedicated:
-			return "", errors.New("it is also used on this node, through the same subsystem")
+			return "", "", errors.New("it is also used on this node, through the same subsystem")
 		default:
 			remote = slices.DeleteFunc(remote, func(nqn string) bool { return nqn == host.NQN })
 		}
 	}
 	target, can := e.backends[v1alpha1.BackendKernel].(*Target)
 	if cache == "" || !can {
-		return "", errors.New("it is not exported to its hosts")
+		return "", "", errors.New("it is not exported to its hosts")
 	}
 	for _, host := range remote {
 		name := nqn(volume)
@@ -89,8 +129,8 @@ func (e *Exporter) flush(ctx context.Context, volume types.UID, attachments []v1
 			name = identity.AttachmentNQN(name, host)
 		}
 		if err := target.pause(ctx, name); err != nil {
-			return "", err
+			return "", "", err
 		}
 	}
-	return cache, e.caches.Host.Flush(v.DevicePath)
+	return v.DevicePath, cache, nil
 }
