@@ -85,7 +85,10 @@ dmsetup message $d 0 @stats_print $r; done; done | awk '$6 > 0 {n++} END {if (n 
 		w.On(second, "pkill -STOP -x distort-agent")
 		for _, v := range volumes {
 			w.Must(w.DeletePod(ctx, v.Name))
-			w.Await(v, "is closed", func(m *v1alpha1.VolumeMirror) bool { return !m.Status.Open })
+			// Kubernetes would wait six minutes for a node that has not yet reported the volume as unused.
+			w.Await(v, "is closed, and being detached", func(m *v1alpha1.VolumeMirror) bool {
+				return !m.Status.Open && (m.Status.Holder == nil || m.Status.Holder.Releasing)
+			})
 		}
 		powerOn := cutPower(w, second)
 		w.Start(world.NodeA, volumes...)
