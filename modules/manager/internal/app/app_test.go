@@ -23,7 +23,7 @@ func TestParse(t *testing.T) {
 	defaults := app.Options{
 		Namespace: "distort-system", DefaultNetworkDomain: "default", LeaderElect: true,
 		LeaseDuration:          15 * time.Second,
-		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
+		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2, PodFailoverDelay: 10 * time.Second,
 	}
 	with := func(change func(*app.Options)) app.Options { o := defaults; change(&o); return o }
 	cases := map[string]struct {
@@ -46,6 +46,7 @@ func TestParse(t *testing.T) {
 		"empty domain":            {args: []string{"--default-network-domain="}, err: "must be a label value and not empty"},
 		"no requests":             {args: []string{"--kube-api-qps=0"}, err: "must be above 0"},
 		"no rebuilds":             {args: []string{"--max-rebuilds-per-node=0"}, err: "--max-rebuilds-per-node 0: must be at least 1"},
+		"hasty failover":          {args: []string{"--pod-failover", "--pod-failover-delay=1s"}, err: "--pod-failover-delay 1s: must be at least 5s"},
 		"lease without renewals":  {args: []string{"--leader-elect-lease-duration=2s"}, err: "--leader-elect-lease-duration 2s: must be at least 3s"},
 		"argument":                {args: []string{"run"}, err: `unexpected argument "run"`},
 		"unknown flag":            {args: []string{"--nope"}, err: "--nope"},

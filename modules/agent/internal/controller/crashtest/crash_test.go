@@ -59,7 +59,7 @@ type nodeKind struct {
 func nodeKinds() []nodeKind {
 	return []nodeKind{
 		{"kernel", func(t *testing.T) *scenario.World { return scenario.NewWorld(t) }, killers,
-			slices.Concat(driveFlows(), poolFlows(), poolHolesFlows(), datasetFlows(), keyFlows(), importFlows(), []flow{inventoryFlow()})},
+			slices.Concat(driveFlows(), poolFlows(), poolHolesFlows(), datasetFlows(), keyFlows(), importFlows(), []flow{inventoryFlow(), shutdownFlow()})},
 		{"lvm", func(t *testing.T) *scenario.World { return scenario.NewLVMWorld(t, v1alpha1.VolumeManagerLVM) }, lvmKillers, lvmFlows()},
 		{"lvm-thin", func(t *testing.T) *scenario.World { return scenario.NewLVMWorld(t, v1alpha1.VolumeManagerLVMThin) }, lvmKillers, slices.Concat(lvmFlows(), thinFlows(), thinHolesFlows())},
 		{"spdk", func(t *testing.T) *scenario.World {
