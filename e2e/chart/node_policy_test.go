@@ -94,6 +94,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		"observedHostPublicKey": publicKey,
 		"subsystemNQN":          "nqn.2026-02.io.distort:volume-other",
 		"holes":                 v1alpha1.Holes{Request: "1"},
+		"checkpoint":            v1alpha1.CheckpointAnswer{ID: "1", Counting: true},
 		"writeCache":            "epoch/boot/1.",
 		"portals":               []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
 	}
@@ -102,7 +103,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	status := reflect.TypeFor[v1alpha1.NVMeVolumeAttachmentStatus]()
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
-		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest", "flush", "freeze"}, name) {
+		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze"}, name) {
 			continue
 		}
 		value, known := values[name]

@@ -179,10 +179,10 @@ func TestRights(t *testing.T) {
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Group: "admissionregistration.k8s.io", Resource: "validatingadmissionpolicies"}, false)
 		}
 		for _, verb := range []string{"create", "update", "patch", "delete"} {
-			// The manager guards nodes, as far as its policies let it.
+			// The manager guards nodes and releases the volumes of dead ones, as far as its policies let it.
 			manager := component == "manager"
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "nodes"}, manager && verb == "patch")
-			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "nodes", Subresource: "status"}, false)
+			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "nodes", Subresource: "status"}, manager && verb == "patch")
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "pods", Namespace: namespace}, manager && (verb == "create" || verb == "delete"))
 			ask(t, component, authorizationv1.ResourceAttributes{Verb: verb, Resource: "serviceaccounts", Subresource: "token", Namespace: namespace}, false)
 		}
