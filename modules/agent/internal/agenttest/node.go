@@ -58,6 +58,8 @@ type Node struct {
 	Effects *EffectLog
 	// BeforeScan, if set, may hold up every scan of the drives.
 	BeforeScan func()
+	// BeforeProgram, if set, may hold up every run of ZFS or LVM.
+	BeforeProgram func(args []string)
 
 	mu        sync.Mutex
 	namedPath string

@@ -153,6 +153,9 @@ func (r *programs) Run(ctx context.Context, c command.Cmd) (command.Result, erro
 	if r.process.Dead() {
 		return command.Result{}, ErrDead
 	}
+	if r.node.BeforeProgram != nil {
+		r.node.BeforeProgram(c.Args)
+	}
 	r.node.couple()
 	result, err := r.runner.Run(ctx, c)
 	if r.runner.Killed() {

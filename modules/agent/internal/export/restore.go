@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// restoreConcurrency is how many devices are looked for at once.
+	// restoreConcurrency is how many exports are made at once, and how many devices of a drive or pool are looked for.
 	restoreConcurrency = 32
 	// restoreTimeout bounds the search for one device, and the making of one export:
 	// a drive that hangs must not keep the volumes of the others away.
@@ -228,18 +228,7 @@ func (r *Restore) candidates(ctx context.Context, backend Backend, transport v1a
 	slices.SortFunc(out, func(a, b *candidate) int {
 		return strings.Compare(string(v1alpha1.OriginalUID(a)), string(v1alpha1.OriginalUID(b)))
 	})
-	// Volumes that can stand by share one limit: those on a drive that hangs delay the others once.
-	shared, cancel := context.WithTimeout(ctx, restoreTimeout)
-	defer cancel()
-	lock.Each(out, restoreConcurrency, func(_ int, c *candidate) {
-		switch {
-		case c.device != "":
-		case blockSizeOf(c.Slice) > 0:
-			c.device, c.missing = r.find(shared, c.Slice)
-		default:
-			c.device, c.missing = r.find(ctx, c.Slice)
-		}
-	})
+	r.findAll(ctx, out)
 	return out, nil
 }
 
@@ -252,21 +241,4 @@ func wasExported(conditions []metav1.Condition) bool {
 	}
 	return is(v1alpha1.ConditionExported) || is(v1alpha1.ConditionExported, v1alpha1.ReasonExportFailed) &&
 		is(v1alpha1.ConditionProvisioned, v1alpha1.ReasonCarveFailed) && is(v1alpha1.ConditionClaimAuthorized, v1alpha1.ReasonDeviceMissing)
-}
-
-// find returns the volume's device if it may be exported.
-func (r *Restore) find(ctx context.Context, s v1alpha1.Slice) (string, error) {
-	if c := meta.FindStatusCondition(s.GetConditions(), v1alpha1.ConditionClaimAuthorized); c != nil && c.Reason == v1alpha1.ReasonClaimMismatch {
-		return "", errors.New(c.Message)
-	}
-	ctx, cancel := context.WithTimeout(ctx, restoreTimeout)
-	defer cancel()
-	path, err := r.drivers.Path(ctx, s)
-	if err == nil {
-		err = r.exporter.unused(s, path)
-	}
-	if err != nil {
-		return "", err
-	}
-	return path, nil
 }

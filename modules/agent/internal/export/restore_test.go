@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -101,6 +103,53 @@ func TestAModuleOfAnotherReleaseSeriesIsReported(t *testing.T) {
 		n := w.Node.StorageNode()
 		if w.Reload(n); strings.TrimPrefix(scenario.Condition(n.Status.Conditions, v1alpha1.ConditionZFSCompatible), scenario.Condition(nil, "")) != want {
 			t.Errorf("module %s: %+v, want ZFSCompatible %q", module, n.Status.Conditions, want)
+		}
+	}
+}
+
+// rebootWithSlowActivation restores 40 attached thin volumes, and returns how long that took and how many stand by.
+// The first volumes take three seconds each to activate, and then LVM hangs.
+func rebootWithSlowActivation(t *testing.T, activated int, hang time.Duration) (took time.Duration, standby int) {
+	synctest.Test(t, func(t *testing.T) {
+		w := scenario.NewLVMWorld(t, v1alpha1.VolumeManagerLVMThin)
+		for i := range 40 {
+			p := w.Node.Partition(fmt.Sprint("pvc-", i), 4<<20)
+			w.Create(p)
+			w.AttachUniquely(p, scenario.Consumer)
+		}
+		w.Boot().MustSettle()
+		w.Node.Reboot()
+		w.Node.BeforeProgram = func(args []string) {
+			if args[0] != "vgchange" {
+				return
+			}
+			for range activated {
+				<-time.After(3 * time.Second)
+				w.Node.LVM.ActivateNext()
+			}
+			<-time.After(hang)
+		}
+		began := time.Now()
+		w.Boot()
+		took, standby = time.Since(began), len(w.Node.Standby())
+		if exports := len(w.States()); exports != 40 {
+			t.Errorf("%d exports, want 40", exports)
+		}
+		<-time.After(hang) // LVM ends
+	})
+	return took, standby
+}
+
+func TestVolumesThatAreActivatedSlowlyDoNotStandBy(t *testing.T) {
+	if _, standby := rebootWithSlowActivation(t, 41, 0); standby > 0 {
+		t.Errorf("%d volumes stand by", standby)
+	}
+}
+
+func TestADriveThatHangsDelaysTheRestoreOnce(t *testing.T) {
+	for activated, limit := range map[int]time.Duration{0: 35 * time.Second, 5: 70 * time.Second} {
+		if took, standby := rebootWithSlowActivation(t, activated, time.Hour); took > limit || standby < 40-activated {
+			t.Errorf("LVM hangs after %d volumes: the restore took %s, and %d volumes stand by", activated, took, standby)
 		}
 	}
 }

@@ -28,6 +28,8 @@ var (
 	ErrInvalid = errors.New("invalid request")
 	// ErrZeroing: the call made progress and must be repeated.
 	ErrZeroing = errors.New("zeroing")
+	// ErrActivating: the time ran out while the devices of the drive were still appearing. The call may be repeated at once.
+	ErrActivating = errors.New("the volumes of the drive are being activated")
 	// ErrDependants: snapshots or clones keep the device from being deleted.
 	ErrDependants = errors.New("snapshots or clones depend on it")
 	// ErrGroupBroken: the snapshots of a group cannot be taken together any more.

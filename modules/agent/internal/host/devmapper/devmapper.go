@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -60,6 +62,19 @@ func (h *Host) Lookup(name string) (Device, bool, error) {
 		return h.read(node, name)
 	}
 	return Device{}, false, nil
+}
+
+// Count returns the number of mappings whose names have this prefix.
+func (h *Host) Count(prefix string) (int, error) {
+	names, err := h.names(prefix)
+	return len(names), err
+}
+
+func (h *Host) names(prefix string) ([]string, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	err := h.scan()
+	return slices.DeleteFunc(slices.Collect(maps.Keys(h.nodes)), func(name string) bool { return !strings.HasPrefix(name, prefix) }), err
 }
 
 // scan reads the names of all mappings. The caller holds h.mu.

@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 	"unsafe"
 
@@ -47,12 +45,9 @@ func (h *Host) Remove(ctx context.Context, name string) error {
 }
 
 func (h *Host) each(prefix string, command uintptr, verb string) error {
-	h.mu.Lock()
-	err := h.scan()
-	names := slices.Collect(maps.Keys(h.nodes))
-	h.mu.Unlock() // a drive that hangs must not hold up the others
+	names, err := h.names(prefix)
 	for _, name := range names {
-		if err == nil && strings.HasPrefix(name, prefix) {
+		if err == nil {
 			if err = h.ioctl(command, name); err != nil {
 				err = fmt.Errorf("%s %s: %w", verb, name, err)
 			}

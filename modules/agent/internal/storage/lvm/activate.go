@@ -78,6 +78,27 @@ func (s *session) current(name string, thin bool) (storage.Device, error) {
 	return s.device(name, m)
 }
 
+// findInactive activates an existing volume. If the time runs out, the error tells a drive that is slow from one that hangs.
+func (s *session) findInactive(ctx context.Context, uuid, name string, thin bool) (storage.Device, error) {
+	before, err := s.Mapper.Count(s.group + "-")
+	if err != nil {
+		return storage.Device{}, err
+	}
+	d, err := locked(ctx, s, func(ctx context.Context) (storage.Device, error) {
+		_, found, err := s.existing(ctx, uuid, name, storage.ErrLost)
+		if err != nil {
+			return storage.Device{}, err
+		}
+		return s.activate(ctx, found, thin)
+	})
+	if errors.Is(err, context.DeadlineExceeded) {
+		if now, _ := s.Mapper.Count(s.group + "-"); now > before {
+			err = fmt.Errorf("drive %q: %w", s.drive.Serial, storage.ErrActivating)
+		}
+	}
+	return d, err
+}
+
 // activate makes the kernel map the volume as the metadata says, and reads that back.
 func (s *session) activate(ctx context.Context, v volume, thin bool) (storage.Device, error) {
 	m, err := s.lookup(v.name, thin)

@@ -60,13 +60,7 @@ func (l *Driver) Find(ctx context.Context, v v1alpha1.Slice) (storage.Device, er
 	}
 	d, err := s.current(nameOf(v), l.thin)
 	if err != nil || d.ID != idOf(v) {
-		d, err = locked(ctx, s, func(ctx context.Context) (storage.Device, error) {
-			_, found, err := s.existing(ctx, idOf(v), nameOf(v), storage.ErrLost)
-			if err != nil {
-				return storage.Device{}, err
-			}
-			return s.activate(ctx, found, l.thin)
-		})
+		d, err = s.findInactive(ctx, idOf(v), nameOf(v), l.thin)
 	}
 	return withOrigin(v, d), err
 }

@@ -35,6 +35,7 @@ import (
 // Mapper is the kernel's device mapper; see devmapper.Host.
 type Mapper interface {
 	Lookup(name string) (devmapper.Device, bool, error)
+	Count(prefix string) (int, error)
 	Holds(device string) bool
 	Loaded(module string) bool
 	RemoveLinks(group string) error

@@ -94,6 +94,30 @@ func (h *Host) Lookup(name string) (devmapper.Device, bool, error) {
 	return devmapper.Device{}, false, nil
 }
 
+// ActivateNext is one step of a slow vgchange: it activates the pool, or else one more volume.
+func (h *Host) ActivateNext() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, v := range h.sorted() {
+		if v.Path == "" && !v.skip {
+			h.activate(v)
+			return
+		}
+	}
+}
+
+// Count implements lvm.Mapper.
+func (h *Host) Count(prefix string) (count int, _ error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, v := range h.volumes {
+		if v.Path != "" && strings.HasPrefix(h.mappingName(v.Name), prefix) {
+			count++
+		}
+	}
+	return count, nil
+}
+
 // Holds implements lvm.Mapper.
 func (h *Host) Holds(string) bool {
 	h.mu.Lock()
