@@ -33,6 +33,7 @@ func TestAHolderWritesOnlyWhatItKnows(t *testing.T) {
 		"replaces":                  func(s *status) { s.Replicas[1].Replaces = "a" },
 		"no longer replaces":        func(s *status) { s.Replicas[2].Replaces = "" },
 		"granted":                   func(s *status) { s.Replicas[2].Granted = true },
+		"intact":                    func(s *status) { s.Replicas[2].Intact = true },
 		"leaving":                   func(s *status) { s.Replicas[0].Leaving = true },
 		"another node":              func(s *status) { s.Replicas[0].Node = "node-c" },
 		"current without a rebuild": func(s *status) { s.Replicas[2].State = v1alpha1.ReplicaCurrent },
@@ -54,4 +55,8 @@ func TestAHolderWritesOnlyWhatItKnows(t *testing.T) {
 	} {
 		own(t, name, write(change)(t.Context()))
 	}
+	m.Status.Replicas[2].Intact = true
+	own(t, "an intact replica", here.admin.Status().Update(t.Context(), m))
+	own(t, "it is still intact", write(func(s *status) { s.Open = true })(t.Context()))
+	own(t, "it is intact no more", write(func(s *status) { s.Replicas[2].Intact = false })(t.Context()))
 }
