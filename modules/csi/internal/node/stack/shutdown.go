@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
 
@@ -46,11 +46,13 @@ func (h *Host) stopWaiting(ctx context.Context, prefixes ...string) int {
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
 	var err error
-	for _, prefix := range prefixes {
-		devices, failed := h.Mapper.List(prefix)
+	for _, kind := range []string{queuePrefix, mirror.Prefix} {
+		devices, failed := h.Mapper.List(kind)
 		err = errors.Join(err, failed)
-		for _, d := range slices.DeleteFunc(devices, func(d devmapper.Device) bool { return !d.Queueing }) {
-			err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))
+		for _, d := range devices {
+			if d.Queueing && slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(d.Name, prefix) }) {
+				err = errors.Join(err, h.Mapper.SetQueueing(d.Name, false))
+			}
 		}
 	}
 	connections, failed := h.Initiator.FailFast(ctx, identity.IsHostNQN)
