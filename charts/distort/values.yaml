@@ -132,8 +132,8 @@ agent:
   # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
   loadModules: true
   resources:
-    # What the container requests.
-    requests: {cpu: 20m, memory: 48Mi}
+    # What the container requests. The CPU request is its share beside busy pods, which failovers depend on.
+    requests: {cpu: 100m, memory: 48Mi}
     # What the container may use at most.
     limits: {memory: 256Mi}
   # Further flags of the program.
@@ -250,8 +250,8 @@ csiNode:
   # Load nvme-tcp, nvme-rdma, dm-crypt, dm-multipath and dm-round-robin at start.
   loadModules: true
   resources:
-    # What the container requests.
-    requests: {cpu: 20m, memory: 48Mi}
+    # What the container requests. The CPU request is its share beside busy pods, which failovers depend on.
+    requests: {cpu: 100m, memory: 48Mi}
     # What the container may use at most.
     limits: {memory: 256Mi}
   # Further flags of the program.

@@ -185,6 +185,19 @@ func TestGoKnowsTheMemoryLimitOfTheControllers(t *testing.T) {
 	}
 }
 
+// runc turns a request of 20m into the CPU weight 1, which a pod without any request has too.
+func TestTheProgramsOfANodeOutweighPodsWithoutRequests(t *testing.T) {
+	var heavy []string
+	for _, w := range workloads(t, render(t)) {
+		if w.pod.Containers[0].Resources.Requests.Cpu().MilliValue() >= 100 {
+			heavy = append(heavy, w.name)
+		}
+	}
+	if !slices.Contains(heavy, "distort-agent") || !slices.Contains(heavy, "distort-csi-node") {
+		t.Errorf("only %q request at least 100m", heavy)
+	}
+}
+
 func problems(c corev1.Container) []string {
 	var out []string
 	if !exact.MatchString(c.Image) || strings.HasSuffix(c.Image, ":latest") {
