@@ -127,6 +127,9 @@ func connectKey(nqn string, p Portal) string { return "connect " + nqn + " at " 
 // create writes the connect options, or joins the write for this portal that
 // is still in flight. That there is a controller already is no error.
 func (i *Initiator) create(ctx context.Context, t Target, p Portal) error {
+	if i.failFast.Load() {
+		return fmt.Errorf("connect %s at %s: %w: this node is shutting down", t.NQN, p, ErrUnreachable)
+	}
 	err := i.calls.DoWithin(ctx, i.connects, connectKey(t.NQN, p), i.write(t, p))
 	if err == nil || errors.Is(err, unix.EALREADY) {
 		return nil // look it up

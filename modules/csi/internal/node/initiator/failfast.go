@@ -14,7 +14,7 @@ func (i *Initiator) wanted(p Params) Params {
 	return p
 }
 
-// FailFast makes every connection with a host NQN of ours, present and future, end when it loses its target, so that
+// FailFast makes every connection with a host NQN of ours end when it loses its target, so that
 // a host that is going down does not wait for ever for a filesystem to be unmounted. What serves I/O stays: pods still
 // write back what they have. It returns how many controllers it found.
 //

@@ -1,6 +1,7 @@
 package initiator_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -45,11 +46,14 @@ func TestFailFastShortensOurTimeoutsOnly(t *testing.T) {
 		}
 	}
 
-	// What is connected or checked from now on does not undo it.
-	must(t, i.Disconnect(t.Context(), nqn2))
-	connect(nqn2, initiator.Params{})
+	// Nothing is connected from now on, and a check does not undo it.
+	again := target(portalA)
+	again.NQN = nqn3
+	if err := i.Connect(t.Context(), again); !errors.Is(err, initiator.ErrUnreachable) || k.Controllers(nqn3) != 0 {
+		t.Errorf("a connection during the shutdown: %v, with %d controllers", err, k.Controllers(nqn3))
+	}
 	must(t, i.Maintain(t.Context(), target(portalA)))
-	if diff := cmp.Diff([]string{"0", "600", "0"}, shown(t, k, "ctrl_loss_tmo")); diff != "" {
+	if diff := cmp.Diff([]string{"0", "0", "600"}, shown(t, k, "ctrl_loss_tmo")); diff != "" {
 		t.Error(diff)
 	}
 	// A driver that restarts, because the shutdown was called off, does.
