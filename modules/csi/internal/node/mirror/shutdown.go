@@ -46,8 +46,13 @@ func (m *Mirrors) FailHeld(ctx context.Context) error {
 				if !s.open() || !s.Published {
 					return nil
 				}
-				members, _, err := v.observe(s)
-				if err != nil || s.serves() && (len(members) == 1 || !slices.ContainsFunc(members, member.troubled)) {
+				legs, all, err := v.observe(s)
+				if err == nil && s.joined() {
+					var joining member
+					joining, err = v.observeLeg(s.Joining.Leg, all)
+					legs = append(legs, joining)
+				}
+				if err != nil || s.serves() && (len(legs) == 1 || !slices.ContainsFunc(legs, member.troubled)) {
 					return err
 				}
 				v.Log.Info("disconnecting a replicated volume", "volume", v.Name, "reason", "its I/O waits for a replica, and would hold up the shutdown")

@@ -63,3 +63,13 @@ func TestWritesThatNothingWouldReleaseFailAtAShutdown(t *testing.T) {
 		})
 	}
 }
+
+func TestWritesThatWaitForAJoiningReplicaFailAtAShutdown(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, b *replica) {
+		m.without(b, write, 0, 3)
+		m.until("it is a leg", func() bool { return m.state().joined() })
+		m.apiDown, b.cut = true, true
+		m.await("the node is ready to go down", m.plugin.mirrors.FailHeld)
+		m.expect(m.plugin.top() == nil, "the volume has the device %v", m.plugin.top())
+	})
+}
