@@ -46,6 +46,16 @@ func (n *night) addRivals(nodes ...string) {
 	}
 }
 
+// spread makes the first pod one of the rivals, which are spread over the nodes and need not avoid each other.
+func (n *night) spread(change func(*corev1.TopologySpreadConstraint), nodes ...string) {
+	n.addRivals(nodes...)
+	p := n.pods[0]
+	selector := p.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0].LabelSelector
+	p.Labels, p.Spec.Affinity = selector.MatchLabels, nil
+	p.Spec.TopologySpreadConstraints = []corev1.TopologySpreadConstraint{{MaxSkew: 1, TopologyKey: corev1.LabelHostname, WhenUnsatisfiable: corev1.DoNotSchedule, LabelSelector: selector}}
+	change(&p.Spec.TopologySpreadConstraints[0])
+}
+
 // later is a clock by which what was just created is old enough.
 func later() time.Time { return time.Now().Add(15 * time.Second) }
 
@@ -166,6 +176,32 @@ func TestAPodIsDeletedOnlyAfterItsFence(t *testing.T) {
 	}
 }
 
+func TestPodsThatHaveAPlace(t *testing.T) {
+	for name, change := range map[string]func(*night){
+		"its replacement waits on the only free node": func(n *night) {
+			n.addRivals("a", "b", "c", "d")
+			n.pods[4].Spec.Volumes = n.pods[0].Spec.Volumes
+		},
+		"the spread has a free node": func(n *night) { n.spread(func(*corev1.TopologySpreadConstraint) {}, "a", "b", "c") },
+		"the spread allows a skew": func(n *night) {
+			n.spread(func(c *corev1.TopologySpreadConstraint) { c.MaxSkew = 2 }, "a", "b", "c", "d")
+		},
+		"the spread is only preferred": func(n *night) {
+			n.spread(func(c *corev1.TopologySpreadConstraint) { c.WhenUnsatisfiable = corev1.ScheduleAnyway }, "a", "b", "c", "d")
+		},
+		"the spread leaves out tainted nodes": func(n *night) {
+			n.spread(func(c *corev1.TopologySpreadConstraint) { c.NodeTaintsPolicy = new(corev1.NodeInclusionPolicyHonor) }, "a", "b", "c", "d")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			empty(t)
+			n := newNight(t, change)
+			manageWith(t, later, unwrapped, withFailover)
+			eventually(t, "the fence is asked for", gone(n.attachment))
+		})
+	}
+}
+
 func TestPodsThatStay(t *testing.T) {
 	for name, change := range map[string]func(*night){
 		"no controller":        func(n *night) { n.pods[0].OwnerReferences = nil },
@@ -189,6 +225,7 @@ func TestPodsThatStay(t *testing.T) {
 			}}}}
 		},
 		"it avoids a pod on each other node": func(n *night) { n.addRivals("a", "b", "c", "d") },
+		"its spread still counts the node":   func(n *night) { n.spread(func(*corev1.TopologySpreadConstraint) {}, "a", "b", "c", "d") },
 		"its volume is shared with one that stays": func(n *night) {
 			n.pods = append(n.pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "bare"}, Spec: n.pods[0].Spec})
 		},

@@ -7,13 +7,11 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/component-helpers/storage/volume"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 )
 
@@ -65,50 +63,5 @@ func (v *visit) unplaceable(ctx context.Context, p pod, all []corev1.Node) (stri
 			return "no other node that suits it is in the network domain of volume " + name, nil
 		}
 	}
-	if p.Spec.Affinity == nil || p.Spec.Affinity.PodAntiAffinity == nil {
-		return "", nil
-	}
-	for _, term := range p.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution {
-		taken, err := v.domainsTaken(ctx, p, term, all)
-		if err != nil {
-			return "", err
-		}
-		if left = slices.DeleteFunc(left, func(n corev1.Node) bool { return taken[n.Labels[term.TopologyKey]] }); len(left) == 0 {
-			return "its anti-affinity excludes each other node that suits it", nil
-		}
-	}
-	return "", nil
-}
-
-// domainsTaken returns the values of the term's topology key where it selects a pod on another node. Of the
-// namespaces that a selector stands for, it takes all for an empty selector and none for any other.
-func (v *visit) domainsTaken(ctx context.Context, p pod, term corev1.PodAffinityTerm, all []corev1.Node) (map[string]bool, error) {
-	namespaces, taken := term.Namespaces, map[string]bool{}
-	if s := term.NamespaceSelector; s == nil && len(namespaces) == 0 {
-		namespaces = []string{p.Namespace}
-	} else if s != nil && len(s.MatchLabels)+len(s.MatchExpressions) == 0 {
-		namespaces = []string{metav1.NamespaceAll}
-	}
-	selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
-	if err != nil || term.LabelSelector == nil {
-		return nil, err
-	}
-	for _, namespace := range namespaces {
-		var others corev1.PodList
-		if err := v.Live.List(ctx, &others, client.InNamespace(namespace), client.MatchingLabelsSelector{Selector: selector}); err != nil {
-			return nil, fmt.Errorf("list the pods that pod %s/%s avoids: %w", p.Namespace, p.Name, err)
-		}
-		occupied := map[string]bool{}
-		for i := range others.Items {
-			if other := &others.Items[i]; !detach.Ended(other) && other.Spec.NodeName != v.node.Name {
-				occupied[other.Spec.NodeName] = true
-			}
-		}
-		for i := range all {
-			if domain := all[i].Labels[term.TopologyKey]; domain != "" && occupied[all[i].Name] {
-				taken[domain] = true
-			}
-		}
-	}
-	return taken, nil
+	return v.crowdedOut(ctx, p, all, left)
 }
