@@ -25,8 +25,6 @@ const (
 	shutdownPatience = 3 * time.Second
 	// hostPatience is how long after SIGTERM other nodes may say that they shut down too.
 	hostPatience = 2 * time.Second
-	// flushLimit is how long a drive that hangs is waited for.
-	flushLimit = 15 * time.Second
 )
 
 // shutdown flushes the volatile write caches when the whole node goes down, and not only the agent's pod.
@@ -41,8 +39,7 @@ type shutdown struct {
 func (s *shutdown) Start(ctx context.Context) error {
 	<-ctx.Done()
 	asked := time.Now()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushLimit)
-	defer cancel()
+	ctx = context.WithoutCancel(ctx)
 	volumes, err := s.exporter.ListVolatile(ctx)
 	if err == nil && (len(volumes) == 0 || !s.nodeGoesDown(ctx)) {
 		return nil

@@ -27,8 +27,12 @@ func (e *Exporter) ListVolatile(ctx context.Context) (map[types.UID][]v1alpha1.N
 	return all, err
 }
 
-// stragglerPatience is how long a step of the shutdown waits for further volumes before it goes on with those that it has.
-const stragglerPatience = time.Second
+const (
+	// stragglerPatience is how long a step of the shutdown waits for further volumes before it goes on with those that it has.
+	stragglerPatience = time.Second
+	// flushPatience is how long the shutdown waits while no volume gets any further.
+	flushPatience = 10 * time.Second
+)
 
 // paused is a volume whose hosts queue their I/O, unless it has an error.
 type paused struct {
@@ -43,11 +47,16 @@ type paused struct {
 // Volumes take each step together, since a thin pool then commits once for all of them. One that hangs is left behind, and
 // the others are recorded without it, because the agent may be killed.
 func (e *Exporter) FlushForShutdown(ctx context.Context, volumes map[types.UID][]v1alpha1.NVMeVolumeAttachment) (err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stalled := time.AfterFunc(flushPatience, cancel)
+	defer stalled.Stop()
 	began, ready, flushed := time.Now(), make(chan paused, len(volumes)), make(chan paused, len(volumes))
 	for volume, attachments := range volumes {
 		go func() {
 			p := paused{volume: volume}
 			p.device, p.cache, p.err = e.pause(ctx, volume, attachments)
+			stalled.Reset(flushPatience)
 			ready <- p
 		}()
 	}
@@ -57,6 +66,7 @@ func (e *Exporter) FlushForShutdown(ctx context.Context, volumes map[types.UID][
 				if p.err == nil {
 					p.err = e.caches.Host.Flush(p.device)
 				}
+				stalled.Reset(flushPatience)
 				flushed <- p
 			}()
 		}
@@ -74,7 +84,7 @@ func (e *Exporter) FlushForShutdown(ctx context.Context, volumes map[types.UID][
 		err, took = errors.Join(err, e.caches.Epoch.MarkFlushed(caches)), time.Since(began)
 	})
 	if left > 0 {
-		return errors.Join(err, fmt.Errorf("%d volumes do not answer, and the others took %s: %w", left, took.Round(time.Millisecond), ctx.Err()))
+		return errors.Join(err, fmt.Errorf("%d volumes do not answer, and the others took %s", left, took.Round(time.Millisecond)))
 	}
 	return err
 }

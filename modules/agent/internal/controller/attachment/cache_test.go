@@ -1,11 +1,15 @@
 package attachment_test
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/distort-io/distort/modules/agent/internal/agenttest"
 	"github.com/distort-io/distort/modules/agent/internal/agenttest/scenario"
@@ -111,4 +115,35 @@ func TestAHostGoesOnOnlyIfNoWriteCanHaveBeenLost(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAShutdownWaitsForAsLongAsVolumesAreFlushed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const count, each = 5, 6 * time.Second
+		w := scenario.NewWorld(t)
+		w.Node.Caches = &agenttest.Caches{Dir: t.TempDir(), Boot: "first", Sequence: "1", Fixed: true}
+		for i := range count {
+			p := w.Node.Partition(fmt.Sprint("pvc-", i), 4<<20)
+			w.Create(p)
+			w.AttachUniquely(p, scenario.Consumer)
+		}
+		a := w.Boot()
+		a.MustSettle()
+		var flushes atomic.Int64
+		w.Node.Caches.Flushing = func(string) error {
+			if n := flushes.Add(1); n < count {
+				<-time.After(time.Duration(n) * each)
+			} else {
+				<-t.Context().Done() // the last one hangs
+			}
+			return nil
+		}
+		volatile, err := a.Exporter.ListVolatile(t.Context())
+		w.Must(err)
+		began := time.Now()
+		err = a.Exporter.FlushForShutdown(t.Context(), volatile)
+		if took := time.Since(began); err == nil || !strings.HasPrefix(err.Error(), "1 volumes do not answer") || took > 40*time.Second {
+			t.Errorf("after %s: %v", took, err)
+		}
+	})
 }
