@@ -25,6 +25,8 @@ const (
 	shutdownPatience = 3 * time.Second
 	// hostPatience is how long after SIGTERM other nodes may say that they shut down too.
 	hostPatience = 2 * time.Second
+	// listLimit is how long a cache that has not synced yet is waited for.
+	listLimit = 15 * time.Second
 )
 
 // shutdown flushes the volatile write caches when the whole node goes down, and not only the agent's pod.
@@ -40,7 +42,9 @@ func (s *shutdown) Start(ctx context.Context) error {
 	<-ctx.Done()
 	asked := time.Now()
 	ctx = context.WithoutCancel(ctx)
-	volumes, err := s.exporter.ListVolatile(ctx)
+	listing, cancel := context.WithTimeout(ctx, listLimit)
+	defer cancel()
+	volumes, err := s.exporter.ListVolatile(listing)
 	if err == nil && (len(volumes) == 0 || !s.nodeGoesDown(ctx)) {
 		return nil
 	}
