@@ -25,7 +25,7 @@ linters:
       - {text: G104, source: '\.Close\(\)'}
       # udev's rules are for everybody to read, and the epoch is no secret.
       - {text: G302, path: host/durable/}
-      - {text: G306, path: node/udev/}
+      - {text: G306, path: node/host/udev/}
       # The jitter of a poll.
       - {text: G404, path: initiator/poll\.go}
 issues:

@@ -46,7 +46,7 @@ func TestInitiatorChurn(t *testing.T) {
 		subsystems = append(subsystems, fmt.Sprintf("nqn.2026-02.io.distort:churn-%d=tcp://%s:14430", i+1, node.Address()))
 	}
 	suite.RunInGuest(t, suite.Guest(t, l, layout.Consumers()[0]), suite.Program{
-		Module: "csi", Package: "./internal/node/initiator", Run: "^TestChurnOnTheRunningKernel$", Passes: []string{"TestChurnOnTheRunningKernel"},
+		Module: "csi", Package: "./internal/node/host/initiator", Run: "^TestChurnOnTheRunningKernel$", Passes: []string{"TestChurnOnTheRunningKernel"},
 		Env: []string{"DISTORT_TEST_CHURN=" + strings.Join(subsystems, " ")},
 	})
 	suite.Must(t, l.Panicked())

@@ -55,7 +55,7 @@ func TestFilesystems(t *testing.T) {
 		output(t, guest, "modprobe", "--", module)
 	}
 	suite.RunInGuest(t, guest, suite.Program{
-		Module: "csi", Package: "./internal/node/filesystem", Run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
+		Module: "csi", Package: "./internal/node/host/filesystem", Run: "^(TestOnTheRunningHost|TestExt4Size|TestMkfsTakesEveryAcceptedOption)$",
 		Passes: []string{"TestOnTheRunningHost/ext4", "TestOnTheRunningHost/xfs", "TestExt4Size", "TestMkfsTakesEveryAcceptedOption/ext4", "TestMkfsTakesEveryAcceptedOption/xfs"},
 	})
 }
@@ -64,7 +64,7 @@ func TestFilesystems(t *testing.T) {
 func TestReadOnlyLoopDevices(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
 	output(t, guest, "modprobe", "--", "loop")
-	suite.RunInGuest(t, guest, suite.Program{Module: "csi", Package: "./internal/node/loop", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}})
+	suite.RunInGuest(t, guest, suite.Program{Module: "csi", Package: "./internal/node/host/loop", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}})
 }
 
 // TestLUKS formats, opens, zeroes and expands with cryptsetup and dm-crypt.
@@ -72,7 +72,7 @@ func TestLUKS(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
 	output(t, guest, "modprobe", "--all", "--", "loop", "dm-crypt")
 	suite.RunInGuest(t, guest, suite.Program{
-		Module: "csi", Package: "./internal/node/luks", Run: "^TestOnTheRunningHost$",
+		Module: "csi", Package: "./internal/node/host/luks", Run: "^TestOnTheRunningHost$",
 		Passes: []string{"TestOnTheRunningHost/512", "TestOnTheRunningHost/4096"}, Env: []string{"DISTORT_TEST_LUKS=1"},
 	})
 }
@@ -82,7 +82,7 @@ func TestDeviceMapper(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
 	output(t, guest, "modprobe", "--all", "--", "loop", "dm-multipath", "dm-round-robin")
 	suite.RunInGuest(t, guest, suite.Program{
-		Module: "csi", Package: "./internal/node/devmapper", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_DEVMAPPER=1"},
+		Module: "csi", Package: "./internal/node/host/devmapper", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_DEVMAPPER=1"},
 	})
 }
 

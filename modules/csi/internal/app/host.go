@@ -8,18 +8,18 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/api/nodekey"
-	"github.com/distort-io/distort/modules/csi/internal/node/command"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/loop"
-	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
-	"github.com/distort-io/distort/modules/csi/internal/node/udev"
-	"github.com/distort-io/distort/modules/csi/internal/node/utab"
 )
 
 // Host is the machine that the Node service works on.

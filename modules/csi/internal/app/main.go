@@ -18,8 +18,8 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/command"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 )
 
 // Main runs the program until ctx ends and returns its exit code.

@@ -11,8 +11,8 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/command"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // fabricModules are the kernel's NVMe-oF initiator, and what encrypts volumes, queues their I/O and mirrors them.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/app"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator/initiatortest"
 )
 
 // Connections are made impatient when the node goes down, and left as

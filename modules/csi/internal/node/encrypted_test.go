@@ -9,10 +9,10 @@ import (
 
 	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 )
 
 const passphrase = "canary-passphrase"

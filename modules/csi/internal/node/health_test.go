@@ -13,10 +13,10 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem/filesystemtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator/initiatortest"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
 

@@ -24,7 +24,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 )
 
 // AttachmentRef names the NVMeVolumeAttachment that carries the record.

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem/filesystemtest"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce/formatoncetest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem/filesystemtest"
 	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sys/unix"
 )

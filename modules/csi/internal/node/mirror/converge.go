@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/detach"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // partingTime is how long a leg that was given up and still works may take to finish its I/O.

@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // drain returns when all I/O has ended that pods had begun before. Loading the same table would take only one call,

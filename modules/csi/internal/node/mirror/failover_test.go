@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // scenario begins with a whole volume that has data in each region.

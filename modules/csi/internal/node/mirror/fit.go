@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // checkFit reports why the joining replica cannot become a leg.

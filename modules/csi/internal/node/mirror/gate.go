@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // The top device is a gate. An error from below closes it, so that pods wait instead of getting that error: from a

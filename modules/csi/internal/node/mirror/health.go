@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // healthOf returns that of a mirror's legs, without the failed read by which a joining leg was blinded.

@@ -3,8 +3,8 @@ package mirror
 import (
 	"slices"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // This file simulates the device mapper of Linux 6.12: dm.c, dm-mpath.c, dm-raid1.c and dm-stats.c.

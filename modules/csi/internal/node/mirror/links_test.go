@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // links are a process as Links, whose Remove is not that of the Mapper.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // A drive returns its statistics after so many seconds.

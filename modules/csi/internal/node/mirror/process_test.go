@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
 
 // effectTime is what each effect of the plugin takes, so that the world can change between any two.

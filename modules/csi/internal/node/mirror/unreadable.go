@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // readSource reads a chunk from the members, and returns the blocks that none of them can read, by their offset

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // watchPeriod is how often the legs are observed while a change of the mirror waits.

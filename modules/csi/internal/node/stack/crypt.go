@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 )
 
 // crypt is the LUKS mapping of an encrypted volume. For any other it passes the device below on.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 )
 
 // locate returns what of the volume is mounted at a path. That is nothing at the staging path of a raw volume.

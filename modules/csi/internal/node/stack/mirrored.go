@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"github.com/distort-io/distort/modules/api/handle"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 )
 
 // mounted is what the layers files and nfs have in common: a mount at the staging path.

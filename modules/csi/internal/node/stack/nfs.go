@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 )
 
 // nfs is the only layer of a dataset. What it asks the server for follows from the volume's UID.

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/blockdev"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/loop"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 )
 
 // raw is the top of a raw block volume. Nothing is mounted at its staging path. Pods that may only

@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
 
 // replayOnce makes a volume fit for many readers. It is a copy, often of a filesystem

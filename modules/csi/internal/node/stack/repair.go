@@ -5,7 +5,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
 
 // Repair keeps a volume as its record says, beside any call about it. It returns why the stack has failed, or "".

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/google/go-cmp/cmp"
 )

@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/nodekey"
-	"github.com/distort-io/distort/modules/csi/internal/node/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
 
 // ErrMalformed: the map is not a publish context of this version.

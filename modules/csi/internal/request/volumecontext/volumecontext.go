@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mkfsoptions"
 )
 

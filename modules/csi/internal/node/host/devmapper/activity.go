@@ -1,0 +1,57 @@
+package devmapper
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+)
+
+// Activity is what a device has done since it was created. Flushes count as writes.
+type Activity struct {
+	// Reads, Writes and Discards are the requests that have ended.
+	Reads, Writes, Discards int64
+	BytesRead, BytesWritten int64
+	// Waited is the sum of the times that the reads and writes took.
+	Waited   time.Duration
+	InFlight int64
+}
+
+// Activity implements Mapper.
+func (l Linux) Activity(device blockdev.Number) (Activity, error) {
+	// The columns of Documentation/block/stat.rst.
+	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards = 0, 2, 3, 4, 6, 7, 8, 11
+	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "stat"))
+	if err != nil {
+		return Activity{}, err
+	}
+	var n []int64
+	for field := range strings.FieldsSeq(string(text)) {
+		if value, err := strconv.ParseInt(field, 10, 64); err == nil {
+			n = append(n, value)
+		}
+	}
+	if len(n) <= discards {
+		return Activity{}, fmt.Errorf("device %s has the statistics %q", device, text)
+	}
+	return Activity{
+		Reads: n[reads], Writes: n[writes], Discards: n[discards], BytesRead: n[sectorsRead] * sectorSize, BytesWritten: n[sectorsWritten] * sectorSize,
+		Waited: time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight],
+	}, nil
+}
+
+// WritesInFlight implements Mapper.
+func (l Linux) WritesInFlight(device blockdev.Number) (writes int64, _ error) {
+	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "inflight"))
+	if err != nil {
+		return 0, err
+	}
+	if _, err := fmt.Sscan(string(text), new(int64), &writes); err != nil {
+		return 0, fmt.Errorf("device %s has %q requests in flight: %w", device, text, err)
+	}
+	return writes, nil
+}

@@ -1,0 +1,163 @@
+// Package devmapper manages device-mapper devices that pass I/O on to other devices.
+package devmapper
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+)
+
+// Modules are the kernel modules that the targets need.
+var Modules = []string{"dm-multipath", "dm-round-robin"}
+
+// Target is what a device does with I/O. It is empty for a device without a table.
+type Target string
+
+// The targets.
+const (
+	// Linear passes I/O on, and errors back.
+	Linear Target = "linear"
+	// Multipath has Paths paths to the same device, and uses one at a time. A path fails at an error that another
+	// might not have; errors such as "no space" or a medium error are passed back. Without a path it queues all I/O.
+	// The kernel lets neither Linear nor Mirror replace it.
+	Multipath Target = "multipath"
+	// Gate is Multipath with one path. So the first error closes it, and all I/O then waits until it is reinstated.
+	Gate Target = "gate"
+	// Mirror writes to all its legs, and reads from the first that has not failed.
+	Mirror Target = "mirror"
+	// Dead fails all I/O. It is the kernel's multipath without a path, because its target "error" reports
+	// success for a flush. Earlier versions used that one, which is read as Dead too.
+	Dead Target = "dead"
+)
+
+// inKernel is the kernel's name of the target.
+func (t Target) inKernel() string {
+	if t == Dead || t == Gate {
+		return string(Multipath)
+	}
+	return string(t)
+}
+
+// Paths is how many the target Multipath has. It forbids the device below to retry, so I/O that is in flight when a
+// link is lost fails a path. On the next path that I/O waits in the device. So the kernel rides out this many
+// outages, less one, before a program has to reinstate the paths.
+const Paths = 8
+
+// Table is one target for the whole device.
+type Table struct {
+	Target Target
+	// Backing is zero for the targets Dead and Mirror.
+	Backing blockdev.Number
+	Mirror  MirrorTable
+	// Size is in bytes.
+	Size int64
+}
+
+// Device is a device of the device mapper.
+type Device struct {
+	// Name is the one that it was created with, and Path its device node.
+	Name, Path string
+	Number     blockdev.Number
+	Table
+	// FailedPaths and Queueing are the state of the targets Multipath and Gate.
+	FailedPaths int
+	Queueing    bool
+	MirrorStatus
+	// Suspended: it has no I/O in flight, and new I/O waits.
+	Suspended bool
+	// Interrupted: a Load has not finished, and has left its table beside the live one.
+	Interrupted bool
+}
+
+// Works reports whether the device has a table that can pass I/O on.
+func (d Device) Works() bool { return d.Target != "" && d.Target != Dead }
+
+// Node is the kernel's name, such as dm-3.
+func (d Device) Node() string { return filepath.Base(d.Path) }
+
+// Mapper has the effects; Linux is the real one.
+type Mapper interface {
+	// List returns the devices whose name has this prefix. It opens none, and does not wait for I/O.
+	List(prefix string) ([]Device, error)
+	// Create creates a device without a table.
+	Create(name string) error
+	// Load replaces the table in one step. It waits for I/O that has reached the backing device.
+	// I/O that is queued goes to the new table, and read-ahead that arrives meanwhile fails.
+	//
+	// If the process is killed during that wait, a Multipath or Gate has stopped queueing. A Mirror goes on
+	// working, but its next Load or Remove never returns.
+	Load(name string, t Table) error
+	// SetQueueing says whether the target Multipath queues I/O while it has no path, or fails it.
+	SetQueueing(name string, on bool) error
+	// Reinstate makes the target Multipath use its failed paths again.
+	Reinstate(d Device) error
+	// Hold fails all paths of a Multipath or Gate, so that new I/O waits in it.
+	Hold(d Device) error
+	// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
+	Suspend(name string) error
+	// Resume reports whether the device was still suspended. Paths that have failed stay so.
+	Resume(name string) (bool, error)
+	// IsOpen reports whether a process, a filesystem or another device has the device open, in any namespace.
+	IsOpen(n blockdev.Number) (bool, error)
+	// Activity reads the statistics of a device.
+	Activity(n blockdev.Number) (Activity, error)
+	// WritesInFlight includes flushes and discards.
+	WritesInFlight(blockdev.Number) (int64, error)
+	// CountWrites makes a device count writes over its whole size, unless it does. To begin, it waits for the I/O in flight.
+	CountWrites(d Device) error
+	// Writes and ClearWrites fail unless the device counts writes over its whole size.
+	Writes(d Device) (Writes, error)
+	ClearWrites(d Device) error
+	// Watch calls changed when a path or a mirror's leg has failed, and at some other times, until ctx ends.
+	Watch(ctx context.Context, changed func()) error
+	// Remove removes a device, or has the kernel do so when its last user is gone. No such device is success.
+	Remove(name string) error
+}
+
+const sectorSize = 512
+
+// parameters are the target's part of a table line. The mode bio is the only one that
+// stacks on a namespace with native multipath.
+func (t Table) parameters() string {
+	switch t.Target {
+	case Linear:
+		return t.Backing.String() + " 0"
+	case Mirror:
+		return t.Mirror.parameters()
+	case Dead:
+		return "2 queue_mode bio 0 0 0"
+	case Gate:
+		return t.queueParameters(1)
+	case Multipath:
+		return t.queueParameters(Paths)
+	}
+	return ""
+}
+
+func (t Table) queueParameters(paths int) string {
+	return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", paths)
+}
+
+// parse reads the target's parts of the lines that `dmsetup table` and `dmsetup status` show.
+func (d *Device) parse(table, status string) (err error) {
+	if d.Target == Mirror {
+		return d.parseMirror(table, status)
+	}
+	fields := strings.Fields(table)
+	at := slices.IndexFunc(fields, func(f string) bool { return strings.Contains(f, ":") })
+	if at < 0 {
+		d.Target = Dead
+		return nil
+	}
+	if strings.Count(table, "round-robin") == 1 {
+		d.Target = Gate
+	}
+	d.Queueing = slices.Contains(fields, "queue_if_no_path")
+	d.FailedPaths = strings.Count(status, " "+fields[at]+" F ")
+	d.Backing, err = blockdev.ParseNumber(fields[at])
+	return err
+}

@@ -1,0 +1,179 @@
+package devmapper_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper/devmappertest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+)
+
+const (
+	name = "distort-test"
+	size = 2 << 20
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// life is what the fake and the kernel have in common. failPath makes the device's paths fail, and
+// released is called when it has working ones again.
+func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failPath func(devmapper.Device), released func()) {
+	want := func(table devmapper.Table, queueing bool, failedPaths int) devmapper.Device {
+		t.Helper()
+		all, err := m.List(name)
+		if err != nil || len(all) != 1 || all[0].Table != table || all[0].Queueing != queueing || all[0].FailedPaths != failedPaths {
+			t.Fatalf("listed %+v, %v; want %+v, queueing %t, %d failed paths", all, err, table, queueing, failedPaths)
+		}
+		return all[0]
+	}
+	load := func(table devmapper.Table) devmapper.Device {
+		t.Helper()
+		must(t, m.Load(name, table))
+		return want(table, table.Target == devmapper.Multipath || table.Target == devmapper.Gate, 0)
+	}
+	must(t, m.Create(name))
+	want(devmapper.Table{}, false, 0)
+	if err := m.Create(name); !errors.Is(err, unix.EBUSY) {
+		t.Errorf("created twice: %v", err)
+	}
+	load(devmapper.Table{Target: devmapper.Linear, Backing: first, Size: size / 2})
+	d := load(devmapper.Table{Target: devmapper.Multipath, Backing: first, Size: size})
+	failPath(d)
+	want(d.Table, true, devmapper.Paths)
+	if err := m.Load(name, devmapper.Table{Target: devmapper.Linear, Backing: first, Size: size}); !errors.Is(err, unix.EINVAL) {
+		t.Errorf("a linear table in place of multipath: %v", err)
+	}
+	d = load(devmapper.Table{Target: devmapper.Multipath, Backing: second, Size: size})
+	released()
+	failPath(d)
+	must(t, m.Suspend(name))
+	if was, err := m.Resume(name); !was || err != nil {
+		t.Errorf("it was not suspended: %v", err)
+	}
+	want(d.Table, true, devmapper.Paths)
+	must(t, m.Reinstate(d))
+	released()
+	must(t, m.SetQueueing(name, false))
+	want(d.Table, false, 0)
+	for _, size := range []int64{size / 2, size} {
+		d = load(devmapper.Table{Target: devmapper.Gate, Backing: second, Size: size})
+		if err := m.ClearWrites(d); !errors.Is(err, devmapper.ErrNotCounted) {
+			t.Errorf("cleared the counters of %d bytes before they exist: %v", size, err)
+		}
+		must(t, errors.Join(m.CountWrites(d), m.CountWrites(d)))
+		mustHaveCounted(t, m, load(d.Table), make([]uint64, size>>20)...)
+	}
+	must(t, m.Hold(d))
+	want(d.Table, true, 1)
+	load(devmapper.Table{Target: devmapper.Dead, Size: size})
+	must(t, errors.Join(m.Remove(name), m.Remove(name)))
+	if all, err := m.List(name); err != nil || len(all) > 0 {
+		t.Errorf("left are %+v, %v", all, err)
+	}
+}
+
+func mustHaveCounted(t *testing.T, m devmapper.Mapper, d devmapper.Device, want ...uint64) {
+	t.Helper()
+	if w, err := m.Writes(d); err != nil || w.Area != 1<<20 || !slices.Equal(w.Counts, want) {
+		t.Errorf("the writes are %+v, %v; want %v", w, err, want)
+	}
+}
+
+func TestInMemory(t *testing.T) {
+	m := &devmappertest.Mapper{}
+	life(t, m, blockdev.Number{Major: 7}, blockdev.Number{Major: 7, Minor: 1}, func(devmapper.Device) { must(t, m.FailPaths(name, devmapper.Paths)) }, func() {})
+}
+
+func TestOnTheRunningHost(t *testing.T) {
+	if os.Getenv("DISTORT_TEST_DEVMAPPER") == "" {
+		t.Skip("needs root, dm-multipath and DISTORT_TEST_DEVMAPPER=1; the lab's suite conformance runs this test")
+	}
+	first, firstImage := loopDevice(t)
+	second, secondImage := loopDevice(t)
+	written := make(chan error, 1)
+	m := devmapper.Linux{Sys: "/sys", Dev: "/dev"}
+	life(t, m, first, second, func(d devmapper.Device) {
+		must(t, exec.Command("dmsetup", "message", name, "0", "fail_path", d.Backing.String()).Run())
+		dd := exec.Command("dd", "of="+d.Path, "bs=4096", "conv=sync,fsync", "oflag=direct")
+		dd.Stdin = strings.NewReader("queued")
+		must(t, dd.Start())
+		go func() { written <- dd.Wait() }()
+		must(t, exec.Command("sh", "-c", "until grep -q '[1-9]' /sys/block/"+d.Node()+"/inflight; do :; done").Run())
+	}, func() { must(t, <-written) })
+	for image, want := range map[string]bool{firstImage: false, secondImage: true} {
+		if content, err := os.ReadFile(image); err != nil || bytes.HasPrefix(content, []byte("queued")) != want {
+			t.Errorf("%s has the queued write: %t, %v", image, !want, err)
+		}
+	}
+	withIO(t, m, first)
+}
+
+// withIO checks what only a device that carries I/O can show.
+func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
+	must(t, errors.Join(m.Create(name), m.Load(name, devmapper.Table{Target: devmapper.Gate, Backing: backing, Size: size})))
+	defer func() { must(t, m.Remove(name)) }()
+	all, err := m.List(name)
+	must(t, err)
+	d := all[0]
+	must(t, m.CountWrites(d))
+	f, err := os.OpenFile(d.Path, os.O_WRONLY, 0)
+	must(t, err)
+	defer f.Close()
+	_, err = f.WriteAt(make([]byte, 4096), 1<<20)
+	must(t, errors.Join(err, f.Sync()))
+	mustHaveCounted(t, m, d, 0, 1)
+	if n, err := m.WritesInFlight(d.Number); err != nil || n != 0 {
+		t.Errorf("%d writes are in flight: %v", n, err)
+	}
+	if a, err := m.Activity(d.Number); err != nil || a.BytesWritten != 4096 || a.Writes == 0 {
+		t.Errorf("the activity is %+v, %v", a, err)
+	}
+	must(t, errors.Join(m.ClearWrites(d), exec.Command("blkdiscard", "-f", "-l", "65536", d.Path).Run()))
+	mustHaveCounted(t, m, d, 1, 0)
+
+	ctx, changed := context.WithCancel(t.Context())
+	defer changed()
+	var failing sync.WaitGroup
+	failing.Go(func() {
+		for ctx.Err() == nil && m.Hold(d) == nil && m.Reinstate(d) == nil {
+			<-time.After(10 * time.Millisecond)
+		}
+	})
+	must(t, m.Watch(ctx, changed))
+	failing.Wait()
+
+	must(t, m.Load(name, devmapper.Table{Target: devmapper.Dead, Size: size}))
+	if err := f.Sync(); !errors.Is(err, unix.EIO) {
+		t.Errorf("the flush of a dead device: %v", err)
+	}
+}
+
+func loopDevice(t *testing.T) (blockdev.Number, string) {
+	image := filepath.Join(t.TempDir(), "image")
+	must(t, os.WriteFile(image, make([]byte, size), 0o600))
+	out, err := exec.Command("losetup", "-f", "--show", "--", image).Output()
+	must(t, err)
+	path := strings.TrimSpace(string(out))
+	t.Cleanup(func() { must(t, exec.Command("losetup", "-d", path).Run()) })
+	number, err := filesystem.LinuxDevices{}.Number(path)
+	must(t, err)
+	return number, image
+}
