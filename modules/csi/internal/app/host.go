@@ -19,14 +19,16 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
 // Host is the machine that the Node service works on.
 type Host struct {
-	Initiator   stack.Initiator
+	Initiator   link.Initiator
 	Filesystems stack.Filesystems
-	Loops       stack.Loops
+	Loops       raw.Loops
 	Records     stack.Records
 	Crypt       luks.Host
 	Mapper      devmapper.Mapper
@@ -49,6 +51,7 @@ type Host struct {
 
 // LinuxHost is this machine.
 func LinuxHost(o Options, log logr.Logger) Host {
+	mapper := &devmapper.Linux{Sys: "/sys", Dev: "/dev"}
 	host := Host{
 		Initiator: initiator.New(initiator.Options{
 			MaxConnects: o.MaxConnects,
@@ -57,12 +60,12 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Filesystems: filesystem.New(filesystem.Options{}),
 		Loops:       loop.Linux{Sys: "/sys", Dev: "/dev"},
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
-		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev"},
+		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev", Mapper: mapper},
 		Keyring:     nodekey.KernelKeyring{},
-		Mapper:      devmapper.Linux{Sys: "/sys", Dev: "/dev"},
-		Quiesce:     quiesce.Linux{Mapper: devmapper.Linux{Dev: "/dev"}},
+		Mapper:      mapper,
+		Quiesce:     quiesce.Linux{Mapper: mapper},
 		Disks:       mirror.LinuxDisks{},
-		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, log) },
+		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
 		CanAuthenticate: initiator.CanAuthenticate,
 		Commands:        command.Exec{},
@@ -75,13 +78,13 @@ func LinuxHost(o Options, log logr.Logger) Host {
 }
 
 // prepareLinux logs what it cannot do. Volumes work without it, with less protection.
-func prepareLinux(ctx context.Context, o Options, log logr.Logger) (mapper bool) {
+func prepareLinux(ctx context.Context, o Options, mapper *devmapper.Linux, log logr.Logger) (usable bool) {
 	if o.RunDir != "" {
 		if err := udev.Install(filepath.Join(o.RunDir, "udev", "rules.d")); err != nil {
 			log.Error(err, "this node may activate md or LVM devices that it finds in volumes")
 		}
 	}
-	err := devmapper.Linux{Dev: "/dev"}.Check()
+	err := mapper.Check()
 	for _, module := range devmapper.Modules {
 		if err == nil && !hasModule(ctx, module) {
 			err = fmt.Errorf("the kernel has no module %s", module)

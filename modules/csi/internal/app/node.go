@@ -23,6 +23,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
@@ -58,7 +59,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	if err != nil {
 		return nil, err
 	}
-	keys, public := stack.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
+	keys, public := link.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
 	if host.CanAuthenticate() {
 		if keys.Own, err = nodekey.Open(filepath.Join(o.pluginDir(), "node.key")); err != nil {
 			return nil, err

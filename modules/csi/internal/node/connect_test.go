@@ -14,7 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/api/errortext"
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 )
 
 // fabric is the attachment and its agent.
@@ -37,7 +37,7 @@ func (h *host) newKey() *nodekey.Key {
 
 func authenticating(h *host) *fabric {
 	f := &fabric{host: h, targetKey: h.newKey()}
-	h.keys = stack.Keys{Own: h.newKey(), Exchange: f, Keyring: &nodekey.MemoryKeyring{}}
+	h.keys = link.Keys{Own: h.newKey(), Exchange: f, Keyring: &nodekey.MemoryKeyring{}}
 	f.published, f.hostKey = f.targetKey.Public(), h.keys.Own.Public()
 	f.reconcile()
 	return f

@@ -58,7 +58,7 @@ func (h *host) publishRawEncrypted() error {
 // mapping is the only one.
 func (h *host) mapping() luks.Mapping {
 	h.t.Helper()
-	all, err := h.crypt.List()
+	all, err := h.crypt.List("")
 	if err != nil || len(all) != 1 {
 		h.t.Fatalf("mappings %+v, %v; want one", all, err)
 	}
@@ -111,7 +111,7 @@ func TestNoKillOfAnUnstageLeavesAMapping(t *testing.T) {
 func TestAPodNeverSeesMoreOfARawVolumeThanIsZeroed(t *testing.T) {
 	check := func(t *testing.T, h *host) {
 		t.Helper()
-		all, _ := h.crypt.List()
+		all, _ := h.crypt.List("")
 		for _, m := range all {
 			if zeroed := h.crypt.Header(nqnOf(uid)).Zeroed; m.Usable() && m.Size > zeroed {
 				t.Errorf("the mapping has %d bytes, zeroed are %d", m.Size, zeroed)
@@ -217,7 +217,7 @@ func TestAPublishForALaterAttachmentUnlocksAgain(t *testing.T) {
 	publish.PublishContext = with(stage.PublishContext, "attachment-id", "eeeeeeee-0000-4000-8000-00000000000e")
 	_, err = h.server().NodePublishVolume(t.Context(), publish) // without the Secret, and after a restart
 	h.must(err)
-	all, _ := h.crypt.List()
+	all, _ := h.crypt.List("")
 	if now := all[len(all)-1]; len(all) != 1 || now.Backing == old.Backing || h.fs.Mounts()[0].Number != now.Number {
 		t.Errorf("mappings %+v, mounts %v", all, h.fs.Mounts())
 	}

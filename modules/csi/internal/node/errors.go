@@ -13,7 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
-	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
@@ -52,11 +52,11 @@ func code(err error) codes.Code {
 		return codes.Canceled
 	case is(context.DeadlineExceeded):
 		return codes.DeadlineExceeded
-	case is(stack.ErrNotHere):
+	case is(layer.ErrNotHere):
 		return codes.NotFound
-	case is(stack.ErrTooLarge):
+	case is(layer.ErrTooLarge):
 		return codes.OutOfRange
-	case is(stack.ErrConflict):
+	case is(layer.ErrConflict):
 		return codes.FailedPrecondition
 	case is(filesystem.ErrNotGrown):
 		// With this code alone kubelet starts a pod although its volume was not expanded.
@@ -74,7 +74,7 @@ func code(err error) codes.Code {
 		return codes.FailedPrecondition
 	case errors.As(err, &missing) && missing.Reason == initiator.OtherIdentity:
 		return codes.FailedPrecondition
-	case is(stack.ErrAway), is(initiator.ErrNotFound), is(initiator.ErrUnreachable), is(initiator.ErrRefused),
+	case is(layer.ErrAway), is(initiator.ErrNotFound), is(initiator.ErrUnreachable), is(initiator.ErrRefused),
 		is(initiator.ErrBusy), is(initiator.ErrTooSmall), is(formatonce.ErrRecord), is(filesystem.ErrServer):
 		return codes.Unavailable
 	case is(initiator.ErrChanged):

@@ -34,6 +34,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks/lukstest"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 )
@@ -65,7 +67,7 @@ type host struct {
 	noQueue  bool
 	api      api
 	marked   marked
-	keys     stack.Keys
+	keys     link.Keys
 	recorder *formatoncetest.Recorder
 	records  *records
 	dir      string
@@ -125,7 +127,7 @@ func newHost(t *testing.T) *host {
 	h.kernel.Fault, h.fs.Fault, h.loops.Fault, h.recorder.Fault = h.effect, h.effect, h.effect, h.effect
 	h.mapper.Fault = h.effect
 	h.mapper.InUse = func(n blockdev.Number) bool {
-		mappings, _ := h.crypt.List()
+		mappings, _ := h.crypt.List("")
 		return slices.ContainsFunc(h.fs.Mounts(), func(m filesystem.Mount) bool { return m.Number == n }) ||
 			slices.ContainsFunc(mappings, func(m luks.Mapping) bool { return m.Backing == n })
 	}
@@ -239,7 +241,7 @@ func (h *host) namespace() initiator.Device {
 	return d
 }
 
-var theVolume = stack.Volume{ID: volumeID(uid), UID: uid}
+var theVolume = layer.Volume{ID: volumeID(uid), UID: uid}
 
 // device is the one that pods use.
 func (h *host) device() initiator.Device {
@@ -406,7 +408,7 @@ func (h *host) wantNothing() {
 	if l, err := h.loops.List(uid); len(l) != 0 || err != nil {
 		h.t.Errorf("loop devices left: %v, %v", l, err)
 	}
-	if m, err := h.crypt.List(); len(m) != 0 || err != nil {
+	if m, err := h.crypt.List(""); len(m) != 0 || err != nil {
 		h.t.Errorf("mappings left: %v, %v", m, err)
 	}
 	if d, err := h.mapper.List(""); len(d) != 0 || err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
 
@@ -63,7 +64,7 @@ func New(o Options) (*Server, error) {
 }
 
 // change runs an RPC that changes a volume: one at a time, and in bounded time. It returns a gRPC status.
-func (s *Server) change(ctx context.Context, v stack.Volume, do func(context.Context, *stack.Stack) error) error {
+func (s *Server) change(ctx context.Context, v layer.Volume, do func(context.Context, *stack.Stack) error) error {
 	release, ok := s.busy.TryAcquire(v.ID)
 	if !ok {
 		return toStatus(refusef(codes.Aborted, "another operation on volume %s is running", v.ID))
@@ -73,7 +74,7 @@ func (s *Server) change(ctx context.Context, v stack.Volume, do func(context.Con
 }
 
 // inspect runs an RPC that may go on beside others about the volume.
-func (s *Server) inspect(ctx context.Context, v stack.Volume, do func(context.Context, *stack.Stack) error) error {
+func (s *Server) inspect(ctx context.Context, v layer.Volume, do func(context.Context, *stack.Stack) error) error {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	volume, err := s.host.Open(v)

@@ -13,22 +13,22 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
-	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
 type publishRequest struct {
-	stack.Volume
-	stage  stack.Request
-	target stack.Target
+	layer.Volume
+	stage  layer.Request
+	target layer.Target
 	// group is the pod's fsGroup, where kubelet leaves that to the driver.
 	group *int
 }
 
 type pathRequest struct {
-	stack.Volume
+	layer.Volume
 	path string
 }
 
@@ -43,7 +43,7 @@ type stageFields interface {
 }
 
 // parseStage reads how a volume is to be staged. Most classes name no Secret for a publish, which then needs none.
-func (s *Server) parseStage(req stageFields, needsSecret bool) (v stack.Volume, r stack.Request, err error) {
+func (s *Server) parseStage(req stageFields, needsSecret bool) (v layer.Volume, r layer.Request, err error) {
 	at, err := parsePathRequest(req.GetVolumeId(), "staging_target_path", req.GetStagingTargetPath())
 	if err != nil {
 		return v, r, err
@@ -75,7 +75,7 @@ func (s *Server) parsePublish(req *csi.NodePublishVolumeRequest) (r publishReque
 		return r, err
 	}
 	c := req.GetVolumeCapability()
-	r.target = stack.Target{
+	r.target = layer.Target{
 		Path: at.path, ReadOnly: r.stage.ReadOnly || req.GetReadonly(),
 		Only: c.GetAccessMode().GetMode() == csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER,
 	}
@@ -85,7 +85,7 @@ func (s *Server) parsePublish(req *csi.NodePublishVolumeRequest) (r publishReque
 
 // checkContext refuses a publish context that is not of this volume or not for this node.
 // All of it is derived, so a context of another volume cannot pass.
-func checkContext(nodeID string, v stack.Volume, c publishcontext.Context) error {
+func checkContext(nodeID string, v layer.Volume, c publishcontext.Context) error {
 	host, subsystem := identity.HostNQN(nodeID), v.NQN()
 	if unique := identity.AttachmentHostNQN(nodeID, c.AttachmentID); c.HostNQN == unique {
 		host = unique
@@ -127,18 +127,18 @@ func parsePathRequest(id, field, path string) (pathRequest, error) {
 
 // parseVolume accepts the handles of volumes; their grammar does not allow a
 // path.
-func parseVolume(id string) (stack.Volume, error) {
+func parseVolume(id string) (layer.Volume, error) {
 	if id == "" {
-		return stack.Volume{}, invalidf("volume_id is missing")
+		return layer.Volume{}, invalidf("volume_id is missing")
 	}
 	h, err := handle.Parse(id)
 	if err != nil {
-		return stack.Volume{}, invalidf("volume_id: %w", err)
+		return layer.Volume{}, invalidf("volume_id: %w", err)
 	}
 	if h.Kind != handle.NVMePartition && h.Kind != handle.Volume && h.Kind != handle.VolumeMirror {
-		return stack.Volume{}, invalidf("volume_id %q is the handle of a %s", id, h.Kind)
+		return layer.Volume{}, invalidf("volume_id %q is the handle of a %s", id, h.Kind)
 	}
-	return stack.Volume{ID: id, UID: h.UID}, nil
+	return layer.Volume{ID: id, UID: h.UID}, nil
 }
 
 // parsePlace reads the volume and the path of a request about a volume that is
@@ -179,26 +179,26 @@ func parsePath(field, path string) (string, error) {
 	return path, nil
 }
 
-func parseUse(c *csi.VolumeCapability, publish map[string]string) (stack.Request, error) {
+func parseUse(c *csi.VolumeCapability, publish map[string]string) (layer.Request, error) {
 	access, err := request.ParseCapability(c)
 	if err != nil {
-		return stack.Request{}, invalidf("volume_capability: %w", err)
+		return layer.Request{}, invalidf("volume_capability: %w", err)
 	}
-	u := stack.Request{
+	u := layer.Request{
 		Block: access.Type == v1alpha1.AccessBlock, FSType: filesystem.Type(access.Filesystem),
 		MountFlags: c.GetMount().GetMountFlags(), ReadOnly: access.Mode == v1alpha1.ReadOnlyMany,
 	}
 	if _, err := parseGroup(c.GetMount().GetVolumeMountGroup()); err != nil {
-		return stack.Request{}, err
+		return layer.Request{}, err
 	}
 	if len(publish) == 0 {
-		return stack.Request{}, invalidf("publish_context is missing")
+		return layer.Request{}, invalidf("publish_context is missing")
 	}
 	if u.Publish, err = publishcontext.Decode(publish); err != nil {
-		return stack.Request{}, invalidf("publish_context: %w", err)
+		return layer.Request{}, invalidf("publish_context: %w", err)
 	}
 	if _, err := access.Over(u.Publish.IsNFS()); err != nil {
-		return stack.Request{}, invalidf("volume_capability: %w", err)
+		return layer.Request{}, invalidf("volume_capability: %w", err)
 	}
 	u.FSType = cmp.Or(u.FSType, u.Publish.Filesystem)
 	if u.Publish.IsNFS() {
@@ -206,7 +206,7 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (stack.Request
 	}
 	// Checked again when the filesystem turns out to be another.
 	if _, err := filesystem.ParseMountOptions(cmp.Or(u.FSType, u.Publish.Recorded.Type, filesystem.Ext4), u.MountFlags); err != nil {
-		return stack.Request{}, invalidf("mount_flags: %w", err)
+		return layer.Request{}, invalidf("mount_flags: %w", err)
 	}
 	return u, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 // NodeStageVolume connects the volume, proves that the device is the volume,
@@ -22,7 +23,7 @@ func (s *Server) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRe
 	err = s.change(ctx, v, func(ctx context.Context, volume *stack.Stack) error {
 		err := volume.Stage(ctx, r)
 		// What somebody else has connected, or staged in another way, is not this call's to take back.
-		if err != nil && final(code(err)) && !errors.Is(err, initiator.ErrForeign) && !errors.Is(err, stack.ErrConflict) {
+		if err != nil && final(code(err)) && !errors.Is(err, initiator.ErrForeign) && !errors.Is(err, layer.ErrConflict) {
 			volume.Undo(ctx)
 		}
 		return err

@@ -30,14 +30,14 @@ type State struct {
 	Portals []initiator.Portal
 }
 
-// Client implements stack.Attachments.
+// Client implements link.Attachments.
 type Client struct {
 	// Client reads from the API server.
 	Client            client.Client
 	Namespace, NodeID string
 }
 
-// Get implements stack.Attachments. An empty attachmentID stands for any attachment to this node.
+// Get implements link.Attachments. An empty attachmentID stands for any attachment to this node.
 func (c Client) Get(ctx context.Context, volumeUID, attachmentID string) (State, error) {
 	for _, name := range []string{identity.AttachmentName(volumeUID), identity.SharedAttachmentName(volumeUID, c.NodeID)} {
 		var a v1alpha1.NVMeVolumeAttachment
@@ -67,12 +67,12 @@ func StateOf(a *v1alpha1.NVMeVolumeAttachment) State {
 	return s
 }
 
-// AcceptLoss implements stack.Attachments.
+// AcceptLoss implements link.Attachments.
 func (c Client) AcceptLoss(ctx context.Context, ref formatonce.AttachmentRef, cache string) error {
 	return patchStatus(ctx, c.Client, ref, map[string]any{"acceptedLoss": cache})
 }
 
-// ReportFailure implements stack.Attachments.
+// ReportFailure implements link.Attachments.
 func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, message string) error {
 	runes := []rune(message)
 	failure := v1alpha1.StageFailure{Message: string(runes[:min(len(runes), v1alpha1.MaxStageFailure)]), Time: metav1.Now()}
@@ -109,4 +109,15 @@ func patchStatus(ctx context.Context, c client.Client, ref formatonce.Attachment
 		return fmt.Errorf("write the status of NVMeVolumeAttachment %s: %w", ref.Name, err)
 	}
 	return nil
+}
+
+// End says why no I/O of the attachment may land any more, or "".
+func (a State) End() string {
+	switch {
+	case a.Ended:
+		return "its attachment has ended"
+	case a.LostCache != "":
+		return "its storage node was restarted uncleanly, and may have lost writes that were not flushed"
+	}
+	return ""
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 )
 
-// Keys implements stack.KeyExchange. Its client reads from the API server.
+// Keys implements link.KeyExchange. Its client reads from the API server.
 type Keys struct{ Client client.Client }
 
-// Exchange implements stack.KeyExchange.
+// Exchange implements link.KeyExchange.
 func (k Keys) Exchange(ctx context.Context, ref formatonce.AttachmentRef, own string) (target string, known bool, err error) {
 	var a v1alpha1.NVMeVolumeAttachment
 	if err := k.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, &a); err != nil {

@@ -71,7 +71,7 @@ type Link struct {
 	Refuses bool
 }
 
-// Links connect legs; package stack has the real ones.
+// Links connect legs; package link has the real ones.
 type Links interface {
 	// Observe sends no I/O, and cannot hang.
 	Observe(Leg) (Link, error)

@@ -120,6 +120,11 @@ func (p *process) List(prefix string) (found []devmapper.Device, err error) {
 	return found, err
 }
 
+func (p *process) Survey(...string) (devmapper.Devices, error) {
+	all, err := p.List("")
+	return devmapper.Sorted(all), err
+}
+
 func (p *process) Create(name string) error {
 	return p.effect("create", func() error {
 		if p.kernel.named(name) != nil {

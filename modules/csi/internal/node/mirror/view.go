@@ -79,25 +79,19 @@ func (m *Mirrors) Idle() bool {
 }
 
 // Symptoms returns a text for each mirror that this node has or holds. It changes whenever Repair may have work.
-// It must be called every few seconds, since it also measures how fast the legs are. The fronts are among
-// queues. ofLeg returns the symptoms of a leg's link, and its queue if it has a path that serves.
-func (m *Mirrors) Symptoms(queues []devmapper.Device, ofLeg func(Leg) (string, devmapper.Device)) (map[handle.Handle]string, error) {
+// It must be called every few seconds, since it also measures how fast the legs are.
+// ofLeg returns the symptoms of a leg's link, and its queue if it has a path that serves.
+func (m *Mirrors) Symptoms(all devmapper.Devices, ofLeg func(Leg) (string, devmapper.Device)) map[handle.Handle]string {
 	found := map[handle.Handle]string{}
 	for h, o := range m.Objects.Held() {
 		found[h] = "version " + o.ResourceVersion
 	}
-	volumes := m.all()
-	if len(volumes) == 0 {
-		return found, nil
-	}
-	all, err := m.Mapper.List(Prefix)
-	all = append(all, queues...)
-	for _, v := range volumes {
+	for _, v := range m.all() {
 		if s := v.state.Load(); s != nil {
-			found[v.Handle] += "; " + v.symptoms(s, s.pick(all), ofLeg)
+			found[v.Handle] += "; " + v.symptoms(s, s.pick(slices.Concat(all.With(s.Top), all.With(s.top()))), ofLeg)
 		}
 	}
-	return found, err
+	return found
 }
 
 func (v *volume) symptoms(s *state, all devices, ofLeg func(Leg) (string, devmapper.Device)) string {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 const (
@@ -26,10 +26,10 @@ const (
 
 // Host has the stacks; stack.Host is one.
 type Host interface {
-	Symptoms() (map[stack.Volume]string, error)
+	Symptoms() (map[layer.Volume]string, error)
 	Changes(ctx context.Context) <-chan struct{}
-	Repair(ctx context.Context, v stack.Volume) (failure string, err error)
-	ReportFailure(ctx context.Context, v stack.Volume, failure string) error
+	Repair(ctx context.Context, v layer.Volume) (failure string, err error)
+	ReportFailure(ctx context.Context, v layer.Volume, failure string) error
 	MarkMounts()
 }
 
@@ -51,7 +51,7 @@ func Run(ctx context.Context, host Host, log logr.Logger) {
 	ticker := time.NewTicker(tick)
 	defer ticker.Stop()
 	changes := host.Changes(ctx)
-	volumes, lastError, marked := map[stack.Volume]*watched{}, "", time.Time{}
+	volumes, lastError, marked := map[layer.Volume]*watched{}, "", time.Time{}
 	for {
 		if time.Since(marked) >= wellPause {
 			host.MarkMounts() // kubelet makes mounts of its own for a subPath
@@ -65,7 +65,7 @@ func Run(ctx context.Context, host Host, log logr.Logger) {
 			log.Error(err, "some staged volumes cannot be monitored")
 		}
 		known := volumes
-		volumes = make(map[stack.Volume]*watched, len(symptoms))
+		volumes = make(map[layer.Volume]*watched, len(symptoms))
 		for v, now := range symptoms {
 			w := known[v]
 			if w == nil {
@@ -118,7 +118,7 @@ func (w *watched) begin(symptoms string) bool {
 	return true
 }
 
-func (w *watched) repair(ctx context.Context, host Host, v stack.Volume, log logr.Logger) {
+func (w *watched) repair(ctx context.Context, host Host, v layer.Volume, log logr.Logger) {
 	defer w.Unlock()
 	defer func() { w.due = time.Now().Add(w.pause) }()
 	limited, cancel := context.WithTimeout(ctx, timeout)

@@ -12,7 +12,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
-	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 // host has one volume that the test changes, beside one whose repair hangs.
@@ -25,13 +25,13 @@ type host struct {
 	changes           chan struct{}
 }
 
-func (h *host) Symptoms() (map[stack.Volume]string, error) {
+func (h *host) Symptoms() (map[layer.Volume]string, error) {
 	h.Lock()
 	defer h.Unlock()
-	return map[stack.Volume]string{{ID: "a"}: h.symptoms, {ID: "hangs"}: "no live path"}, nil
+	return map[layer.Volume]string{{ID: "a"}: h.symptoms, {ID: "hangs"}: "no live path"}, nil
 }
 
-func (h *host) Repair(ctx context.Context, v stack.Volume) (string, error) {
+func (h *host) Repair(ctx context.Context, v layer.Volume) (string, error) {
 	if v.ID == "hangs" {
 		<-ctx.Done()
 		return "", ctx.Err()
@@ -42,7 +42,7 @@ func (h *host) Repair(ctx context.Context, v stack.Volume) (string, error) {
 	return h.failure, nil
 }
 
-func (h *host) ReportFailure(_ context.Context, _ stack.Volume, failure string) error {
+func (h *host) ReportFailure(_ context.Context, _ layer.Volume, failure string) error {
 	h.Lock()
 	defer h.Unlock()
 	if h.refusal == nil {

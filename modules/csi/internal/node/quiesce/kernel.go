@@ -34,7 +34,7 @@ type Kernel interface {
 }
 
 // Linux is the Kernel of this machine.
-type Linux struct{ Mapper devmapper.Linux }
+type Linux struct{ Mapper devmapper.Mapper }
 
 // FIFREEZE and FITHAW of linux/fs.h.
 const freezeRequest, thawRequest = 0xc0045877, 0xc0045878

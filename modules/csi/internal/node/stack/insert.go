@@ -3,11 +3,10 @@ package stack
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
@@ -18,11 +17,11 @@ import (
 //	after:   fabric → the leg's queue → mirror → queue, as the front → …
 
 // insertMirror does that for a stack that works. It is called with the lock of the link.
-func (s *Stack) insertMirror(ctx context.Context, st *State) error {
+func (s *Stack) insertMirror(ctx context.Context, st *layer.State) error {
 	if s.replicated || s.dataset || !s.staged() || st.Away != nil || st.Failure != "" {
 		return nil //nolint:nilerr // a connection that is away is repaired first
 	}
-	err := s.mirrors.Insert(ctx, s.handle(), s.record.AttachmentID, patient(s.record.Params), st.queue.Name)
+	err := s.mirrors.Insert(ctx, s.Handle(), s.record.AttachmentID, patient(s.record.Params), st.Queue.Name)
 	if s.underMirror(s.record).Mirrored {
 		err = errors.Join(err, s.save(s.record))
 	}
@@ -39,10 +38,7 @@ func patient(p initiator.Params) initiator.Params {
 
 // underMirror removes the connection from the record of a stack that has a mirror.
 func (s *Stack) underMirror(r staging.Record) staging.Record {
-	if s.leg {
-		return r
-	}
-	if r.Mirrored = r.Mirrored || s.CreatedAsMirror() || s.mirrors.Front(s.handle(), r.AttachmentID) != ""; r.Mirrored {
+	if r.Mirrored = r.Mirrored || s.CreatedAsMirror() || s.mirrors.Front(s.Handle(), r.AttachmentID) != ""; r.Mirrored {
 		r.Identity, r.Portals, r.TargetKey, r.TLS, r.Params = initiator.Identity{}, nil, "", false, patient(r.Params)
 	}
 	return r
@@ -56,53 +52,18 @@ func (s *Stack) followMirror(ctx context.Context) (err error) {
 		return nil
 	}
 	if same := s.record.AttachmentID == p.AttachmentID; !s.replicated || !same {
-		held, unknown := s.mirrors.Holds(ctx, s.handle(), p.AttachmentID)
+		held, unknown := s.mirrors.Holds(ctx, s.Handle(), p.AttachmentID)
 		if unknown == nil && !held {
 			return nil
 		}
 		// What is there already gets its mirror from the monitor.
-		if st, err := s.Observe(); err != nil || !s.replicated && st.exists() && !s.outdated(st) {
+		if st, err := s.Observe(); err != nil || !s.replicated && st.Exists() && !s.outdated(st) {
 			return err
 		}
 		if unknown != nil {
-			return errorf(ErrAway, "it is not known whether volume %s has a mirror: %v", s.ID, unknown)
+			return layer.Errorf(layer.ErrAway, "it is not known whether volume %s has a mirror: %v", s.ID, unknown)
 		}
 	}
-	p.Attachment = formatonce.AttachmentRef{Namespace: p.Attachment.Namespace, Name: s.handle().Name, UID: p.AttachmentID, Mirror: true}
+	p.Attachment = formatonce.AttachmentRef{Namespace: p.Attachment.Namespace, Name: s.Handle().Name, UID: p.AttachmentID, Mirror: true}
 	return nil
-}
-
-// front is the queue that a stack had before it got its mirror. Any other stack with a mirror has none.
-type front struct{ queue }
-
-// observe adds a front that has lost its mirror, too.
-func (f front) observe(st *State) error {
-	all, err := f.list()
-	if i := slices.IndexFunc(all, devmapper.Device.Works); i >= 0 {
-		st.queue, st.blocks = all[i], append(st.blocks, initiator.Block{Name: all[i].Node(), Number: all[i].Number})
-	} else {
-		st.failIfEnded(all)
-	}
-	return err
-}
-
-func (f front) up(_ context.Context, st *State) error {
-	if st.queue.Name != "" && !st.namespace.Is(st.queue.Number) {
-		// Its I/O must never reach a later mirror, which may lack writes that it has acknowledged.
-		return errorf(ErrAway, "%s does not lead to the mirror of volume %s", st.queue.Node(), f.ID)
-	}
-	return nil
-}
-
-func (f front) expand(ctx context.Context, st *State, _ int64) error { return f.up(ctx, st) }
-
-// repair ends the front with its mirror, since its I/O would wait for ever.
-func (f front) repair(ctx context.Context, st *State) (*State, error) {
-	if f.mirrors.Front(f.handle(), f.record.AttachmentID) == st.queue.Name || !f.found {
-		return st, nil
-	}
-	if err := f.down(ctx); err != nil {
-		return nil, err
-	}
-	return f.Observe()
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 // locate returns what of the volume is mounted at a path. That is nothing at the staging path of a raw volume.
@@ -14,27 +15,15 @@ func (s *Stack) locate(path string) (filesystem.Mount, error) {
 	case err != nil, len(mounts) == 0 && s.block && s.path == path:
 		return filesystem.Mount{}, err
 	case len(mounts) == 0:
-		return filesystem.Mount{}, errorf(ErrNotHere, "volume %s is not at %s", s.ID, path)
+		return filesystem.Mount{}, layer.Errorf(layer.ErrNotHere, "volume %s is not at %s", s.ID, path)
 	}
 	m := mounts[len(mounts)-1]
-	if s.block, s.dataset = m.DeviceNode() != "", s.servedAt(m); !s.block {
-		if err := s.checkOwner(path, m); err != nil {
-			return m, errorf(ErrNotHere, "volume %s is not at %s: %v", s.ID, path, err)
+	if s.block, s.dataset = m.DeviceNode() != "", s.ServedAt(m); !s.block {
+		if err := s.mounts().CheckOwner(path, m); err != nil {
+			return m, layer.Errorf(layer.ErrNotHere, "volume %s is not at %s: %v", s.ID, path, err)
 		}
 	}
 	return m, nil
-}
-
-// checkShows refuses a mount of another device than the volume's present one.
-func (s *Stack) checkShows(st *State, m filesystem.Mount) error {
-	if m.Path == "" {
-		return nil
-	}
-	shows, err := s.shows(st, m)
-	if err == nil && !shows {
-		err = errorf(ErrConflict, "%s is mounted from a stale device of volume %s (current device: %s %s): %s", m.Path, s.ID, st.Device.Name, st.Device.Number, m)
-	}
-	return err
 }
 
 // Expand waits until the volume at a path has at least so many bytes, has every layer follow, and returns the
@@ -44,34 +33,26 @@ func (s *Stack) Expand(ctx context.Context, path string, atLeast, limit int64) (
 	if err != nil || s.dataset {
 		return atLeast, err
 	}
-	var st *State
-	expand := func(layers []layer) (err error) {
-		for _, l := range layers {
-			if err == nil {
-				err = l.expand(ctx, st, atLeast)
-			}
-		}
-		return err
-	}
+	var st *layer.State
 	err = s.withLink(ctx, func() (err error) {
 		if st, err = s.Observe(); err != nil {
 			return err
 		}
-		return expand(s.link())
+		return s.link().Expand(ctx, st, atLeast)
 	})
-	if upper := s.upper(); err == nil {
-		err = expand(upper[:len(upper)-1])
+	if err == nil {
+		err = s.crypt().Expand(ctx, st, atLeast)
 	}
 	if err == nil {
-		err = s.checkShows(st, m)
+		err = s.mounts().CheckShows(st, m)
 	}
 	if err != nil {
 		return 0, err
 	}
 	if limit > 0 && st.Device.Size > limit {
-		return 0, errorf(ErrTooLarge, "volume %s has %d bytes, limit_bytes is %d", s.ID, st.Device.Size, limit)
+		return 0, layer.Errorf(layer.ErrTooLarge, "volume %s has %d bytes, limit_bytes is %d", s.ID, st.Device.Size, limit)
 	}
-	return st.Device.Size, s.top().expand(ctx, st, atLeast)
+	return st.Device.Size, s.top().Expand(ctx, st, atLeast)
 }
 
 // Usage reports how full the filesystem at a path is. For a raw volume it has only the total of bytes.
@@ -81,7 +62,7 @@ func (s *Stack) Usage(ctx context.Context, path string) (u filesystem.Usage, blo
 		return u, false, err
 	}
 	if !s.block {
-		u, err = s.usage(ctx, m.Path)
+		u, err = s.mounted().Usage(ctx, m.Path)
 		return u, false, err
 	}
 	st, err := s.Observe()
@@ -92,12 +73,12 @@ func (s *Stack) Usage(ctx context.Context, path string) (u filesystem.Usage, blo
 		return u, true, st.Away
 	}
 	u.Bytes.Total = st.Device.Size
-	return u, true, s.checkShows(st, m)
+	return u, true, s.mounts().CheckShows(st, m)
 }
 
 // Health reports what is wrong with the volume. Either path may be empty. It asks only a filesystem that
 // should be well, and cannot hang on a device that is not.
-func (s *Stack) Health(ctx context.Context, stagingPath, targetPath string) ([]Finding, error) {
+func (s *Stack) Health(ctx context.Context, stagingPath, targetPath string) ([]layer.Finding, error) {
 	if stagingPath != "" {
 		s.path = stagingPath
 	}
@@ -108,19 +89,19 @@ func (s *Stack) Health(ctx context.Context, stagingPath, targetPath string) ([]F
 			return nil, err
 		}
 	}
-	s.dataset = s.dataset || slices.ContainsFunc(targets, s.servedAt)
+	s.dataset = s.dataset || slices.ContainsFunc(targets, s.ServedAt)
 	st, err := s.Observe()
 	if err != nil {
 		return nil, err
 	}
-	if !s.found && !st.exists() && len(targets) == 0 {
-		return nil, errorf(ErrNotHere, "volume %s is neither staged nor connected on node %s", s.ID, s.NodeID)
+	if !s.found && !st.Exists() && len(targets) == 0 {
+		return nil, layer.Errorf(layer.ErrNotHere, "volume %s is neither staged nor connected on node %s", s.ID, s.NodeID)
 	}
 	for _, m := range targets {
-		if shows, err := s.shows(st, m); err != nil {
+		if shows, err := s.mounts().Shows(st, m); err != nil {
 			return nil, err
 		} else if st.Away == nil && !shows {
-			st.lost(m)
+			st.FindLost(m)
 		}
 	}
 	s.ask(ctx, st, false)

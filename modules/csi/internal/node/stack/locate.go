@@ -6,17 +6,18 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 // Locate implements quiesce.Stacks. It asks the storage first, since a flush that waits for it cannot be interrupted.
 func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.Target, _ error) {
-	s, err := h.Open(Volume{ID: volume.String(), UID: volume.UID})
+	s, err := h.Open(layer.Volume{ID: volume.String(), UID: volume.UID})
 	if err != nil {
 		return none, err
 	}
 	st, err := s.Observe()
 	switch {
-	case err != nil, !s.found && !s.unreadable && !st.exists():
+	case err != nil, !s.found && !s.unreadable && !st.Exists():
 		return none, err
 	case !s.staged():
 		return none, errors.New("the volume is not completely staged")
@@ -27,9 +28,9 @@ func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.T
 		return none, err
 	}
 	if !s.block {
-		return quiesce.Target{Path: st.mount.Path, Number: st.mount.Number}, nil
+		return quiesce.Target{Path: st.Mount.Path, Number: st.Mount.Number}, nil
 	}
-	mapping := st.queue.Name
+	mapping := st.Queue.Name
 	if mapping == "" && s.replicated {
 		view, err := s.mirrors.Observe(volume)
 		if mapping = view.Top.Name; err != nil {

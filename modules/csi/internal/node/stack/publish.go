@@ -3,19 +3,13 @@ package stack
 import (
 	"context"
 	"slices"
-)
 
-// Target is where a pod gets the volume.
-type Target struct {
-	Path     string
-	ReadOnly bool
-	// Only: the volume may have no other target.
-	Only bool
-}
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+)
 
 // Publish shows the staged volume at a target. It stages the volume again if its stack has failed or is
 // of an earlier attachment: kubelet has not seen either happen, and so does not ask for that.
-func (s *Stack) Publish(ctx context.Context, r Request, t Target) error {
+func (s *Stack) Publish(ctx context.Context, r layer.Request, t layer.Target) error {
 	if err := s.checkStaged(r); err != nil {
 		return err
 	}
@@ -41,32 +35,32 @@ func (s *Stack) Publish(ctx context.Context, r Request, t Target) error {
 		return err
 	}
 	defer s.MarkMounts()
-	return s.top().publish(ctx, st, t)
+	return s.top().Publish(ctx, st, t)
 }
 
-func (s *Stack) checkStaged(r Request) error {
+func (s *Stack) checkStaged(r layer.Request) error {
 	switch {
 	case s.unreadable:
 		return nil
 	case !s.staged() && !s.record.Supersedes && (!s.found || s.record.AttachmentID == r.Publish.AttachmentID):
-		return errorf(ErrConflict, "volume %s is not staged", s.ID)
+		return layer.Errorf(layer.ErrConflict, "volume %s is not staged", s.ID)
 	case s.path != r.StagingPath:
-		return errorf(ErrConflict, "volume %s is staged at %s, not at %s", s.ID, s.path, r.StagingPath)
+		return layer.Errorf(layer.ErrConflict, "volume %s is staged at %s, not at %s", s.ID, s.path, r.StagingPath)
 	case s.block != r.Block:
-		return errorf(ErrConflict, "volume %s is staged with block access %t, asked to publish with %t", s.ID, s.block, r.Block)
+		return layer.Errorf(layer.ErrConflict, "volume %s is staged with block access %t, asked to publish with %t", s.ID, s.block, r.Block)
 	}
 	return nil
 }
 
 // complete reports whether every layer of the request is there.
-func (s *Stack) complete(st *State) bool {
+func (s *Stack) complete(st *layer.State) bool {
 	if s.block {
-		return len(st.blocks) > 0 && (st.encrypted || !s.request.Publish.Encrypted)
+		return len(st.Blocks) > 0 && (st.Encrypted || !s.request.Publish.Encrypted)
 	}
-	return st.atPath
+	return st.AtPath
 }
 
-func (s *Stack) checkOnlyTarget(st *State, t Target) error {
+func (s *Stack) checkOnlyTarget(st *layer.State, t layer.Target) error {
 	if !t.Only {
 		return nil
 	}
@@ -74,23 +68,23 @@ func (s *Stack) checkOnlyTarget(st *State, t Target) error {
 	if err != nil || len(here) > 0 {
 		return err
 	}
-	others, err := s.pods(st)
+	others, err := s.mounts().Pods(st, s.path)
 	if len(others) > 0 {
-		return errorf(ErrConflict, "volume %s has a single writer and is published at %s", s.ID, others[0].Path)
+		return layer.Errorf(layer.ErrConflict, "volume %s has a single writer and is published at %s", s.ID, others[0].Path)
 	}
 	return err
 }
 
 // Unpublish unmounts a target and removes it. The path itself is never read: on a dead filesystem that fails.
 func (s *Stack) Unpublish(ctx context.Context, path string) error {
-	mounts, err := s.ownMountsAt(path)
+	mounts, err := s.mounts().OwnAt(path)
 	if err != nil {
 		return err
 	}
 	unmount := s.Filesystems.Unmount
 	// Once the staging path is abandoned, or remounted, this may be the last mount of the old session.
-	if slices.ContainsFunc(mounts, s.servedAt) && s.silent(ctx, path) {
-		if a, _ := s.askAttachment(ctx); a.Ended {
+	if slices.ContainsFunc(mounts, s.ServedAt) && s.mounted().Silent(ctx, path) {
+		if s.askAttachment(ctx).Ended {
 			unmount = s.Filesystems.Abandon
 		}
 	}

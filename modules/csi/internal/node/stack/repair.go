@@ -6,12 +6,14 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 )
 
 // Repair keeps a volume as its record says, beside any call about it. It returns why the stack has failed, or "".
-func (h *Host) Repair(ctx context.Context, v Volume) (failure string, err error) {
+func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err error) {
 	s := &Stack{Host: h, Volume: v}
-	var st *State
+	var st *layer.State
 	err = s.withLink(ctx, func() (err error) {
 		// Only under the lock is the record that of the present layers.
 		if s, err = h.Open(v); err == nil && (s.found || s.replicated) {
@@ -29,19 +31,19 @@ func (h *Host) Repair(ctx context.Context, v Volume) (failure string, err error)
 	}
 	if s.block && st.Away == nil {
 		// kubelet expands no volume on a node where pods only read it.
-		err = raw{s}.expand(ctx, st, 0)
+		err = s.raw().Expand(ctx, st, 0)
 	}
 	return st.Failure, err
 }
 
 // ReportFailure has an event on the claim say why a stack has failed. An attachment that has ended takes no report.
-func (h *Host) ReportFailure(ctx context.Context, v Volume, failure string) error {
+func (h *Host) ReportFailure(ctx context.Context, v layer.Volume, failure string) error {
 	s, err := h.Open(v)
 	if err != nil || !s.found {
 		return err
 	}
 	if s.replicated {
-		return h.mirrors.ReportFailure(ctx, v.handle(), s.record.AttachmentID, failure)
+		return h.mirrors.ReportFailure(ctx, v.Handle(), s.record.AttachmentID, failure)
 	}
 	a, err := h.Attachments.Get(ctx, v.UID, s.record.AttachmentID)
 	if err != nil || a.Ended {
@@ -51,7 +53,7 @@ func (h *Host) ReportFailure(ctx context.Context, v Volume, failure string) erro
 }
 
 // examine repairs the link of a finished stage, and asks its filesystem how it is.
-func (s *Stack) examine(ctx context.Context, thorough bool) (*State, error) {
+func (s *Stack) examine(ctx context.Context, thorough bool) (*layer.State, error) {
 	st, err := s.repairLink(ctx)
 	if err == nil && s.staged() {
 		s.ask(ctx, st, thorough)
@@ -59,7 +61,7 @@ func (s *Stack) examine(ctx context.Context, thorough bool) (*State, error) {
 	return st, err
 }
 
-func (s *Stack) repairLink(ctx context.Context) (st *State, err error) {
+func (s *Stack) repairLink(ctx context.Context) (st *layer.State, err error) {
 	err = s.withLink(ctx, func() (err error) {
 		st, err = s.repair(ctx)
 		return err
@@ -69,96 +71,68 @@ func (s *Stack) repairLink(ctx context.Context) (st *State, err error) {
 
 // repair connects again, or ends a stack whose I/O may never land. It is called with the lock of the link.
 // Storage that stays away is no error; the State says so.
-func (s *Stack) repair(ctx context.Context) (*State, error) {
+func (s *Stack) repair(ctx context.Context) (*layer.State, error) {
 	if s.replicated {
-		return mirrored{s}.repair(ctx)
+		failure, err := s.mirrored().Repair(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return s.observeFailed(failure)
 	}
 	st, err := s.Observe()
-	if err != nil || !s.found || !st.exists() {
+	if err != nil || !s.found || !st.Exists() {
 		return st, err
 	}
 	if s.dataset {
-		st.Away = s.probe(ctx, st)
-	}
-	switch why, err := s.repairFabric(ctx, st); {
-	case why != "":
-		return s.end(ctx, why)
-	case s.dataset:
+		if st.Away = s.probe(ctx, st); st.Away != nil {
+			if why := s.askAttachment(ctx).End(); why != "" {
+				return s.end(ctx, why)
+			}
+		}
 		return st, nil
-	case err != nil:
+	}
+	direct := s.direct()
+	why, err := direct.Repair(ctx, st, func(portals []initiator.Portal) error {
+		s.record.Portals = portals
+		return s.save(s.record)
+	})
+	if s.keep(direct); why != "" {
+		return s.end(ctx, why)
+	} else if err != nil {
 		s.Log.Error(err, "a connection is degraded", "volume", s.ID)
 	}
 	return s.Observe()
 }
 
-// repairFabric connects again, unless it returns why no I/O may land any more.
-func (s *Stack) repairFabric(ctx context.Context, st *State) (ended string, err error) {
-	var a attachment.State
-	if st.Away != nil {
-		a, _ = s.askAttachment(ctx)
-	}
-	if ended = endOf(a); ended != "" || s.dataset {
-		return ended, nil
-	}
-	return "", s.reconnect(ctx, st, a)
-}
+// keep copies what a connect may have changed.
+func (s *Stack) keep(d *link.Direct) { s.record.Portals, s.record.TargetKey = d.Portals, d.TargetKey }
 
-// reconnect makes a new connection only under a queue: any other stack would not get the new namespace.
-func (s *Stack) reconnect(ctx context.Context, st *State, a attachment.State) error {
-	switch resumes := st.queue.Name != "" && s.record.Params.WaitsForever(); {
-	case resumes && s.moved(a.Portals):
-		if err := s.Initiator.Drop(ctx, s.NQN(), st.paths); err != nil {
-			return err
-		}
-		s.record.Portals = a.Portals
-		if err := s.save(s.record); err != nil {
-			return err
-		}
-		fallthrough
-	case resumes && len(st.paths) == 0:
-		ctx, cancel := context.WithTimeout(ctx, 3*s.Patience) // a controller that reconnects is the kernel's to wait for
-		defer cancel()
-		_, err := s.upLink(ctx)
-		if err == nil {
-			s.Log.Info("connected again", "volume", s.ID)
-		}
-		return err
-	case st.queue.Name != "" && st.namespace.Name != "":
-		if err := (queue{s}).follow(ctx, st); err != nil {
-			return err
-		}
-	}
-	return fabric{s}.maintain(ctx)
-}
-
-// endOf says why no I/O of an attachment may land any more, or "".
-func endOf(a attachment.State) string {
-	switch {
-	case a.Ended:
-		return "its attachment has ended"
-	case a.LostCache != "":
-		return "its storage node was restarted uncleanly, and may have lost writes that were not flushed"
-	}
-	return ""
-}
-
-// end cuts the stack. Its I/O would otherwise wait for ever, and a pod that waits for it could not be stopped.
-func (s *Stack) end(ctx context.Context, why string) (*State, error) {
-	s.Log.Info("disconnecting a volume; its I/O fails, and its pods must be restarted", "volume", s.ID, "reason", why)
-	if err := s.cut(ctx); err != nil {
-		return nil, err
-	}
+// observeFailed is Observe with the cause of the failure, unless that is empty.
+func (s *Stack) observeFailed(why string) (*layer.State, error) {
 	st, err := s.Observe()
-	if err == nil {
+	if err == nil && why != "" {
 		st.Failure = why
 	}
 	return st, err
 }
 
+// ask adds what the filesystem says of itself.
+func (s *Stack) ask(ctx context.Context, st *layer.State, thorough bool) {
+	s.mounted().Ask(ctx, st, thorough, func() bool { return !s.dataset && s.probe(ctx, st) == nil })
+}
+
+// end cuts the stack. Its I/O would otherwise wait for ever, and a pod that waits for it could not be stopped.
+func (s *Stack) end(ctx context.Context, why string) (*layer.State, error) {
+	s.Log.Info("disconnecting a volume; its I/O fails, and its pods must be restarted", "volume", s.ID, "reason", why)
+	if err := s.cut(ctx); err != nil {
+		return nil, err
+	}
+	return s.observeFailed(why)
+}
+
 // endIfDetached is for storage that is away although its controller is live. It returns nil while the attachment lives.
-func (s *Stack) endIfDetached(ctx context.Context) (st *State, err error) {
-	a, _ := s.askAttachment(ctx)
-	if why := endOf(a); why != "" {
+func (s *Stack) endIfDetached(ctx context.Context) (st *layer.State, err error) {
+	if why := s.askAttachment(ctx).End(); why != "" {
 		err = s.withLink(ctx, func() (err error) {
 			st, err = s.end(ctx, why)
 			return err
@@ -167,23 +141,12 @@ func (s *Stack) endIfDetached(ctx context.Context) (st *State, err error) {
 	return st, err
 }
 
-// askAttachment returns the zero State when the control plane does not answer. Without a record it
-// asks for any attachment of the volume to this node.
-func (s *Stack) askAttachment(ctx context.Context) (a attachment.State, known bool) {
-	if s.replicated {
-		return a, false // only its replicas have attachments
+// askAttachment returns the zero State when the control plane does not answer.
+func (s *Stack) askAttachment(ctx context.Context) (a attachment.State) {
+	if !s.replicated { // only its replicas have attachments
+		a, _ = s.links.AskAttachment(ctx, s.Volume, s.record.AttachmentID)
 	}
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	a, err := s.Attachments.Get(ctx, s.UID, s.record.AttachmentID)
-	if err != nil {
-		s.Log.Error(err, "the attachment of a volume is not known", "volume", s.ID)
-		return attachment.State{}, false
-	}
-	if !a.Ended {
-		s.attachment = a.Ref
-	}
-	return a, true
+	return a
 }
 
 // Paths lists the connections of all volumes.

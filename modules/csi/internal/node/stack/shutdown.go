@@ -10,6 +10,8 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 )
 
 // FailFast prepares for the end of this node: from now on no I/O waits longer than seconds for a target
@@ -20,10 +22,10 @@ func (h *Host) FailFast(ctx context.Context) {
 	records, _ := h.Records.List() // the last step reaches the volumes whose record cannot be read
 	for _, r := range records {
 		parsed, _ := handle.Parse(r.VolumeHandle)
-		if s, err := h.Open(Volume{ID: r.VolumeHandle, UID: parsed.UID}); err == nil && s.replicated {
+		if s, err := h.Open(layer.Volume{ID: r.VolumeHandle, UID: parsed.UID}); err == nil && s.replicated {
 			replicated = append(replicated, s)
 		} else if err == nil {
-			plain = append(plain, s.queuePrefix())
+			plain = append(plain, link.PrefixOf(s.UID))
 		}
 	}
 	if len(replicated) > 0 {
@@ -33,7 +35,7 @@ func (h *Host) FailFast(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
-	connections := h.stopWaiting(ctx, queuePrefix, mirror.Prefix)
+	connections := h.stopWaiting(ctx, link.Prefix, mirror.Prefix)
 	if err := h.mirrors.FailHeld(ctx); err != nil {
 		h.Log.Error(err, "a replicated volume may hold up the shutdown")
 	}
@@ -46,7 +48,7 @@ func (h *Host) stopWaiting(ctx context.Context, prefixes ...string) int {
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
 	var err error
-	for _, kind := range []string{queuePrefix, mirror.Prefix} {
+	for _, kind := range []string{link.Prefix, mirror.Prefix} {
 		devices, failed := h.Mapper.List(kind)
 		err = errors.Join(err, failed)
 		for _, d := range devices {
@@ -81,7 +83,7 @@ func (h *Host) closeUnused(ctx context.Context, all []*Stack) {
 	for _, s := range all {
 		closing.Go(func() {
 			if s.staged() && s.unmountIfUnused(ctx) {
-				mirrored{s}.close(ctx)
+				s.mirrored().Close(ctx)
 			}
 		})
 	}
@@ -91,7 +93,7 @@ func (h *Host) closeUnused(ctx context.Context, all []*Stack) {
 // them while containers still write through their own copies.
 func (s *Stack) unmountIfUnused(ctx context.Context) bool {
 	st, err := s.Observe()
-	if err != nil || s.checkUnused(st) != nil || s.probe(ctx, st) != nil || st.atPath && s.Filesystems.Unmount(ctx, s.path) != nil {
+	if err != nil || s.checkUnused(st) != nil || s.probe(ctx, st) != nil || st.AtPath && s.Filesystems.Unmount(ctx, s.path) != nil {
 		return false
 	}
 	open, err := s.Mapper.IsOpen(st.Device.Number)

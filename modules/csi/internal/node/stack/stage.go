@@ -10,12 +10,14 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // Stage brings all layers up, after it has removed a stack that has failed or is of an earlier attachment.
-func (s *Stack) Stage(ctx context.Context, r Request) error {
+func (s *Stack) Stage(ctx context.Context, r layer.Request) error {
 	again := s.staged()
 	if err := s.begin(ctx, r); err != nil {
 		return err
@@ -35,13 +37,11 @@ func (s *Stack) Stage(ctx context.Context, r Request) error {
 
 func (s *Stack) staged() bool { return s.record.State == staging.Staged }
 
-func (s *Stack) begin(ctx context.Context, r Request) error {
+func (s *Stack) begin(ctx context.Context, r layer.Request) error {
 	if s.request = r; !s.found {
 		s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Publish.IsNFS()
 	}
-	err := s.followMirror(ctx)
-	s.attachment = s.request.Publish.Attachment
-	return err
+	return s.followMirror(ctx)
 }
 
 // wanted is the record of the request.
@@ -55,7 +55,7 @@ func (s *Stack) wanted() staging.Record {
 
 // clear removes a stack that the request cannot build on, and returns what is there then. The new stack
 // gets new devices, so pods that still have the old ones neither hold it up nor write to the volume.
-func (s *Stack) clear(ctx context.Context) (*State, error) {
+func (s *Stack) clear(ctx context.Context) (*layer.State, error) {
 	st, err := s.Observe()
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (s *Stack) clear(ctx context.Context) (*State, error) {
 	if st.Failure != "" {
 		s.Log.Info("replacing a stage that has failed; pods that still use it get I/O errors", "volume", s.ID, "reason", st.Failure)
 	}
-	if _, err := s.ownMountsAt(s.path); err != nil {
+	if _, err := s.mounts().OwnAt(s.path); err != nil {
 		return nil, err
 	}
 	err = s.down(ctx, true, func() error {
@@ -87,27 +87,25 @@ func (s *Stack) clear(ctx context.Context) (*State, error) {
 
 // outdated reports whether an earlier attachment has left something here. This node was then fenced
 // without being asked.
-func (s *Stack) outdated(st *State) bool {
+func (s *Stack) outdated(st *layer.State) bool {
 	p := s.request.Publish
 	return s.found && s.record.AttachmentID != p.AttachmentID ||
-		st.queue.Name != "" && !strings.HasPrefix(st.queue.Name, s.queuePrefixOf(p.AttachmentID)) ||
-		slices.ContainsFunc(st.paths, func(path initiator.Path) bool { return path.HostNQN != p.HostNQN && identity.IsHostNQN(path.HostNQN) })
+		st.Queue.Name != "" && !strings.HasPrefix(st.Queue.Name, link.PrefixOf(s.UID, p.AttachmentID)) ||
+		slices.ContainsFunc(st.Paths, func(path initiator.Path) bool { return path.HostNQN != p.HostNQN && identity.IsHostNQN(path.HostNQN) })
 }
 
 // checkRequestIsCurrent covers the case that it is the request that is out of date, while what is staged is in use.
-func (s *Stack) checkRequestIsCurrent(ctx context.Context, st *State) error {
-	if !st.exists() {
+func (s *Stack) checkRequestIsCurrent(ctx context.Context, st *layer.State) error {
+	if !st.Exists() {
 		return nil
 	}
-	if _, err := s.Recorder.Load(ctx, s.attachment); err != nil {
+	ref := s.request.Publish.Attachment
+	if _, err := s.Recorder.Load(ctx, ref); err != nil {
 		return fmt.Errorf("%w: volume %s is staged for another attachment, and %s/%s with ID %s is not known to be the current one: %w",
-			formatonce.ErrRecord, s.ID, s.attachment.Namespace, s.attachment.Name, s.request.Publish.AttachmentID, err)
+			formatonce.ErrRecord, s.ID, ref.Namespace, ref.Name, s.request.Publish.AttachmentID, err)
 	}
 	return nil
 }
-
-// exists reports whether any layer is there.
-func (st *State) exists() bool { return len(st.paths)+len(st.blocks) > 0 || st.atPath }
 
 // checkSameUse refuses to stage a volume in another way or place while it is in use.
 func (s *Stack) checkSameUse(ctx context.Context) error {
@@ -121,12 +119,12 @@ func (s *Stack) checkSameUse(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	inUse, err := s.users(st, "")
-	if st.atPath {
-		inUse = append(inUse, st.mount)
+	inUse, err := s.mounts().Users(st, "")
+	if st.AtPath {
+		inUse = append(inUse, st.Mount)
 	}
 	if old, r := s.record, s.request; len(inUse) > 0 {
-		return errorf(ErrConflict, "volume %s is staged at %s (block %t) for attachment %s and in use by %s; asked for %s (block %t) and attachment %s: unstage it first",
+		return layer.Errorf(layer.ErrConflict, "volume %s is staged at %s (block %t) for attachment %s and in use by %s; asked for %s (block %t) and attachment %s: unstage it first",
 			s.ID, old.StagingPath, old.Block, old.AttachmentID, inUse[0], r.StagingPath, r.Block, r.Publish.AttachmentID)
 	}
 	return err
@@ -134,7 +132,7 @@ func (s *Stack) checkSameUse(ctx context.Context) error {
 
 // up records the request and brings the layers up.
 func (s *Stack) up(ctx context.Context) error {
-	var st *State
+	var st *layer.State
 	err := s.withLink(ctx, func() (err error) {
 		if want := s.wanted(); !s.found || !s.record.SameStage(want) {
 			want.Supersedes = s.unreadable
@@ -168,20 +166,23 @@ func (s *Stack) up(ctx context.Context) error {
 }
 
 // upLink is called with the lock of the link.
-func (s *Stack) upLink(ctx context.Context) (*State, error) {
+func (s *Stack) upLink(ctx context.Context) (*layer.State, error) {
 	st, err := s.Observe()
-	for _, l := range s.link() {
-		if err == nil {
-			err = l.up(ctx, st)
-		}
+	switch {
+	case err != nil, s.dataset:
+		return st, err
+	case s.replicated:
+		return st, s.mirrored().Up(ctx, st)
 	}
-	return st, err
+	direct := s.direct()
+	defer s.keep(direct)
+	return st, direct.Up(ctx, st)
 }
 
-func (s *Stack) upUpper(ctx context.Context, st *State) error {
+func (s *Stack) upUpper(ctx context.Context, st *layer.State) error {
 	up := func() error {
 		for _, l := range s.upper() {
-			if err := l.up(ctx, st); err != nil {
+			if err := l.Up(ctx, st); err != nil {
 				return err
 			}
 		}
@@ -193,7 +194,7 @@ func (s *Stack) upUpper(ctx context.Context, st *State) error {
 	if s.dataset {
 		return up()
 	}
-	if err := s.holding(ctx, st.namespace, up); err != nil {
+	if err := s.link().Holding(ctx, st.Namespace, up); err != nil {
 		return err
 	}
 	return s.release(ctx, true)
@@ -206,8 +207,8 @@ func (s *Stack) Undo(ctx context.Context) {
 	if err == nil {
 		err = s.checkUnused(st)
 	}
-	if err == nil && st.atPath && (s.staged() || !s.servedAt(st.mount) && !st.has(st.mount.Number)) {
-		err = fmt.Errorf("%s was there before", st.mount)
+	if err == nil && st.AtPath && (s.staged() || !s.ServedAt(st.Mount) && !st.Has(st.Mount.Number)) {
+		err = fmt.Errorf("%s was there before", st.Mount)
 	}
 	if err == nil {
 		err = s.Unstage(ctx, s.path)

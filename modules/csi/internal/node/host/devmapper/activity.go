@@ -22,7 +22,7 @@ type Activity struct {
 }
 
 // Activity implements Mapper.
-func (l Linux) Activity(device blockdev.Number) (Activity, error) {
+func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 	// The columns of Documentation/block/stat.rst.
 	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards = 0, 2, 3, 4, 6, 7, 8, 11
 	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "stat"))
@@ -45,7 +45,7 @@ func (l Linux) Activity(device blockdev.Number) (Activity, error) {
 }
 
 // WritesInFlight implements Mapper.
-func (l Linux) WritesInFlight(device blockdev.Number) (writes int64, _ error) {
+func (l *Linux) WritesInFlight(device blockdev.Number) (writes int64, _ error) {
 	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "inflight"))
 	if err != nil {
 		return 0, err

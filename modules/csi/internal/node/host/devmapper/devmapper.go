@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
@@ -79,10 +80,33 @@ func (d Device) Works() bool { return d.Target != "" && d.Target != Dead }
 // Node is the kernel's name, such as dm-3.
 func (d Device) Node() string { return filepath.Base(d.Path) }
 
+// Devices are sorted by name.
+type Devices []Device
+
+// With returns those whose name has this prefix.
+func (all Devices) With(prefix string) Devices {
+	from := sort.Search(len(all), func(i int) bool { return all[i].Name >= prefix })
+	to := from
+	for to < len(all) && strings.HasPrefix(all[to].Name, prefix) {
+		to++
+	}
+	return all[from:to:to]
+}
+
+// Sorted sorts devices in place.
+func Sorted(all []Device) Devices {
+	slices.SortFunc(all, func(a, b Device) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
 // Mapper has the effects; Linux is the real one.
 type Mapper interface {
 	// List returns the devices whose name has this prefix. It opens none, and does not wait for I/O.
+	// One that another process has created since the first call may be missing until the next Survey.
 	List(prefix string) ([]Device, error)
+	// Survey returns the devices that have one of these prefixes, for a monitor. It reads only those again that have had
+	// an event or were changed through this Mapper.
+	Survey(prefixes ...string) (Devices, error)
 	// Create creates a device without a table.
 	Create(name string) error
 	// Load replaces the table in one step. It waits for I/O that has reached the backing device.

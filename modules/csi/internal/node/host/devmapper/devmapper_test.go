@@ -42,6 +42,9 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 		if err != nil || len(all) != 1 || all[0].Table != table || all[0].Queueing != queueing || all[0].FailedPaths != failedPaths {
 			t.Fatalf("listed %+v, %v; want %+v, queueing %t, %d failed paths", all, err, table, queueing, failedPaths)
 		}
+		if surveyed, err := m.Survey(name); err != nil || !slices.Equal(surveyed.With(name), all) {
+			t.Fatalf("surveyed %+v, %v; listed %+v", surveyed, err, all)
+		}
 		return all[0]
 	}
 	load := func(table devmapper.Table) devmapper.Device {
@@ -109,7 +112,7 @@ func TestOnTheRunningHost(t *testing.T) {
 	first, firstImage := loopDevice(t)
 	second, secondImage := loopDevice(t)
 	written := make(chan error, 1)
-	m := devmapper.Linux{Sys: "/sys", Dev: "/dev"}
+	m := &devmapper.Linux{Sys: "/sys", Dev: "/dev"}
 	life(t, m, first, second, func(d devmapper.Device) {
 		must(t, exec.Command("dmsetup", "message", name, "0", "fail_path", d.Backing.String()).Run())
 		dd := exec.Command("dd", "of="+d.Path, "bs=4096", "conv=sync,fsync", "oflag=direct")

@@ -1,13 +1,13 @@
 package devmapper
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"sync"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -17,31 +17,49 @@ import (
 )
 
 // Linux is the Mapper of the running kernel. It uses the ioctls of linux/dm-ioctl.h and starts no program.
-type Linux struct{ Sys, Dev string }
+type Linux struct {
+	Sys, Dev string
 
-var _ Mapper = Linux{}
+	opening sync.Mutex
+	control int
+	index   index
+}
+
+var _ Mapper = (*Linux)(nil)
 
 // udevCookie goes with each new table. Its flags keep the host's udev rules from reading the device
 // (DM_UDEV_DISABLE_SUBSYSTEM_RULES_FLAG, _DISK_, _OTHER_ and DM_UDEV_PRIMARY_SOURCE_FLAG of libdevmapper).
 const udevCookie = (0x2 | 0x4 | 0x8 | 0x40) << 16
 
 // Check reports why the device mapper cannot be used.
-func (l Linux) Check() error {
+func (l *Linux) Check() error {
 	_, _, err := l.ioctl(unix.DM_VERSION, "", unix.DmIoctl{}, nil)
 	return err
 }
 
 // ioctl makes one request, and returns the header and the data of the answer.
-func (l Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
-	control, err := l.openControl()
+func (l *Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
+	control, err := l.sharedControl()
 	if err != nil {
 		return header, nil, err
 	}
-	defer unix.Close(control)
+	if command == unix.DM_DEV_CREATE || command == unix.DM_DEV_SUSPEND || command == unix.DM_TARGET_MSG {
+		defer l.index.touch(name)
+	}
 	return request(control, command, name, header, data)
 }
 
-func (l Linux) openControl() (int, error) {
+// sharedControl stays open.
+func (l *Linux) sharedControl() (_ int, err error) {
+	l.opening.Lock()
+	defer l.opening.Unlock()
+	if l.control == 0 {
+		l.control, err = l.openControl()
+	}
+	return l.control, err
+}
+
+func (l *Linux) openControl() (int, error) {
 	path := filepath.Join(l.Dev, "mapper", "control")
 	control, err := unix.Open(path, unix.O_RDWR|unix.O_CLOEXEC, 0) // package os would add it to its poller
 	if err != nil {
@@ -53,7 +71,7 @@ func (l Linux) openControl() (int, error) {
 func request(control int, command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
 	copy(header.Name[:len(header.Name)-1], name)
 	header.Version, header.Data_start = [3]uint32{unix.DM_VERSION_MAJOR}, unix.SizeofDmIoctl
-	for size := max(4096+len(data), int(header.Data_size)); ; size *= 4 {
+	for size := max(1024+len(data), int(header.Data_size)); ; size *= 4 {
 		buffer := make([]byte, size)
 		answer := (*unix.DmIoctl)(unsafe.Pointer(&buffer[0]))
 		*answer = header
@@ -77,55 +95,14 @@ func request(control int, command uintptr, name string, header unix.DmIoctl, dat
 	}
 }
 
-// Names returns the devices whose names have a prefix, with only name and number. It opens none of them.
-func (l Linux) Names(prefix string) ([]Device, error) {
-	const usualSize = 32 << 10 // enough for 250 of our names
-	_, data, err := l.ioctl(unix.DM_LIST_DEVICES, "", unix.DmIoctl{Data_size: usualSize}, nil)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENODEV) {
-		return nil, nil // the kernel has no device mapper
-	} else if err != nil {
-		return nil, fmt.Errorf("list the devices of the device mapper: %w", err)
-	}
-	var found []Device
-	// An entry is a struct dm_name_list: the number, the offset of the next entry, and the name.
-	const nextAt, nameAt = 8, 12
-	for more := len(data) > nameAt && binary.NativeEndian.Uint64(data) != 0; more; {
-		if bytes.HasPrefix(data[nameAt:], []byte(prefix)) {
-			dev := binary.NativeEndian.Uint64(data)
-			found = append(found, Device{Name: unix.ByteSliceToString(data[nameAt:]), Number: blockdev.Number{Major: unix.Major(dev), Minor: unix.Minor(dev)}})
-		}
-		next := binary.NativeEndian.Uint32(data[nextAt:])
-		data, more = data[next:], next != 0
-	}
-	return found, nil
-}
-
-// List implements Mapper.
-func (l Linux) List(prefix string) (found []Device, err error) {
-	all, err := l.Names(prefix)
-	for _, named := range all {
-		switch d, err := l.read(named.Name); {
-		case err == nil:
-			found = append(found, d)
-		case !errors.Is(err, unix.ENXIO): // else it was removed meanwhile
-			return nil, fmt.Errorf("read the table of %s: %w", named.Name, err)
-		}
-	}
-	return found, err
-}
-
-func (l Linux) read(name string) (Device, error) {
+func (l *Linux) read(name string) (Device, error) {
 	header, table, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_STATUS_TABLE_FLAG}, nil)
 	number := blockdev.Number{Major: unix.Major(header.Dev), Minor: unix.Minor(header.Dev)}
 	d := Device{Name: name, Number: number, Path: filepath.Join(l.Dev, fmt.Sprint("dm-", number.Minor))}
 	if err != nil || header.Target_count == 0 {
 		return d, err
 	}
-	var spec unix.DmTargetSpec
-	if _, err := binary.Decode(table, binary.NativeEndian, &spec); err != nil {
-		return d, err
-	}
-	d.Target, d.Size = targetOf(table), int64(spec.Length)*sectorSize
+	d.Target, d.Size = targetOf(table), int64(specOf(table).Length)*sectorSize
 	header, status, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG}, nil)
 	if err != nil {
 		return d, err
@@ -144,17 +121,20 @@ func (l Linux) read(name string) (Device, error) {
 	return d, err
 }
 
-// targetOf reads the struct dm_target_spec with which an answer begins.
-func targetOf(answer []byte) Target {
-	var spec unix.DmTargetSpec
-	if _, err := binary.Decode(answer, binary.NativeEndian, &spec); err != nil {
-		return ""
+// specOf reads the struct dm_target_spec with which an answer begins. It is zero if there is none.
+func specOf(answer []byte) *unix.DmTargetSpec {
+	if len(answer) < unix.SizeofDmTargetSpec {
+		return &unix.DmTargetSpec{}
 	}
-	return Target(unix.ByteSliceToString(spec.Target_type[:]))
+	return (*unix.DmTargetSpec)(unsafe.Pointer(&answer[0]))
+}
+
+func targetOf(answer []byte) Target {
+	return Target(unix.ByteSliceToString(specOf(answer).Target_type[:]))
 }
 
 // Create implements Mapper.
-func (l Linux) Create(name string) error {
+func (l *Linux) Create(name string) error {
 	if _, _, err := l.ioctl(unix.DM_DEV_CREATE, name, unix.DmIoctl{}, nil); err != nil {
 		return fmt.Errorf("create %s: %w", name, err)
 	}
@@ -163,7 +143,7 @@ func (l Linux) Create(name string) error {
 
 // Load implements Mapper. A resume with a table loaded suspends, swaps and resumes in one call,
 // so a process that is killed leaves no device suspended.
-func (l Linux) Load(name string, t Table) error {
+func (l *Linux) Load(name string, t Table) error {
 	spec := unix.DmTargetSpec{Length: uint64(t.Size / sectorSize)}
 	copy(spec.Target_type[:], t.Target.inKernel())
 	data, err := binary.Append(nil, binary.NativeEndian, spec)
@@ -180,7 +160,7 @@ func (l Linux) Load(name string, t Table) error {
 }
 
 // Suspend implements Mapper.
-func (l Linux) Suspend(name string) error {
+func (l *Linux) Suspend(name string) error {
 	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_SUSPEND_FLAG | unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}, nil); err != nil {
 		return fmt.Errorf("suspend %s: %w", name, err)
 	}
@@ -188,7 +168,7 @@ func (l Linux) Suspend(name string) error {
 }
 
 // Resume implements Mapper.
-func (l Linux) Resume(name string) (bool, error) {
+func (l *Linux) Resume(name string) (bool, error) {
 	before, _, err := l.ioctl(unix.DM_DEV_STATUS, name, unix.DmIoctl{}, nil)
 	if errors.Is(err, unix.ENXIO) || err == nil && before.Flags&unix.DM_SUSPEND_FLAG == 0 {
 		return false, nil
@@ -200,7 +180,7 @@ func (l Linux) Resume(name string) (bool, error) {
 }
 
 // IsOpen implements Mapper.
-func (l Linux) IsOpen(n blockdev.Number) (bool, error) {
+func (l *Linux) IsOpen(n blockdev.Number) (bool, error) {
 	status, _, err := l.ioctl(unix.DM_DEV_STATUS, "", unix.DmIoctl{Dev: unix.Mkdev(n.Major, n.Minor)}, nil)
 	if err != nil {
 		return false, fmt.Errorf("read the status of device %s: %w", n, err)
@@ -209,7 +189,7 @@ func (l Linux) IsOpen(n blockdev.Number) (bool, error) {
 }
 
 // SetQueueing implements Mapper.
-func (l Linux) SetQueueing(name string, on bool) error {
+func (l *Linux) SetQueueing(name string, on bool) error {
 	if on {
 		return l.message(name, "queue_if_no_path")
 	}
@@ -217,20 +197,20 @@ func (l Linux) SetQueueing(name string, on bool) error {
 }
 
 // Reinstate implements Mapper.
-func (l Linux) Reinstate(d Device) error {
+func (l *Linux) Reinstate(d Device) error {
 	return l.message(d.Name, "reinstate_path "+d.Backing.String())
 }
 
 // Hold implements Mapper.
-func (l Linux) Hold(d Device) error { return l.message(d.Name, "fail_path "+d.Backing.String()) }
+func (l *Linux) Hold(d Device) error { return l.message(d.Name, "fail_path "+d.Backing.String()) }
 
-func (l Linux) message(name, text string) error {
+func (l *Linux) message(name, text string) error {
 	_, err := l.ask(name, text)
 	return err
 }
 
 // ask sends a message, and returns the answer.
-func (l Linux) ask(name, text string) (string, error) {
+func (l *Linux) ask(name, text string) (string, error) {
 	const sector = "\x00\x00\x00\x00\x00\x00\x00\x00" // of the target that gets the message
 	header, answer, err := l.ioctl(unix.DM_TARGET_MSG, name, unix.DmIoctl{}, []byte(sector+text))
 	if err != nil {
@@ -243,7 +223,7 @@ func (l Linux) ask(name, text string) (string, error) {
 }
 
 // Watch implements Mapper.
-func (l Linux) Watch(ctx context.Context, changed func()) error {
+func (l *Linux) Watch(ctx context.Context, changed func()) error {
 	const pollMilliseconds = 5000
 	control, err := l.openControl()
 	if err != nil {
@@ -264,7 +244,7 @@ func (l Linux) Watch(ctx context.Context, changed func()) error {
 }
 
 // Remove implements Mapper.
-func (l Linux) Remove(name string) error {
+func (l *Linux) Remove(name string) error {
 	_, _, err := l.ioctl(unix.DM_DEV_REMOVE, name, unix.DmIoctl{Flags: unix.DM_DEFERRED_REMOVE}, nil)
 	if err != nil && !errors.Is(err, unix.ENXIO) {
 		return fmt.Errorf("remove %s: %w", name, err)

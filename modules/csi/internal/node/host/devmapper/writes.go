@@ -36,7 +36,7 @@ func areaSize(size, processors int64) int64 {
 }
 
 // possibleProcessors counts those that could be plugged in too, since the kernel allocates for them.
-func (l Linux) possibleProcessors() (int64, error) {
+func (l *Linux) possibleProcessors() (int64, error) {
 	text, err := os.ReadFile(filepath.Join(l.Sys, "devices", "system", "cpu", "possible"))
 	if err != nil {
 		return 0, err
@@ -50,7 +50,7 @@ func (l Linux) possibleProcessors() (int64, error) {
 type counters struct{ id, size, area int64 }
 
 // counters reads a line such as "0: 0+65536 2048 distort -".
-func (l Linux) counters(d Device) (c counters, err error) {
+func (l *Linux) counters(d Device) (c counters, err error) {
 	list, err := l.ask(d.Name, "@stats_list "+owner)
 	if err == nil && list != "" {
 		_, err = fmt.Sscanf(list, "%d: 0+%d %d", &c.id, &c.size, &c.area)
@@ -62,7 +62,7 @@ func (l Linux) counters(d Device) (c counters, err error) {
 }
 
 // CountWrites implements Mapper.
-func (l Linux) CountWrites(d Device) error {
+func (l *Linux) CountWrites(d Device) error {
 	old, err := l.counters(d)
 	if !errors.Is(err, ErrNotCounted) {
 		return err
@@ -78,7 +78,7 @@ func (l Linux) CountWrites(d Device) error {
 }
 
 // ClearWrites implements Mapper.
-func (l Linux) ClearWrites(d Device) error {
+func (l *Linux) ClearWrites(d Device) error {
 	c, err := l.counters(d)
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func (l Linux) ClearWrites(d Device) error {
 }
 
 // Writes implements Mapper.
-func (l Linux) Writes(d Device) (Writes, error) {
+func (l *Linux) Writes(d Device) (Writes, error) {
 	const writesAt, inFlightAt = 5, 9
 	c, err := l.counters(d)
 	if err != nil {

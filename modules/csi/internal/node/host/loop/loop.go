@@ -29,6 +29,11 @@ type Device struct {
 // Name is that of its device node, such as loop3.
 func (d Device) Name() string { return filepath.Base(d.Path) }
 
+// Reads reports whether it stays, and reads a device whose number matches.
+func (d Device) Reads(matches func(blockdev.Number) bool) bool {
+	return !d.Detaching && matches(d.Backing)
+}
+
 // Linux has the loop devices of a host whose sysfs and device nodes are at these paths.
 type Linux struct{ Sys, Dev string }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop/looptest"
-	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
 )
 
 const owner = "aaaaaaaa-0000-4000-8000-00000000000a"
@@ -30,7 +30,7 @@ func must(t *testing.T, err error) {
 }
 
 // life is what the fake and the kernel have in common; use runs while the device exists.
-func life(t *testing.T, loops stack.Loops, backing blockdev.Number, use func(loop.Device)) {
+func life(t *testing.T, loops raw.Loops, backing blockdev.Number, use func(loop.Device)) {
 	t.Helper()
 	d, err := loops.Attach(owner, backing)
 	must(t, err)

@@ -12,10 +12,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/command"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 // Linux is the Host with cryptsetup and dmsetup. Secrets reach them through files in memory.
-type Linux struct{ Sys, Dev string }
+type Linux struct {
+	Sys, Dev string
+	Mapper   *devmapper.Linux
+}
 
 var _ Host = Linux{}
 

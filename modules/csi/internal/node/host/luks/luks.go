@@ -79,8 +79,8 @@ type Host interface {
 	Zero(ctx context.Context, v Volume, m Mapping, from, to int64) error
 	// Resize changes the size of a mapping that may be in use.
 	Resize(ctx context.Context, m Mapping, size int64) error
-	// List reads the mappings of all volumes, and opens no device.
-	List() ([]Mapping, error)
+	// List reads the mappings of a volume, or of all if owner is empty. It opens no device.
+	List(owner string) ([]Mapping, error)
 	// Close removes a mapping, or has the kernel do so when its last user is gone.
 	Close(ctx context.Context, m Mapping) error
 }
@@ -97,7 +97,7 @@ func New(host Host) *Volumes { return &Volumes{host: host} }
 func (v Volume) call(what string) string { return fmt.Sprintf("%s %s (%s)", what, v.Device, v.Number) }
 
 // List is Host.List.
-func (s *Volumes) List() ([]Mapping, error) { return s.host.List() }
+func (s *Volumes) List(owner string) ([]Mapping, error) { return s.host.List(owner) }
 
 // Unfinished is Host.Unfinished.
 func (s *Volumes) Unfinished(ctx context.Context, v Volume) (bool, error) {
@@ -157,9 +157,9 @@ func (s *Volumes) Reopen(ctx context.Context, v Volume, like Mapping) (Mapping, 
 
 // closeUnusable closes what a killed process has left over the device.
 func (s *Volumes) closeUnusable(ctx context.Context, v Volume) error {
-	all, err := s.host.List()
+	all, err := s.host.List(v.Owner)
 	for _, m := range all {
-		if m.Owner == v.Owner && m.Backing == v.Number && !m.Usable() {
+		if m.Backing == v.Number && !m.Usable() {
 			err = errors.Join(err, s.host.Close(ctx, m))
 		}
 	}

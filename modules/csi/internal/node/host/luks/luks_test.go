@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks/lukstest"
@@ -47,7 +48,7 @@ func secret(t *testing.T, current string, previous ...string) luks.Passphrases {
 func life(t *testing.T, host luks.Host, v luks.Volume, grow func(), use func(luks.Mapping)) {
 	ctx, s := t.Context(), luks.New(host)
 	own := func() []luks.Mapping {
-		all, err := s.List()
+		all, err := s.List("")
 		must(t, err)
 		return slices.DeleteFunc(all, func(m luks.Mapping) bool { return m.Owner != owner })
 	}
@@ -116,7 +117,7 @@ func TestOnTheRunningHost(t *testing.T) {
 		t.Run(sector, func(t *testing.T) {
 			commandLines := recordCommandLines(t)
 			v, image := loopDevice(t, sector)
-			host, size, written := luks.Linux{Sys: "/sys", Dev: "/dev"}, v.Size, []byte(nil)
+			host, size, written := luks.Linux{Sys: "/sys", Dev: "/dev", Mapper: &devmapper.Linux{Dev: "/dev"}}, v.Size, []byte(nil)
 			life(t, host, v, func() {
 				size += 2 * mib
 				must(t, os.Truncate(image, size))

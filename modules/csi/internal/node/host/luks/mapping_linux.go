@@ -17,7 +17,6 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/command"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
 const namePrefix = "distort-luks-"
@@ -35,8 +34,8 @@ func (m Mapping) mapperName() string {
 }
 
 // List implements Host.
-func (l Linux) List() ([]Mapping, error) {
-	devices, err := devmapper.Linux{Dev: l.Dev}.Names(namePrefix)
+func (l Linux) List(owner string) ([]Mapping, error) {
+	devices, err := l.Mapper.Names(namePrefix + owner)
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +45,7 @@ func (l Linux) List() ([]Mapping, error) {
 		case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENODEV), errors.Is(err, unix.EINVAL), errors.Is(err, unix.ENXIO): // it is being removed
 		case err != nil:
 			return nil, fmt.Errorf("list encrypted devices: %w", err)
-		case ours:
+		case ours && (owner == "" || m.Owner == owner):
 			found = append(found, m)
 		}
 	}
@@ -76,7 +75,7 @@ func (l Linux) read(dir string) (m Mapping, ours bool, err error) {
 
 // find reads back a mapping that was just created.
 func (l Linux) find(want Mapping) (Mapping, error) {
-	all, err := l.List()
+	all, err := l.List(want.Owner)
 	if i := slices.IndexFunc(all, func(m Mapping) bool { return m.mapperName() == want.mapperName() && m.Size > 0 }); i >= 0 {
 		return all[i], nil
 	}
@@ -164,7 +163,7 @@ func (l Linux) Close(ctx context.Context, m Mapping) error {
 	if err == nil {
 		return nil
 	}
-	if all, unread := l.List(); unread == nil && !slices.ContainsFunc(all, func(other Mapping) bool { return other.mapperName() == m.mapperName() }) {
+	if all, unread := l.List(m.Owner); unread == nil && !slices.ContainsFunc(all, func(other Mapping) bool { return other.mapperName() == m.mapperName() }) {
 		return nil
 	}
 	return err

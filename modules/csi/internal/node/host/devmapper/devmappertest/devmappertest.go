@@ -45,6 +45,15 @@ func (m *Mapper) List(prefix string) ([]devmapper.Device, error) {
 	return slices.DeleteFunc(slices.Clone(m.devices), func(d devmapper.Device) bool { return !strings.HasPrefix(d.Name, prefix) }), nil
 }
 
+// Survey implements devmapper.Mapper.
+func (m *Mapper) Survey(prefixes ...string) (all devmapper.Devices, _ error) {
+	for _, prefix := range prefixes {
+		found, _ := m.List(prefix)
+		all = append(all, found...)
+	}
+	return devmapper.Sorted(all), nil
+}
+
 func (m *Mapper) finishRemovals() {
 	m.mu.Lock()
 	closed := slices.Clone(m.deferred)

@@ -214,10 +214,10 @@ func (h *Host) Resize(_ context.Context, m luks.Mapping, size int64) error {
 }
 
 // List implements luks.Host.
-func (h *Host) List() ([]luks.Mapping, error) {
+func (h *Host) List(owner string) ([]luks.Mapping, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return slices.Clone(h.mappings), nil
+	return slices.DeleteFunc(slices.Clone(h.mappings), func(m luks.Mapping) bool { return owner != "" && m.Owner != owner }), nil
 }
 
 // Close implements luks.Host.

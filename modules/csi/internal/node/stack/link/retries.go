@@ -1,10 +1,11 @@
-package stack
+package link
 
 import (
 	"context"
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 const (
@@ -32,7 +33,7 @@ type pathFailures struct {
 
 // refuses reports whether the queue holds a request that has failed too often to be tried again.
 func (q queue) refuses(d devmapper.Device) bool {
-	stored, _ := q.retries.Load(q.queuePrefix())
+	stored, _ := q.retries.Load(q.all)
 	seen, _ := stored.(pathFailures)
 	return d.FailedPaths == devmapper.Paths && seen.retries >= maxRetries
 }
@@ -51,25 +52,25 @@ func (q queue) recovered(d devmapper.Device, seen pathFailures) bool {
 
 // reinstate gives the device all its paths back. While the target fails every request, its device is missing, and I/O
 // waits. If it serves others and fails one again and again, that error is the pod's to see, and the queue is failed.
-func (q queue) reinstate(ctx context.Context, st *State) error {
-	d := st.queue
-	stored, _ := q.retries.LoadAndDelete(q.queuePrefix())
+func (q queue) reinstate(ctx context.Context, st *layer.State) error {
+	d := st.Queue
+	stored, _ := q.retries.LoadAndDelete(q.all)
 	seen, _ := stored.(pathFailures)
 	if seen.paths != d.FailedPaths {
 		seen.paths, seen.since, seen.gradual = d.FailedPaths, q.Now(), seen.paths > 0
 	}
 	switch {
 	case d.FailedPaths == devmapper.Paths:
-		if err := q.patiently(ctx, func(ctx context.Context) error { return q.read(ctx, st.namespace) }); err != nil {
-			return errorf(ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
+		if err := q.Probe(ctx, st.Namespace); err != nil {
+			return layer.Errorf(layer.ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
 		if seen.retries < maxRetries {
-			q.retries.Store(q.queuePrefix(), pathFailures{since: q.Now(), retries: seen.retries + 1, gradual: seen.gradual})
+			q.retries.Store(q.all, pathFailures{since: q.Now(), retries: seen.retries + 1, gradual: seen.gradual})
 		} else if err := q.failQueue(d); err != nil {
 			return err
 		}
 	case d.Queueing && q.Now().Sub(seen.since) < calmTime && !q.recovered(d, seen):
-		q.retries.Store(q.queuePrefix(), seen)
+		q.retries.Store(q.all, seen)
 		return nil
 	}
 	if d.FailedPaths > 0 {
@@ -84,7 +85,7 @@ func (q queue) reinstate(ctx context.Context, st *State) error {
 }
 
 func (q queue) failQueue(d devmapper.Device) error {
-	if q.leg {
+	if !q.failsRefused {
 		return nil // its mirror has other replicas to ask, and a queue above
 	}
 	q.Log.Info("the target keeps failing a request; the I/O that is queued fails", "volume", q.ID)

@@ -1,4 +1,4 @@
-package stack
+package files
 
 import (
 	"context"
@@ -16,12 +16,12 @@ import (
 // other. So the first node does it alone, by the attachment that only one node can
 // have, mounts, grows and unmounts, and records that it is done before it counts as
 // staged. distort-agent lets no other node in before that is recorded.
-func (f files) replayOnce(ctx context.Context, device initiator.Device, t filesystem.Type, o filesystem.MountOptions) error {
-	ref := f.attachment
+func (f Local) replayOnce(ctx context.Context, device initiator.Device, t filesystem.Type, o filesystem.MountOptions) error {
+	ref := f.Request.Publish.Attachment
 	if ref.Name != identity.AttachmentName(f.UID) {
 		return nil
 	}
-	record, err := f.formatRecord(ctx)
+	record, err := f.Request.FormatRecord(ctx, f.Recorder)
 	if err != nil || record.Recovered() {
 		return err
 	}
@@ -31,20 +31,20 @@ func (f files) replayOnce(ctx context.Context, device initiator.Device, t filesy
 	if err := f.repair(ctx, device, t); err != nil {
 		return err
 	}
-	if err := f.Filesystems.MountDevice(ctx, device.Path, device.Is, f.path, t, o); err != nil {
+	if err := f.Filesystems.MountDevice(ctx, device.Path, device.Is, f.Path, t, o); err != nil {
 		return err
 	}
 	if err := f.fill(ctx, device); err != nil {
 		return err
 	}
-	if err := f.Filesystems.Unmount(ctx, f.path); err != nil {
+	if err := f.Filesystems.Unmount(ctx, f.Path); err != nil {
 		return err
 	}
 	if err := f.Filesystems.SetReadOnly(ctx, device.Path, true); err != nil {
 		return err
 	}
 	if !record.Finished() {
-		record = f.request.Publish.Recorded
+		record = f.Request.Publish.Recorded
 	}
 	record.RecoveredAt = f.Now()
 	if err := f.Recorder.Save(ctx, ref, record); err != nil {
@@ -54,9 +54,9 @@ func (f files) replayOnce(ctx context.Context, device initiator.Device, t filesy
 }
 
 // mountReader mounts for reading from a device that takes no writes.
-func (f files) mountReader(ctx context.Context, device initiator.Device, t filesystem.Type, o filesystem.MountOptions) error {
+func (f Local) mountReader(ctx context.Context, device initiator.Device, t filesystem.Type, o filesystem.MountOptions) error {
 	if err := f.Filesystems.SetReadOnly(ctx, device.Path, true); err != nil {
 		return err
 	}
-	return f.Filesystems.MountDevice(ctx, device.Path, device.Is, f.path, t, o)
+	return f.Filesystems.MountDevice(ctx, device.Path, device.Is, f.Path, t, o)
 }

@@ -1,4 +1,4 @@
-package stack
+package layer
 
 import (
 	"errors"
@@ -25,6 +25,7 @@ type kindError struct {
 func (e *kindError) Error() string { return e.message }
 func (e *kindError) Unwrap() error { return e.kind }
 
-func errorf(kind error, format string, args ...any) error {
+// Errorf returns an error of one of these kinds.
+func Errorf(kind error, format string, args ...any) error {
 	return &kindError{kind: kind, message: fmt.Sprintf(format, args...)}
 }

@@ -1,10 +1,9 @@
-package stack
+package link
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -28,11 +27,11 @@ type Keys struct {
 }
 
 // target returns what the stage connects to, and gives the kernel its key for TLS.
-func (f fabric) target() (t initiator.Target, err error) {
-	r, host := f.record, f.hostNQN(f.record)
-	t = initiator.Target{NQN: r.Identity.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params, TLS: r.TLS}
-	if f.scanned {
-		t.Params.FastIOFailTimeout = new(scanTimeout)
+func (f *fabric) target() (t initiator.Target, err error) {
+	r, host := f.Connection, f.hostNQN()
+	t = initiator.Target{NQN: r.Namespace.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params, TLS: r.TLS}
+	if f.failAfter != nil {
+		t.Params.FastIOFailTimeout = f.failAfter
 	}
 	if r.TargetKey == "" {
 		return t, nil
@@ -50,18 +49,15 @@ func (f fabric) target() (t initiator.Target, err error) {
 }
 
 // syncPSKs touches the keys of this stage's host only: an agent on this node has those of others in the keyring.
-func (f fabric) syncPSKs(want ...nodekey.PSK) error {
-	return nodekey.SyncPSKs(f.Keys.Keyring, want, func(host, _ string) bool { return host == f.hostNQN(f.record) })
+func (f *fabric) syncPSKs(want ...nodekey.PSK) error {
+	return nodekey.SyncPSKs(f.Keys.Keyring, want, func(host, _ string) bool { return host == f.hostNQN() })
 }
-
-// apiTimeout is how long a stack waits for an API server that it can do without.
-const apiTimeout = 10 * time.Second
 
 // agreeOnKeys asks the attachment, since the publish context never changes. A wrong key must not be tried:
 // nvmet may close the connection before its refusal is out, and the host's kernel then holds up every connect
 // of the node for a minute, and answers EIO.
-func (f fabric) agreeOnKeys(ctx context.Context) error {
-	if f.record.TargetKey == "" || f.Keys.Exchange == nil || f.attachment.Name == "" {
+func (f *fabric) agreeOnKeys(ctx context.Context) error {
+	if f.TargetKey == "" || f.Keys.Exchange == nil || f.Attachment.Name == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
@@ -70,16 +66,16 @@ func (f fabric) agreeOnKeys(ctx context.Context) error {
 	if f.Keys.Own != nil {
 		own = f.Keys.Own.Public()
 	}
-	switch target, known, err := f.Keys.Exchange.Exchange(ctx, f.attachment, own); {
+	switch target, known, err := f.Keys.Exchange.Exchange(ctx, f.Attachment, own); {
 	case err != nil:
 		f.Log.Error(err, "connect with the keys that were last known", "volume", f.ID)
 	case own == "" && target == "":
-		f.record.TargetKey = ""
+		f.TargetKey = ""
 	case target == "":
 	case !known:
 		return fmt.Errorf("%w: %w: this node's key has changed, and the agent has not told the target yet", initiator.ErrKey, initiator.ErrRefused)
 	default:
-		f.record.TargetKey = target
+		f.TargetKey = target
 	}
 	return nil
 }

@@ -1,21 +1,33 @@
-package stack
+package files
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
 
-// files is the ext4 or xfs on a device.
-type files struct{ mounted }
+// Local is the ext4 or xfs on a device.
+type Local struct {
+	Mounted
+	Link      layer.Holder
+	Formatter *formatonce.Formatter
+	Recorder  formatonce.Recorder
+	Now       func() time.Time
+}
 
-func (f files) up(ctx context.Context, st *State) error {
-	r, device := f.request, st.Device
+var _ layer.Top = Local{}
+
+// Up implements layer.Layer.
+func (f Local) Up(ctx context.Context, st *layer.State) error {
+	r, device := f.Request, st.Device
 	mounts, err := f.mountsOf(device)
 	if err != nil {
 		return err
@@ -28,7 +40,7 @@ func (f files) up(ctx context.Context, st *State) error {
 	if err != nil {
 		return err
 	}
-	mount := func() error { return f.Filesystems.MountDevice(ctx, device.Path, device.Is, f.path, t, options) }
+	mount := func() error { return f.Filesystems.MountDevice(ctx, device.Path, device.Is, f.Path, t, options) }
 	if r.ReadOnly {
 		err = f.replayOnce(ctx, device, t, options.Writable())
 		mount = func() error { return f.mountReader(ctx, device, t, options.ReadOnly()) }
@@ -48,7 +60,7 @@ func (f files) up(ctx context.Context, st *State) error {
 }
 
 // mountsOf lists the mounts of the filesystem on a device.
-func (f files) mountsOf(device initiator.Device) (found []filesystem.Mount, err error) {
+func (f Local) mountsOf(device initiator.Device) (found []filesystem.Mount, err error) {
 	all, err := f.Filesystems.Mounts()
 	for _, m := range all {
 		if device.Is(m.Number) {
@@ -59,8 +71,8 @@ func (f files) mountsOf(device initiator.Device) (found []filesystem.Mount, err 
 }
 
 // format returns the type of the filesystem, which it creates if the volume never had one.
-func (f files) format(ctx context.Context, st *State, mounts []filesystem.Mount) (filesystem.Type, error) {
-	r, p := f.request, f.request.Publish
+func (f Local) format(ctx context.Context, st *layer.State, mounts []filesystem.Mount) (filesystem.Type, error) {
+	r, p := f.Request, f.Request.Publish
 	request := formatonce.Request{
 		Device: st.Device.Path, Type: r.FSType, UUID: p.FilesystemUUID, Zeroed: p.Zeroed, Imported: p.Imported, Adopt: p.Adopt, Attachment: p.Attachment, Recorded: p.Recorded,
 		Options: func(t filesystem.Type) ([]string, error) { return r.Context.MkfsArguments(string(t)) },
@@ -70,16 +82,16 @@ func (f files) format(ctx context.Context, st *State, mounts []filesystem.Mount)
 	} else if len(mounts) > 0 {
 		request.NeverFormat = fmt.Sprintf("it is mounted at %s", mounts[0].Path)
 	}
-	if st.encrypted {
+	if st.Encrypted {
 		request.Unwritten = func(ctx context.Context) (bool, error) {
-			return f.Filesystems.BlankFrom(ctx, st.namespace.Path, luks.HeaderSize)
+			return f.Filesystems.BlankFrom(ctx, st.Namespace.Path, luks.HeaderSize)
 		}
 	}
-	return f.formatter.Ensure(ctx, request)
+	return f.Formatter.Ensure(ctx, request)
 }
 
 // repair makes the safe repairs. Where they are not enough, the kernel decides whether it mounts.
-func (f files) repair(ctx context.Context, device initiator.Device, t filesystem.Type) error {
+func (f Local) repair(ctx context.Context, device initiator.Device, t filesystem.Type) error {
 	if err := f.Filesystems.Repair(ctx, device.Path, t); err != nil {
 		f.Log.Error(err, "the filesystem was not repaired, and is mounted as it is", "volume", f.ID)
 	}
@@ -88,19 +100,19 @@ func (f files) repair(ctx context.Context, device initiator.Device, t filesystem
 
 // check looks for damage. It mounts and unmounts first, which replays the journal. A volume that is
 // staged or published already was checked then.
-func (f files) check(ctx context.Context, device initiator.Device, t filesystem.Type, mount func() error) error {
-	here, err := f.Filesystems.MountsAt(f.path)
+func (f Local) check(ctx context.Context, device initiator.Device, t filesystem.Type, mount func() error) error {
+	here, err := f.Filesystems.MountsAt(f.Path)
 	if err != nil {
 		return err
 	}
 	all, err := f.mountsOf(device)
-	if err != nil || len(all) > len(here) || len(here) > 0 && f.staged() {
+	if err != nil || len(all) > len(here) || len(here) > 0 && f.Stage == staging.Staged {
 		return err
 	}
 	if err := mount(); err != nil {
 		return err
 	}
-	if err := f.Filesystems.Unmount(ctx, f.path); err != nil {
+	if err := f.Filesystems.Unmount(ctx, f.Path); err != nil {
 		return err
 	}
 	return f.Filesystems.Check(ctx, device.Path, t)
@@ -108,7 +120,7 @@ func (f files) check(ctx context.Context, device initiator.Device, t filesystem.
 
 // fill grows a filesystem that is smaller than its device: the volume may have been expanded while no
 // node had it, or be a copy of a smaller one. One that cannot grow still has its data, and is used.
-func (f files) fill(ctx context.Context, device initiator.Device) error {
+func (f Local) fill(ctx context.Context, device initiator.Device) error {
 	m, found, err := f.writable(device)
 	if err != nil || !found {
 		return err
@@ -121,7 +133,7 @@ func (f files) fill(ctx context.Context, device initiator.Device) error {
 }
 
 // writable is a mount through which the filesystem can be changed; false when it is mounted read-only, or not at all.
-func (f files) writable(device initiator.Device) (filesystem.Mount, bool, error) {
+func (f Local) writable(device initiator.Device) (filesystem.Mount, bool, error) {
 	mounts, err := f.mountsOf(device)
 	for _, m := range mounts {
 		if m.Root == "/" && !m.ReadOnly() {
@@ -131,13 +143,14 @@ func (f files) writable(device initiator.Device) (filesystem.Mount, bool, error)
 	return filesystem.Mount{}, false, err
 }
 
-func (f files) expand(ctx context.Context, st *State, _ int64) error {
+// Expand implements layer.Layer.
+func (f Local) Expand(ctx context.Context, st *layer.State, _ int64) error {
 	m, found, err := f.writable(st.Device)
 	if err != nil {
 		return err
 	}
 	if !found {
-		return errorf(ErrConflict, "the filesystem of volume %s is mounted read-only and cannot be expanded: %s", f.ID, st.mount)
+		return layer.Errorf(layer.ErrConflict, "the filesystem of volume %s is mounted read-only and cannot be expanded: %s", f.ID, st.Mount)
 	}
 	_, err = f.Filesystems.Grow(ctx, m, st.Device.Size)
 	if count, _ := f.Filesystems.Errors(m); errors.Is(err, filesystem.ErrNotGrown) && count > 0 {
@@ -146,13 +159,15 @@ func (f files) expand(ctx context.Context, st *State, _ int64) error {
 	return err
 }
 
-func (f files) flush(ctx context.Context, st *State) error {
-	if err := f.Filesystems.Unmount(ctx, f.path); err != nil {
+// Flush implements layer.Top.
+func (f Local) Flush(ctx context.Context, st *layer.State) error {
+	if err := f.Filesystems.Unmount(ctx, f.Path); err != nil {
 		return err
 	}
-	return f.flushDevice(ctx, st, func(ctx context.Context) error {
-		return f.Filesystems.Quiesce(ctx, st.Device.Path, st.Device.Is, f.path)
+	return layer.FlushDevice(ctx, f.Link, f.Log.WithValues("volume", f.ID), st, func(ctx context.Context) error {
+		return f.Filesystems.Quiesce(ctx, st.Device.Path, st.Device.Is, f.Path)
 	})
 }
 
-func (f files) down(ctx context.Context) error { return f.Filesystems.Unmount(ctx, f.path) }
+// Down implements layer.Layer.
+func (f Local) Down(ctx context.Context) error { return f.Filesystems.Unmount(ctx, f.Path) }

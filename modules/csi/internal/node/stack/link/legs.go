@@ -1,0 +1,155 @@
+package link
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+)
+
+// Legs are the links of mirrors, which keep their records.
+type Legs struct{ node *Node }
+
+var _ mirror.Links = Legs{}
+
+// Legs returns those of the node.
+func (n *Node) Legs() Legs { return Legs{n} }
+
+// scanTimeout is for how many seconds the I/O of a scan waits for a lost link. A plugin that is killed cannot end
+// before that I/O has, and only the next plugin can fail over. The I/O of pods goes on waiting in the queue.
+const scanTimeout = 20
+
+// Why a leg is away. These end up in events on the claim.
+var (
+	errNoPath  = errors.New("its connection is lost")
+	errStandby = errors.New("its target is on standby")
+)
+
+// legPrefix names the attachment too. A replica may have two legs, one that was given up and one that is rebuilt.
+func legPrefix(leg mirror.Leg) string {
+	if leg.Origin {
+		return PrefixOf("origin-"+leg.UID, leg.AttachmentID) // the front may have the usual name
+	}
+	return PrefixOf(leg.UID, leg.AttachmentID)
+}
+
+func (s Legs) link(leg mirror.Leg) *link {
+	v, prefix := layer.Volume{ID: leg.Name, UID: leg.UID}, legPrefix(leg)
+	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
+	l := &link{keepsLoss: true, fabric: fabric{Node: s.node, Volume: v, Connection: Connection{
+		AttachmentID: leg.AttachmentID, Attachment: leg.Attachment, HostNQN: leg.HostNQN, Namespace: v.Identity(),
+		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
+	}}}
+	if leg.Scanned {
+		l.failAfter = new(scanTimeout)
+	}
+	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment}
+	return l
+}
+
+// keep copies what a connect may have changed.
+func (l *link) keep(leg *mirror.Leg) {
+	leg.Portals, leg.TargetKey = initiator.PortalTexts(l.Portals), l.TargetKey
+}
+
+// observe leaves out the other devices of the subsystem, since nothing is ever mounted from a leg.
+func (s Legs) observe(leg mirror.Leg) (*link, *layer.State, error) {
+	l, st := s.link(leg), &layer.State{}
+	l.observe(st)
+	queue, err := l.queue.working(st)
+	if queue.Name != "" {
+		observeQueue(st, queue)
+	}
+	return l, st, err
+}
+
+// Observe implements mirror.Links.
+func (s Legs) Observe(leg mirror.Leg) (mirror.Link, error) {
+	l, st, err := s.observe(leg)
+	switch {
+	case err != nil:
+		return mirror.Link{}, err
+	case !slices.ContainsFunc(st.Paths, initiator.Path.Live):
+		st.Away = errNoPath
+	case st.Away == nil && !slices.ContainsFunc(st.Paths, l.Initiator.Serves):
+		st.Away = errStandby
+	}
+	return mirror.Link{Queue: st.Queue, Disk: st.Namespace.Path, Away: st.Away, Refuses: l.queue.refuses(st.Queue)}, nil
+}
+
+// Probe implements mirror.Links.
+func (s Legs) Probe(ctx context.Context, leg mirror.Leg) error {
+	namespace, _, err := s.node.Initiator.Observe(s.link(leg).Namespace)
+	if err != nil {
+		return err
+	}
+	return s.node.read(ctx, namespace)
+}
+
+// Up implements mirror.Links.
+func (s Legs) Up(ctx context.Context, leg *mirror.Leg) (mirror.Link, error) {
+	l := s.link(*leg)
+	// Pods that have written to the replica before it became a leg must not go on if it has lost its cache.
+	fronts, err := l.Mapper.List(PrefixOf(leg.UID, leg.AttachmentID))
+	if l.keepsLoss = leg.Origin && slices.ContainsFunc(fronts, devmapper.Device.Works); err == nil {
+		err = l.up(ctx)
+	}
+	if l.keep(leg); err != nil {
+		return mirror.Link{}, err
+	}
+	now, err := s.Observe(*leg)
+	return now, errors.Join(err, now.Away)
+}
+
+// Repair implements mirror.Links.
+func (s Legs) Repair(ctx context.Context, leg *mirror.Leg) (lost string, err error) {
+	l, st, err := s.observe(*leg)
+	if err != nil {
+		return "", err
+	}
+	defer l.keep(leg)
+	return l.repair(ctx, st, func() error { return nil })
+}
+
+// Grow implements mirror.Links.
+func (s Legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
+	l, st, err := s.observe(leg)
+	if err != nil {
+		return err
+	}
+	return l.Expand(ctx, st, atLeast)
+}
+
+// Disconnect implements mirror.Links.
+func (s Legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
+	l := s.link(leg)
+	if leg.Hangs || leg.Fenced {
+		if err := l.Initiator.Interrupt(ctx, l.NQN()); err != nil {
+			l.Log.Error(err, "a disconnect may wait for a timeout", "replica", leg.Name)
+		}
+	}
+	return l.down(ctx)
+}
+
+// Redirect implements mirror.Links.
+func (s Legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device) error {
+	q, want := s.link(leg).queue, devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size}
+	d, err := q.working(&layer.State{})
+	if err != nil || d.Name == "" || d.Table == want && d.Queueing && d.FailedPaths == 0 {
+		return err
+	}
+	return q.load(ctx, d.Name, want)
+}
+
+// Remove implements mirror.Links.
+func (s Legs) Remove(ctx context.Context, leg mirror.Leg) error {
+	q := s.link(leg).queue
+	if err := q.down(ctx); err != nil {
+		return err
+	}
+	return q.release(func(string) bool { return false })
+}
