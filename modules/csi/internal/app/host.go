@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
@@ -41,6 +42,8 @@ type Host struct {
 	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
 	Prepare func(ctx context.Context) (mapper bool)
 	Keyring nodekey.Keyring
+	// WatchConnections calls changed when one returns or is removed, until ctx ends. It may be nil.
+	WatchConnections func(ctx context.Context, changed func()) error
 	// CanAuthenticate reports whether the kernel's initiator has DH-HMAC-CHAP.
 	CanAuthenticate func() bool
 	// Commands loads kernel modules.
@@ -51,9 +54,18 @@ type Host struct {
 
 // LinuxHost is this machine.
 func LinuxHost(o Options, log logr.Logger) Host {
+	var added func() bool
+	if o.Mode.node() {
+		if events, err := uevent.Listen(initiator.AddedEvent); err == nil {
+			added = events.Happened
+		} else {
+			log.Error(err, "each lookup of a connection lists all of them")
+		}
+	}
 	mapper := &devmapper.Linux{Sys: "/sys", Dev: "/dev"}
 	host := Host{
 		Initiator: initiator.New(initiator.Options{
+			Added:       added,
 			MaxConnects: o.MaxConnects,
 			Warn:        func(err error) { log.Error(err, "a connection is degraded") },
 		}),
@@ -67,9 +79,10 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Disks:       mirror.LinuxDisks{},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
-		CanAuthenticate: initiator.CanAuthenticate,
-		Commands:        command.Exec{},
-		HasModule:       hasModule,
+		WatchConnections: watchConnections,
+		CanAuthenticate:  initiator.CanAuthenticate,
+		Commands:         command.Exec{},
+		HasModule:        hasModule,
 	}
 	if o.RunDir != "" {
 		host.NetworkMounts = utab.Dir(filepath.Join(o.RunDir, "mount"))
@@ -94,4 +107,12 @@ func prepareLinux(ctx context.Context, o Options, mapper *devmapper.Linux, log l
 		log.Error(err, "volumes are staged without a queue, so their pods must be restarted when the kernel gives a connection up")
 	}
 	return err == nil
+}
+
+func watchConnections(ctx context.Context, changed func()) error {
+	events, err := uevent.Listen(initiator.ChangedEvent, initiator.RemovedEvent)
+	if err == nil {
+		events.Watch(ctx, changed)
+	}
+	return err
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -49,7 +50,7 @@ func newNodeClient(config *rest.Config) (client.WithWatch, error) {
 	return c, nil
 }
 
-// newNode creates the Node service, and returns its stacks.
+// newNode creates the Node service, starts its monitor, and returns its stacks.
 func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c client.Client, host Host, log logr.Logger) (*stack.Host, error) {
 	domain, err := networkDomain(ctx, o, c)
 	if err != nil {
@@ -70,13 +71,15 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	}
 	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)
 	var mirrors mirror.Options
+	alarm := monitor.NewAlarm()
 	if mapper && host.Disks != nil && host.HasModule(ctx, devmapper.MirrorModule) {
 		objects, err := mirror.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
 		if err != nil {
 			return nil, err
 		}
-		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log)) })
-		mirrors, can = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks}, append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
+		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log), alarm.Ring) })
+		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Changed: alarm.Ring}
+		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	if host.Quiesce != nil {
 		can = append(can, v1alpha1.FeatureQuiesce)
@@ -102,6 +105,21 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	}
 	p.node = server
 	metrics.Paths(server.PathStates)
+	watch := func(events func(context.Context, func()) error) {
+		if err := events(ctx, alarm.Ring); err != nil {
+			log.Error(err, "some faults of volumes are noticed only after seconds")
+		}
+	}
+	if mapper {
+		go watch(host.Mapper.Watch)
+	}
+	if host.WatchConnections != nil {
+		go watch(host.WatchConnections)
+	}
+	p.group.Go(func() error {
+		monitor.Run(ctx, stacks, alarm, log)
+		return nil
+	})
 	return stacks, nil
 }
 

@@ -13,7 +13,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
-	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
@@ -47,10 +46,6 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 			return nil
 		})
 	}
-	p.group.Go(func() error {
-		monitor.Run(ctx, s, log)
-		return nil
-	})
 	p.group.Go(func() error {
 		<-ctx.Done()
 		// When the program fails by itself, its node does not go down.

@@ -90,7 +90,7 @@ func (v *volume) renewCheckpoint(ctx context.Context, o *v1alpha1.VolumeMirror, 
 func (v *volume) checkpoint(ctx context.Context, holder string, legs []Leg) error {
 	const randomLength = 16
 	request, counting := v1alpha1.CheckpointRequest{ID: holder + "-" + rand.String(randomLength)}, make([]string, len(legs))
-	if o := v.Objects.Held()[v.Handle]; o != nil && o.Status.Checkpoint != nil {
+	if o := v.Objects.Watched(v.Handle); o != nil && o.Status.Checkpoint != nil {
 		request.Keep = o.Status.Checkpoint.ID
 	}
 	var questions []func() error

@@ -3,7 +3,6 @@ package mirror
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"sync/atomic"
@@ -12,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/connrotation"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,24 +24,24 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
 
-const (
-	// firstAttempt is how long a request may take before its API server counts as dead. That may have been on
-	// the node whose loss is to be recorded, and its connections would only time out after most of a minute.
-	firstAttempt  = 3 * time.Second
-	secondAttempt = 15 * time.Second
-	// watchPause is how long a watch waits that could not be started.
-	watchPause = 10 * time.Second
-)
+// watchPause is how long a watch waits that could not be started.
+const watchPause = 10 * time.Second
 
 // Client implements Objects.
 type Client struct {
 	namespace, nodeID string
 	client            client.Client
-	connections       *connrotation.Dialer
-	// closed is when the connections were last closed, in nanoseconds since 1970.
-	closed atomic.Int64
+	retrier
 	cache  cache.Cache
 	synced atomic.Bool
+	// version counts the changes of the cache, and listed is what Held has last read from it.
+	version atomic.Int64
+	listed  atomic.Pointer[listed]
+}
+
+type listed struct {
+	version int64
+	held    map[handle.Handle]*v1alpha1.VolumeMirror
 }
 
 var _ Objects = (*Client)(nil)
@@ -52,10 +52,10 @@ func NewClient(config *rest.Config, scheme *runtime.Scheme, namespace, nodeID st
 	config = rest.CopyConfig(config)
 	dial := config.Dial
 	if dial == nil {
-		dial = (&net.Dialer{Timeout: firstAttempt}).DialContext
+		dial = (&net.Dialer{Timeout: silence}).DialContext
 	}
-	c.connections = connrotation.NewDialer(dial)
-	config.Dial = c.connections.DialContext
+	connections := connrotation.NewDialer(dial)
+	config.Dial, c.closeAll = connections.DialContext, connections.CloseAll
 	var err error
 	if c.client, err = client.New(config, client.Options{Scheme: scheme}); err == nil {
 		c.cache, err = cache.New(config, cache.Options{
@@ -68,11 +68,18 @@ func NewClient(config *rest.Config, scheme *runtime.Scheme, namespace, nodeID st
 	return c, nil
 }
 
-// Watch keeps Held current until ctx ends.
-func (c *Client) Watch(ctx context.Context) error {
+// Watch keeps Held current until ctx ends, and calls changed after each change.
+func (c *Client) Watch(ctx context.Context, changed func()) error {
+	note := func(any) {
+		c.version.Add(1)
+		changed()
+	}
 	return together(func() error { return c.cache.Start(ctx) }, func() error {
 		for ctx.Err() == nil {
-			_, err := c.cache.GetInformer(ctx, &v1alpha1.VolumeMirror{})
+			informer, err := c.cache.GetInformer(ctx, &v1alpha1.VolumeMirror{})
+			if err == nil {
+				_, err = informer.AddEventHandler(toolscache.ResourceEventHandlerFuncs{AddFunc: note, DeleteFunc: note, UpdateFunc: func(_, now any) { note(now) }})
+			}
 			if c.synced.Store(err == nil); err == nil || ctx.Err() != nil {
 				break
 			}
@@ -88,6 +95,10 @@ func (c *Client) Watch(ctx context.Context) error {
 
 // Held implements Objects.
 func (c *Client) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
+	version := c.version.Load()
+	if last := c.listed.Load(); last != nil && last.version == version {
+		return last.held
+	}
 	var list v1alpha1.VolumeMirrorList
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -100,26 +111,19 @@ func (c *Client) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
 			held[m.VolumeHandle()] = m
 		}
 	}
+	c.listed.Store(&listed{version, held})
 	return held
 }
 
-// request tries once more, on a new connection, if the API server does not answer.
-func (c *Client) request(ctx context.Context, do func(context.Context) error) error {
-	attempt := func(limit time.Duration) error {
-		ctx, cancel := context.WithTimeout(ctx, limit)
-		defer cancel()
-		return do(ctx)
+// Watched implements Objects.
+func (c *Client) Watched(h handle.Handle) *v1alpha1.VolumeMirror {
+	m := &v1alpha1.VolumeMirror{}
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	if !c.synced.Load() || c.cache.Get(ctx, client.ObjectKey{Name: h.Name}, m, client.UnsafeDisableDeepCopy) != nil || m.Status.Holder == nil || m.VolumeHandle() != h {
+		return nil
 	}
-	began := time.Now().UnixNano()
-	err := attempt(firstAttempt)
-	if _, network := errors.AsType[net.Error](err); !network && !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
-		return err
-	}
-	// Many volumes fail at once, and must not close each other's second attempts.
-	if last := c.closed.Load(); last < began-int64(secondAttempt) && c.closed.CompareAndSwap(last, time.Now().UnixNano()) {
-		c.connections.CloseAll()
-	}
-	return attempt(secondAttempt)
+	return m
 }
 
 // Get implements Objects.

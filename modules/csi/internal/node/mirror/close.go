@@ -60,7 +60,7 @@ func (v *volume) down(ctx context.Context) error {
 			return err
 		}
 	}
-	legs, watched := slices.Clone(legs), v.Objects.Held()[v.Handle]
+	legs, watched := slices.Clone(legs), v.Objects.Watched(v.Handle)
 	// Only a pod's node keeps its attachments until it has disconnected.
 	fenced := func(leg Leg) bool {
 		return watched == nil || !watched.Status.Holder.Published || !is(watched, leg, v1alpha1.ReplicaCurrent)

@@ -30,7 +30,10 @@ func (v *volume) converge(ctx context.Context) (err error) {
 	defer cancel()
 	s := v.state.Load()
 	if !s.serves() || v.converged == s.mirror() {
-		return v.endLegs(ctx, nil)
+		if err := v.endLegs(ctx, nil); err != nil {
+			return err
+		}
+		return forEach(s.Dropped, func(leg *Leg) error { return v.Links.Park(ctx, *leg) })
 	}
 	l := &layout{volume: v, s: s}
 	if l.found, err = v.devicesOf(s); err != nil {
@@ -51,6 +54,9 @@ func (v *volume) converge(ctx context.Context) (err error) {
 	}
 	if l.found[s.top()].Works() && slices.ContainsFunc(l.links, func(link Link) bool { return link.Away != nil }) {
 		return fmt.Errorf("%w: I/O waits for a replica", ErrAway) // and so would a new table
+	}
+	if v.hurried && s.failingOver() && l.found[s.top()].Works() {
+		return errReleased
 	}
 	if err := l.loadTop(ctx); err != nil {
 		return err
@@ -116,7 +122,7 @@ func (v *volume) disconnect(ctx context.Context, leg Leg, fenced bool) error {
 // works is disconnected when parted is closed, unless that is nil.
 func (v *volume) endLegs(ctx context.Context, parted <-chan struct{}) error {
 	s := v.state.Load().clone()
-	if len(s.Unused) == 0 && !slices.ContainsFunc(s.Dropped, func(leg Leg) bool { return !leg.Disconnected }) {
+	if len(s.Unused) == 0 && !s.failingOver() {
 		return nil
 	}
 	err := together(func() error {

@@ -14,7 +14,7 @@ import (
 // Insert puts a mirror under a device that pods use, if this node holds one for the volume by that ID. Nothing is
 // rebuilt before all I/O passes through it. Without a device it records that the pods must be restarted.
 func (m *Mirrors) Insert(ctx context.Context, h handle.Handle, holder string, params initiator.Params, front string) error {
-	watched := m.Objects.Held()[h]
+	watched := m.Objects.Watched(h)
 	switch {
 	case !m.heldBy(watched, holder), front == "" && watched.Status.NeedsRestart:
 		return nil
@@ -56,7 +56,7 @@ func (m *Mirrors) Front(h handle.Handle, holder string) string {
 
 // Has reports whether anything of a volume's mirror is on this node, or is to be for a rebuild.
 func (m *Mirrors) Has(h handle.Handle) bool {
-	watched := m.Objects.Held()[h]
+	watched := m.Objects.Watched(h)
 	return m.stateOf(h) != nil || watched != nil && !watched.Status.Holder.Published
 }
 

@@ -55,7 +55,7 @@ func (v *volume) startJob(ctx context.Context, purpose string, run func(context.
 		j.end = time.Now()
 		close(j.done)
 		j.markOpened()
-		v.wake()
+		v.Changed()
 	}()
 }
 

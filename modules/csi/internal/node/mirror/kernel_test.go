@@ -212,7 +212,7 @@ func (d *device) suspend() {
 
 // resume without a table is also what a kill during the suspend does.
 func (d *device) resume(t *devmapper.Table) {
-	if d.suspending, d.Suspended = false, false; t != nil {
+	if d.suspending, d.Suspended, d.Parked = false, false, false; t != nil {
 		d.Interrupted = false
 		d.Table, d.FailedPaths, d.raid, d.MirrorStatus = *t, 0, raid{}, devmapper.MirrorStatus{}
 		if d.Queueing = d.paths() > 0; t.Target == devmapper.Mirror {
@@ -220,6 +220,12 @@ func (d *device) resume(t *devmapper.Table) {
 		}
 	}
 	take(&d.deferred, d.submit)
+}
+
+func (d *device) unpark() {
+	if d.Parked {
+		d.resume(nil)
+	}
 }
 
 func (d *device) firstHealthy() int {

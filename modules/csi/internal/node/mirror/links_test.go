@@ -59,7 +59,10 @@ func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
 	return link, err
 }
 
-func (l links) Repair(_ context.Context, leg *Leg) (lost string, err error) {
+func (l links) Repair(ctx context.Context, leg *Leg) (lost string, err error) {
+	if link, _ := l.Observe(*leg); link.Disk == "" {
+		_ = l.Park(ctx, *leg)
+	}
 	err = l.look(func() error {
 		switch r, queue := l.replicas[leg.Name], l.kernel.named(queueName(*leg)); {
 		case r.cut:
@@ -69,6 +72,7 @@ func (l links) Repair(_ context.Context, leg *Leg) (lost string, err error) {
 			if queue.retries++; queue.FailedPaths < devmapper.Paths || queue.retries > maxRetries {
 				queue.retries = 0
 			}
+			queue.unpark()
 			queue.FailedPaths, queue.Queueing = 0, true
 			take(&queue.held, queue.dispatch)
 		}
@@ -120,4 +124,12 @@ func (l links) Remove(ctx context.Context, leg Leg) error {
 		return err
 	}
 	return l.process.Remove(queueName(leg))
+}
+
+func (l links) Park(_ context.Context, leg Leg) error {
+	link, err := l.Observe(leg)
+	if !link.Queue.Spins() || link.Queue.Backing.Major != namespaceMajor {
+		return err
+	}
+	return l.process.Park(link.Queue.Name)
 }

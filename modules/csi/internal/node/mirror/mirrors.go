@@ -85,6 +85,8 @@ type Links interface {
 	Grow(ctx context.Context, leg Leg, atLeast int64) error
 	// Disconnect ends all connections to the replica. The leg's I/O waits in its queue.
 	Disconnect(context.Context, Leg) error
+	// Park lets the I/O of a disconnected leg wait without keeping a processor busy. Read-ahead fails meanwhile.
+	Park(context.Context, Leg) error
 	// Redirect sends the I/O of the queue to another device.
 	Redirect(ctx context.Context, leg Leg, to devmapper.Device) error
 	// Remove fails the I/O of the queue for good, and removes it.
@@ -104,14 +106,17 @@ type Objects interface {
 	Holes(ctx context.Context, leg Leg, since string) (v1alpha1.Holes, error)
 	// Count has the storage node begin new counters of the writes to a replica, and reports whether it can.
 	Count(context.Context, Leg, v1alpha1.CheckpointRequest) (bool, error)
-	// Held are the mirrors that this node holds, as far as a watch has shown; nil before it has begun. Callers must not modify them.
+	// Held are the mirrors that this node holds, as far as a watch has shown; nil before it has begun. Callers must not modify the map or them.
 	Held() map[handle.Handle]*v1alpha1.VolumeMirror
+	// Watched is one of those, or nil.
+	Watched(handle.Handle) *v1alpha1.VolumeMirror
 }
 
 // none are the Objects of a node that cannot mirror. Nothing else is asked about a mirror that does not exist.
 type none struct{ Objects }
 
 func (none) Get(context.Context, handle.Handle) (*v1alpha1.VolumeMirror, error) { return nil, nil }
+func (none) Watched(handle.Handle) *v1alpha1.VolumeMirror                       { return nil }
 func (none) Held() map[handle.Handle]*v1alpha1.VolumeMirror                     { return nil }
 
 // Disk is an open block device, without a cache. Buffers must come from newBuffer.
@@ -132,7 +137,7 @@ type Disks interface {
 	Open(path string, write bool) (Disk, error)
 }
 
-// Options configure Mirrors. All but Log and Patience are required, unless Objects is nil: the node then holds no mirror.
+// Options configure Mirrors. Those up to Disks are required, unless Objects is nil: the node then holds no mirror.
 type Options struct {
 	NodeID string
 	// Dir keeps a file for each mirror. They mean nothing after a reboot.
@@ -143,7 +148,9 @@ type Options struct {
 	Disks   Disks
 	// Patience is how long a device or a connection is waited for in one call; 0 means 15 s.
 	Patience time.Duration
-	Log      logr.Logger
+	// Changed is called when a job has ended, so that Repair has work.
+	Changed func()
+	Log     logr.Logger
 }
 
 // Mirrors are those of one node.
@@ -153,7 +160,6 @@ type Mirrors struct {
 	calls detach.Group
 	// closing: the node is going down.
 	closing atomic.Bool
-	changed chan struct{}
 
 	mu      sync.Mutex
 	volumes map[handle.Handle]*volume
@@ -176,6 +182,8 @@ type volume struct {
 	draining atomic.Bool
 	// loaded: the state is that of an earlier plugin, and the volume was not repaired since.
 	loaded bool
+	// hurried: the repair ends as soon as it has released the I/O of a lost leg.
+	hurried bool
 	// converged names the mirror of the last generation whose devices were completed.
 	converged string
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.
@@ -187,7 +195,10 @@ func New(o Options) (*Mirrors, error) {
 	if o.Patience <= 0 {
 		o.Patience = 15 * time.Second
 	}
-	m := &Mirrors{Options: o, changed: make(chan struct{}, 1), volumes: map[handle.Handle]*volume{}}
+	if o.Changed == nil {
+		o.Changed = func() {}
+	}
+	m := &Mirrors{Options: o, volumes: map[handle.Handle]*volume{}}
 	if o.Objects == nil {
 		m.Objects = none{}
 		return m, nil

@@ -120,3 +120,5 @@ func (m *model) manage() {
 		_ = m.store(o)
 	}
 }
+
+func (p *process) Watched(h handle.Handle) *v1alpha1.VolumeMirror { return p.Held()[h] }

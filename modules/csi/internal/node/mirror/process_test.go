@@ -52,6 +52,8 @@ func (m *model) start(k *kernel) {
 			// Failures are what the model is about, so only the data counts.
 			if view, _ := p.mirrors.Observe(volumeHandle); view.Top.Name == "" && !view.Ended {
 				_ = p.mirrors.Up(ctx, volumeHandle, p.holder, initiator.Params{})
+			} else if view.Away != nil {
+				_, _ = p.mirrors.FailOver(ctx, volumeHandle)
 			} else {
 				_, _ = p.mirrors.Repair(ctx, volumeHandle)
 			}
@@ -142,7 +144,7 @@ func (p *process) Load(name string, t devmapper.Table) error {
 func (p *process) load(ctx context.Context, name string, t devmapper.Table) error {
 	ctx = context.WithoutCancel(ctx)
 	return p.change("load "+string(t.Target)+" into", name, func(d *device) error {
-		if err := p.await(ctx, func() bool { return !d.suspending || d.Suspended }); err != nil {
+		if err := p.await(ctx, func() bool { return !d.suspending || d.Suspended || d.Parked }); err != nil {
 			return err
 		}
 		switch {
@@ -177,6 +179,16 @@ func (p *process) Suspend(name string) error {
 	})
 }
 
+func (p *process) Park(name string) error {
+	return p.change("park", name, func(d *device) error {
+		if d.Spins() && d.activity.InFlight == int64(len(d.held)) {
+			d.suspend()
+			d.Parked, d.Queueing = true, true
+		}
+		return nil
+	})
+}
+
 func (*process) IsOpen(blockdev.Number) (bool, error) { return true, nil }
 
 func (p *process) Resume(name string) (was bool, err error) {
@@ -195,6 +207,7 @@ func (p *process) message(verb, name string, do func(*device)) error {
 		if d.Suspended {
 			return unix.EBUSY
 		}
+		d.unpark()
 		do(d)
 		take(&d.held, d.dispatch)
 		return nil

@@ -25,6 +25,21 @@ func (m *Mirrors) Repair(ctx context.Context, h handle.Handle) (failure string, 
 	return failure, err
 }
 
+// FailOver is a Repair that ends once the I/O of a lost leg is released. The next one replaces the old devices.
+func (m *Mirrors) FailOver(ctx context.Context, h handle.Handle) (failure string, err error) {
+	err = m.with(ctx, h, func(v *volume) error {
+		v.hurried = true
+		failure, err = v.repair(ctx)
+		if v.hurried = false; errors.Is(err, errReleased) {
+			return nil
+		}
+		return err
+	})
+	return failure, err
+}
+
+var errReleased = errors.New("the I/O is released")
+
 // errAgain: the object or a leg has changed, and the next decision needs its new state.
 var errAgain = errors.New("the mirror has changed")
 
@@ -53,7 +68,7 @@ func (v *volume) repair(ctx context.Context) (failure string, err error) {
 }
 
 func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
-	watched, settled := v.Objects.Held()[v.Handle], v.settled
+	watched, settled := v.Objects.Watched(v.Handle), v.settled
 	s := v.state.Load()
 	if v.settled = ""; !s.open() {
 		return "", v.reconcileClosed(ctx, watched)

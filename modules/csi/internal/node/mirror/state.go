@@ -114,6 +114,11 @@ func (s *state) endJoin() {
 	s.Joining = nil
 }
 
+// failingOver reports whether a leg that was given up is still connected.
+func (s *state) failingOver() bool {
+	return slices.ContainsFunc(s.Dropped, func(leg Leg) bool { return !leg.Disconnected })
+}
+
 func (s *state) open() bool { return s != nil && len(s.Members) > 0 }
 
 // serves reports whether writes may be acknowledged.

@@ -3,11 +3,7 @@ package mirror
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -76,45 +72,6 @@ func (m *Mirrors) Idle() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return len(m.volumes)+len(held) == 0
-}
-
-// Symptoms returns a text for each mirror that this node has or holds. It changes whenever Repair may have work.
-// It must be called every few seconds, since it also measures how fast the legs are.
-// ofLeg returns the symptoms of a leg's link, and its queue if it has a path that serves.
-func (m *Mirrors) Symptoms(all devmapper.Devices, ofLeg func(Leg) (string, devmapper.Device)) map[handle.Handle]string {
-	found := map[handle.Handle]string{}
-	for h, o := range m.Objects.Held() {
-		found[h] = "version " + o.ResourceVersion
-	}
-	for _, v := range m.all() {
-		if s := v.state.Load(); s != nil {
-			found[v.Handle] += "; " + v.symptoms(s, s.pick(slices.Concat(all.With(s.Top), all.With(s.top()))), ofLeg)
-		}
-	}
-	return found
-}
-
-func (v *volume) symptoms(s *state, all devices, ofLeg func(Leg) (string, devmapper.Device)) string {
-	symptoms, samples := []string{fmt.Sprint(s.Generation, len(s.Dropped), len(s.Unused))}, map[string]devmapper.Activity{}
-	for _, leg := range s.legs() {
-		text, queue := ofLeg(leg)
-		if symptoms = append(symptoms, text); queue.Works() && len(s.legs()) > 1 {
-			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
-				samples[leg.AttachmentID] = activity
-			}
-		}
-	}
-	v.pace.note(s, time.Now(), samples)
-	for _, leg := range s.active() {
-		symptoms = append(symptoms, strconv.FormatBool(v.pace.slow(leg) != nil))
-	}
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		symptoms = append(symptoms, fmt.Sprint(all[name].MirrorStatus, all[name].FailedPaths))
-	}
-	if j := v.job.Load(); j != nil {
-		symptoms = append(symptoms, fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))
-	}
-	return strings.Join(symptoms, "; ")
 }
 
 // ReportFailure has an event on the claim say why a stack has failed. A former holder reports nothing,

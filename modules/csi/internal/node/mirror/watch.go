@@ -55,26 +55,3 @@ func (v *volume) isAway(leg Leg) bool {
 	m, err := v.observeLeg(leg, nil)
 	return err == nil && m.Away != nil
 }
-
-// Changes returns a channel that gets a value when Symptoms may have changed in a way that should not wait.
-func (m *Mirrors) Changes(ctx context.Context) <-chan struct{} {
-	if _, cannotMirror := m.Objects.(none); !cannotMirror {
-		go func() {
-			if err := m.Mapper.Watch(ctx, m.wake); err != nil {
-				m.Log.Error(err, "a replica that fails a request is noticed only after seconds")
-			}
-		}()
-	}
-	return m.changed
-}
-
-func (m *Mirrors) wake() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if len(m.volumes) > 0 {
-		select {
-		case m.changed <- struct{}{}:
-		default:
-		}
-	}
-}

@@ -1,141 +1,123 @@
-// Package monitor keeps the staged volumes of a node working between kubelet's calls.
+// Package monitor keeps the staged volumes of a node working between kubelet's calls. It reads the node once
+// for each round, and queues the repairs that are due, failovers first.
 package monitor
 
 import (
 	"context"
+	"maps"
+	"runtime"
 	"sync"
 	"time"
 
 	"github.com/go-logr/logr"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 const (
-	// tick is how often the links of all volumes are read.
+	// tick is how often the links of all volumes are read. The kernel has no event for a connection that is lost while idle.
 	tick = 2 * time.Second
-	// A volume is repaired at once when its symptoms change. While they last, the pause doubles up to
-	// longestPause, because each repair asks the API server. One without symptoms is looked at every wellPause.
-	longestPause = 20 * time.Second
-	wellPause    = 30 * time.Second
 	// A change begins the next round early, after a rest of so many times what the last round took.
 	restFactor = 10
-	// timeout bounds one repair.
+	// timeout bounds one repair, from the moment at which it is admitted.
 	timeout = time.Minute
 )
 
 // Host has the stacks; stack.Host is one.
 type Host interface {
-	Symptoms() (map[layer.Volume]string, error)
-	Changes(ctx context.Context) <-chan struct{}
+	Survey() (map[layer.Volume]stack.Symptoms, error)
+	FailOver(ctx context.Context, v layer.Volume) (failure string, err error)
 	Repair(ctx context.Context, v layer.Volume) (failure string, err error)
 	ReportFailure(ctx context.Context, v layer.Volume, failure string) error
 	MarkMounts()
 }
 
-// watched is what the monitor remembers of a volume. Its repair holds the lock.
-type watched struct {
-	sync.Mutex
-	symptoms string
-	pause    time.Duration
-	due      time.Time
-	// unreported is a failure that the control plane does not have yet; failed is set until the volume works again.
-	unreported string
-	failed     bool
+// Alarm has the next round begin early.
+type Alarm chan struct{}
+
+// NewAlarm returns one that has not rung.
+func NewAlarm() Alarm { return make(Alarm, 1) }
+
+// Ring does not wait.
+func (a Alarm) Ring() {
+	select {
+	case a <- struct{}{}:
+	default:
+	}
 }
 
-// Run repairs volumes until ctx ends. Each has its own goroutine, so one that hangs holds up no other.
-func Run(ctx context.Context, host Host, log logr.Logger) {
+// monitor belongs to the goroutine of Run.
+type monitor struct {
+	host      Host
+	log       logr.Logger
+	volumes   map[layer.Volume]*volume
+	queue     queue
+	lastError string
+	marked    time.Time
+}
+
+// Run repairs volumes until ctx ends.
+func Run(ctx context.Context, host Host, alarm Alarm, log logr.Logger) {
 	var repairs sync.WaitGroup
 	defer repairs.Wait()
-	ticker := time.NewTicker(tick)
-	defer ticker.Stop()
-	changes := host.Changes(ctx)
-	volumes, lastError, marked := map[layer.Volume]*watched{}, "", time.Time{}
-	for {
-		if time.Since(marked) >= wellPause {
-			host.MarkMounts() // kubelet makes mounts of its own for a subPath
-			marked = time.Now()
+	m := &monitor{host: host, log: log, volumes: map[layer.Volume]*volume{}, queue: queue{processors: runtime.GOMAXPROCS(0)}}
+	ticks, ended := time.Tick(tick), make(chan *volume)
+	var early Alarm
+	for rested := m.round(); ; {
+		for _, v := range m.queue.admit() {
+			repairs.Go(func() {
+				v.repair(ctx, host, log)
+				select {
+				case ended <- v:
+				case <-ctx.Done():
+				}
+			})
 		}
-		began := time.Now()
-		symptoms, err := host.Symptoms()
-		rested := time.After(restFactor * time.Since(began))
-		if err != nil && err.Error() != lastError {
-			lastError = err.Error()
-			log.Error(err, "some staged volumes cannot be monitored")
-		}
-		known := volumes
-		volumes = make(map[layer.Volume]*watched, len(symptoms))
-		for v, now := range symptoms {
-			w := known[v]
-			if w == nil {
-				w = &watched{}
-			}
-			if volumes[v] = w; w.begin(now) {
-				repairs.Go(func() { w.repair(ctx, host, v, log) })
-			}
-		}
-		if !await(ctx, ticker.C, rested, changes) {
-			return
-		}
-	}
-}
-
-// await returns false when ctx has ended, and true when the next round is due.
-func await(ctx context.Context, ticks, rested <-chan time.Time, changes <-chan struct{}) bool {
-	var early <-chan struct{}
-	for {
 		select {
 		case <-ctx.Done():
-			return false
+			return
+		case v := <-ended:
+			if m.queue.finish(v); v.finish() {
+				alarm.Ring()
+			}
+		case <-m.queue.recheck():
 		case <-rested:
-			early = changes
+			early = alarm
 		case <-early:
-			return true
+			rested, early = m.round(), nil
 		case <-ticks:
-			return true
+			rested, early = m.round(), nil
 		}
 	}
 }
 
-// begin reports whether a repair is due, and then has taken the lock.
-func (w *watched) begin(symptoms string) bool {
-	if !w.TryLock() {
-		return false
+// round queues the repairs that are due. The channel says when the next one may begin.
+func (m *monitor) round() (rested <-chan time.Time) {
+	began := time.Now()
+	seen, err := m.host.Survey()
+	rested = time.After(restFactor * time.Since(began))
+	if err != nil && err.Error() != m.lastError {
+		m.lastError = err.Error()
+		m.log.Error(err, "some staged volumes cannot be monitored")
 	}
-	switch changed := symptoms != w.symptoms; {
-	case !changed && time.Now().Before(w.due):
-		w.Unlock()
-		return false
-	case symptoms == "":
-		w.pause = wellPause
-	case changed:
-		w.pause = tick
-	default:
-		w.pause = min(2*w.pause, longestPause)
-	}
-	w.symptoms = symptoms
-	return true
-}
-
-func (w *watched) repair(ctx context.Context, host Host, v layer.Volume, log logr.Logger) {
-	defer w.Unlock()
-	defer func() { w.due = time.Now().Add(w.pause) }()
-	limited, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	failure, err := host.Repair(limited, v)
-	if failure != "" && !w.failed {
-		w.unreported = failure
-	}
-	if err == nil {
-		w.failed = failure != ""
-	}
-	if err == nil && w.unreported != "" {
-		if err = host.ReportFailure(limited, v, w.unreported); err == nil {
-			w.unreported = ""
+	maps.DeleteFunc(m.volumes, func(id layer.Volume, v *volume) bool {
+		_, staged := seen[id]
+		return !staged && !v.running()
+	})
+	var due []*volume
+	for id, symptoms := range seen {
+		if m.volumes[id] == nil {
+			m.volumes[id] = &volume{Volume: id}
+		}
+		if v := m.volumes[id]; v.note(symptoms, began) {
+			due = append(due, v)
 		}
 	}
-	if err != nil && ctx.Err() == nil {
-		log.Error(err, "a staged volume could not be repaired", "volume", v.ID)
+	m.queue.replace(due)
+	if time.Since(m.marked) >= wellPause {
+		m.host.MarkMounts() // kubelet makes mounts of its own for a subPath
+		m.marked = time.Now()
 	}
+	return rested
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
@@ -22,13 +23,12 @@ type host struct {
 	refusal           error
 	repairs           int
 	reports           []string
-	changes           chan struct{}
 }
 
-func (h *host) Symptoms() (map[layer.Volume]string, error) {
+func (h *host) Survey() (map[layer.Volume]stack.Symptoms, error) {
 	h.Lock()
 	defer h.Unlock()
-	return map[layer.Volume]string{{ID: "a"}: h.symptoms, {ID: "hangs"}: "no live path"}, nil
+	return map[layer.Volume]stack.Symptoms{{ID: "a"}: {Text: h.symptoms}, {ID: "hangs"}: {Text: "no live path"}}, nil
 }
 
 func (h *host) Repair(ctx context.Context, v layer.Volume) (string, error) {
@@ -53,12 +53,12 @@ func (h *host) ReportFailure(_ context.Context, _ layer.Volume, failure string) 
 
 func (*host) MarkMounts() {}
 
-func (h *host) Changes(context.Context) <-chan struct{} { return h.changes }
+func (h *host) FailOver(ctx context.Context, v layer.Volume) (string, error) { return h.Repair(ctx, v) }
 
 func TestMonitor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := &host{changes: make(chan struct{}, 1)}
-		go monitor.Run(t.Context(), h, logr.Discard())
+		h, alarm := &host{}, monitor.NewAlarm()
+		go monitor.Run(t.Context(), h, alarm, logr.Discard())
 		// during changes the host and returns the repairs of that time.
 		during := func(d time.Duration, change func()) int {
 			h.Lock()
@@ -81,7 +81,7 @@ func TestMonitor(t *testing.T) {
 		if n := during(time.Minute, func() {}); n != 3 {
 			t.Errorf("%d repairs in a minute of a long outage", n)
 		}
-		if n := during(time.Millisecond, func() { h.symptoms = "a leg has failed"; h.changes <- struct{}{} }); n != 1 {
+		if n := during(time.Millisecond, func() { h.symptoms = "a leg has failed"; alarm.Ring() }); n != 1 {
 			t.Errorf("%d repairs right after an event of the kernel", n)
 		}
 		during(time.Minute, func() { h.failure, h.refusal = "the cause", errors.New("no answer") })

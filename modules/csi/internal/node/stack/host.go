@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/mounts"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 )
@@ -75,6 +76,8 @@ type Host struct {
 	// jobs format, check and mount, which may take longer than any call.
 	jobs      detach.Jobs
 	linkLocks locks
+	// recent is the mount table for repairs. Each round and each change of a record invalidates it.
+	recent mounts.Shared
 	// marking keeps an older list of mounts from being written over a newer one.
 	marking sync.Mutex
 }
@@ -97,6 +100,7 @@ func NewHost(o Options) (*Host, error) {
 	h.links = &link.Node{
 		NodeID: o.NodeID, Initiator: o.Initiator, Mapper: o.Mapper, Attachments: o.Attachments, Keys: o.Keys, Patience: o.Patience, Now: o.Now, Log: o.Log,
 	}
+	h.recent.From = o.Filesystems
 	h.raws = &raw.Node{Devices: o.Filesystems, Loops: o.Loops, Log: o.Log}
 	o.Mirrors.NodeID, o.Mirrors.Links, o.Mirrors.Mapper, o.Mirrors.Log = o.NodeID, h.links.Legs(), o.Mapper, o.Log
 	var err error

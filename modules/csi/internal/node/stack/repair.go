@@ -17,6 +17,9 @@ func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err 
 	err = s.withLink(ctx, func() (err error) {
 		// Only under the lock is the record that of the present layers.
 		if s, err = h.Open(v); err == nil && (s.found || s.replicated) {
+			if s.staged() && !s.dataset { // a repair may unmount a dataset
+				s.table = &h.recent
+			}
 			if st, err = s.repair(ctx); err == nil {
 				err = s.insertMirror(ctx, st)
 			}
@@ -34,6 +37,19 @@ func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err 
 		err = s.raw().Expand(ctx, st, 0)
 	}
 	return st.Failure, err
+}
+
+// FailOver is the part of Repair that releases the I/O of a mirror which has lost a leg.
+func (h *Host) FailOver(ctx context.Context, v layer.Volume) (failure string, err error) {
+	unlock, err := h.linkLocks.lock(ctx, v.ID)
+	if err != nil {
+		return "", err
+	}
+	defer unlock()
+	if failure, err = h.mirrors.FailOver(ctx, v.Handle()); err != nil {
+		h.Log.Error(err, "a mirror is not repaired yet", "volume", v.ID)
+	}
+	return failure, nil
 }
 
 // ReportFailure has an event on the claim say why a stack has failed. An attachment that has ended takes no report.

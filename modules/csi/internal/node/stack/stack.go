@@ -52,6 +52,7 @@ func (s *Stack) use(r staging.Record) {
 }
 
 func (s *Stack) save(r staging.Record) error {
+	s.recent.Invalidate()
 	err := s.Records.Save(s.underMirror(r))
 	if err == nil {
 		s.use(r)

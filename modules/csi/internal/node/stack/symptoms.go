@@ -1,37 +1,64 @@
 package stack
 
 import (
-	"context"
 	"errors"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
-// Symptoms returns, for each volume that has a record, a text that is empty while its link looks well and
-// changes when the link does. It reads each kind of thing once, however many volumes there are.
-// The error is about records that cannot be read; the others are returned all the same.
-func (h *Host) Symptoms() (map[layer.Volume]string, error) {
+// Urgency says how soon a volume needs its repair.
+type Urgency int
+
+// The urgencies, of which the last is the highest.
+const (
+	// Routine: no I/O is known to wait.
+	Routine Urgency = iota
+	// Outage: I/O may wait for storage that is away.
+	Outage
+	// Failover: I/O waits for a replica that another one may stand in for.
+	Failover
+)
+
+// Symptoms are what a round has seen of one volume.
+type Symptoms struct {
+	// Text changes when a repair may have work. It is empty for a plain volume whose link looks well.
+	Text string
+	Urgency
+}
+
+// Survey returns the symptoms of each volume that has a record or a mirror. It reads each kind of thing once, however
+// many volumes there are. Beside an error it returns what it could read.
+func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
+	h.recent.Invalidate()
 	records, unread := h.Records.List()
 	if len(records) == 0 && h.mirrors.Idle() {
 		return nil, unread
 	}
-	survey, unseen := h.links.Survey()
-	all := map[layer.Volume]string{}
+	links, unseen := h.links.Survey()
+	all := make(map[layer.Volume]Symptoms, len(records))
 	for _, r := range records {
 		parsed, err := handle.Parse(r.VolumeHandle)
-		if unread = errors.Join(unread, err); err == nil {
-			v := layer.Volume{ID: r.VolumeHandle, UID: parsed.UID}
-			if all[v] = ""; r.Identity.NQN != "" { // a dataset has no link, and a mirror has several
-				all[v] = survey.Direct(v.UID, r.HostNQN)
+		if unread = errors.Join(unread, err); err != nil {
+			continue
+		}
+		var s Symptoms
+		if r.Identity.NQN != "" { // a dataset has no link, and a mirror has several
+			if s.Text = links.Direct(parsed.UID, r.HostNQN); s.Text != "" {
+				s.Urgency = Outage
 			}
 		}
+		all[layer.Volume{ID: r.VolumeHandle, UID: parsed.UID}] = s
 	}
-	for m, symptoms := range h.mirrors.Symptoms(survey.Devices, survey.Leg) {
-		all[layer.Volume{ID: m.String(), UID: m.UID}] += symptoms
+	for m, found := range h.mirrors.Symptoms(links.Devices, links.Leg) {
+		v := layer.Volume{ID: m.String(), UID: m.UID}
+		s := all[v]
+		if s.Text += found.Text; found.Stalled && found.Spare {
+			s.Urgency = Failover
+		} else if found.Stalled {
+			s.Urgency = Outage
+		}
+		all[v] = s
 	}
 	return all, errors.Join(unread, unseen)
 }
-
-// Changes returns a channel that gets a value when Symptoms should be read at once.
-func (h *Host) Changes(ctx context.Context) <-chan struct{} { return h.mirrors.Changes(ctx) }

@@ -13,6 +13,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
@@ -97,7 +98,19 @@ type file struct {
 }
 
 // Store keeps records in a directory. Calls for one volume must not overlap.
-type Store struct{ dir string }
+type Store struct {
+	dir string
+
+	mu sync.Mutex
+	// listed is what List has read since the last change, or nil.
+	listed []Record
+}
+
+func (s *Store) changed() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.listed = nil
+}
 
 // New returns a store in dir, which is made when first needed.
 func New(dir string) *Store { return &Store{dir: dir} }
@@ -111,6 +124,7 @@ func (s *Store) path(handle string) string {
 
 // Save writes the record so that a crash leaves the old or the new one.
 func (s *Store) Save(r Record) error {
+	defer s.changed()
 	if err := s.save(r); err != nil {
 		return fmt.Errorf("save staging record of %s: %w", r.VolumeHandle, err)
 	}
@@ -167,8 +181,13 @@ func (s *Store) Load(handle string) (Record, bool, error) {
 }
 
 // List returns every record that can be read; the errors of the others are
-// joined.
+// joined. It reads the files again only after a change or an error. Callers must not modify the records.
 func (s *Store) List() ([]Record, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.listed != nil {
+		return s.listed, nil
+	}
 	paths, err := filepath.Glob(filepath.Join(s.dir, "*.json"))
 	failures := []error{err}
 	var records []Record
@@ -180,7 +199,10 @@ func (s *Store) List() ([]Record, error) {
 			failures = append(failures, err)
 		}
 	}
-	return records, errors.Join(failures...)
+	if err = errors.Join(failures...); err == nil {
+		s.listed = records
+	}
+	return records, err
 }
 
 // read reads one file; the handle, unless empty, must be its volume's.
@@ -218,6 +240,7 @@ func read(path, handle string) (Record, error) {
 
 // Delete removes the volume's record; none is success.
 func (s *Store) Delete(handle string) error {
+	defer s.changed()
 	err := os.Remove(s.path(handle))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil

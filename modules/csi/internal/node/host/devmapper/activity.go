@@ -2,7 +2,6 @@ package devmapper
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -25,12 +24,12 @@ type Activity struct {
 func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 	// The columns of Documentation/block/stat.rst.
 	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards = 0, 2, 3, 4, 6, 7, 8, 11
-	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "stat"))
+	text, err := blockdev.ReadAttribute(filepath.Join(l.Sys, "dev", "block", device.String(), "stat"))
 	if err != nil {
 		return Activity{}, err
 	}
-	var n []int64
-	for field := range strings.FieldsSeq(string(text)) {
+	n := make([]int64, 0, 2*discards)
+	for field := range strings.FieldsSeq(text) {
 		if value, err := strconv.ParseInt(field, 10, 64); err == nil {
 			n = append(n, value)
 		}
@@ -46,11 +45,11 @@ func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 
 // WritesInFlight implements Mapper.
 func (l *Linux) WritesInFlight(device blockdev.Number) (writes int64, _ error) {
-	text, err := os.ReadFile(filepath.Join(l.Sys, "dev", "block", device.String(), "inflight"))
+	text, err := blockdev.ReadAttribute(filepath.Join(l.Sys, "dev", "block", device.String(), "inflight"))
 	if err != nil {
 		return 0, err
 	}
-	if _, err := fmt.Sscan(string(text), new(int64), &writes); err != nil {
+	if _, err := fmt.Sscan(text, new(int64), &writes); err != nil {
 		return 0, fmt.Errorf("device %s has %q requests in flight: %w", device, text, err)
 	}
 	return writes, nil

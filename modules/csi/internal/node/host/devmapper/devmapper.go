@@ -70,12 +70,17 @@ type Device struct {
 	MirrorStatus
 	// Suspended: it has no I/O in flight, and new I/O waits.
 	Suspended bool
+	// Parked: see Mapper.Park. It is Queueing and not Suspended, but fails read-ahead.
+	Parked bool
 	// Interrupted: a Load has not finished, and has left its table beside the live one.
 	Interrupted bool
 }
 
 // Works reports whether the device has a table that can pass I/O on.
 func (d Device) Works() bool { return d.Target != "" && d.Target != Dead }
+
+// Spins reports whether I/O to the device keeps a processor busy until it is parked.
+func (d Device) Spins() bool { return d.FailedPaths == Paths && d.Queueing && !d.Parked }
 
 // Node is the kernel's name, such as dm-3.
 func (d Device) Node() string { return filepath.Base(d.Path) }
@@ -125,6 +130,9 @@ type Mapper interface {
 	Suspend(name string) error
 	// Resume reports whether the device was still suspended. Paths that have failed stay so.
 	Resume(name string) (bool, error)
+	// Park suspends a Multipath that has no path, since the kernel would otherwise retry its queue in a busy loop.
+	// It waits for I/O that has reached the backing device. The next change of the device resumes it.
+	Park(name string) error
 	// IsOpen reports whether a process, a filesystem or another device has the device open, in any namespace.
 	IsOpen(n blockdev.Number) (bool, error)
 	// Activity reads the statistics of a device.

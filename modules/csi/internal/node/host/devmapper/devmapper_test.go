@@ -42,7 +42,7 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 		if err != nil || len(all) != 1 || all[0].Table != table || all[0].Queueing != queueing || all[0].FailedPaths != failedPaths {
 			t.Fatalf("listed %+v, %v; want %+v, queueing %t, %d failed paths", all, err, table, queueing, failedPaths)
 		}
-		if surveyed, err := m.Survey(name); err != nil || !slices.Equal(surveyed.With(name), all) {
+		if surveyed, err := m.Survey(name); err != nil || !slices.Equal(surveyed, all) {
 			t.Fatalf("surveyed %+v, %v; listed %+v", surveyed, err, all)
 		}
 		return all[0]
@@ -51,6 +51,13 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 		t.Helper()
 		must(t, m.Load(name, table))
 		return want(table, table.Target == devmapper.Multipath || table.Target == devmapper.Gate, 0)
+	}
+	park := func(d devmapper.Device) {
+		t.Helper()
+		must(t, m.Park(name))
+		if d = want(d.Table, true, devmapper.Paths); !d.Parked || d.Suspended {
+			t.Fatalf("parked: %+v", d)
+		}
 	}
 	must(t, m.Create(name))
 	want(devmapper.Table{}, false, 0)
@@ -61,6 +68,7 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	d := load(devmapper.Table{Target: devmapper.Multipath, Backing: first, Size: size})
 	failPath(d)
 	want(d.Table, true, devmapper.Paths)
+	park(d)
 	if err := m.Load(name, devmapper.Table{Target: devmapper.Linear, Backing: first, Size: size}); !errors.Is(err, unix.EINVAL) {
 		t.Errorf("a linear table in place of multipath: %v", err)
 	}
@@ -72,8 +80,10 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 		t.Errorf("it was not suspended: %v", err)
 	}
 	want(d.Table, true, devmapper.Paths)
+	park(d)
 	must(t, m.Reinstate(d))
 	released()
+	must(t, m.Park(name)) // it has paths, and stays as it is
 	must(t, m.SetQueueing(name, false))
 	want(d.Table, false, 0)
 	for _, size := range []int64{size / 2, size} {

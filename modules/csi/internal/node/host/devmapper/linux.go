@@ -118,6 +118,9 @@ func (l *Linux) read(name string) (Device, error) {
 		return unix.ByteSliceToString(data[min(unix.SizeofDmTargetSpec, len(data)):])
 	}
 	err = d.parse(text(table), text(status))
+	if d.Suspended && d.FailedPaths == Paths {
+		d.Parked, d.Suspended, d.Queueing = true, false, true
+	}
 	return d, err
 }
 
@@ -206,6 +209,29 @@ func (l *Linux) Hold(d Device) error { return l.message(d.Name, "fail_path "+d.B
 
 func (l *Linux) message(name, text string) error {
 	_, err := l.ask(name, text)
+	if !errors.Is(err, unix.EBUSY) { // the answer of a suspended device
+		return err
+	}
+	if d, _ := l.read(name); d.Parked {
+		if _, err = l.Resume(name); err == nil {
+			_, err = l.ask(name, text)
+		}
+	}
+	return err
+}
+
+// Park implements Mapper.
+func (l *Linux) Park(name string) error {
+	if d, err := l.read(name); err != nil || !d.Spins() {
+		return err
+	}
+	if err := l.Suspend(name); err != nil {
+		return err
+	}
+	d, err := l.read(name)
+	if !d.Parked { // its paths were reinstated meanwhile
+		_, err = l.Resume(name)
+	}
 	return err
 }
 

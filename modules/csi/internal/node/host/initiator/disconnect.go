@@ -45,6 +45,9 @@ func (i *Initiator) Disconnect(ctx context.Context, nqn string) (err error) {
 			}
 		}
 		asked = now
+		for _, c := range controllers {
+			_ = i.calls.Await(ctx, "delete "+c.dir) // the pause below reports the end of ctx
+		}
 		select {
 		case refusal := <-refusals:
 			return fmt.Errorf("disconnect %s: %w: %w", nqn, ErrBusy, refusal)

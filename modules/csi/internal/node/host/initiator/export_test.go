@@ -4,6 +4,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 )
 
 // counted is a kind of file: those below root whose paths end in suffix.
@@ -21,7 +23,7 @@ func init() {
 		}
 		return name
 	}
-	readFile = func(name string) (string, error) { return readAttribute(note(name)) }
+	readFile = func(name string) (string, error) { return blockdev.ReadAttribute(note(name)) }
 	readDir = func(name string) ([]entry, error) { return readEntries(note(name)) }
 }
 

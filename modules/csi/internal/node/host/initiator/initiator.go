@@ -2,6 +2,7 @@ package initiator
 
 import (
 	"runtime"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +17,8 @@ type Options struct {
 	Kernel Kernel
 	// Sysfs is the root of sysfs; empty means DefaultSysfs.
 	Sysfs string
+	// Added reports whether there was an AddedEvent since its last call. If it is nil, each lookup lists all subsystems.
+	Added func() bool
 	// Dev is the directory of the device nodes; empty means /dev.
 	Dev string
 	// CPUs bounds the default number of I/O queues; 0 means this host's.
@@ -48,6 +51,8 @@ type Initiator struct {
 	warn             func(error)
 	// connects are the slots for connect writes.
 	connects *semaphore.Weighted
+	// pathDirs has, by the directory of a controller, that of the path which it had last.
+	pathDirs sync.Map
 	// failFast is set once this host is going down.
 	failFast atomic.Bool
 	// calls holds the kernel calls in flight, abandoned ones included.
@@ -57,7 +62,7 @@ type Initiator struct {
 // New returns an initiator.
 func New(o Options) *Initiator {
 	i := &Initiator{
-		kernel: o.Kernel, sysfs: sysfs{root: o.Sysfs}, dev: o.Dev, cpus: o.CPUs,
+		kernel: o.Kernel, sysfs: sysfs{root: o.Sysfs, added: o.Added}, dev: o.Dev, cpus: o.CPUs,
 		portals:          portalCache{byName: map[string]cachedPortal{}, deleting: map[string]int{}},
 		namespaceTimeout: o.NamespaceTimeout, pathGrace: o.PathGrace, warn: o.Warn,
 	}

@@ -31,18 +31,11 @@ func (i *Initiator) Observe(id Identity) (Device, []Path, error) {
 
 // Paths lists the paths of every subsystem that a host NQN of ours is connected to.
 func (i *Initiator) Paths(isOurs func(hostNQN string) bool) ([]Path, error) {
-	list, err := i.sysfs.controllers("")
+	ours, err := i.allControllers(isOurs)
 	if err != nil {
 		return nil, fmt.Errorf("list controllers: %w", err)
 	}
-	var ours []controller
-	for _, c := range list {
-		if isOurs(c.hostNQN) {
-			ours = append(ours, c)
-		}
-	}
-	err = i.withPortals(ours)
-	return pathsOf(ours), err
+	return pathsOf(ours), nil
 }
 
 func pathsOf(controllers []controller) []Path {

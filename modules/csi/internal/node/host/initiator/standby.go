@@ -3,6 +3,7 @@ package initiator
 import (
 	"path/filepath"
 	"regexp"
+	"slices"
 )
 
 // pathName is that of a namespace as one controller reaches it under native multipath.
@@ -13,14 +14,19 @@ func (i *Initiator) Serves(p Path) bool {
 	return p.Live() && i.accessible(filepath.Join(i.sysfs.classDir("nvme"), p.Controller))
 }
 
-// accessible reads the ANA state of the controller with this directory.
-func (*Initiator) accessible(dir string) bool {
-	list, _ := entries(dir) // one that cannot be read is judged by its state alone
-	for _, entry := range list {
-		if pathName.MatchString(entry.name) {
-			state, _ := attribute(filepath.Join(dir, entry.name), "ana_state")
-			return state == "" || state == "optimized" || state == "non-optimized"
+// accessible reads the ANA state of the controller with this directory. Without one, only its state counts.
+func (i *Initiator) accessible(dir string) bool {
+	state := ""
+	if path, known := i.pathDirs.Load(dir); known {
+		state, _ = attribute(path.(string), "ana_state")
+	}
+	if state == "" {
+		list, _ := entries(dir)
+		if at := slices.IndexFunc(list, func(e entry) bool { return pathName.MatchString(e.name) }); at >= 0 {
+			path := filepath.Join(dir, list[at].name)
+			i.pathDirs.Store(dir, path)
+			state, _ = attribute(path, "ana_state")
 		}
 	}
-	return true
+	return state == "" || state == "optimized" || state == "non-optimized"
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strconv"
@@ -30,20 +29,15 @@ var (
 // one that does is simply not there.
 type sysfs struct {
 	root string
+	// added is Options.Added.
+	added func() bool
 
 	mu sync.Mutex
+	// listed is nil when the subsystems must be listed again.
+	listed *listing
 	// nqns remembers the NQN of each subsystem instance, so that finding one
 	// among many opens nothing of the others.
 	nqns map[string]knownSubsystem
-}
-
-// knownSubsystem is valid for as long as the name is the same kernel object:
-// sysfs never reuses an inode number in the life of a system, and the time
-// covers file systems that do.
-type knownSubsystem struct {
-	inode   uint64
-	changed int64
-	nqn     string
 }
 
 // controller is one connection.
@@ -117,7 +111,7 @@ func entries(dir string) ([]entry, error) {
 
 // attribute reads one attribute; one that is not there is empty.
 func attribute(dir, name string) (string, error) {
-	text, err := readFile(filepath.Join(dir, name))
+	text, err := readFile(dir + "/" + name)
 	if vanished(err) {
 		return "", nil
 	}
@@ -131,57 +125,6 @@ func covers(nqn, subsystem string) bool {
 	return ok && (rest == "" || rest[0] == ':')
 }
 
-// subsystems lists the directories of the subsystem instances that this NQN covers,
-// or of all when nqn is empty. An instance may have no controller any more.
-func (s *sysfs) subsystems(nqn string) ([]string, error) {
-	class := s.classDir("nvme-subsystem")
-	list, err := entries(class)
-	if err != nil {
-		return nil, err
-	}
-	var found []string
-	reusesInodes := !isSysfs(class)
-	for _, entry := range list {
-		got, err := s.subsystemNQN(class, entry, reusesInodes)
-		if err != nil {
-			return nil, err
-		}
-		if got != "" && (nqn == "" || covers(nqn, got)) {
-			found = append(found, filepath.Join(class, entry.name))
-		}
-	}
-	return found, nil
-}
-
-func (s *sysfs) subsystemNQN(class string, entry entry, reusesInodes bool) (_ string, err error) {
-	key := knownSubsystem{inode: entry.inode}
-	if reusesInodes {
-		info, err := os.Lstat(filepath.Join(class, entry.name))
-		if vanished(err) {
-			return "", nil
-		} else if err != nil {
-			return "", err
-		}
-		key.changed = info.ModTime().UnixNano()
-	}
-	s.mu.Lock()
-	known, found := s.nqns[entry.name]
-	s.mu.Unlock()
-	if found && known.inode == key.inode && known.changed == key.changed {
-		return known.nqn, nil
-	}
-	if key.nqn, err = attribute(filepath.Join(class, entry.name), "subsysnqn"); err != nil || key.nqn == "" {
-		return "", err
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.nqns == nil {
-		s.nqns = map[string]knownSubsystem{}
-	}
-	s.nqns[entry.name] = key
-	return key.nqn, nil
-}
-
 // controllers lists the controllers of the subsystem with this NQN, local
 // PCIe ones left out. They are reached through the subsystem: a controller that
 // is still being made has no subsystem to ask for.
@@ -190,8 +133,12 @@ func (s *sysfs) controllers(nqn string) ([]controller, error) {
 	if err != nil {
 		return nil, err
 	}
+	return controllersOf(dirs)
+}
+
+func controllersOf(subsystems []string) ([]controller, error) {
 	var found []controller
-	for _, dir := range dirs {
+	for _, dir := range subsystems {
 		list, err := controllersIn(dir)
 		if err != nil {
 			return nil, err

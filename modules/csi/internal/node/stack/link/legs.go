@@ -153,3 +153,13 @@ func (s Legs) Remove(ctx context.Context, leg mirror.Leg) error {
 	}
 	return q.release(func(string) bool { return false })
 }
+
+// Park implements mirror.Links.
+func (s Legs) Park(ctx context.Context, leg mirror.Leg) error {
+	l := s.link(leg)
+	d, err := l.queue.working(&layer.State{})
+	if err != nil {
+		return err
+	}
+	return l.parkIfAlone(ctx, d)
+}

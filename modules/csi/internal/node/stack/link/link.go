@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/distort-io/distort/modules/api/identity"
@@ -76,6 +77,9 @@ func (l *link) checkSameAttachment(ctx context.Context, d devmapper.Device) erro
 func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) (ended string, err error) {
 	var a attachment.State
 	if st.Away != nil {
+		if err := l.parkIfAlone(ctx, st.Queue); err != nil {
+			l.Log.Error(err, "a queue without a path keeps a processor busy", "volume", l.ID)
+		}
 		a, _ = l.askAttachment(ctx)
 	}
 	switch resumes := st.Queue.Name != "" && l.queue.waits; {
@@ -98,6 +102,18 @@ func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) 
 		}
 	}
 	return "", l.maintain(ctx)
+}
+
+// parkIfAlone parks a queue whose namespace is gone.
+func (l *link) parkIfAlone(ctx context.Context, d devmapper.Device) error {
+	if !d.Spins() || d.Backing.Major == d.Number.Major { // the latter was redirected to another queue
+		return nil
+	}
+	blocks, err := l.Initiator.Blocks(l.NQN())
+	if err != nil || slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Number == d.Backing }) {
+		return err
+	}
+	return l.queue.park(ctx, d)
 }
 
 func (l *link) reconnect(ctx context.Context) error {

@@ -131,13 +131,26 @@ func (q queue) table(ctx context.Context, st *layer.State) (devmapper.Table, err
 	return want, q.mayResume(ctx, d)
 }
 
-// load lets an earlier load of the device end first, which would otherwise replace this one.
-func (q queue) load(ctx context.Context, name string, t devmapper.Table) error {
-	key := "load a table into " + name
+// suspending lets an earlier such call about the device end first, which would otherwise undo this one.
+func (q queue) suspending(ctx context.Context, name string, call func() error) error {
+	key := "change " + name
 	if err := q.calls.Await(ctx, key); err != nil {
 		return err
 	}
-	return q.calls.Do(ctx, key, func() error { return q.Mapper.Load(name, t) })
+	return q.calls.Do(ctx, key, call)
+}
+
+func (q queue) load(ctx context.Context, name string, t devmapper.Table) error {
+	return q.suspending(ctx, name, func() error { return q.Mapper.Load(name, t) })
+}
+
+// park is for a device whose namespace is gone or answers with errors. Otherwise it could wait for requests there,
+// and a kill during that wait would leave the device without queueing.
+func (q queue) park(ctx context.Context, d devmapper.Device) error {
+	if !d.Spins() {
+		return nil
+	}
+	return q.suspending(ctx, d.Name, func() error { return q.Mapper.Park(d.Name) })
 }
 
 func (q queue) expand(ctx context.Context, st *layer.State) error {

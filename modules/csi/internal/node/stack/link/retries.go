@@ -2,7 +2,10 @@ package link
 
 import (
 	"context"
+	"errors"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
@@ -62,6 +65,9 @@ func (q queue) reinstate(ctx context.Context, st *layer.State) error {
 	switch {
 	case d.FailedPaths == devmapper.Paths:
 		if err := q.Probe(ctx, st.Namespace); err != nil {
+			if errors.Is(err, unix.EIO) {
+				err = errors.Join(err, q.park(ctx, d))
+			}
 			return layer.Errorf(layer.ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
 		if seen.retries < maxRetries {

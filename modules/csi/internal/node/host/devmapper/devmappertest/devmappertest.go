@@ -102,6 +102,7 @@ func (m *Mapper) change(op, name string, do func(*devmapper.Device)) error {
 		if i < 0 {
 			return unix.ENXIO
 		}
+		m.devices[i].Parked = false
 		do(&m.devices[i])
 		return nil
 	})
@@ -165,6 +166,11 @@ func (*Mapper) Activity(blockdev.Number) (devmapper.Activity, error) {
 // Suspend implements devmapper.Mapper.
 func (m *Mapper) Suspend(name string) error {
 	return m.change("suspend", name, func(d *devmapper.Device) { d.Suspended = true })
+}
+
+// Park implements devmapper.Mapper.
+func (m *Mapper) Park(name string) error {
+	return m.change("park", name, func(d *devmapper.Device) { d.Parked = d.Spins() })
 }
 
 // Resume implements devmapper.Mapper.

@@ -1,0 +1,37 @@
+package blockdev
+
+import (
+	"errors"
+	"io/fs"
+
+	"golang.org/x/sys/unix"
+)
+
+// ReadAttribute reads a file of sysfs with three system calls. Package os takes ten, since it adds the file to its poller.
+func ReadAttribute(path string) (text string, err error) {
+	err = WithFile(path, func(fd int) error {
+		var buffer [256]byte
+		for text = ""; ; {
+			n, err := unix.Read(fd, buffer[:])
+			if text += string(buffer[:max(n, 0)]); n < len(buffer) {
+				return err
+			}
+		}
+	})
+	return text, err
+}
+
+// WithFile opens a file for reading, and calls read again if a signal has interrupted it.
+func WithFile(path string, read func(fd int) error) error {
+	for {
+		fd, err := unix.Open(path, unix.O_RDONLY|unix.O_CLOEXEC, 0)
+		if err == nil {
+			err = errors.Join(read(fd), unix.Close(fd))
+		}
+		if err == nil {
+			return nil
+		} else if !errors.Is(err, unix.EINTR) {
+			return &fs.PathError{Op: "read", Path: path, Err: err}
+		}
+	}
+}

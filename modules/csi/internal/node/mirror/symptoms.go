@@ -1,0 +1,85 @@
+package mirror
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+)
+
+// Symptoms are what a round has seen of one mirror.
+type Symptoms struct {
+	// Text changes whenever Repair may have work.
+	Text string
+	// Stalled: the I/O of pods may wait for a repair. Spare: a member works that could take it.
+	Stalled, Spare bool
+}
+
+// LegSurvey returns the symptoms of a leg's link, and its queue if it has a path that serves.
+type LegSurvey func(Leg) (string, devmapper.Device)
+
+// Symptoms returns those of each mirror that this node has or holds. It must be called every few seconds, since it
+// also measures how fast the legs are.
+func (m *Mirrors) Symptoms(all devmapper.Devices, ofLeg LegSurvey) map[handle.Handle]Symptoms {
+	volumes := m.all()
+	found := make(map[handle.Handle]Symptoms, len(volumes))
+	for _, v := range volumes {
+		if s := v.state.Load(); s != nil {
+			own := all.With(s.Top)
+			if s.Front != "" {
+				own = append(own, all.With(s.Front)...)
+			}
+			found[v.Handle] = v.symptoms(s, own, ofLeg)
+		}
+	}
+	for h, o := range m.Objects.Held() {
+		symptoms := found[h]
+		symptoms.Text += "version " + o.ResourceVersion
+		found[h] = symptoms
+	}
+	return found
+}
+
+func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (found Symptoms) {
+	var text []byte
+	add := func(what string, numbers ...int) {
+		text = append(text, what...)
+		for _, n := range numbers {
+			text = strconv.AppendInt(append(text, ' '), int64(n), 10)
+		}
+		text = append(text, ';')
+	}
+	add("generation", s.Generation, len(s.Dropped), len(s.Unused))
+	legs, samples, works := s.legs(), map[string]devmapper.Activity{}, map[string]bool{}
+	for _, leg := range legs {
+		link, queue := ofLeg(leg)
+		works[leg.AttachmentID] = queue.Works() && queue.FailedPaths < devmapper.Paths
+		if add(link); queue.Works() && len(legs) > 1 {
+			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
+				samples[leg.AttachmentID] = activity
+			}
+		}
+	}
+	v.pace.note(s, time.Now(), samples)
+	stalled := s.failingOver()
+	for i, leg := range s.active() {
+		if !works[leg.AttachmentID] || v.pace.slow(leg) != nil {
+			add("away", i)
+			stalled = true
+		} else if has(s.Members, leg.Name) {
+			found.Spare = true
+		}
+	}
+	for _, d := range own {
+		add("device", d.Events, int(d.Equal), d.FailedPaths, int(slices.Max(d.Health[:])))
+		stalled = stalled || troubled(d) || d.FailedPaths > 0
+	}
+	if j := v.job.Load(); j != nil {
+		add(fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))
+	}
+	found.Text, found.Stalled = string(text), stalled && s.Published
+	return found
+}
