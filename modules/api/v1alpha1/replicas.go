@@ -42,7 +42,7 @@ func (s *VolumeMirrorStatus) In(state ReplicaState) (found []*Replica) {
 func (r *Replica) Set(state ReplicaState, message string, now time.Time) {
 	runes := []rune(message)
 	r.State, r.Message, r.Since, r.Progress = state, string(runes[:min(len(runes), MaxReplicaMessage)]), metav1.NewTime(now), 0
-	r.Unreadable, r.Intact = nil, false
+	r.Unreadable, r.EstimatedEnd, r.Intact = nil, nil, false
 	switch state {
 	case ReplicaCurrent:
 		r.FailedRebuilds, r.AwaySince = 0, nil

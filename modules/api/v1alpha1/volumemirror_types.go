@@ -178,6 +178,10 @@ type Replica struct {
 	// +kubebuilder:validation:Maximum=100
 	// +optional
 	Progress int32 `json:"progress,omitempty"`
+
+	// EstimatedEnd is when its rebuild ends if it keeps its rate so far.
+	// +optional
+	EstimatedEnd *metav1.Time `json:"estimatedEnd,omitempty"`
 	// FailedRebuilds counts those since it was last current.
 	// +kubebuilder:validation:Minimum=0
 	// +optional

@@ -1129,6 +1129,10 @@ func (in *RateLimits) DeepCopy() *RateLimits {
 func (in *Replica) DeepCopyInto(out *Replica) {
 	*out = *in
 	in.Since.DeepCopyInto(&out.Since)
+	if in.EstimatedEnd != nil {
+		in, out := &in.EstimatedEnd, &out.EstimatedEnd
+		*out = (*in).DeepCopy()
+	}
 	if in.AwaySince != nil {
 		in, out := &in.AwaySince, &out.AwaySince
 		*out = (*in).DeepCopy()

@@ -1373,6 +1373,11 @@ spec:
                         the first of its failed rebuilds ended.
                       format: date-time
                       type: string
+                    estimatedEnd:
+                      description: EstimatedEnd is when its rebuild ends if it keeps
+                        its rate so far.
+                      format: date-time
+                      type: string
                     failedRebuilds:
                       description: FailedRebuilds counts those since it was last current.
                       format: int32
