@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -34,6 +36,14 @@ var (
 	ErrGone = errors.New("volume is being deleted or moved")
 )
 
+const (
+	// changeTimeout bounds one change of an export from its admission. Draining a namespace takes as long as its
+	// device does; after this time a condition says what is stuck.
+	changeTimeout = 30 * time.Second
+	// changesPerProcessor is how many are admitted at a time, and as many fences beside them.
+	changesPerProcessor = 8
+)
+
 // Portals answers where targets of this node can listen now.
 type Portals interface {
 	// On returns the node's addresses for the transport, in a stable order.
@@ -45,14 +55,15 @@ type Exporter struct {
 	// History keeps attachments that have ended out of the exports. It may be nil, and is set before anything is exported.
 	History *history.History
 
-	cache    client.Reader
-	backends Backends
-	portals  Portals
-	drives   inventory.Drives
-	locks    *lock.Locks
-	key      NodeKey
-	caches   *writecache.Caches
-	lost     chan event.GenericEvent
+	cache           client.Reader
+	backends        Backends
+	portals         Portals
+	drives          inventory.Drives
+	locks           *lock.Locks
+	changes, fences *lock.Admission
+	key             NodeKey
+	caches          *writecache.Caches
+	lost            chan event.GenericEvent
 
 	// restore is asked before a portal is used; nil asks nobody.
 	restore *Restore
@@ -73,9 +84,10 @@ type ensured struct {
 
 // NewExporter returns an Exporter. The cache has the Indexes.
 func NewExporter(cache client.Reader, backends Backends, portals Portals, drives inventory.Drives) *Exporter {
+	places := changesPerProcessor * runtime.GOMAXPROCS(0)
 	return &Exporter{
 		cache: cache, backends: backends, portals: portals, drives: drives, locks: lock.New("volume"), good: map[types.UID]ensured{},
-		lost: make(chan event.GenericEvent, restoreConcurrency),
+		lost: make(chan event.GenericEvent, restoreConcurrency), changes: lock.NewAdmission(places), fences: lock.NewAdmission(places),
 	}
 }
 
@@ -98,11 +110,13 @@ func (o Outcome) Repaired() bool { return !o.Readmitted && o.Result.Repaired() }
 func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath string) (Outcome, error) {
 	portals := readOnce(e.portals)
 	if e.restore != nil {
-		if err := e.restore.prepare(ctx, s, portals); err != nil {
+		limited, cancel := context.WithTimeout(ctx, changeTimeout)
+		defer cancel()
+		if err := e.restore.prepare(limited, s, portals); err != nil {
 			return Outcome{}, err
 		}
 	}
-	backend, unlock, err := e.take(ctx, s)
+	ctx, backend, unlock, err := e.take(ctx, s)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -138,13 +152,29 @@ func onlyHosts(a, b Volume) bool {
 	return !same && reflect.DeepEqual(a, b)
 }
 
-// take returns the backend of the volume and its lock.
-func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (backend Backend, unlock func(), err error) {
-	if backend, err = e.backends.Get(s.GetTargetBackend()); err != nil {
+// take is enter for a change, and also returns the backend of the volume.
+func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (_ context.Context, backend Backend, unlock func(), err error) {
+	if backend, err = e.backends.Get(s.GetTargetBackend()); err == nil {
+		ctx, unlock, err = e.enter(ctx, e.changes, v1alpha1.OriginalUID(s))
+	}
+	return ctx, backend, unlock, err
+}
+
+// enter waits for admission and for the volume's lock. The context that it returns has the time limit of a change.
+func (e *Exporter) enter(ctx context.Context, through *lock.Admission, volume types.UID) (context.Context, func(), error) {
+	ctx, leave, err := through.Enter(ctx, changeTimeout)
+	if err != nil {
 		return nil, nil, err
 	}
-	unlock, err = e.locks.Lock(ctx, string(v1alpha1.OriginalUID(s)))
-	return backend, unlock, err
+	unlock, err := e.locks.Lock(ctx, string(volume))
+	if err != nil {
+		leave()
+		return nil, nil, err
+	}
+	return ctx, func() {
+		unlock()
+		leave()
+	}, nil
 }
 
 // unused makes sure that the node itself does not use the device: nvmet would
@@ -225,7 +255,7 @@ func (e *Exporter) former(s v1alpha1.Slice, wanted []v1alpha1.Portal) []v1alpha1
 
 // Revalidate announces the current size of the volume's device to its hosts.
 func (e *Exporter) Revalidate(ctx context.Context, s v1alpha1.Slice) error {
-	backend, unlock, err := e.take(ctx, s)
+	ctx, backend, unlock, err := e.take(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -235,7 +265,7 @@ func (e *Exporter) Revalidate(ctx context.Context, s v1alpha1.Slice) error {
 
 // Remove takes the export of the volume away.
 func (e *Exporter) Remove(ctx context.Context, s v1alpha1.Slice) error {
-	backend, unlock, err := e.take(ctx, s)
+	ctx, backend, unlock, err := e.take(ctx, s)
 	if err != nil {
 		return err
 	}
@@ -261,7 +291,7 @@ func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.T
 		}
 		backends = NewBackends(backend)
 	}
-	unlock, err := e.locks.Lock(ctx, string(volume))
+	ctx, unlock, err := e.enter(ctx, e.fences, volume)
 	if err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func (r *Restore) exportOf(ctx context.Context, backend Backend, c *candidate, s
 	canStandBy := len(v.Hosts) > 0 && blockSizeOf(c.Slice) > 0 && (provisioned == nil || provisioned.Reason != v1alpha1.ReasonDataLoss)
 	missing := c.missing
 	if missing == nil && canStandBy {
-		missing = ensureSilently(ctx, backend, v)
+		missing = r.ensureSilently(ctx, backend, v)
 	}
 	if missing == nil {
 		return &v, nil
@@ -67,11 +67,14 @@ func (r *Restore) exportOf(ctx context.Context, backend Backend, c *candidate, s
 }
 
 // ensureSilently makes an export without opening a portal for it.
-func ensureSilently(ctx context.Context, backend Backend, v Volume) error {
-	ctx, cancel := context.WithTimeout(ctx, restoreTimeout)
-	defer cancel()
+func (r *Restore) ensureSilently(ctx context.Context, backend Backend, v Volume) error {
+	ctx, leave, err := r.exporter.changes.Enter(ctx, restoreTimeout)
+	if err != nil {
+		return err
+	}
+	defer leave()
 	v.Portals, v.Former = nil, slices.Concat(v.Portals, v.Former)
-	_, err := backend.Ensure(ctx, v)
+	_, err = backend.Ensure(ctx, v)
 	return err
 }
 

@@ -92,8 +92,6 @@ var cacheLost = fail(v1alpha1.ReasonWriteCacheLost, reconcileutil.OnEvent, error
 // ensure makes the export exact. That also fences a host that is refused now and was admitted before.
 func (r *Reconciler) ensure(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, path string, t terms) *reconcileutil.Failure {
 	auth := t.auth
-	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
-	defer cancel()
 	outcome, err := r.Exporter.Ensure(ctx, p, path)
 	switch host := export.HostOf(p, a).NQN; {
 	case errors.Is(err, export.ErrGone):

@@ -21,7 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// targetTimeout bounds one change of an export.
+// targetTimeout bounds the question whether a target can authenticate.
 const targetTimeout = 30 * time.Second
 
 // Reconciler reconciles the NVMeVolumeAttachments of one node. All fields but

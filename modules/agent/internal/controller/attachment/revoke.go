@@ -63,8 +63,6 @@ func (r *Reconciler) fence(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	if p != nil {
 		backend = p.GetTargetBackend()
 	}
-	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
-	defer cancel()
 	started := time.Now()
 	evidence, err := r.Exporter.Revoke(ctx, a.Spec.VolumeRef.UID, backend, export.HostOf(p, a))
 	metrics.Fenced(started, err)

@@ -21,8 +21,8 @@ import (
 )
 
 // How many attachments are worked on at once. Fences have a queue of their own, so that they
-// wait for no admission, and many workers, because each one on a drive that hangs takes
-// targetTimeout.
+// wait for no admission, and many workers, because each one on a drive that hangs keeps
+// its worker until it times out.
 const (
 	admitConcurrency = 16
 	fenceConcurrency = 256

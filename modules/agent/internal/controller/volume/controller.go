@@ -22,8 +22,7 @@ import (
 )
 
 const (
-	// targetTimeout bounds one change of an export. Draining a namespace takes as long as its device
-	// does; after this time the condition says what is stuck.
+	// targetTimeout bounds a call of a driver that moves no data.
 	targetTimeout = 30 * time.Second
 	// driverTimeout bounds one call of a driver. It is long because SPDK zeroes a whole store or
 	// logical volume in one call.

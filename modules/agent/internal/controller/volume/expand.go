@@ -63,11 +63,11 @@ func expandDevice(ctx context.Context, s *scope) error {
 
 // announceSize has the target read the device's size, and then verifies the device.
 func (r *Reconciler) announceSize(ctx context.Context, s *scope) error {
-	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
-	defer cancel()
 	if err := r.Exporter.Revalidate(ctx, s.volume); err != nil {
 		return err
 	}
+	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
+	defer cancel()
 	now, err := s.driver.Find(ctx, s.volume)
 	if err != nil {
 		return fmt.Errorf("read the size back: %w", err)

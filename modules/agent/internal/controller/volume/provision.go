@@ -121,8 +121,6 @@ func (r *Reconciler) countSnapshots(ctx context.Context, s *scope) *reconcileuti
 
 // export makes the export match the desired state.
 func (r *Reconciler) export(ctx context.Context, s *scope) *reconcileutil.Failure {
-	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
-	defer cancel()
 	began := time.Now()
 	outcome, err := r.Exporter.Ensure(ctx, s.volume, s.device.Path)
 	if err != nil && !errors.Is(err, export.ErrGone) || len(outcome.Changes) > 0 && !outcome.Readmitted {

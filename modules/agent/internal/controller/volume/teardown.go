@@ -89,8 +89,6 @@ func (r *Reconciler) checkDetached(ctx context.Context, s *scope) error {
 }
 
 func (r *Reconciler) unexport(ctx context.Context, s *scope) error {
-	ctx, cancel := context.WithTimeout(ctx, targetTimeout)
-	defer cancel()
 	switch err := r.Exporter.Remove(ctx, s.volume); {
 	case err == nil, errors.Is(err, export.ErrUnsupported) && !s.wasExported():
 		return nil
