@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"runtime/debug"
 
 	"github.com/go-logr/logr"
 
@@ -69,7 +70,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 			MaxConnects: o.MaxConnects,
 			Warn:        func(err error) { log.Error(err, "a connection is degraded") },
 		}),
-		Filesystems: filesystem.New(filesystem.Options{}),
+		Filesystems: filesystem.New(filesystem.Options{Checker: &command.Budget{Limit: debug.SetMemoryLimit(-1)}}), // the chart sets GOMEMLIMIT
 		Loops:       loop.Linux{Sys: "/sys", Dev: "/dev"},
 		Records:     staging.New(filepath.Join(o.pluginDir(), "staged")),
 		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev", Mapper: mapper},

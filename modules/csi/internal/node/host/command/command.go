@@ -52,6 +52,8 @@ func ExitCode(err error) (int, bool) {
 type Exec struct {
 	// Files are open in the program, which finds them at FilePath.
 	Files []*os.File
+	// started may be nil.
+	started func(pid int)
 }
 
 // FilePath is where a program finds the file with this index.
@@ -75,14 +77,20 @@ func (e Exec) Run(ctx context.Context, name string, args ...string) ([]byte, err
 	stdout, stderr := limited{limit: maxStdout}, limited{limit: maxStderr}
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	_, end := step.Begin(ctx, name)
-	err := cmd.Run()
+	err := cmd.Start()
+	if err == nil {
+		if e.started != nil {
+			e.started(cmd.Process.Pid)
+		}
+		err = cmd.Wait()
+	}
 	end(ctx.Err()) // an exit code is an answer, such as blkid's for a blank device
 	var exit *exec.ExitError
 	switch {
 	case err == nil:
 		return stdout.kept.Bytes(), nil
 	case ctx.Err() != nil:
-		return stdout.kept.Bytes(), fmt.Errorf("%s: %w", name, ctx.Err())
+		return stdout.kept.Bytes(), fmt.Errorf("%s: %w", name, context.Cause(ctx))
 	case errors.As(err, &exit) && exit.Exited():
 		return stdout.kept.Bytes(), &ExitError{Name: name, Args: args, Code: exit.ExitCode(), Stderr: strings.TrimSpace(stderr.kept.String())}
 	default:

@@ -47,7 +47,7 @@ func (h *Host) Check(ctx context.Context, device string, t Type) (err error) {
 		defer func() { err = errors.Join(err, claim.Close()) }()
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), checkTimeout)
 		defer cancel()
-		out, err := h.runner.Run(ctx, name, args...)
+		out, err := h.checker.Run(ctx, name, args...)
 		var exit *command.ExitError
 		if errors.As(err, &exit) && exit.Code&damaged != 0 {
 			return fmt.Errorf("%w: %s on %s: %s says: %s", ErrDamaged, t, device, name, lastLines(exit.Stderr+"\n"+string(out)))

@@ -12,6 +12,8 @@ var Programs = []string{"blkid", "mkfs.ext4", "mkfs.xfs", "e2fsck", "xfs_repair"
 type Options struct {
 	// Runner runs Programs; nil means command.Exec.
 	Runner command.Runner
+	// Checker runs those whose memory grows with the filesystem: e2fsck and xfs_repair. nil means Runner.
+	Checker command.Runner
 	// Mounter mounts; nil means LinuxMounter.
 	Mounter Mounter
 	// Devices opens block devices; nil means LinuxDevices.
@@ -22,17 +24,20 @@ type Options struct {
 // concurrently; calls that hang in the kernel are abandoned when their context
 // ends, and joined instead of repeated.
 type Host struct {
-	runner  command.Runner
-	mounter Mounter
-	devices Devices
-	calls   detach.Group
+	runner, checker command.Runner
+	mounter         Mounter
+	devices         Devices
+	calls           detach.Group
 }
 
 // New returns a host.
 func New(o Options) *Host {
-	h := &Host{runner: o.Runner, mounter: o.Mounter, devices: o.Devices}
+	h := &Host{runner: o.Runner, checker: o.Checker, mounter: o.Mounter, devices: o.Devices}
 	if h.runner == nil {
 		h.runner = command.Exec{}
+	}
+	if h.checker == nil {
+		h.checker = h.runner
 	}
 	if h.mounter == nil {
 		h.mounter = LinuxMounter{}

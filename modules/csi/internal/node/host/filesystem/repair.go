@@ -36,7 +36,7 @@ func (h *Host) Repair(ctx context.Context, device string, t Type) (err error) {
 	ctx, end := step.Begin(ctx, "repair")
 	defer func() { end(err) }()
 	return h.calls.Do(ctx, "repair "+device, func() error {
-		out, err := h.runner.Run(ctx, "e2fsck", "-p", "--", device)
+		out, err := h.checker.Run(ctx, "e2fsck", "-p", "--", device)
 		switch code, exited := command.ExitCode(err); {
 		case exited && code < e2fsckUncorrected:
 			return nil
