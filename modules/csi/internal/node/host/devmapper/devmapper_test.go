@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -137,6 +138,32 @@ func TestOnTheRunningHost(t *testing.T) {
 		}
 	}
 	withIO(t, m, first)
+	amongMany(t, m, first)
+}
+
+// amongMany counts the system calls beside devices that another process has created.
+func amongMany(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
+	const many = 20
+	other := &devmapper.Linux{Dev: "/dev"}
+	for i := range many {
+		name := fmt.Sprintf("many-%02d", i)
+		must(t, errors.Join(other.Create(name), other.Load(name, devmapper.Table{Target: devmapper.Gate, Backing: backing, Size: size})))
+		defer func() { must(t, other.Remove(name)) }()
+	}
+	survey := func() {
+		if all, err := m.Survey("many-"); err != nil || len(all) != many {
+			t.Errorf("surveyed %d devices: %v", len(all), err)
+		}
+	}
+	lookUp := func() {
+		if all, err := m.List("many-07"); err != nil || len(all) != 1 {
+			t.Errorf("listed %+v, %v", all, err)
+		}
+	}
+	survey()
+	if round, one := devmapper.Count(survey), devmapper.Count(lookUp); round != 1 || one != 2 {
+		t.Errorf("a round takes %d requests, and a lookup %d", round, one)
+	}
 }
 
 // withIO checks what only a device that carries I/O can show.

@@ -46,7 +46,7 @@ func (l *Linux) ioctl(command uintptr, name string, header unix.DmIoctl, data []
 	if command == unix.DM_DEV_CREATE || command == unix.DM_DEV_SUSPEND || command == unix.DM_TARGET_MSG {
 		defer l.index.touch(name)
 	}
-	return request(control, command, name, header, data)
+	return send(control, command, name, header, data)
 }
 
 // sharedControl stays open.
@@ -67,6 +67,9 @@ func (l *Linux) openControl() (int, error) {
 	}
 	return control, nil
 }
+
+// send is replaced by a test, which counts its calls.
+var send = request
 
 func request(control int, command uintptr, name string, header unix.DmIoctl, data []byte) (unix.DmIoctl, []byte, error) {
 	copy(header.Name[:len(header.Name)-1], name)

@@ -1,14 +1,17 @@
 package initiator_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator/initiatortest"
 )
 
 func TestAConnectionCostsTheSameBeside500(t *testing.T) {
@@ -17,12 +20,7 @@ func TestAConnectionCostsTheSameBeside500(t *testing.T) {
 	var before, after unix.Rusage
 	must(t, unix.Getrusage(unix.RUSAGE_CHILDREN, &before))
 	connect := func(n int) int64 {
-		v, to := exported(), target(portalA)
-		v.NQN, v.UUID = fmt.Sprintf("%s%04x", nqn1[:len(nqn1)-4], n), fmt.Sprintf("%08x%s", n, uuid1[8:])
-		to.NQN = v.NQN
-		must(t, k.Export(v))
-		must(t, i.Connect(t.Context(), to))
-		_, err := i.Find(t.Context(), initiator.Identity{NQN: v.NQN, NSID: v.NSID, UUID: v.UUID})
+		_, err := i.Find(t.Context(), connectNumber(t, k, i, n))
 		must(t, err)
 		return opens.Swap(0)
 	}
@@ -45,4 +43,45 @@ func TestAConnectionCostsTheSameBeside500(t *testing.T) {
 	if after != before {
 		t.Error("a program was run")
 	}
+}
+
+func TestSubsystemsAreListedOnlyAfterTheKernelHasAddedOne(t *testing.T) {
+	k, other := onKernel(t)
+	var added atomic.Bool
+	i := initiator.New(initiator.Options{Kernel: k, Sysfs: k.Sysfs(), Dev: k.Dev(), Added: func() bool { return added.Swap(false) }})
+	var ids []initiator.Identity
+	for n := range 10 {
+		ids = append(ids, connectNumber(t, k, i, n))
+	}
+	paths := func() int {
+		all, err := i.Paths(func(string) bool { return true })
+		must(t, err)
+		return len(all)
+	}
+	paths()
+	opens, listings := initiator.CountOpens(k.Sysfs()), initiator.CountReads(k.Sysfs(), "nvme-subsystem")
+	if n := paths(); n != 10 || opens.Load() != 10 {
+		t.Errorf("a round takes %d opens for %d connections", opens.Load(), n)
+	}
+	for _, id := range ids {
+		_, _, err := i.Observe(id)
+		must(t, errors.Join(err, i.Disconnect(t.Context(), id.NQN)))
+	}
+	if n := paths(); n != 0 || listings.Load() != 0 {
+		t.Errorf("%d connections are left, after %d listings", n, listings.Load())
+	}
+	id := connectNumber(t, k, other, 0)
+	added.Store(true)
+	if _, _, err := i.Observe(id); err != nil || paths() != 1 {
+		t.Errorf("the connection of another process is missing: %v", err)
+	}
+}
+
+func connectNumber(t *testing.T, k *initiatortest.Kernel, i *initiator.Initiator, n int) initiator.Identity {
+	v, to := exported(), target(portalA)
+	v.NQN, v.UUID = fmt.Sprintf("%s%04x", nqn1[:len(nqn1)-4], n), fmt.Sprintf("%08x%s", n, uuid1[8:])
+	to.NQN = v.NQN
+	must(t, k.Export(v))
+	must(t, i.Connect(t.Context(), to))
+	return initiator.Identity{NQN: v.NQN, NSID: v.NSID, UUID: v.UUID}
 }
