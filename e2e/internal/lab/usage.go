@@ -12,18 +12,25 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
 
+// Counts are numbers of instructions.
+type Counts struct {
+	All uint64
+	// Go are those of programs in Go, without their system calls.
+	Go uint64
+}
+
 // Instructions returns how many these guests have executed, in a lab that was started with prepare.StepCounter.
-func (l *Lab) Instructions(names ...string) (sum uint64, err error) {
+func (l *Lab) Instructions(names ...string) (sum Counts, err error) {
 	for _, name := range names {
-		var count uint64
+		var count Counts
 		data, err := os.ReadFile(guest.In(l.guestDir(name), layout.Node{}, guest.Files{}).Instructions)
 		if err == nil {
 			_, err = binary.Decode(data, binary.NativeEndian, &count)
 		}
 		if err != nil {
-			return 0, fmt.Errorf("read the instructions of guest %s, which only the lab of make bench-data counts: %w", name, err)
+			return Counts{}, fmt.Errorf("read the instructions of guest %s, which only the lab of make bench-data counts: %w", name, err)
 		}
-		sum += count
+		sum.All, sum.Go = sum.All+count.All, sum.Go+count.Go
 	}
 	return sum, nil
 }

@@ -22,6 +22,7 @@ var steps = map[string][]string{
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
 	"deadnode/TestPostgreSQLKeepsEveryCommit":                        {prepare.StepPostgres},
 	withSystemd.String():         {prepare.StepPostgres, prepare.StepSystemd},
+	"speed/TestReplicatedAtRest": {prepare.StepReleased},
 	"replication/TestPostgreSQL": {prepare.StepPostgres},
 }
 

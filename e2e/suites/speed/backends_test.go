@@ -20,7 +20,13 @@ const (
 	mostVolumes = 250
 )
 
-func TestVolumes(t *testing.T) {
+func TestVolumes(t *testing.T) { compareBackends(t, run.ours, run.byHand, bench.report) }
+
+func TestReboot(t *testing.T) {
+	compareBackends(t, run.ourReboot, run.rebootByHand, bench.reportReboot)
+}
+
+func compareBackends(t *testing.T, ours, byHand func(run), report func(w bench, results []result, volumes int)) {
 	w := open(t)
 	volumes, err := strconv.Atoi(cmp.Or(os.Getenv(envVolumes), strconv.Itoa(defaultVolumes)))
 	if err != nil || volumes < 4 || volumes > mostVolumes {
@@ -33,7 +39,7 @@ func TestVolumes(t *testing.T) {
 	w.Configure("agent.extraArgs=null") // the lab's agent scans more often than the default
 	results, file := w.resume(volumes)
 	measure := world.Scenario{Name: "steps", Run: func(part *world.World, b suite.Backend) {
-		results = append(results, w.in(part.T).compare(shell, b, volumes))
+		results = append(results, w.in(part.T).compare(shell, b, volumes, ours, byHand))
 		w.save(file, results)
 	}}
 	for _, b := range w.Backends(nil) {
@@ -41,14 +47,14 @@ func TestVolumes(t *testing.T) {
 			w.Part(b.Name, func(w *world.World) { w.Play(b, measure) })
 		}
 	}
-	w.report(results, volumes)
+	report(w, results, volumes)
 	w.Must(w.RunAgent(t.Context(), shell.storage, true))
 	w.Finish()
 	w.Must(os.Remove(file))
 }
 
 // compare takes DISTORT and the shell through their steps.
-func (w bench) compare(shell bench, b suite.Backend, volumes int) result {
+func (w bench) compare(shell bench, b suite.Backend, volumes int, ours, byHand func(run)) result {
 	r := result{b.Name, map[string]cost{}, map[string]cost{}}
 	var sides sync.WaitGroup
 	start := func(title string, on bench, costs map[string]cost, steps func(run)) {
@@ -56,8 +62,8 @@ func (w bench) compare(shell bench, b suite.Backend, volumes int) result {
 			w.T.Run(title, func(t *testing.T) { steps(run{bench: on.in(t), backend: b, volumes: volumes, costs: costs}) })
 		})
 	}
-	start("DISTORT", w, r.Ours, run.ours)
-	start("by hand", shell, r.ByHand, run.byHand)
+	start("DISTORT", w, r.Ours, ours)
+	start("by hand", shell, r.ByHand, byHand)
 	if sides.Wait(); w.T.Failed() {
 		w.T.FailNow()
 	}

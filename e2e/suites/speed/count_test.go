@@ -22,7 +22,7 @@ const (
 func (w bench) instructions(guests []string) float64 {
 	count, err := w.Lab.Instructions(guests...)
 	w.Must(err)
-	return float64(count)
+	return float64(count.All)
 }
 
 // atRest waits until the guests do next to nothing, and returns their instructions so far. It runs nothing in them.

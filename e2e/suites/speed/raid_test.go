@@ -62,18 +62,17 @@ func (r replicated) versions() map[types.UID]string {
 func TestReplicatedBesideRAID(t *testing.T) {
 	r := openReplicated(t)
 	r.Configure("agent.keepWriteCaches=true") // as the drives do that are exported by hand
-	r.installFio()
 	volumes := r.start("partition", "128Mi", name)
-	rows := [][]string{{"job", "IOPS of md", "ratio of IOPS", "least and most", "ratio of latency"}}
-	written := 0
+	rows := [][]string{{"request", "DISTORT", "md", "ratio", "md against itself"}}
+	r.awaitCalm(volumes)
+	written, guests := 0, []string{consumerNode, r.stores[0].Name, r.stores[1].Name}
 	r.withRAID(func(raid string) {
-		devices, before := [2]string{r.mirrors()[0], raid}, r.versions()
-		r.prefill(devices)
-		for _, pattern := range []string{"randread", "randwrite"} {
-			for _, depth := range []string{"1", "16"} {
-				rows = append(rows, append([]string{pattern + ", " + depth + " at a time"}, r.compareRates(devices, pattern, depth).cells()...))
-			}
+		ours, before := r.mirrors()[0], r.versions()
+		r.On(consumerNode, "head -c 4M /dev/urandom >/run/data; udevadm settle; udevadm control --stop-exec-queue")
+		for _, job := range [][2]string{{writes, "seek=16k if=/run/data oflag=direct conv=nocreat of="}, {reads, "skip=16k of=/dev/null iflag=direct if="}} {
+			rows = append(rows, append([]string{job[0]}, r.request(guests, job[1]+ours).comparison(r.request(guests, job[1]+raid), thousand)...))
 		}
+		r.On(consumerNode, "udevadm control --start-exec-queue")
 		for uid, version := range r.versions() {
 			if before[uid] != version {
 				written++
@@ -83,8 +82,9 @@ func TestReplicatedBesideRAID(t *testing.T) {
 	r.Finish(volumes...)
 	r.publish(fmt.Sprintf(`Two replicas beside md RAID 1
 
-Jobs of fio, 4 KiB at random over TCP, in %d turns on a replicated volume and on an md array without a bitmap. The array's
-legs are drives of the same two storage nodes, exported by hand. Meanwhile %d objects of the volume were written.
+Thousands of instructions on all three nodes for one direct request of 4 KiB over TCP, as the lowest of %d turns of %d. The md array
+has no bitmap, and its legs are drives of the same two storage nodes, exported by hand.
+Meanwhile %d objects of the volume were written.
 
-%s`, fioTurns, written, figures.Table(rows)))
+%s`, jobTurns, requests, written, figures.Table(rows)))
 }

@@ -68,12 +68,6 @@ change after the other. Creations begin and deletions end with one volume; clone
 Millions of instructions to create and export one volume beside %d others. Growth is the ratio to the same beside one.
 
 %s`, min(crowd, volumes), growth(results)))
-	w.publish(fmt.Sprintf(`After a reboot
-
-Millions of instructions from the start of the agent's container until %d attached volumes are served again. The shell
-activates its volumes, exports each and admits the host. Both nodes were rebooted, and their pools are imported already.
-
-%s`, volumes, table(results, million, restarted)))
 	w.publish(fmt.Sprintf(`Reads and writes
 
 Thousands of instructions on both nodes for one direct request of 4 KiB to a raw volume, as the lowest of %d turns of %d.
@@ -81,4 +75,13 @@ DISTORT's side includes [the queue](explanation/outages.md) that holds I/O durin
 is stopped meanwhile. Both zvols have %s, and the lab does not flush the file that holds their pool.
 
 %s`, jobTurns, requests, "`sync=always`", table(results, thousand, reads, writes)))
+}
+
+func (w bench) reportReboot(results []result, volumes int) {
+	w.publish(fmt.Sprintf(`After a reboot
+
+Millions of instructions from the start of the agent's container until %d attached volumes are served again. The shell
+activates its volumes, exports each and admits the host. Both nodes were rebooted, and their pools are imported already.
+
+%s`, volumes, table(results, million, restarted)))
 }

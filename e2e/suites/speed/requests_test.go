@@ -13,11 +13,11 @@ const (
 
 // request returns the cost of one request of dd. That of starting it is measured and taken off, which would not
 // work with fio: it calibrates its clock by spinning.
-func (w bench) request(operands string) (c cost) {
+func (w bench) request(guests []string, operands string) (c cost) {
 	run := func(n int) float64 {
-		before := w.instructions(w.onBoth())
+		before := w.instructions(guests)
 		w.On(w.consumer, fmt.Sprintf("dd bs=4k count=%d %s", n, operands))
-		return w.instructions(w.onBoth()) - before
+		return w.instructions(guests) - before
 	}
 	var start cost
 	for range turns {
@@ -38,8 +38,8 @@ func (r run) readAndWrite() {
 		r.settle(r.onBoth())
 		r.On(r.storage, fmt.Sprintf(setPoolCaches, "write through"))
 		r.On(r.consumer, "udevadm control --stop-exec-queue") // udev would read the device after each dd
-		r.note(reads, r.request("of=/dev/null iflag=direct if="+device)...)
-		r.note(writes, r.request(write)...)
+		r.note(reads, r.request(r.onBoth(), "of=/dev/null iflag=direct if="+device)...)
+		r.note(writes, r.request(r.onBoth(), write)...)
 		r.On(r.consumer, "udevadm control --start-exec-queue")
 		r.On(r.storage, fmt.Sprintf(setPoolCaches, "write back"))
 	})

@@ -17,7 +17,7 @@ type result struct {
 
 // resume returns the backends that an interrupted run has finished, and the file that keeps them.
 func (w bench) resume(volumes int) (results []result, file string) {
-	file = w.path("dist", fmt.Sprintf("bench-data-%d.json", volumes))
+	file = w.path("dist", fmt.Sprintf("bench-data-%s-%d.json", w.T.Name(), volumes))
 	if data, err := os.ReadFile(file); !errors.Is(err, fs.ErrNotExist) {
 		w.Must(errors.Join(err, json.Unmarshal(data, &results)))
 		w.T.Logf("resuming after %d backends; remove %s to start over", len(results), file)

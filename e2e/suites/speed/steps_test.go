@@ -81,7 +81,7 @@ func (r run) deleteBurst() {
 	r.measure(deletions, r.onStorage(), func() { r.remove(burstOf(r.volumes)) })
 }
 
-// many begins with the volumes of one burst, and ends with all.
+// many begins with the volumes of one burst, and ends with a crowd.
 func (r run) many() {
 	burst := burstOf(r.volumes)
 	have := 1 + burst
@@ -89,19 +89,13 @@ func (r run) many() {
 		r.measure(clones, r.onStorage(), func() { r.clone(burst) })
 		have += burst
 	}
-	fillTo := func(n int) {
-		if n > have {
-			r.fill(n - have)
-			have = n
-		}
+	if missing := min(crowd, r.volumes) - have; missing > 0 {
+		r.fill(missing)
 	}
-	fillTo(min(crowd, r.volumes))
 	for range r.turns {
 		r.measure(crowded, r.onStorage(), func() { r.create(1, largeBytes) })
 		r.remove(1)
 	}
-	fillTo(r.volumes)
-	r.note(restarted, r.restart())
 }
 
 // ours creates and deletes each volume once, because DISTORT has no quicker way to fill or clear a node.
@@ -110,12 +104,12 @@ func (r run) ours() {
 	r.alone()
 	r.createBurst()
 	r.many()
-	r.remove(r.volumes - 1 - burstOf(r.volumes))
+	r.remove(min(crowd, r.volumes) - 1 - burstOf(r.volumes))
 	r.deleteBurst()
 	r.clear()
 }
 
-// byHand repeats its bursts and its reboot, to compare them with each other.
+// byHand repeats its bursts, to compare them with each other.
 func (r run) byHand() {
 	r.side, r.turns = r.newHand(r.backend, r.volumes+1), 2*turns
 	r.alone()
@@ -125,6 +119,20 @@ func (r run) byHand() {
 	}
 	r.fill(burstOf(r.volumes))
 	r.many()
+	r.clear()
+}
+
+func (r run) ourReboot() {
+	r.side = r.newCaller(r.backend)
+	r.fill(r.volumes - 1)
 	r.note(restarted, r.restart())
+	r.remove(r.volumes - 1)
+	r.clear()
+}
+
+func (r run) rebootByHand() {
+	r.side = r.newHand(r.backend, r.volumes)
+	r.fill(r.volumes - 1)
+	r.note(restarted, r.restart(), r.restart())
 	r.clear()
 }

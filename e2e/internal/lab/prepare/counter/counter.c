@@ -1,5 +1,5 @@
-// A plugin of QEMU that counts the instructions of a guest with one processor. The count is a
-// number of 64 bits in the file that the argument out= names, and goes on after a reboot.
+// A plugin of QEMU that counts the instructions of a guest with one processor. The counts are
+// numbers of 64 bits in the file that the argument out= names, and go on after a reboot.
 
 #include <fcntl.h>
 #include <stdint.h>
@@ -14,14 +14,20 @@ enum operation { ADD };
 void qemu_plugin_register_vcpu_tb_trans_cb(uint64_t plugin, void (*translated)(uint64_t, struct block *));
 void qemu_plugin_register_vcpu_tb_exec_inline(struct block *, enum operation, void *sum, uint64_t value);
 size_t qemu_plugin_tb_n_insns(const struct block *);
+uint64_t qemu_plugin_tb_vaddr(const struct block *);
 
 int qemu_plugin_version = 1;
 
-static uint64_t *count;
+// Programs in Go are linked at a low address. Debian's programs and libraries are loaded far above, as is the kernel.
+static struct {
+	uint64_t all, go;
+} *count;
 
 static void translated(uint64_t plugin, struct block *block)
 {
-	qemu_plugin_register_vcpu_tb_exec_inline(block, ADD, count, qemu_plugin_tb_n_insns(block));
+	qemu_plugin_register_vcpu_tb_exec_inline(block, ADD, &count->all, qemu_plugin_tb_n_insns(block));
+	if (qemu_plugin_tb_vaddr(block) <= UINT32_MAX)
+		qemu_plugin_register_vcpu_tb_exec_inline(block, ADD, &count->go, qemu_plugin_tb_n_insns(block));
 }
 
 int qemu_plugin_install(uint64_t plugin, const void *info, int argc, char **argv)

@@ -1,0 +1,73 @@
+package speed
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/distort-io/distort/e2e/internal/lab/install"
+	"github.com/distort-io/distort/e2e/internal/measure/figures"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+const pluginProcess = "p=/proc/$(pgrep -x distort-csi); "
+
+// pluginShare returns the percent of a processor that the node plugin takes, as the lower of two periods. Each has
+// two rounds of its periodic repairs.
+func (r replicated) pluginShare() float64 {
+	var periods cost
+	for range 2 {
+		var from, before, to, after float64
+		_, err := fmt.Sscan(r.On(consumerNode, pluginProcess+`sample() { cut -d' ' -f1 /proc/uptime; awk '{print $14 + $15}' $p/stat; }; sample; sleep 44; sample`),
+			&from, &before, &to, &after)
+		r.Must(err)
+		periods = append(periods, (after-before)/(to-from)) // a tick is a hundredth of a second
+	}
+	return periods.least()
+}
+
+func (r replicated) peakMemory() string {
+	return r.On(consumerNode, pluginProcess+`awk '/^VmHWM:/ {printf "%d MiB", $2 / 1024}' $p/status`)
+}
+
+func TestReplicatedAtRest(t *testing.T) {
+	const count = 30
+	w, release := open(t), suite.Release(t)
+	suite.InstallReleased(t, w.Lab, w.Flow, nil)
+	r := w.replicated()
+	volumes := r.fillUp(nil, count)
+	released := r.pluginShare()
+	suite.Upgrade(t, w.Lab, install.Chart{})
+	r.Until("the mirrors are taken over", consumerNode, "dmsetup ls | grep -c members || true", fmt.Sprint(count))
+	now := r.pluginShare()
+	r.publish(fmt.Sprintf(`The node plugin at rest
+
+Its share of one emulated processor, with %d idle volumes of two replicas. A released plugin has the same volumes first.
+
+%s`, count, figures.Table([][]string{
+		{"this version", release.Version, "ratio"},
+		{fmt.Sprintf("%.1f %%", now), fmt.Sprintf("%.1f %%", released), fmt.Sprintf("%.2f", now/released)},
+	})))
+	r.Finish(volumes...)
+}
+
+func TestReplicatedMemory(t *testing.T) {
+	r := openReplicated(t)
+	rows := [][]string{{"the node has", "memory"}, {"no volume", r.peakMemory()}}
+	volumes := r.start("partition", "32Mi", numbered(0, 30)...)
+	rows = append(rows, []string{"30 replicated volumes", r.peakMemory()})
+	patch := []string{"patch", "volumemirrors", "--type=merge", `--patch={"spec":{"verify":"all"}}`}
+	for _, v := range volumes {
+		patch = append(patch, v.Mirror.Name)
+	}
+	r.Kubectl(patch...)
+	for _, v := range volumes {
+		r.Await(v, "is verified", func(m *v1alpha1.VolumeMirror) bool { return m.Status.Verification != nil })
+		if result := v.Mirror.Status.Verification; result.Error != "" || result.DifferentBytes > 0 {
+			t.Errorf("%s: %+v", v.Name, result)
+		}
+	}
+	rows = append(rows, []string{"a verification of each at once", r.peakMemory()})
+	r.publish("The memory of the node plugin\n\nThe peak of resident memory, which includes the program's code.\n\n" + figures.Table(rows))
+	r.Finish(volumes...)
+}
