@@ -235,6 +235,9 @@ csiNode:
   # How many volumes a node takes; 0 for no limit. Each has an NVMe controller of its
   # own, with up to 9 queues. The scheduler counts by it, and the driver keeps to it.
   maxVolumes: 128
+  # Bytes per second, such as 100Mi, that the rebuilds, migrations and verifications of each node share; 0 for no limit.
+  # A rebuild that pods wait for, because of min-current-replicas, is never limited.
+  rebuildRate: 0
   # Who gives the files of a volume to a pod's fsGroup: Kubelet, by each pod's
   # fsGroupChangePolicy; or the driver, Always or OnRootMismatch for all pods. kubelet fails on
   # NFS that squashes root, so empty means Always with agent.nfs, and Kubelet without.

@@ -48,7 +48,7 @@ func TestAHolderWritesOnlyWhatItKnows(t *testing.T) {
 	for name, change := range map[string]func(*status){
 		"open":               func(s *status) { s.Open = true },
 		"a failover":         func(s *status) { s.Replicas[0].Set(v1alpha1.ReplicaStale, "away", now.Time) },
-		"progress":           func(s *status) { s.Replicas[1].Progress = 50 },
+		"progress":           func(s *status) { s.Replicas[1].Progress, s.Replicas[1].EstimatedEnd = 50, &now },
 		"a failed rebuild":   func(s *status) { s.Replicas[1].FailedRebuilds, s.Replicas[1].AwaySince = 1, &now },
 		"a finished rebuild": func(s *status) { s.Replicas[1].Set(v1alpha1.ReplicaCurrent, "", now.Time) },
 		"a plugin of 0.1.0, which drops the verdict": func(s *status) { s.Verdict = nil },

@@ -171,7 +171,7 @@ func TestContainers(t *testing.T) {
 	}
 }
 
-func TestGoKnowsTheMemoryLimitOfTheControllers(t *testing.T) {
+func TestGoKnowsTheMemoryLimit(t *testing.T) {
 	var limited []string
 	for _, w := range workloads(t, render(t)) {
 		for _, e := range w.pod.Containers[0].Env {
@@ -180,7 +180,7 @@ func TestGoKnowsTheMemoryLimitOfTheControllers(t *testing.T) {
 			}
 		}
 	}
-	if slices.Sort(limited); !slices.Equal(limited, []string{"distort-csi-controller", "distort-manager"}) {
+	if slices.Sort(limited); !slices.Equal(limited, []string{"distort-csi-controller", "distort-csi-node", "distort-manager"}) {
 		t.Errorf("GOMEMLIMIT is the container's limit in %q", limited)
 	}
 }

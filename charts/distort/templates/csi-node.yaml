@@ -52,6 +52,10 @@ spec:
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
             # Not a flag, which an older image would refuse.
             - {name: FS_GROUP, value: {{ .Values.csiNode.fsGroup | default (ternary "Always" "Kubelet" .Values.agent.nfs) }}}
+            {{- with .Values.csiNode.rebuildRate }}
+            - {name: REBUILD_RATE, value: {{ quote . }}}
+            {{- end }}
+            {{- include "distort.memoryLimit" . | nindent 12 }}
             {{- if .Values.csiNode.runDir }}
             - {name: RUN_DIR, value: /host-run}
             {{- end }}

@@ -60,6 +60,10 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	if err != nil {
 		return nil, err
 	}
+	rebuildRate, err := o.rebuildRate()
+	if err != nil {
+		return nil, err
+	}
 	keys, public := link.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
 	if host.CanAuthenticate() {
 		if keys.Own, err = nodekey.Open(filepath.Join(o.pluginDir(), "node.key")); err != nil {
@@ -78,7 +82,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 			return nil, err
 		}
 		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log), alarm.Ring) })
-		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Changed: alarm.Ring}
+		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring}
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	if host.Quiesce != nil {

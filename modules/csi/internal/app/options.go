@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/distort-io/distort/modules/api/handle"
@@ -65,6 +67,7 @@ type Options struct {
 	MaxVolumes           int64
 	FSGroup              string
 	RunDir               string
+	RebuildRate          string
 	QueueIO              bool
 	MaxConnects          int
 	ShutdownMarker       string
@@ -96,6 +99,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.Int64Var(&o.MaxVolumes, "max-volumes", defaultMaxVolumes, "how many volumes this node takes; 0 for no limit (modes node and all)")
 	f.StringVar(&o.FSGroup, "fs-group", getenv("FS_GROUP"), "who gives files to a pod's fsGroup: Kubelet, or the driver Always or OnRootMismatch; default $FS_GROUP, else Kubelet (modes node and all)")
 	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/mount and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else neither is written (modes node and all)")
+	f.StringVar(&o.RebuildRate, "rebuild-rate", getenv("REBUILD_RATE"), "bytes per second, such as 100Mi, that the rebuilds, migrations and verifications of this node share; default $REBUILD_RATE, else no limit (modes node and all)")
 	f.BoolVar(&o.QueueIO, "queue-io", true, "stage volumes on a device-mapper device that outlives their connection (modes node and all)")
 	f.IntVar(&o.MaxConnects, "max-connects", 8, "how many connections this node makes at a time (modes node and all)")
 	f.StringVar(&o.ShutdownMarker, "shutdown-marker", "/run/nologin", "file that exists while the host goes down; \"none\" for no such file (modes node and all)")
@@ -185,6 +189,9 @@ func (o Options) validateNode() []error {
 	if _, err := fsgroup.ParsePolicy(o.FSGroup); err != nil {
 		errs = append(errs, fmt.Errorf("--fs-group %q: %w", o.FSGroup, err))
 	}
+	if _, err := o.rebuildRate(); err != nil {
+		errs = append(errs, err)
+	}
 	if o.MaxVolumes < 0 {
 		errs = append(errs, fmt.Errorf("--max-volumes %d: want 0 or more", o.MaxVolumes))
 	}
@@ -205,6 +212,16 @@ func (o Options) validateNode() []error {
 		}
 	}
 	return errs
+}
+
+// rebuildRate is 0 for no limit.
+func (o Options) rebuildRate() (bytesPerSecond int64, _ error) {
+	const least = 1e6
+	q, err := resource.ParseQuantity(strings.TrimSuffix(strings.TrimSuffix(strings.ReplaceAll(cmp.Or(o.RebuildRate, "0"), " ", ""), "/s"), "B"))
+	if err != nil || !q.IsZero() && q.Value() < least {
+		return 0, fmt.Errorf("--rebuild-rate %q: want bytes per second, such as 100Mi and at least 1M, or 0 for no limit", o.RebuildRate)
+	}
+	return q.Value(), nil
 }
 
 // longestHandle is the handle of a volume with the longest name that

@@ -3,6 +3,7 @@ package mirror
 import (
 	"bytes"
 	"fmt"
+	"slices"
 )
 
 // comparison is a chunk as the members and the target have it.
@@ -12,10 +13,12 @@ type comparison struct {
 	kept map[int]bool
 	// failure is why have could not be read.
 	failure error
+	// unseen: have was not read.
+	unseen bool
 }
 
 func (k comparison) differs(from, to int) bool {
-	return !k.kept[from] && (k.failure != nil || !bytes.Equal(k.want[from:to], k.have[from:to]))
+	return !k.kept[from] && (k.failure != nil || k.unseen || !bytes.Equal(k.want[from:to], k.have[from:to]))
 }
 
 func (c *copier) compare(offset int64, want, have []byte) (comparison, error) {
@@ -30,6 +33,32 @@ func (c *copier) compare(offset int64, want, have []byte) (comparison, error) {
 	return k, err
 }
 
+// blankRun is how far the target is expected to be empty after a chunk in which only the members had data.
+const blankRun = 64 * chunkSize
+
+// compareUnlessBlank spares the filling of a new replica a third of its transfers. Where the target is expected to be
+// empty, a chunk that has data in all its pieces counts as different unseen. A wrong guess only costs a write.
+func (c *copier) compareUnlessBlank(offset int64, want, have []byte) (k comparison, err error) {
+	if offset >= c.blankUntil.Load() {
+		k, err = c.compare(offset, want, have)
+		if err == nil && k.failure == nil && c.missed.Area == 0 && len(zeroRuns(want)) == 0 && slices.Equal(zeroRuns(have), []run{{0, len(have)}}) {
+			c.blankUntil.Store(offset + blankRun)
+		}
+		return k, err
+	}
+	k = comparison{want: want, have: have}
+	k.kept, err = c.readSource(offset, want)
+	if k.unseen = len(k.kept) == 0 && len(zeroRuns(want)) == 0; !k.unseen && err == nil {
+		k.failure = c.readTarget(offset, have)
+	}
+	return k, err
+}
+
+// zeroRuns returns the pieces that have only zeros.
+func zeroRuns(chunk []byte) []run {
+	return runs(len(chunk), pieceSize, func(from, to int) bool { return bytes.Equal(chunk[from:to], zeros[:to-from]) })
+}
+
 func (c *copier) readTarget(offset int64, have []byte) error {
 	if _, err := c.target.ReadAt(have, offset); err != nil {
 		return fmt.Errorf("read %d bytes at offset %d: %w", len(have), offset, err)
@@ -40,7 +69,7 @@ func (c *copier) readTarget(offset int64, have []byte) error {
 // copyChunk writes only the pieces that differ, so a thin replica stays thin. A chunk that cannot be
 // read from the target is written whole, which makes a drive replace its bad blocks.
 func (c *copier) copyChunk(offset int64, want, have []byte) error {
-	k, err := c.compare(offset, want, have)
+	k, err := c.compareUnlessBlank(offset, want, have)
 	if err != nil {
 		return err
 	}
@@ -65,7 +94,7 @@ func (c *copier) copyChunk(offset int64, want, have []byte) error {
 // trim discards where the members have zeros and the replica may have missed a discard. It reports whether it tried.
 func (c *copier) trim(offset int64, k comparison) (tried bool) {
 	missed := c.missed.Area > 0 && c.missed.At(offset) > 0
-	for _, r := range runs(len(k.want), pieceSize, func(from, to int) bool { return bytes.Equal(k.want[from:to], zeros[:to-from]) }) {
+	for _, r := range zeroRuns(k.want) {
 		if missed || k.differs(r.from, r.to) {
 			_ = c.target.Discard(offset+int64(r.from), int64(r.to-r.from)) // otherwise zeros are written
 			tried = true

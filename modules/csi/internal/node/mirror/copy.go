@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
@@ -33,6 +34,8 @@ type copier struct {
 	counted devmapper.Writes
 	// skipped is what an administrator has given up.
 	skipped []v1alpha1.ByteRange
+	// blankUntil is the offset up to which the target is expected to be empty.
+	blankUntil atomic.Int64
 
 	mu sync.Mutex
 	// written are the chunks of this batch that were changed, and unreadable what no member could read of each chunk.
@@ -81,6 +84,7 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 	member := max(0, slices.IndexFunc(s.Members, func(leg Leg) bool { return base != nil && leg.Name == base.Member }))
 	err = v.scan(ctx, j, scan{
 		legs: []Leg{s.Members[member], s.Joining.Leg}, size: s.Size, baseline: base, visit: c.copyChunk, stepped: endBatch,
+		buffers: v.rebuilding, urgent: s.Published && !s.serves(),
 		skips: func(offset int64) bool { return c.unchanged(offset, devmapper.Healthy) },
 	})
 	if err == nil {
@@ -143,13 +147,17 @@ func (c *copier) each(ctx context.Context, chunks []int64, visit func(offset int
 	if len(chunks) == 0 {
 		return nil
 	}
-	buffers := newBuffer(2 * chunkSize)
+	pairs, err := c.rebuilding.take(ctx, 1)
+	if err != nil {
+		return err
+	}
+	defer c.rebuilding.release(pairs)
 	for _, offset := range chunks {
 		length := min(chunkSize, c.s.Size-offset)
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := visit(offset, buffers[:length], buffers[chunkSize:][:length]); err != nil {
+		if err := visit(offset, pairs[0].a[:length], pairs[0].b[:length]); err != nil {
 			return err
 		}
 	}

@@ -72,6 +72,7 @@ func explore(t *testing.T, seed uint64, s sabotage) error {
 	replicas, minCurrent := 2+random.Int32N(2), 1+random.Int32N(3)/2
 	calm, idleness := 2+random.IntN(12), 1+random.IntN(4)
 	err := simulate(t, replicas, minCurrent, s, func(m *model) {
+		m.object.Status.Replicas[seed%2].Node = "node" // it is read first, also after its rebuild
 		for i := 0; m.violation == nil && i < 400 && !m.doomed(); i++ {
 			if random.IntN(calm) == 0 {
 				what := m.disturb(random)

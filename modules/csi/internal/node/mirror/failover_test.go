@@ -242,3 +242,14 @@ func TestAVolumeThatWasClosedInOrderReportsNoFailure(t *testing.T) {
 		})
 	}
 }
+
+func TestAQueueThatWaitsForARebuildIsParked(t *testing.T) {
+	scenario(t, 2, 2, func(m *model, a, _ *replica) {
+		a.cut = true
+		m.request(write, 0)
+		m.pass(time.Minute)
+		m.expect(!m.idle() && !slices.ContainsFunc(m.plugin.kernel.live(), func(d *device) bool { return len(d.held) > 0 }), "the kernel retries the write all the time")
+		m.request(readAhead, 1)
+		m.heal()
+	})
+}

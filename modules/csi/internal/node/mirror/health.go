@@ -63,7 +63,7 @@ func (s *state) unjudged(d devmapper.Device) bool {
 // watches whose queue gets the request. That works for a member that is away too.
 func (v *volume) reader(ctx context.Context, mirror devmapper.Device, members []member) (found member, err error) {
 	if len(members) == 1 || !slices.Contains(mirror.Health[:len(mirror.Mirror.Used())], devmapper.Healthy) {
-		return members[0], nil
+		return firstRead(mirror, members), nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
@@ -94,4 +94,18 @@ func (v *volume) reader(ctx context.Context, mirror devmapper.Device, members []
 		return found, fmt.Errorf("find the replica that has all writes: %w", err)
 	}
 	return found, nil
+}
+
+// firstRead returns the member that a mirror has read from first. A rebuilt one may have got ahead of it in the list.
+func firstRead(mirror devmapper.Device, members []member) member {
+	legs := mirror.Mirror.Used()
+	if strings.HasSuffix(mirror.Name, roleJoin) {
+		legs = legs[1:]
+	}
+	for _, leg := range legs {
+		if i := slices.IndexFunc(members, func(m member) bool { return m.Queue.Number == leg }); i >= 0 {
+			return members[i]
+		}
+	}
+	return members[0]
 }

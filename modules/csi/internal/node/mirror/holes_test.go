@@ -44,8 +44,8 @@ func TestScanSkipsOnlyWhatNoReplicaHas(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			var mu sync.Mutex
 			var got []int64
-			v, j := &volume{Mirrors: &Mirrors{Options: Options{Objects: answers{holes: c.holes}}}}, &job{}
-			err := v.scan(t.Context(), j, scan{legs: []Leg{{Name: "a"}, {Name: "b"}}, size: c.chunks * chunkSize, visit: func(offset int64, _, _ []byte) error {
+			v, j := &volume{Mirrors: &Mirrors{Options: Options{Objects: answers{holes: c.holes}}, limiter: newLimiter(0)}}, &job{}
+			err := v.scan(t.Context(), j, scan{legs: []Leg{{Name: "a"}, {Name: "b"}}, size: c.chunks * chunkSize, buffers: newBuffers(parallel), visit: func(offset int64, _, _ []byte) error {
 				mu.Lock()
 				defer mu.Unlock()
 				got = append(got, offset/chunkSize)

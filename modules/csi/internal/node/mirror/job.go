@@ -29,6 +29,8 @@ type job struct {
 	progress atomic.Pointer[progress]
 	// offset is how far it has got, and different how many bytes a verification has found.
 	offset, different atomic.Int64
+	// workload is nil until a scan has made a step.
+	workload atomic.Pointer[workload]
 	// holes is nil until the storage nodes have answered.
 	holes atomic.Pointer[[]holes]
 }

@@ -47,7 +47,7 @@ func (v *volume) chooseMembers(ctx context.Context, o *v1alpha1.VolumeMirror, me
 		v.dropJoiner(s, all[s.top()], joiner)
 	}
 	if s.Complete = complete(o, d.keep); renew {
-		s.Generation, s.Members = s.Generation+1, d.keep
+		s.Generation, s.Members = s.Generation+1, v.nearestFirst(d.keep)
 		v.drop(o, s, all[s.top()], d.drop)
 	}
 	if judged {

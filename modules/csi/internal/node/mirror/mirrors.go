@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"golang.org/x/time/rate"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -148,6 +149,8 @@ type Options struct {
 	Disks   Disks
 	// Patience is how long a device or a connection is waited for in one call; 0 means 15 s.
 	Patience time.Duration
+	// Rate is how many bytes of volumes all rebuilds and verifications may get through in a second; 0 means any.
+	Rate int64
 	// Changed is called when a job has ended, so that Repair has work.
 	Changed func()
 	Log     logr.Logger
@@ -160,6 +163,9 @@ type Mirrors struct {
 	calls detach.Group
 	// closing: the node is going down.
 	closing atomic.Bool
+	// These are shared by the jobs of all volumes.
+	rebuilding, verifying *buffers
+	limiter               *rate.Limiter
 
 	mu      sync.Mutex
 	volumes map[handle.Handle]*volume
@@ -198,7 +204,10 @@ func New(o Options) (*Mirrors, error) {
 	if o.Changed == nil {
 		o.Changed = func() {}
 	}
-	m := &Mirrors{Options: o, volumes: map[handle.Handle]*volume{}}
+	m := &Mirrors{
+		Options: o, volumes: map[handle.Handle]*volume{},
+		rebuilding: newBuffers(rebuildChunks), verifying: newBuffers(verifyChunks), limiter: newLimiter(o.Rate),
+	}
 	if o.Objects == nil {
 		m.Objects = none{}
 		return m, nil

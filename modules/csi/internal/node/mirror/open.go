@@ -195,9 +195,12 @@ func (v *volume) connect(ctx context.Context, legs []Leg) ([]Leg, error) {
 		}
 		return err
 	})
-	// Reads go to the first leg, and cost least on this node.
-	slices.SortStableFunc(legs, func(a, b Leg) int { return v.distance(a) - v.distance(b) })
-	return slices.DeleteFunc(legs, func(leg Leg) bool { return leg.Disconnected }), err
+	return slices.DeleteFunc(v.nearestFirst(legs), func(leg Leg) bool { return leg.Disconnected }), err
+}
+
+// nearestFirst is the order of a mirror. Reads go to the first leg, and cost least on this node.
+func (v *volume) nearestFirst(legs []Leg) []Leg {
+	return slices.SortedStableFunc(slices.Values(legs), func(a, b Leg) int { return v.distance(a) - v.distance(b) })
 }
 
 func (v *volume) distance(leg Leg) int {

@@ -132,11 +132,11 @@ func (v *volume) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 		v.startJob(ctx, "copy", func(ctx context.Context, j *job) error { return v.copy(ctx, j, s, skipped) })
 		return nil
 	}
-	percent := max(r.Progress, percentOf(j.offset.Load(), s.Size))
-	if (percent == r.Progress || time.Since(j.reported) < reportPause) && reflect.DeepEqual(r.Unreadable, unreadable) {
+	percent, end := max(r.Progress, percentOf(j.offset.Load(), s.Size)), j.workload.Load().estimate(r.EstimatedEnd, time.Now())
+	if (percent == r.Progress && end == r.EstimatedEnd || time.Since(j.reported) < reportPause) && reflect.DeepEqual(r.Unreadable, unreadable) {
 		return nil
 	}
-	r.Progress, r.Unreadable, j.reported = percent, unreadable, time.Now()
+	r.Progress, r.EstimatedEnd, r.Unreadable, j.reported = percent, end, unreadable, time.Now()
 	return v.Objects.Update(ctx, o)
 }
 

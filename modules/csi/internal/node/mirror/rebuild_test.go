@@ -226,3 +226,15 @@ func TestProgressCoversOnlyChunksThatWereCopiedWhole(t *testing.T) {
 		}
 	}
 }
+
+func TestReadsReturnToTheReplicaOfThePodsNode(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, other, local *replica) {
+		m.object.Status.Replica(local.name).Node = "node"
+		m.without(local, write, 0)
+		m.heal()
+		m.pass(time.Second)
+		other.cut = true
+		m.request(read, 0)
+		m.expect(m.idle(), "the read has gone to the other node")
+	})
+}

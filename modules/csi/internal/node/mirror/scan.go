@@ -4,21 +4,25 @@ import (
 	"context"
 	"time"
 
+	"golang.org/x/time/rate"
 	"k8s.io/utils/ptr"
 )
 
 const (
 	// A job reads chunks, up to parallel of them in one step.
 	chunkSize = 1 << 20
-	parallel  = 4
+	parallel  = 8
 	// A request of a pod may wait behind a whole step. So steps that take longer than this get fewer chunks.
 	longestStep = 500 * time.Millisecond
 )
 
 // scan walks through the chunks of a volume in which one of the legs may have data.
 type scan struct {
-	legs []Leg
-	size int64
+	legs    []Leg
+	size    int64
+	buffers *buffers
+	// urgent: pods wait for its end, so its rate is not limited.
+	urgent bool
 	// baseline may be nil. The first leg is its Member.
 	baseline *baseline
 	// visit gets two buffers of the chunk's size.
@@ -34,37 +38,68 @@ func (v *volume) scan(ctx context.Context, j *job, s scan) error {
 		return nil
 	}
 	v.askForHoles(ctx, j, s)
-	var buffers [][]byte
-	for offset, width := j.offset.Load(), 1; offset < s.size; j.offset.Store(offset) {
-		var visits []func() error
-		for i := range width {
-			if offset = s.next(offset, j.holes.Load()); offset >= s.size {
-				break
-			}
-			if i == len(buffers) {
-				buffers = append(buffers, newBuffer(2*chunkSize))
-			}
-			at, length := offset, min(chunkSize, s.size-offset)
-			visits, offset = append(visits, func() error { return s.visit(at, buffers[i][:length], buffers[i][chunkSize:][:length]) }), offset+length
+	offset, equal := j.offset.Load(), j.holes.Load()
+	work := workload{began: time.Now(), left: s.count(offset, equal)}
+	for width := 1; offset < s.size; j.offset.Store(offset) {
+		if answers := j.holes.Load(); answers != equal {
+			equal, work.left = answers, s.count(offset, answers)
 		}
-		if err := ctx.Err(); err != nil {
+		pairs, err := s.buffers.take(ctx, width)
+		if err != nil {
 			return err
 		}
-		began := time.Now()
-		err := together(visits...)
-		if took := time.Since(began); took > longestStep {
-			width = max(1, width/2)
-		} else if took < longestStep/2 {
-			width = min(parallel, width+1)
+		var visits []func() error
+		for _, p := range pairs {
+			if offset = s.next(offset, equal); offset < s.size {
+				at, length := offset, min(chunkSize, s.size-offset)
+				visits, offset = append(visits, func() error { return s.visit(at, p.a[:length], p.b[:length]) }), offset+length
+			}
 		}
+		began := time.Now()
+		if err = ctx.Err(); err == nil {
+			err = together(visits...)
+		}
+		s.buffers.release(pairs)
+		width = nextWidth(len(pairs), time.Since(began))
 		if err == nil && s.stepped != nil {
 			err = s.stepped(offset)
+		}
+		if err == nil && !s.urgent {
+			err = v.limiter.WaitN(ctx, len(visits))
 		}
 		if err != nil {
 			return err
 		}
+		work.done, work.left = work.done+len(visits), work.left-len(visits)
+		j.workload.Store(new(work))
 	}
 	return nil
+}
+
+func nextWidth(width int, took time.Duration) int {
+	switch {
+	case took > longestStep:
+		return max(1, width/2)
+	case took < longestStep/2:
+		return min(parallel, width+1)
+	}
+	return width
+}
+
+// newLimiter counts chunks. A rate of 0 is no limit.
+func newLimiter(bytesPerSecond int64) *rate.Limiter {
+	if bytesPerSecond == 0 {
+		return rate.NewLimiter(rate.Inf, 0)
+	}
+	return rate.NewLimiter(rate.Limit(bytesPerSecond)/chunkSize, parallel)
+}
+
+// count returns how many chunks there are to visit from this one on.
+func (s scan) count(offset int64, equal *[]holes) (chunks int) {
+	for offset = s.next(offset, equal); offset < s.size; offset = s.next(offset+chunkSize, equal) {
+		chunks++
+	}
+	return chunks
 }
 
 // next returns the first chunk to visit from this one on, or the size.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -50,7 +51,7 @@ func (v *volume) countDifferences(ctx context.Context, j *job, s *state) error {
 		return err
 	}
 	defer closeAll(disks)
-	return v.scan(ctx, j, scan{legs: s.Members, size: s.Size, visit: func(offset int64, a, b []byte) error {
+	return v.scan(ctx, j, scan{legs: s.Members, size: s.Size, buffers: v.verifying, visit: func(offset int64, a, b []byte) error {
 		found := map[int]bool{}
 		for _, other := range disks[1:] {
 			blocks, err := lastingDifferences(ctx, disks[0], other, offset, a, b)
@@ -79,7 +80,7 @@ func lastingDifferences(ctx context.Context, first, second Disk, offset int64, a
 	for at := 0; at < len(a); at += blockSize {
 		blocks = append(blocks, at)
 	}
-	var before []byte
+	before := map[int]uint64{}
 	for read := 0; ; read++ {
 		_, err := first.ReadAt(a, offset)
 		if err == nil {
@@ -91,14 +92,16 @@ func lastingDifferences(ctx context.Context, first, second Disk, offset int64, a
 		var still []int
 		for _, at := range blocks {
 			block := a[at:][:blockSize]
-			if !bytes.Equal(block, b[at:][:blockSize]) && (before == nil || bytes.Equal(block, before[at:][:blockSize])) {
-				still = append(still, at)
+			if bytes.Equal(block, b[at:][:blockSize]) {
+				continue
+			}
+			if now := maphash.Bytes(hashSeed, block); read == 0 || now == before[at] {
+				still, before[at] = append(still, at), now
 			}
 		}
 		if blocks = still; len(blocks) == 0 || read == verifyReads-1 {
 			return blocks, nil
 		}
-		before = bytes.Clone(a)
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()

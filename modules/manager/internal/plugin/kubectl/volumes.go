@@ -34,7 +34,7 @@ func newVolumes(o *options) *cobra.Command {
 		if output.json() {
 			return p.json(all)
 		}
-		rows := [][]cell{{{"CLAIM", head}, {"SIZE", head}, {"BACKEND", head}, {"PLACE", head}, {"REPLICAS", head}, {"HEALTH", head}, {"VOLUME", head}}}
+		rows := [][]cell{{{"CLAIM", head}, {"SIZE", head}, {"BACKEND", head}, {"PLACE", head}, {"REPLICAS", head}, {"HEALTH", head}, {"VOLUME", head}, {"REBUILD", head}}}
 		for _, e := range all {
 			health := cell{e.Health, bad}
 			if e.Health == overview.Healthy {
@@ -42,6 +42,7 @@ func newVolumes(o *options) *cobra.Command {
 			}
 			rows = append(rows, []cell{
 				plain(cmp.Or(e.Claim, "<none>")), plain(capacity.Text(e.Bytes)), plain(string(e.Backend)), plain(strings.Join(e.Places, ",")), plain(e.Replicas), health, {e.Name, faint},
+				plain(e.Rebuild.Text(o.clock())),
 			})
 		}
 		p.table("", rows)

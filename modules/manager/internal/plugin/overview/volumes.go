@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/duration"
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
@@ -33,6 +35,26 @@ type Entry struct {
 	Replicas string `json:"replicas"`
 	// Health is Healthy, or the reason of a condition.
 	Health string `json:"health"`
+	// Rebuild is absent unless a replica is being rebuilt, as in a migration.
+	Rebuild *Rebuild `json:"rebuild,omitempty"`
+}
+
+// Rebuild is the progress of one.
+type Rebuild struct {
+	Percent int32 `json:"percent"`
+	// EstimatedEnd is absent in the first seconds.
+	EstimatedEnd *metav1.Time `json:"estimatedEnd,omitempty"`
+}
+
+// Text is for a table.
+func (r *Rebuild) Text(now time.Time) string {
+	switch {
+	case r == nil:
+		return ""
+	case r.EstimatedEnd == nil || !r.EstimatedEnd.After(now):
+		return fmt.Sprintf("%d%%", r.Percent)
+	}
+	return fmt.Sprintf("%d%%, ends in %s", r.Percent, duration.HumanDuration(r.EstimatedEnd.Sub(now)))
 }
 
 // Volumes lists all volumes by their claim.
@@ -52,6 +74,11 @@ func Volumes(i *gather.Inventory) []Entry {
 		e := Entry{
 			Claim: volumeOf(i, s, 0).Claim, Kind: s.GetReference().Kind, Name: s.GetName(), Bytes: cmp.Or(s.GetActualSize(), s.GetSize()),
 			Backend: backend.Of(s).Name, Places: places[model.HandleOf(s)], Replicas: fmt.Sprintf("%d/%d", len(v.Current()), v.Wanted), Health: healthOf(s),
+		}
+		for _, r := range v.Replicas {
+			if r.State == v1alpha1.ReplicaSyncing {
+				e.Rebuild = &Rebuild{Percent: r.Progress, EstimatedEnd: r.EstimatedEnd}
+			}
 		}
 		if down[s.GetTargetNode()] {
 			e.Health = v1alpha1.ReasonStorageNodeSilent
