@@ -104,11 +104,12 @@ func TestAVolumeFollowsItsStorageToANewAddress(t *testing.T) {
 func TestOnlyAnErrorThatOneRequestGetsAgainAndAgainReachesThePod(t *testing.T) {
 	h := newHost(t)
 	h.must(inUse(h))
-	stacks := h.stacks()
+	stacks, pause := h.stacks(), time.Second
 	// failed reports whether the queue was failed in as many repairs as it takes, before each of which paths have failed.
 	failed := func(paths int) bool {
 		h.revive()
 		for range 4 {
+			h.elapsed += pause
 			h.must(h.mapper.FailPaths(h.queue().Name, paths))
 			_, err := stacks.Repair(t.Context(), theVolume)
 			h.must(err)
@@ -122,11 +123,14 @@ func TestOnlyAnErrorThatOneRequestGetsAgainAndAgainReachesThePod(t *testing.T) {
 	if _, err := stacks.Repair(t.Context(), theVolume); err != nil || h.queue().FailedPaths != 0 {
 		t.Errorf("after short outages the device is %+v; %q", h.queue(), h.ops)
 	}
-	if !failed(devmapper.Paths) || h.queue().FailedPaths != 0 || !h.queue().Queueing {
+	if pause = 0; failed(devmapper.Paths) {
+		t.Error("the errors of a moment reach the pod")
+	}
+	if pause = 6 * time.Second; !failed(devmapper.Paths) || h.queue().FailedPaths != 0 || !h.queue().Queueing {
 		t.Errorf("after errors of one request the device is %+v; %q", h.queue(), h.ops)
 	}
 	h.kernel.Fault = func(string) error { return unix.EIO }
-	if failed(devmapper.Paths) || h.queue().FailedPaths != devmapper.Paths {
+	if failed(devmapper.Paths) || h.queue().FailedPaths != devmapper.Paths || h.queue().Parked { // it is not known to be idle
 		t.Errorf("while the target fails everything the device is %+v; %q", h.queue(), h.ops)
 	}
 }

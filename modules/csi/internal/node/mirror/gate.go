@@ -85,6 +85,12 @@ func (v *volume) awaitIdleLegs(ctx context.Context, legs []blockdev.Number) erro
 	const times = 3
 	idle := 0
 	return poll(ctx, func() (bool, error) {
+		if s := v.state.Load(); s != nil && slices.ContainsFunc(s.legs(), func(leg Leg) bool {
+			link, _ := v.Links.Observe(leg)
+			return link.Queue.Parked && slices.Contains(legs, link.Queue.Number) // what waits there is not counted
+		}) {
+			return false, nil
+		}
 		for _, leg := range legs {
 			if a, err := v.Mapper.Activity(leg); err != nil || a.InFlight > 0 {
 				idle = 0

@@ -60,7 +60,7 @@ func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
 }
 
 func (l links) Repair(ctx context.Context, leg *Leg) (lost string, err error) {
-	if link, _ := l.Observe(*leg); link.Disk == "" {
+	if link, _ := l.Observe(*leg); link.Disk == "" && leg.Alone {
 		_ = l.Park(ctx, *leg)
 	}
 	err = l.look(func() error {

@@ -57,6 +57,8 @@ type Leg struct {
 	Fenced bool `json:"-"`
 	// Scanned asks Up and Repair for a connection whose Disk does not wait for ever, because a job reads it.
 	Scanned bool `json:"-"`
+	// Alone lets Repair park its queue, since no mirror is above it.
+	Alone bool `json:"-"`
 }
 
 // Link is what is there of a leg.

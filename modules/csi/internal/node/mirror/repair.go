@@ -181,8 +181,9 @@ func (v *volume) repairLinks(ctx context.Context, members []member) error {
 	for i := range members {
 		all = append(all, func() (err error) {
 			members[i].Scanned = v.job.Load() != nil || v.state.Load().Joining != nil
+			members[i].Alone = len(v.state.Load().legs()) == 1
 			members[i].lost, err = v.Links.Repair(ctx, &members[i].Leg)
-			members[i].Scanned = false
+			members[i].Scanned, members[i].Alone = false, false
 			return err
 		})
 	}

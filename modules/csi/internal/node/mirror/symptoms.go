@@ -14,8 +14,10 @@ import (
 type Symptoms struct {
 	// Text changes whenever Repair may have work.
 	Text string
-	// Stalled: the I/O of pods may wait for a repair. Spare: a member works that could take it.
-	Stalled, Spare bool
+	// Stalled: the I/O of pods may wait. CanFailOver: it waits for a leg that a working member can stand in for.
+	Stalled, CanFailOver bool
+	// Diverged: until a repair closes the gate, writes are acknowledged that only one replica has.
+	Diverged bool
 }
 
 // LegSurvey returns the symptoms of a leg's link, and its queue if it has a path that serves.
@@ -64,22 +66,23 @@ func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (fou
 		}
 	}
 	v.pace.note(s, time.Now(), samples)
-	stalled := s.failingOver()
+	lost, spare, waits := s.failingOver(), false, !s.serves()
 	for i, leg := range s.active() {
 		if !works[leg.AttachmentID] || v.pace.slow(leg) != nil {
 			add("away", i)
-			stalled = true
+			lost = true
 		} else if has(s.Members, leg.Name) {
-			found.Spare = true
+			spare = true
 		}
 	}
 	for _, d := range own {
 		add("device", d.Events, int(d.Equal), d.FailedPaths, int(slices.Max(d.Health[:])))
-		stalled = stalled || troubled(d) || d.FailedPaths > 0
+		lost, found.Diverged = lost || troubled(d), found.Diverged || diverged(d)
+		waits = waits || d.FailedPaths > 0 || queues(d) && !d.Queueing
 	}
 	if j := v.job.Load(); j != nil {
 		add(fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))
 	}
-	found.Text, found.Stalled = string(text), stalled && s.Published
+	found.Text, found.Stalled, found.CanFailOver = string(text), s.Published && (lost || waits), s.Published && lost && spare
 	return found
 }

@@ -47,7 +47,7 @@ func (q *queue) admit() (admitted []*volume) {
 	var left []*volume
 	for _, v := range q.waiting {
 		yields := v.urgency < stack.Failover && taken[stack.Failover] > 0 && now.Sub(v.queued) < longestWait
-		if yields || taken[v.urgency] >= places[v.urgency]*q.processors {
+		if full := taken[v.urgency] >= places[v.urgency]*q.processors; (yields || full) && !v.seen.Immediate {
 			left = append(left, v)
 			continue
 		}

@@ -25,6 +25,8 @@ type Symptoms struct {
 	// Text changes when a repair may have work. It is empty for a plain volume whose link looks well.
 	Text string
 	Urgency
+	// Immediate: data is at risk until the repair begins, so it waits for no other.
+	Immediate bool
 }
 
 // Survey returns the symptoms of each volume that has a record or a mirror. It reads each kind of thing once, however
@@ -53,7 +55,7 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 	for m, found := range h.mirrors.Symptoms(links.Devices, links.Leg) {
 		v := layer.Volume{ID: m.String(), UID: m.UID}
 		s := all[v]
-		if s.Text += found.Text; found.Stalled && found.Spare {
+		if s.Text, s.Immediate = s.Text+found.Text, found.Diverged; found.CanFailOver {
 			s.Urgency = Failover
 		} else if found.Stalled {
 			s.Urgency = Outage

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // pathName is that of a namespace as one controller reaches it under native multipath.
@@ -29,4 +30,16 @@ func (i *Initiator) accessible(dir string) bool {
 		}
 	}
 	return state == "" || state == "optimized" || state == "non-optimized"
+}
+
+// Idle reports whether a path is known to have no request in flight.
+func (i *Initiator) Idle(p Path) bool {
+	dir := filepath.Join(i.sysfs.classDir("nvme"), p.Controller)
+	list, _ := entries(dir)
+	at := slices.IndexFunc(list, func(e entry) bool { return pathName.MatchString(e.name) || namespaceName.MatchString(e.name) })
+	if at < 0 {
+		return false
+	}
+	counts, _ := attribute(filepath.Join(dir, list[at].name), "inflight")
+	return slices.Equal(strings.Fields(counts), []string{"0", "0"})
 }

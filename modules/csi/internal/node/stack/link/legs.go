@@ -47,7 +47,7 @@ func (s Legs) link(leg mirror.Leg) *link {
 	if leg.Scanned {
 		l.failAfter = new(scanTimeout)
 	}
-	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment}
+	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), parks: leg.Alone, mayResume: l.checkSameAttachment}
 	return l
 }
 
@@ -157,9 +157,10 @@ func (s Legs) Remove(ctx context.Context, leg mirror.Leg) error {
 // Park implements mirror.Links.
 func (s Legs) Park(ctx context.Context, leg mirror.Leg) error {
 	l := s.link(leg)
+	l.queue.parks = true
 	d, err := l.queue.working(&layer.State{})
 	if err != nil {
 		return err
 	}
-	return l.parkIfAlone(ctx, d)
+	return l.parkIfOrphaned(ctx, d)
 }

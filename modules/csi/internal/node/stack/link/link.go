@@ -77,7 +77,7 @@ func (l *link) checkSameAttachment(ctx context.Context, d devmapper.Device) erro
 func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) (ended string, err error) {
 	var a attachment.State
 	if st.Away != nil {
-		if err := l.parkIfAlone(ctx, st.Queue); err != nil {
+		if err := l.parkIfOrphaned(ctx, st.Queue); err != nil {
 			l.Log.Error(err, "a queue without a path keeps a processor busy", "volume", l.ID)
 		}
 		a, _ = l.askAttachment(ctx)
@@ -104,8 +104,8 @@ func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) 
 	return "", l.maintain(ctx)
 }
 
-// parkIfAlone parks a queue whose namespace is gone.
-func (l *link) parkIfAlone(ctx context.Context, d devmapper.Device) error {
+// parkIfOrphaned parks a queue whose namespace is gone.
+func (l *link) parkIfOrphaned(ctx context.Context, d devmapper.Device) error {
 	if !d.Spins() || d.Backing.Major == d.Number.Major { // the latter was redirected to another queue
 		return nil
 	}

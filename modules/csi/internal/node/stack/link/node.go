@@ -28,6 +28,7 @@ type Initiator interface {
 	Find(ctx context.Context, id initiator.Identity) (initiator.Device, error)
 	Observe(id initiator.Identity) (initiator.Device, []initiator.Path, error)
 	Serves(p initiator.Path) bool
+	Idle(p initiator.Path) bool
 	Probe(ctx context.Context, d initiator.Device) error
 	Paths(isOurs func(hostNQN string) bool) ([]initiator.Path, error)
 	Resize(ctx context.Context, id initiator.Identity, atLeast int64) (initiator.Device, error)

@@ -26,6 +26,8 @@ type queue struct {
 	waits bool
 	// failsRefused: a request that the target fails again and again is failed. Otherwise it stays queued.
 	failsRefused bool
+	// parks: a device without a path may be suspended. Its statistics then no longer show the I/O that waits.
+	parks bool
 	// mayResume returns why the I/O that a device has queued must not go to a new namespace.
 	mayResume func(context.Context, devmapper.Device) error
 }
@@ -144,10 +146,10 @@ func (q queue) load(ctx context.Context, name string, t devmapper.Table) error {
 	return q.suspending(ctx, name, func() error { return q.Mapper.Load(name, t) })
 }
 
-// park is for a device whose namespace is gone or answers with errors. Otherwise it could wait for requests there,
+// park is for a device whose namespace is gone or idle. Otherwise it could wait for requests there,
 // and a kill during that wait would leave the device without queueing.
 func (q queue) park(ctx context.Context, d devmapper.Device) error {
-	if !d.Spins() {
+	if !q.parks || !d.Spins() {
 		return nil
 	}
 	return q.suspending(ctx, d.Name, func() error { return q.Mapper.Park(d.Name) })

@@ -3,17 +3,22 @@ package link
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 const (
 	// maxRetries is how many repairs in a row release a queue that then fails all paths again.
 	maxRetries = 3
+	// retryPause, times the retries so far, lies between two of them if the last one fails the queue. So a pod sees
+	// no error that ends within 12 s, however often events wake the monitor.
+	retryPause = 2 * time.Second
 	// failingTime is what the kernel gets to fail a queue.
 	failingTime = 50 * time.Millisecond
 	// calmTime is longer than a request can take. Until then it may be failing one path after the other, and
@@ -28,8 +33,9 @@ type pathFailures struct {
 	// So many paths have been failed since that time.
 	paths int
 	since time.Time
-	// retries is how often in a row all had failed.
+	// retries is how often in a row all had failed, and retried when they were last reinstated for that.
 	retries int
+	retried time.Time
 	// gradual: the last time, they failed one after the other.
 	gradual bool
 }
@@ -63,15 +69,20 @@ func (q queue) reinstate(ctx context.Context, st *layer.State) error {
 		seen.paths, seen.since, seen.gradual = d.FailedPaths, q.Now(), seen.paths > 0
 	}
 	switch {
+	case d.FailedPaths == devmapper.Paths && q.failsRefused && q.Now().Sub(seen.retried) < time.Duration(seen.retries)*retryPause:
+		q.retries.Store(q.all, seen)
+		return nil
 	case d.FailedPaths == devmapper.Paths:
 		if err := q.Probe(ctx, st.Namespace); err != nil {
-			if errors.Is(err, unix.EIO) {
+			if !d.Queueing {
+				err = errors.Join(err, q.Mapper.SetQueueing(d.Name, true))
+			} else if errors.Is(err, unix.EIO) && !slices.ContainsFunc(st.Paths, func(p initiator.Path) bool { return !q.Initiator.Idle(p) }) {
 				err = errors.Join(err, q.park(ctx, d))
 			}
 			return layer.Errorf(layer.ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
 		if seen.retries < maxRetries {
-			q.retries.Store(q.all, pathFailures{since: q.Now(), retries: seen.retries + 1, gradual: seen.gradual})
+			q.retries.Store(q.all, pathFailures{since: q.Now(), retried: q.Now(), retries: seen.retries + 1, gradual: seen.gradual})
 		} else if err := q.failQueue(d); err != nil {
 			return err
 		}
