@@ -81,7 +81,9 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		if err != nil {
 			return nil, err
 		}
-		p.group.Go(func() error { return objects.Watch(logr.NewContext(ctx, log), alarm.Ring) })
+		if err := objects.Watch(logr.NewContext(ctx, log), alarm.Ring); err != nil {
+			return nil, err
+		}
 		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring}
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}

@@ -109,7 +109,7 @@ type Objects interface {
 	Holes(ctx context.Context, leg Leg, since string) (v1alpha1.Holes, error)
 	// Count has the storage node begin new counters of the writes to a replica, and reports whether it can.
 	Count(context.Context, Leg, v1alpha1.CheckpointRequest) (bool, error)
-	// Held are the mirrors that this node holds, as far as a watch has shown; nil before it has begun. Callers must not modify the map or them.
+	// Held are the mirrors that this node holds, as far as a watch has shown; nil before it has begun. Callers must not modify them.
 	Held() map[handle.Handle]*v1alpha1.VolumeMirror
 	// Watched is one of those, or nil.
 	Watched(handle.Handle) *v1alpha1.VolumeMirror

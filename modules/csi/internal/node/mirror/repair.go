@@ -93,7 +93,7 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		v.renewCheckpoint(ctx, watched, all[s.top()])
 		return "", v.repairLinks(ctx, members)
 	}
-	o, err := v.Objects.Get(ctx, v.Handle)
+	o, err := v.latest(ctx, watched, settled)
 	switch {
 	case err != nil:
 		// What was recorded before can be finished, and a leg may come back.
@@ -118,6 +118,15 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 		return "", v.whileUnchanged(ctx, members, all, v.converge)
 	}
 	return "", v.whileUnchanged(ctx, members, all, func(ctx context.Context) error { return v.carryOut(ctx, o, members) })
+}
+
+// latest spares a failover the read of an object that the devices match. All members are current in it, so none is given
+// up without a write, which fails if the object has changed.
+func (v *volume) latest(ctx context.Context, watched *v1alpha1.VolumeMirror, settled string) (*v1alpha1.VolumeMirror, error) {
+	if v.hurried && watched != nil && watched.ResourceVersion == settled {
+		return watched.DeepCopy(), nil
+	}
+	return v.Objects.Get(ctx, v.Handle)
 }
 
 // carryOut gives the chosen members their devices, and then does what the object asks for.

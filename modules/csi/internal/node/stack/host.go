@@ -7,6 +7,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
@@ -76,6 +77,8 @@ type Host struct {
 	// jobs format, check and mount, which may take longer than any call.
 	jobs      detach.Jobs
 	linkLocks locks
+	// handles are those that the last Survey has parsed.
+	handles map[string]handle.Handle
 	// recent is the mount table for repairs. Each round and each change of a record invalidates it.
 	recent mounts.Shared
 	// marking keeps an older list of mounts from being written over a newer one.

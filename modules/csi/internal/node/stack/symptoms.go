@@ -30,7 +30,7 @@ type Symptoms struct {
 }
 
 // Survey returns the symptoms of each volume that has a record or a mirror. It reads each kind of thing once, however
-// many volumes there are. Beside an error it returns what it could read.
+// many volumes there are. Beside an error it returns what it could read. Calls must not overlap.
 func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 	h.recent.Invalidate()
 	records, unread := h.Records.List()
@@ -39,11 +39,18 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 	}
 	links, unseen := h.links.Survey()
 	all := make(map[layer.Volume]Symptoms, len(records))
+	earlier := h.handles
+	h.handles = make(map[string]handle.Handle, len(records))
 	for _, r := range records {
-		parsed, err := handle.Parse(r.VolumeHandle)
-		if unread = errors.Join(unread, err); err != nil {
-			continue
+		parsed, known := earlier[r.VolumeHandle]
+		if !known {
+			var err error
+			if parsed, err = handle.Parse(r.VolumeHandle); err != nil {
+				unread = errors.Join(unread, err)
+				continue
+			}
 		}
+		h.handles[r.VolumeHandle] = parsed
 		var s Symptoms
 		if r.Identity.NQN != "" { // a dataset has no link, and a mirror has several
 			if s.Text = links.Direct(parsed.UID, r.HostNQN); s.Text != "" {

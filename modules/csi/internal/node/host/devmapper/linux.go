@@ -27,8 +27,9 @@ type Linux struct {
 
 var _ Mapper = (*Linux)(nil)
 
-// udevCookie goes with each new table. Its flags keep the host's udev rules from reading the device
+// udevCookie goes with the first table of a device. Its flags keep the host's udev rules from reading the device
 // (DM_UDEV_DISABLE_SUBSYSTEM_RULES_FLAG, _DISK_, _OTHER_ and DM_UDEV_PRIMARY_SOURCE_FLAG of libdevmapper).
+// udev remembers them, and would run two programs for each further cookie.
 const udevCookie = (0x2 | 0x4 | 0x8 | 0x40) << 16
 
 // Check reports why the device mapper cannot be used.
@@ -153,11 +154,16 @@ func (l *Linux) Load(name string, t Table) error {
 	spec := unix.DmTargetSpec{Length: uint64(t.Size / sectorSize)}
 	copy(spec.Target_type[:], t.Target.inKernel())
 	data, err := binary.Append(nil, binary.NativeEndian, spec)
+	var before unix.DmIoctl
 	if err == nil {
-		_, _, err = l.ioctl(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: 1}, append(data, t.parameters()...))
+		before, _, err = l.ioctl(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: 1}, append(data, t.parameters()...))
 	}
 	if err == nil {
-		_, _, err = l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG, Event_nr: udevCookie}, nil)
+		resume := unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}
+		if before.Flags&unix.DM_ACTIVE_PRESENT_FLAG == 0 {
+			resume.Event_nr = udevCookie
+		}
+		_, _, err = l.ioctl(unix.DM_DEV_SUSPEND, name, resume, nil)
 	}
 	if err != nil {
 		return fmt.Errorf("load the table %+v into %s: %w", t, name, err)
@@ -179,7 +185,7 @@ func (l *Linux) Resume(name string) (bool, error) {
 	if errors.Is(err, unix.ENXIO) || err == nil && before.Flags&unix.DM_SUSPEND_FLAG == 0 {
 		return false, nil
 	}
-	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG, Event_nr: udevCookie}, nil); err != nil {
+	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}, nil); err != nil {
 		return false, fmt.Errorf("resume %s: %w", name, err)
 	}
 	return err == nil, nil
