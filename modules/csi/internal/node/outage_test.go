@@ -141,8 +141,12 @@ func TestShortBurstsOfErrorsDoNotAddUp(t *testing.T) {
 	stacks := h.stacks()
 	for range 10 {
 		h.must(h.mapper.FailPaths(h.queue().Name, devmapper.Paths))
-		for range 2 {
-			h.elapsed += 2 * time.Second
+		// The kernel's event causes a repair right after the retry. Further ones come only while there are symptoms.
+		for _, pause := range []time.Duration{10 * time.Second, 0, 2 * time.Second} {
+			h.elapsed += pause
+			if symptoms, _ := stacks.Survey(); pause > 0 && symptoms[theVolume].Text == "" {
+				break
+			}
 			_, err := stacks.Repair(t.Context(), theVolume)
 			h.must(err)
 		}

@@ -24,19 +24,19 @@ const (
 	// calmTime is longer than a request can take. Until then it may be failing one path after the other, and
 	// would never get to the last if they were reinstated.
 	calmTime = 40 * time.Second
-	// promptTime is how long a request that has failed all paths between two repairs takes at most to fail one.
+	// promptTime is how long a request that has failed all paths within a second takes at most to fail one.
 	promptTime = 500 * time.Millisecond
 )
 
 // pathFailures is what the repairs of a queue have seen.
 type pathFailures struct {
-	// So many paths have been failed since that time.
-	paths int
-	since time.Time
+	// So many paths have been failed since that time, and the first of them since began.
+	paths        int
+	since, began time.Time
 	// retries is how often in a row all had failed, and retried when they were last reinstated for that.
 	retries int
 	retried time.Time
-	// gradual: the last time, they failed one after the other.
+	// gradual: the last time, they took longer to fail.
 	gradual bool
 }
 
@@ -66,7 +66,10 @@ func (q queue) reinstate(ctx context.Context, st *layer.State) error {
 	stored, _ := q.retries.LoadAndDelete(q.all)
 	seen, _ := stored.(pathFailures)
 	if seen.paths != d.FailedPaths {
-		seen.paths, seen.since, seen.gradual = d.FailedPaths, q.Now(), seen.paths > 0
+		if seen.paths == 0 {
+			seen.began = q.Now()
+		}
+		seen.paths, seen.since, seen.gradual = d.FailedPaths, q.Now(), q.Now().Sub(seen.began) > 2*promptTime
 	}
 	switch {
 	case d.FailedPaths == devmapper.Paths && q.failsRefused && q.Now().Sub(seen.retried) < time.Duration(seen.retries)*retryPause:

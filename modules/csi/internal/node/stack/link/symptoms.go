@@ -33,7 +33,12 @@ func (n *Node) Survey() (Survey, error) {
 
 // Direct returns a text that is empty while the link of a plain volume looks well, and changes when the link does.
 func (s Survey) Direct(uid, hostNQN string) string {
-	return symptoms(s.pathsOf(hostNQN), s.Devices.With(PrefixOf(uid)))
+	prefix := PrefixOf(uid)
+	text := symptoms(s.pathsOf(hostNQN), s.Devices.With(prefix))
+	if stored, found := s.node.retries.Load(prefix); found && stored.(pathFailures).retries > 0 {
+		text += ", retrying" // until a repair has seen it succeed, or else later errors would add to the count
+	}
+	return text
 }
 
 // Leg returns such a text for a leg, and its queue if it has a path that serves.
