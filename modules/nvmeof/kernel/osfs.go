@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"golang.org/x/sys/unix"
 )
@@ -23,7 +24,7 @@ func (f osFS) resolve(op, path string) (string, error) {
 	if !filepath.IsLocal(path) {
 		return "", &fs.PathError{Op: op, Path: path, Err: unix.EINVAL}
 	}
-	return filepath.Join(string(f), path), nil
+	return string(f) + "/" + path, nil
 }
 
 func (f osFS) do(op, path string, call func(full string) error) error {
@@ -91,28 +92,37 @@ func (f osFS) Readlink(path string) (string, error) {
 	return os.Readlink(full)
 }
 
-func (f osFS) ReadDir(path string) ([]string, error) {
-	full, err := f.resolve("readdir", path)
-	if err != nil {
-		return nil, err
-	}
-	entries, err := os.ReadDir(full)
-	names := make([]string, 0, len(entries))
-	for _, e := range entries {
-		names = append(names, e.Name())
-	}
+// ReadDir and WriteFile do without package os, which tries to add each file to its poller.
+func (f osFS) ReadDir(path string) (names []string, err error) {
+	err = f.with("readdir", path, unix.O_RDONLY|unix.O_DIRECTORY, func(fd int) error {
+		var page [4096]byte
+		for names = nil; ; {
+			n, err := unix.ReadDirent(fd, page[:])
+			if n <= 0 {
+				return err
+			}
+			_, _, names = unix.ParseDirent(page[:n], -1, names)
+		}
+	})
+	slices.Sort(names)
 	return names, err
+}
+
+func (f osFS) with(op, path string, flags int, use func(fd int) error) error {
+	return f.do(op, path, func(full string) error {
+		fd, err := unix.Open(full, flags|unix.O_CLOEXEC, 0)
+		if err != nil {
+			return err
+		}
+		defer unix.Close(fd)
+		return use(fd)
+	})
 }
 
 // ReadFile makes three system calls for an attribute, where os.ReadFile makes ten. The kernel
 // returns a whole attribute to the first read.
 func (f osFS) ReadFile(path string) (data []byte, err error) {
-	err = f.do("read", path, func(full string) error {
-		fd, err := unix.Open(full, unix.O_RDONLY|unix.O_CLOEXEC, 0)
-		if err != nil {
-			return err
-		}
-		defer unix.Close(fd)
+	err = f.with("read", path, unix.O_RDONLY, func(fd int) error {
 		var page [4096]byte
 		for data = nil; ; {
 			n, err := unix.Read(fd, page[:])
@@ -131,16 +141,10 @@ func (f osFS) ReadFile(path string) (data []byte, err error) {
 // an error, never a new file. The kernel stores the value inside write(2), so
 // the error of the store is the error of the write.
 func (f osFS) WriteFile(path string, data []byte) error {
-	full, err := f.resolve("write", path)
-	if err != nil {
+	return f.with("write", path, unix.O_WRONLY, func(fd int) error {
+		_, err := unix.Write(fd, data)
 		return err
-	}
-	file, err := os.OpenFile(full, os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	return errors.Join(err, file.Close())
+	})
 }
 
 // AwaitDevice does not wait for a device that cannot be opened without waiting:

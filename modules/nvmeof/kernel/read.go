@@ -303,8 +303,9 @@ func (r *reader) names(p string) []string {
 // links reads a directory of links: the name of a link says nothing, its
 // target does.
 func (r *reader) links(p string, targets source) map[string]string {
-	links := map[string]string{}
-	for _, name := range r.names(p) {
+	names := r.names(p)
+	links := make(map[string]string, len(names))
+	for _, name := range names {
 		target, err := targets.Readlink(join(p, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // removed meanwhile

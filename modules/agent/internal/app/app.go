@@ -57,6 +57,7 @@ const component = "distort-agent"
 func Run(ctx context.Context, o Options) error {
 	// When the node goes down, the reader of the log may end first. By default the next line would then end the agent.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	collectLessAtFirst()
 	logger := logr.FromSlogHandler(slog.NewJSONHandler(os.Stderr, &slog.HandlerOptions{Level: o.LogLevel}))
 	ctrl.SetLogger(logger)
 	host, err := OpenHost(ctx, o, logger)
