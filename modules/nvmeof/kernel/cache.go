@@ -20,7 +20,7 @@ type source interface {
 }
 
 // cache keeps what was read of configfs until inotify reports a change of it, by whichever process. It is only for what
-// the kernel never changes by itself: links, and the devices and identities of namespaces. What cannot be watched is
+// the kernel never changes by itself: directories, links, and the devices and identities of namespaces. What cannot be watched is
 // read each time.
 type cache struct {
 	source source

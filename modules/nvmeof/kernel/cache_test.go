@@ -58,8 +58,8 @@ func TestANewExportReadsOnlySubsystemsThatHaveChanged(t *testing.T) {
 	first, _ := check("/dev/new")
 	second, _ := check("/dev/new")
 	export("s50/namespaces/1", "/dev/d50")
-	if third, _ := check("/dev/new"); first != 200 || second != 0 || third != 4 {
-		t.Errorf("%d reads, then %d, and %d beside one more subsystem; want 200, 0 and 4", first, second, third)
+	if third, _ := check("/dev/new"); first != 201 || second != 0 || third != 5 { // one is the list of subsystems
+		t.Errorf("%d reads, then %d, and %d beside one more subsystem; want 201, 0 and 5", first, second, third)
 	}
 }
 

@@ -122,7 +122,7 @@ func (t *Target) subsystemNames() ([]string, error) { return t.topLevel("subsyst
 
 // topLevel returns the sorted names in a directory that every target has.
 func (t *Target) topLevel(dir string) ([]string, error) {
-	names, err := t.fs.ReadDir(dir)
+	names, err := t.cached().ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w: configfs has no nvmet (module nvmet not loaded, or configfs not mounted): %w", nvmeof.ErrTargetUnavailable, err)
 	}
@@ -302,11 +302,13 @@ func (r *reader) names(p string) []string {
 
 // links reads a directory of links: the name of a link says nothing, its
 // target does.
-func (r *reader) links(p string, targets source) map[string]string {
-	names := r.names(p)
+func (r *reader) links(p string, from source) map[string]string {
+	list := reader{from: from, err: r.err}
+	names := list.names(p)
+	r.err = list.err
 	links := make(map[string]string, len(names))
 	for _, name := range names {
-		target, err := targets.Readlink(join(p, name))
+		target, err := from.Readlink(join(p, name))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // removed meanwhile
 		}
