@@ -51,13 +51,13 @@ func TestWritesThatWaitLeaveTheProcessorIdle(t *testing.T) {
 	w.Provide(suite.Partition)
 	strict := create(w, "strict", class(suite.Partition, map[string]string{"min-current-replicas": "2"}))
 	single := create(w, "single", class(suite.Partition, map[string]string{"replicas": "", "node-selector": "kubernetes.io/hostname=" + second}))
-	w.Start(world.NodeA, strict, single)
+	w.Start(first, strict, single)
 	w.RunWorkload(strict, single)
-	heal := w.Cut(world.NodeA, second)
+	heal := w.Cut(first, second)
 	w.Await(strict, "has given up "+second, func(m *v1alpha1.VolumeMirror) bool { return on(m, second).State != v1alpha1.ReplicaCurrent })
 	nqn := identity.VolumeNQN(identity.ExternalID(string(single.Partition.UID)))
-	w.On(world.NodeA, "nvme disconnect -n "+nqn)
-	w.Until("the processor is mostly idle", world.NodeA, `idle() { awk '$1 == "cpu" {print $5 + $6}' /proc/stat; }
+	w.On(first, "nvme disconnect -n "+nqn)
+	w.Until("the processor is mostly idle", first, `idle() { awk '$1 == "cpu" {print $5 + $6}' /proc/stat; }
 before=$(idle); sleep 5; [ $(($(idle) - before)) -gt 250 ] && echo idle || echo busy`, "idle")
 	heal()
 	w.MustWriteOn(strict)

@@ -27,7 +27,7 @@ func TestAConnectionCostsTheSameBeside500(t *testing.T) {
 	first := connect(0)
 	const others = 500
 	for n := range others {
-		dir := filepath.Join(k.Sysfs(), "class", "nvme-subsystem", fmt.Sprint("nvme-other", n)) // a name that the model leaves alone
+		dir := filepath.Join(k.Sysfs(), "class", "nvme-subsystem", fmt.Sprint("other", n)) // a name that the model leaves alone
 		must(t, os.MkdirAll(dir, 0o755))
 		must(t, os.WriteFile(filepath.Join(dir, "subsysnqn"), fmt.Append(nil, "nqn.2026-01.org.example:", n), 0o644))
 	}

@@ -1,7 +1,6 @@
 package initiator
 
 import (
-	"bytes"
 	"encoding/binary"
 	"slices"
 	"strings"
@@ -20,7 +19,7 @@ type entry struct {
 	inode uint64
 }
 
-// readEntries returns those whose names begin with "nvme", sorted by name. Package os needs a system call for each inode.
+// readEntries returns those that do not begin with a dot, sorted by name. Package os needs a system call for each inode.
 func readEntries(dir string) (found []entry, err error) {
 	const lengthAt, nameAt = 16, 19 // in a struct linux_dirent64, which begins with the inode
 	err = blockdev.WithFile(dir, func(fd int) error {
@@ -31,7 +30,7 @@ func readEntries(dir string) (found []entry, err error) {
 				return err
 			}
 			for rest := buffer[:n]; len(rest) > 0; rest = rest[binary.NativeEndian.Uint16(rest[lengthAt:]):] {
-				if bytes.HasPrefix(rest[nameAt:], []byte("nvme")) {
+				if rest[nameAt] != '.' {
 					found = append(found, entry{unix.ByteSliceToString(rest[nameAt:]), binary.NativeEndian.Uint64(rest)})
 				}
 			}

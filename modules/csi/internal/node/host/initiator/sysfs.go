@@ -100,7 +100,7 @@ func vanished(err error) bool {
 
 func (s *sysfs) classDir(class string) string { return filepath.Join(s.root, "class", class) }
 
-// entries lists the NVMe objects in a directory; one that is not there is empty.
+// entries lists a directory; one that is not there is empty.
 func entries(dir string) ([]entry, error) {
 	list, err := readDir(dir)
 	if vanished(err) {
