@@ -35,7 +35,7 @@ const nodeReadTimeout = time.Minute
 // newNodeClient makes the client of the Node service. It has no cache: a node
 // reads its own attachment when it stages one or its storage is away, and its own Node at the start and
 // at the end.
-func newNodeClient(config *rest.Config) (client.WithWatch, error) {
+func newNodeClient(config *rest.Config) (client.Client, error) {
 	scheme, err := newScheme()
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func newNodeClient(config *rest.Config) (client.WithWatch, error) {
 	if err := corev1.AddToScheme(scheme); err != nil {
 		return nil, fmt.Errorf("scheme: %w", err)
 	}
-	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme})
+	c, err := client.New(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}

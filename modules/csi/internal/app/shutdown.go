@@ -13,6 +13,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/listwatch"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
@@ -41,8 +42,12 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		return err
 	}
 	if host.Quiesce != nil {
+		attachments, err := listwatch.Attachments(config, c.Scheme(), o.Namespace, o.NodeID)
+		if err != nil {
+			return err
+		}
 		p.group.Go(func() error {
-			(&quiesce.Server{Freezer: freezer, Stacks: s, Answers: attachment.Client{Client: c}, Log: log}).Run(ctx, c, o.Namespace, o.NodeID)
+			(&quiesce.Server{Freezer: freezer, Stacks: s, Answers: attachment.Client{Client: c}, Log: log}).Run(ctx, attachments)
 			return nil
 		})
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/listwatch"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
 
@@ -35,12 +36,12 @@ func (h *harness) plugin(node string, holds func(volume string) bool) {
 	if holds == nil {
 		return
 	}
-	c, err := client.NewWithWatch(server.Config(), client.Options{Scheme: server.Scheme()})
+	attachments, err := listwatch.Attachments(server.Config(), server.Scheme(), h.namespace, node)
 	h.must(err)
 	host := frozenHost(holds)
-	answering := &quiesce.Server{Freezer: quiesce.Freezer{Kernel: host, Dir: h.t.TempDir()}, Stacks: host, Answers: attachment.Client{Client: c}}
+	answering := &quiesce.Server{Freezer: quiesce.Freezer{Kernel: host, Dir: h.t.TempDir()}, Stacks: host, Answers: attachment.Client{Client: server.Client()}}
 	var running sync.WaitGroup
-	running.Go(func() { answering.Run(ctx, c, h.namespace, node) })
+	running.Go(func() { answering.Run(ctx, attachments) })
 	h.t.Cleanup(running.Wait)
 }
 
