@@ -53,9 +53,7 @@ Its share of one emulated processor, with %d idle volumes of two replicas. A rel
 
 func TestReplicatedMemory(t *testing.T) {
 	r := openReplicated(t)
-	rows := [][]string{{"the node has", "memory"}, {"no volume", r.peakMemory()}}
 	volumes := r.start("partition", "32Mi", numbered(0, 30)...)
-	rows = append(rows, []string{"30 replicated volumes", r.peakMemory()})
 	patch := []string{"patch", "volumemirrors", "--type=merge", `--patch={"spec":{"verify":"all"}}`}
 	for _, v := range volumes {
 		patch = append(patch, v.Mirror.Name)
@@ -67,7 +65,6 @@ func TestReplicatedMemory(t *testing.T) {
 			t.Errorf("%s: %+v", v.Name, result)
 		}
 	}
-	rows = append(rows, []string{"a verification of each at once", r.peakMemory()})
-	r.publish("The memory of the node plugin\n\nThe peak of resident memory, which includes the program's code.\n\n" + figures.Table(rows))
+	r.publish("The memory of the node plugin\n\nWhile it verifies 30 replicated volumes at once, its resident memory stays within " + r.peakMemory() + ". That includes the program's code.\n")
 	r.Finish(volumes...)
 }

@@ -42,6 +42,7 @@ func TestReplicatedFilling(t *testing.T) {
 		if turn == 0 && r.Compare(v) > 0 {
 			t.Fatal("the new replica differs")
 		}
+		r.On(consumerNode, "blkdiscard --force "+namespace(1)) // the lab's drives are slower where they have no data yet
 		began := time.Now()
 		r.On(consumerNode, dd)
 		byHand = append(byHand, size/time.Since(began).Seconds())
@@ -49,8 +50,8 @@ func TestReplicatedFilling(t *testing.T) {
 	}
 	r.publish(fmt.Sprintf(`Filling a new replica
 
-A full partition of %d MiB gets a new replica, timed from Syncing to Current. Then dd copies between the same two exports, with direct
-requests of 1 MiB. These are the medians of %d turns.
+A full partition of %d MiB gets a new replica, timed from Syncing to Current. That replica is then discarded, and dd copies between the
+same two exports with direct requests of 1 MiB. These are the medians of %d turns.
 
 %s`, size, fills, figures.Table([][]string{
 		{"DISTORT", "dd", "ratio", "least and most"},
