@@ -57,7 +57,7 @@ type Leg struct {
 	Fenced bool `json:"-"`
 	// Scanned asks Up and Repair for a connection whose Disk does not wait for ever, because a job reads it.
 	Scanned bool `json:"-"`
-	// Alone lets Repair park its queue, since no mirror is above it.
+	// Alone: no mirror is above it, so Repair retries and parks its queue like that of a plain volume.
 	Alone bool `json:"-"`
 }
 

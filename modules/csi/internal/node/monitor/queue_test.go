@@ -24,6 +24,8 @@ type fullNode struct {
 	volumes   map[layer.Volume]stack.Symptoms
 	// done has an F for each failover, an R for each repair, and a T for each timeout.
 	done string
+	// apiBack is when failovers begin to succeed.
+	apiBack time.Time
 }
 
 func (n *fullNode) Survey() (map[layer.Volume]stack.Symptoms, error) {
@@ -36,6 +38,9 @@ func (n *fullNode) work(ctx context.Context, v layer.Volume, kind string, then s
 	if v.UID == "hangs" {
 		<-ctx.Done()
 		return "", ctx.Err()
+	}
+	if time.Now().Before(n.apiBack) {
+		return "", nil
 	}
 	for range 10 {
 		n.processor <- struct{}{}
@@ -60,10 +65,10 @@ func (n *fullNode) Repair(ctx context.Context, v layer.Volume) (string, error) {
 }
 
 // failOver returns what such a node has done after some time.
-func failOver(t *testing.T, working, hanging int, after time.Duration) (done string) {
+func failOver(t *testing.T, working, hanging int, outage, after time.Duration) (done string) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	synctest.Test(t, func(t *testing.T) {
-		n := &fullNode{processor: make(chan struct{}, 1), volumes: map[layer.Volume]stack.Symptoms{}}
+		n := &fullNode{apiBack: time.Now().Add(outage), processor: make(chan struct{}, 1), volumes: map[layer.Volume]stack.Symptoms{}}
 		for uid, count := range map[string]int{"works": working, "hangs": hanging} {
 			for i := range count {
 				n.volumes[layer.Volume{ID: strconv.Itoa(i), UID: uid}] = stack.Symptoms{Text: "no live path", Urgency: stack.Failover}
@@ -82,19 +87,25 @@ func failOver(t *testing.T, working, hanging int, after time.Duration) (done str
 }
 
 func TestAllVolumesFailOverBeforeAnyIsTidied(t *testing.T) {
-	if done := failOver(t, 100, 0, time.Minute); !strings.HasPrefix(done, strings.Repeat("F", 100)+strings.Repeat("R", 100)) {
+	if done := failOver(t, 100, 0, 0, time.Minute); !strings.HasPrefix(done, strings.Repeat("F", 100)+strings.Repeat("R", 100)) {
 		t.Errorf("the order is %s", done)
 	}
 }
 
 func TestADeadlineBeginsWhenTheRepairDoes(t *testing.T) {
-	if done := failOver(t, 1000, 0, 4*time.Minute); strings.Contains(done, "T") || strings.Count(done, "F") != 1000 {
+	if done := failOver(t, 1000, 0, 0, 4*time.Minute); strings.Contains(done, "T") || strings.Count(done, "F") != 1000 {
 		t.Errorf("%d failovers and %d timeouts", strings.Count(done, "F"), strings.Count(done, "T"))
 	}
 }
 
 func TestRepairsThatHangHoldNoPlace(t *testing.T) {
-	if done := failOver(t, 10, 30, 15*time.Second); !strings.HasPrefix(done, strings.Repeat("F", 10)+strings.Repeat("R", 10)) {
+	if done := failOver(t, 10, 30, 0, 15*time.Second); !strings.HasPrefix(done, strings.Repeat("F", 10)+strings.Repeat("R", 10)) {
 		t.Errorf("beside them were done: %s", done)
+	}
+}
+
+func TestAFailoverThatIsRepeatedStillOnlyReleasesIO(t *testing.T) {
+	if done := failOver(t, 30, 0, 5*time.Second, time.Minute); strings.Count(done, "F") != 30 {
+		t.Errorf("the order is %s", done)
 	}
 }

@@ -26,7 +26,7 @@ type volume struct {
 	layer.Volume
 	// seen are the latest symptoms, and treated those with which the last repair began.
 	seen, treated stack.Symptoms
-	// urgency is that of the repair which is queued or runs. queued and admitted are zero unless it does.
+	// urgency ranks the repair that is queued or runs. queued and admitted are zero unless it does.
 	urgency          stack.Urgency
 	queued, admitted time.Time
 	pause            time.Duration
@@ -71,7 +71,7 @@ func (v *volume) begin(now time.Time) {
 // finish reports whether the symptoms have changed during the repair.
 func (v *volume) finish() (changed bool) {
 	now := time.Now()
-	if v.admitted, v.due = (time.Time{}), now.Add(v.pause); v.urgency == stack.Failover {
+	if v.admitted, v.due = (time.Time{}), now.Add(v.pause); v.treated.Urgency == stack.Failover {
 		v.calm = now.Add(tidyPause)
 	}
 	return v.seen != v.treated
@@ -81,14 +81,14 @@ func (v *volume) repair(ctx context.Context, host Host, log logr.Logger) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	repair := host.Repair
-	if v.urgency == stack.Failover {
+	if v.treated.Urgency == stack.Failover {
 		repair = host.FailOver
 	}
 	failure, err := repair(limited, v.Volume)
 	if failure != "" && !v.failed {
 		v.unreported = failure
 	}
-	if err == nil && (failure != "" || v.urgency != stack.Failover) { // a failover does not look at the upper layers
+	if err == nil && (failure != "" || v.treated.Urgency != stack.Failover) { // a failover does not look at the upper layers
 		v.failed = failure != ""
 	}
 	if err == nil && v.unreported != "" {

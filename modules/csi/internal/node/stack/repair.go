@@ -121,7 +121,9 @@ func (s *Stack) repair(ctx context.Context) (*layer.State, error) {
 }
 
 // keep copies what a connect may have changed.
-func (s *Stack) keep(d *link.Direct) { s.record.Portals, s.record.TargetKey = d.Portals, d.TargetKey }
+func (s *Stack) keep(d *link.Direct) {
+	s.record.Portals, s.record.TargetKey, s.request.Publish.Attachment = d.Portals, d.TargetKey, d.Attachment
+}
 
 // observeFailed is Observe with the cause of the failure, unless that is empty.
 func (s *Stack) observeFailed(why string) (*layer.State, error) {

@@ -20,7 +20,7 @@ func (n *Node) Direct(v layer.Volume, c Connection, wantsQueue func() (bool, err
 	d := &Direct{link: link{fabric: fabric{Node: n, Volume: v, Connection: c}}, wantsQueue: wantsQueue}
 	d.queue = queue{
 		Node: n, Volume: v, own: PrefixOf(v.UID, c.AttachmentID), all: PrefixOf(v.UID),
-		waits: c.Params.WaitsForever(), failsRefused: true, parks: true, mayResume: d.checkSameAttachment,
+		waits: c.Params.WaitsForever(), failsRefused: true, retryPause: retryPause, parks: true, mayResume: d.checkSameAttachment,
 	}
 	return d
 }

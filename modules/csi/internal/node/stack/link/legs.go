@@ -47,7 +47,10 @@ func (s Legs) link(leg mirror.Leg) *link {
 	if leg.Scanned {
 		l.failAfter = new(scanTimeout)
 	}
-	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), parks: leg.Alone, mayResume: l.checkSameAttachment}
+	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment}
+	if leg.Alone {
+		l.queue.retryPause, l.queue.parks = retryPause, true
+	}
 	return l
 }
 

@@ -124,3 +124,22 @@ func TestASurveyShowsALostLeg(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOnlyLegRidesOutABurstOfErrors(t *testing.T) {
+	n, now := newNode(t), time.Now()
+	n.Now = func() time.Time { return now }
+	leg, state := n.leg("1")
+	leg.Alone = true
+	seconds := 0
+	for ; !state.Refuses && seconds < 60; seconds++ {
+		must(t, n.mapper.Hold(state.Queue))
+		_, err := n.Legs().Repair(t.Context(), &leg)
+		must(t, errors.Join(err, n.mapper.Hold(state.Queue)))
+		now = now.Add(time.Second)
+		state, err = n.Legs().Observe(leg)
+		must(t, err)
+	}
+	if seconds != 12 {
+		t.Errorf("its request is given up after %d s", seconds)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
@@ -26,6 +27,8 @@ type queue struct {
 	waits bool
 	// failsRefused: a request that the target fails again and again is failed. Otherwise it stays queued.
 	failsRefused bool
+	// retryPause is that constant, or zero.
+	retryPause time.Duration
 	// parks: a device without a path may be suspended. Its statistics then no longer show the I/O that waits.
 	parks bool
 	// mayResume returns why the I/O that a device has queued must not go to a new namespace.

@@ -16,7 +16,7 @@ import (
 const (
 	// maxRetries is how many repairs in a row release a queue that then fails all paths again.
 	maxRetries = 3
-	// retryPause, times the retries so far, lies between two of them if the last one fails the queue. So a pod sees
+	// retryPause, times the retries so far, lies between two of them where no other replica can stand in. So a pod sees
 	// no error that ends within 12 s, however often events wake the monitor.
 	retryPause = 2 * time.Second
 	// failingTime is what the kernel gets to fail a queue.
@@ -33,9 +33,9 @@ type pathFailures struct {
 	// So many paths have been failed since that time, and the first of them since began.
 	paths        int
 	since, began time.Time
-	// retries is how often in a row all had failed, and retried when they were last reinstated for that.
+	// retries is how often in a row all had failed, and next the earliest time for another retry or for giving up.
 	retries int
-	retried time.Time
+	next    time.Time
 	// gradual: the last time, they took longer to fail.
 	gradual bool
 }
@@ -44,7 +44,7 @@ type pathFailures struct {
 func (q queue) refuses(d devmapper.Device) bool {
 	stored, _ := q.retries.Load(q.all)
 	seen, _ := stored.(pathFailures)
-	return d.FailedPaths == devmapper.Paths && seen.retries >= maxRetries
+	return d.FailedPaths == devmapper.Paths && seen.retries >= maxRetries && !q.Now().Before(seen.next)
 }
 
 // recovered reports whether the requests that the last repair has released have succeeded.
@@ -72,7 +72,7 @@ func (q queue) reinstate(ctx context.Context, st *layer.State) error {
 		seen.paths, seen.since, seen.gradual = d.FailedPaths, q.Now(), q.Now().Sub(seen.began) > 2*promptTime
 	}
 	switch {
-	case d.FailedPaths == devmapper.Paths && q.failsRefused && q.Now().Sub(seen.retried) < time.Duration(seen.retries)*retryPause:
+	case d.FailedPaths == devmapper.Paths && q.Now().Before(seen.next):
 		q.retries.Store(q.all, seen)
 		return nil
 	case d.FailedPaths == devmapper.Paths:
@@ -85,7 +85,8 @@ func (q queue) reinstate(ctx context.Context, st *layer.State) error {
 			return layer.Errorf(layer.ErrAway, "the target of volume %s serves no I/O: %v", q.ID, err)
 		}
 		if seen.retries < maxRetries {
-			q.retries.Store(q.all, pathFailures{since: q.Now(), retried: q.Now(), retries: seen.retries + 1, gradual: seen.gradual})
+			next := q.Now().Add(time.Duration(seen.retries+1) * q.retryPause)
+			q.retries.Store(q.all, pathFailures{since: q.Now(), next: next, retries: seen.retries + 1, gradual: seen.gradual})
 		} else if err := q.failQueue(d); err != nil {
 			return err
 		}
