@@ -254,9 +254,9 @@ csiNode:
   loadModules: true
   resources:
     # What the container requests. The CPU request is its share beside busy pods, which failovers depend on.
-    requests: {cpu: 100m, memory: 48Mi}
-    # What the container may use at most.
-    limits: {memory: 256Mi}
+    requests: {cpu: 100m, memory: 80Mi}
+    # What the container may use at most. The plugin leaves most of it to checks of large filesystems.
+    limits: {memory: 1Gi}
   # Further flags of the program.
   extraArgs: []
 
