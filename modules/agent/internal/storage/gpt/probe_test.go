@@ -45,6 +45,7 @@ func TestCallsThatWaitTogetherShareAProbe(t *testing.T) {
 		var all sync.WaitGroup
 		for i := range 30 {
 			all.Go(func() { create(i) })
+			synctest.Wait() // or else all could join the first probe
 		}
 		if all.Wait(); prober.probes != 2 {
 			t.Errorf("30 calls at once made %d probes, want 2: the first began before the others were made", prober.probes)
