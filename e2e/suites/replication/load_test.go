@@ -9,7 +9,6 @@ import (
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
-	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -44,24 +43,4 @@ func TestARebuildKeepsItsRateAndGetsTheReadsBack(t *testing.T) {
 	w.Configure("csiNode.rebuildRate=0")
 	w.MustHeal(v)
 	w.Finish(v)
-}
-
-func TestWritesThatWaitLeaveTheProcessorIdle(t *testing.T) {
-	w := world.OpenForReplicas(t, "e2e-waiting")
-	w.Provide(suite.Partition)
-	strict := create(w, "strict", class(suite.Partition, map[string]string{"min-current-replicas": "2"}))
-	single := create(w, "single", class(suite.Partition, map[string]string{"replicas": "", "node-selector": "kubernetes.io/hostname=" + second}))
-	w.Start(first, strict, single)
-	w.RunWorkload(strict, single)
-	heal := w.Cut(first, second)
-	w.Await(strict, "has given up "+second, func(m *v1alpha1.VolumeMirror) bool { return on(m, second).State != v1alpha1.ReplicaCurrent })
-	nqn := identity.VolumeNQN(identity.ExternalID(string(single.Partition.UID)))
-	w.On(first, "nvme disconnect -n "+nqn)
-	w.Until("the processor is mostly idle", first, `idle() { awk '$1 == "cpu" {print $5 + $6}' /proc/stat; }
-before=$(idle); sleep 5; [ $(($(idle) - before)) -gt 250 ] && echo idle || echo busy`, "idle")
-	heal()
-	w.MustWriteOn(strict)
-	w.MustWriteOn(single)
-	w.MustHeal(strict)
-	w.Finish(strict, single)
 }

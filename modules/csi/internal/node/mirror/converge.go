@@ -33,7 +33,7 @@ func (v *volume) converge(ctx context.Context) (err error) {
 		if err := v.endLegs(ctx, nil); err != nil {
 			return err
 		}
-		return forEach(s.Dropped, func(leg *Leg) error { return v.Links.Park(ctx, *leg) })
+		return v.parkDropped(ctx)
 	}
 	l := &layout{volume: v, s: s}
 	if l.found, err = v.devicesOf(s); err != nil {

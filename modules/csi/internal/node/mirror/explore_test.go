@@ -18,7 +18,7 @@ func (m *model) disturb(random *rand.Rand) string {
 	r := m.replicas[m.object.Status.Replicas[random.IntN(len(m.replicas))].Name]
 	// One drive fails at a time.
 	allWell := !m.diverging() && !slices.ContainsFunc(slices.Collect(maps.Values(m.replicas)), func(r *replica) bool { return r.ill() || r.lostCache() })
-	switch kind := random.IntN(26); {
+	switch kind := random.IntN(28); {
 	case kind < 2:
 		r.cut, r.unnoticed = true, kind == 0
 		return "cut " + r.name
@@ -59,6 +59,9 @@ func (m *model) disturb(random *rand.Rand) string {
 	case kind == 14, kind == 15:
 		m.beginCheckpoint()
 		return "checkpoint"
+	case kind == 16:
+		m.removeDisks(r)
+		return "the kernel removes the disk of " + r.name
 	case kind == 12, kind == 13:
 		r.lagging = true
 		return "lag of " + r.name
@@ -85,6 +88,9 @@ func explore(t *testing.T, seed uint64, s sabotage) error {
 				m.request([]operation{read, readAhead, write, write, write, discard, flush}[random.IntN(7)], random.IntN(regions))
 			}
 			m.pass(time.Duration(random.IntN(4)) * effectTime)
+		}
+		if m.pass(30 * time.Second); m.mayRest() {
+			m.mustRest()
 		}
 		m.heal()
 	})

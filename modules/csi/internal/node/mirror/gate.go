@@ -11,7 +11,7 @@ import (
 )
 
 // The top device is a gate. An error from below closes it, so that pods wait instead of getting that error: from a
-// mirror whose legs have all failed, or from a queue that refuses read-ahead while it gets a new table.
+// mirror whose legs have all failed, or from a queue that refuses read-ahead while it is parked or gets a new table.
 
 // adjustGate is setGate for the devices as they are now.
 func (v *volume) adjustGate(s *state) error {
@@ -36,14 +36,15 @@ func (v *volume) setGate(s *state, all devices) error {
 	}
 	switch {
 	case all.contain(diverged):
-		return v.closeGate(top)
-	case top.FailedPaths > 0 && !all.contain(troubled):
+		return errors.Join(v.closeGate(top), v.showWaiting(s))
+	case all.contain(troubled):
+		return v.showWaiting(s)
+	case top.FailedPaths > 0:
 		if all, err := v.devicesOf(s); err != nil || all.contain(troubled) {
 			return err // the mirror was read just before it failed, and the gate just after
 		}
-		return v.Mapper.Reinstate(top)
 	}
-	return nil
+	return v.reopen(s, top)
 }
 
 func queues(d devmapper.Device) bool {
@@ -85,11 +86,11 @@ func (v *volume) awaitIdleLegs(ctx context.Context, legs []blockdev.Number) erro
 	const times = 3
 	idle := 0
 	return poll(ctx, func() (bool, error) {
-		if s := v.state.Load(); s != nil && slices.ContainsFunc(s.legs(), func(leg Leg) bool {
-			link, _ := v.Links.Observe(leg)
-			return link.Queue.Parked && slices.Contains(legs, link.Queue.Number) // what waits there is not counted
-		}) {
-			return false, nil
+		if s := v.state.Load(); s != nil {
+			uncounted, err := v.queuesOf(s.legs(), func(d devmapper.Device) bool { return d.Parked && slices.Contains(legs, d.Number) })
+			if err != nil || len(uncounted) > 0 {
+				return false, err
+			}
 		}
 		for _, leg := range legs {
 			if a, err := v.Mapper.Activity(leg); err != nil || a.InFlight > 0 {
@@ -108,8 +109,8 @@ func (v *volume) failWaiting(top, queue devmapper.Device) (err error) {
 	v.Log.Info("the only replica keeps failing a request; the I/O that is queued fails", "volume", v.Name)
 	s, all := v.state.Load(), []devmapper.Device{queue}
 	for _, leg := range s.Dropped {
-		if link, _ := v.Links.Observe(leg); link.Queue.Queueing && link.Queue.Backing == queue.Number {
-			all = append(all, link.Queue)
+		if dropped, _ := v.Links.Queue(leg); dropped.Queueing && dropped.Backing == queue.Number {
+			all = append(all, dropped)
 		}
 	}
 	if top.Queueing {

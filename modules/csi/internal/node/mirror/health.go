@@ -65,6 +65,9 @@ func (v *volume) reader(ctx context.Context, mirror devmapper.Device, members []
 	if len(members) == 1 || !slices.Contains(mirror.Health[:len(mirror.Mirror.Used())], devmapper.Healthy) {
 		return firstRead(mirror, members), nil
 	}
+	if slices.ContainsFunc(members, func(m member) bool { return m.Queue.Parked }) {
+		return found, errAgain // it would not count the request; the next attempt finds it resumed
+	}
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
 	before := make([]devmapper.Activity, len(members))

@@ -38,6 +38,11 @@ func (l links) Observe(leg Leg) (link Link, err error) {
 	return link, err
 }
 
+func (l links) Queue(leg Leg) (devmapper.Device, error) {
+	link, err := l.Observe(leg)
+	return link.Queue, err
+}
+
 func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
 	if link, err := l.Observe(*leg); err != nil || link.Away == nil {
 		return link, err
@@ -60,7 +65,7 @@ func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
 }
 
 func (l links) Repair(ctx context.Context, leg *Leg) (lost string, err error) {
-	if link, _ := l.Observe(*leg); link.Disk == "" && leg.Alone {
+	if link, _ := l.Observe(*leg); link.Disk == "" && leg.Parks {
 		_ = l.Park(ctx, *leg)
 	}
 	err = l.look(func() error {
@@ -71,6 +76,9 @@ func (l links) Repair(ctx context.Context, leg *Leg) (lost string, err error) {
 		case queue != nil && queue.Works():
 			if queue.retries++; queue.FailedPaths < devmapper.Paths || queue.retries > maxRetries {
 				queue.retries = 0
+			}
+			if queue.Backing.Major == namespaceMajor {
+				l.kernel.connections[queue.Backing.Minor].closed = false
 			}
 			queue.unpark()
 			queue.FailedPaths, queue.Queueing = 0, true
@@ -108,8 +116,11 @@ func (l links) Disconnect(_ context.Context, leg Leg) error {
 func (l links) ensure(ctx context.Context, leg Leg, t devmapper.Table) error {
 	return l.mirrors.calls.Do(ctx, fmt.Sprint(queueName(leg), t), func() error {
 		link, err := l.Observe(leg)
-		if q := link.Queue; err != nil || !q.Works() || q.Table == t && q.Queueing && q.FailedPaths == 0 {
+		switch q := link.Queue; {
+		case err != nil, !q.Works(), q.Table == t && q.Queueing && q.FailedPaths == 0:
 			return err
+		case q.Table == t:
+			return cmp.Or(l.Reinstate(q), l.SetQueueing(q.Name, true))
 		}
 		return l.load(ctx, link.Queue.Name, t)
 	})
@@ -128,7 +139,7 @@ func (l links) Remove(ctx context.Context, leg Leg) error {
 
 func (l links) Park(_ context.Context, leg Leg) error {
 	link, err := l.Observe(leg)
-	if !link.Queue.Spins() || link.Queue.Backing.Major != namespaceMajor {
+	if !link.Queue.Spins() || link.Queue.Stacked() {
 		return err
 	}
 	return l.process.Park(link.Queue.Name)

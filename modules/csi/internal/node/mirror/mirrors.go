@@ -57,8 +57,10 @@ type Leg struct {
 	Fenced bool `json:"-"`
 	// Scanned asks Up and Repair for a connection whose Disk does not wait for ever, because a job reads it.
 	Scanned bool `json:"-"`
-	// Alone: no mirror is above it, so Repair retries and parks its queue like that of a plain volume.
+	// Alone: no mirror is above it, so Repair retries its requests like those of a plain volume.
 	Alone bool `json:"-"`
+	// Parks lets Repair park its queue while that has no path.
+	Parks bool `json:"-"`
 }
 
 // Link is what is there of a leg.
@@ -78,6 +80,8 @@ type Link struct {
 type Links interface {
 	// Observe sends no I/O, and cannot hang.
 	Observe(Leg) (Link, error)
+	// Queue is that part of Observe, and costs less.
+	Queue(Leg) (devmapper.Device, error)
 	// Up connects a leg and creates its queue.
 	Up(context.Context, *Leg) (Link, error)
 	// Repair connects a leg again under its queue. It returns why that may never be done, or "".

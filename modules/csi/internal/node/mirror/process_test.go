@@ -193,10 +193,11 @@ func (*process) IsOpen(blockdev.Number) (bool, error) { return true, nil }
 
 func (p *process) Resume(name string) (was bool, err error) {
 	err = p.change("resume", name, func(d *device) error {
-		if was = d.Suspended; was {
+		if was = d.Suspended || d.Parked; d.Suspended {
 			d.Queueing, d.wasQueueing = d.wasQueueing, false
 			d.resume(nil)
 		}
+		d.unpark()
 		return nil
 	})
 	return was, err

@@ -91,7 +91,7 @@ func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
 	case watched != nil && watched.ResourceVersion == settled && well && !v.closing.Load():
 		v.settled = settled
 		v.renewCheckpoint(ctx, watched, all[s.top()])
-		return "", v.repairLinks(ctx, members)
+		return "", errors.Join(v.parkDropped(ctx), v.repairLinks(ctx, members))
 	}
 	o, err := v.latest(ctx, watched, settled)
 	switch {
@@ -187,12 +187,13 @@ func (v *volume) repairLinks(ctx context.Context, members []member) error {
 	ctx, cancel := context.WithTimeout(ctx, v.Patience)
 	defer cancel()
 	var all []func() error
+	parks := v.mayPark(members)
 	for i := range members {
 		all = append(all, func() (err error) {
 			members[i].Scanned = v.job.Load() != nil || v.state.Load().Joining != nil
-			members[i].Alone = len(v.state.Load().legs()) == 1
+			members[i].Alone, members[i].Parks = len(v.state.Load().legs()) == 1, parks
 			members[i].lost, err = v.Links.Repair(ctx, &members[i].Leg)
-			members[i].Scanned, members[i].Alone = false, false
+			members[i].Scanned, members[i].Alone, members[i].Parks = false, false, false
 			return err
 		})
 	}

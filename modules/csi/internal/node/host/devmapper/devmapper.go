@@ -82,6 +82,9 @@ func (d Device) Works() bool { return d.Target != "" && d.Target != Dead }
 // Spins reports whether I/O to the device keeps a processor busy until it is parked.
 func (d Device) Spins() bool { return d.FailedPaths == Paths && d.Queueing && !d.Parked }
 
+// Stacked reports whether the backing device is one of the device mapper too.
+func (d Device) Stacked() bool { return d.Works() && d.Backing.Major == d.Number.Major }
+
 // Node is the kernel's name, such as dm-3.
 func (d Device) Node() string { return filepath.Base(d.Path) }
 
@@ -128,7 +131,7 @@ type Mapper interface {
 	Hold(d Device) error
 	// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
 	Suspend(name string) error
-	// Resume reports whether the device was still suspended. Paths that have failed stay so.
+	// Resume reports whether the device was still suspended or parked. Paths that have failed stay so.
 	Resume(name string) (bool, error)
 	// Park suspends a Multipath that has no path, since the kernel would otherwise retry its queue in a busy loop.
 	// It waits for I/O that has reached the backing device. The next change of the device resumes it.

@@ -48,8 +48,8 @@ func (s Legs) link(leg mirror.Leg) *link {
 		l.failAfter = new(scanTimeout)
 	}
 	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment}
-	if leg.Alone {
-		l.queue.retryPause, l.queue.parks = retryPause, true
+	if l.queue.parks = leg.Parks; leg.Alone {
+		l.queue.retryPause = retryPause
 	}
 	return l
 }
@@ -82,6 +82,11 @@ func (s Legs) Observe(leg mirror.Leg) (mirror.Link, error) {
 		st.Away = errStandby
 	}
 	return mirror.Link{Queue: st.Queue, Disk: st.Namespace.Path, Away: st.Away, Refuses: l.queue.refuses(st.Queue)}, nil
+}
+
+// Queue implements mirror.Links.
+func (s Legs) Queue(leg mirror.Leg) (devmapper.Device, error) {
+	return queue{Node: s.node, all: legPrefix(leg)}.working(&layer.State{})
 }
 
 // Probe implements mirror.Links.
@@ -142,10 +147,18 @@ func (s Legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
 func (s Legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device) error {
 	q, want := s.link(leg).queue, devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size}
 	d, err := q.working(&layer.State{})
-	if err != nil || d.Name == "" || d.Table == want && d.Queueing && d.FailedPaths == 0 {
+	switch {
+	case err != nil, d.Name == "":
 		return err
+	case d.Table != want:
+		return q.load(ctx, d.Name, want)
+	case d.FailedPaths > 0: // a load would wait for the I/O that the other device holds
+		err = q.Mapper.Reinstate(d)
 	}
-	return q.load(ctx, d.Name, want)
+	if !d.Queueing {
+		err = errors.Join(err, q.Mapper.SetQueueing(d.Name, true))
+	}
+	return err
 }
 
 // Remove implements mirror.Links.

@@ -106,7 +106,7 @@ func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) 
 
 // parkIfOrphaned parks a queue whose namespace is gone.
 func (l *link) parkIfOrphaned(ctx context.Context, d devmapper.Device) error {
-	if !d.Spins() || d.Backing.Major == d.Number.Major { // the latter was redirected to another queue
+	if !d.Spins() || d.Stacked() { // the latter was redirected to another queue
 		return nil
 	}
 	blocks, err := l.Initiator.Blocks(l.NQN())

@@ -1,0 +1,92 @@
+package replication
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+func mustIdle(w *world.World, node string) {
+	w.T.Helper()
+	w.Until("the processor is mostly idle", node, `idle() { awk '$1 == "cpu" {print $5 + $6}' /proc/stat; }
+before=$(idle); sleep 5; [ $(($(idle) - before)) -gt 250 ] && echo idle || echo busy`, "idle")
+}
+
+func TestWritesThatWaitLeaveTheProcessorIdle(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-waiting")
+	w.Provide(suite.Partition)
+	strict := create(w, "strict", class(suite.Partition, map[string]string{"min-current-replicas": "2"}))
+	single := create(w, "single", class(suite.Partition, map[string]string{"replicas": "", "node-selector": "kubernetes.io/hostname=" + second}))
+	w.Start(first, strict, single)
+	w.RunWorkload(strict, single)
+	heal := w.Cut(first, second)
+	w.Await(strict, "has given up "+second, func(m *v1alpha1.VolumeMirror) bool { return on(m, second).State != v1alpha1.ReplicaCurrent })
+	nqn := identity.VolumeNQN(identity.ExternalID(string(single.Partition.UID)))
+	w.On(first, "nvme disconnect -n "+nqn)
+	mustIdle(w, first)
+	heal()
+	w.MustWriteOn(strict)
+	w.MustWriteOn(single)
+	w.MustHeal(strict)
+	w.Finish(strict, single)
+}
+
+// A cached read is read-ahead to the kernel, and a suspended device refuses that.
+func TestCachedReadsThatWaitLeaveTheProcessorIdle(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-waiting-reads")
+	w.Provide(suite.Partition)
+	strict := raw(w, flow.Claim{Name: "strict", Size: "32Mi"}, class(suite.Partition, map[string]string{"min-current-replicas": "2"}))
+	usual := raw(w, flow.Claim{Name: "usual", Size: "32Mi"}, class(suite.Partition, nil))
+	volumes := []*world.Volume{strict, usual}
+	w.Start(world.NodeA, volumes...)
+	w.MustHeal(volumes...)
+
+	requests := 0
+	// wait has each pod write a block, and then read another through the cache. Neither needs to end.
+	wait := func() {
+		for _, request := range []string{"if=/dev/urandom oflag=direct conv=fsync of=%s seek=%d", "of=/dev/null if=%s skip=%d"} {
+			requests++
+			for _, v := range volumes {
+				w.In(v.Name, fmt.Sprintf("(dd bs=4k count=1 "+request+" && echo ok >>/tmp/ended) >/dev/null 2>&1 &", flow.DevicePath, requests*512))
+			}
+			mustIdle(w, world.NodeA)
+		}
+	}
+	serve := func(heals ...func()) {
+		for _, heal := range heals {
+			heal()
+		}
+		for _, v := range volumes {
+			w.UntilKubectl(fmt.Sprint(requests), "exec", "--namespace", w.Namespace, v.Name, "--", "sh", "-c", "cat /tmp/ended 2>/dev/null | wc -l")
+		}
+		w.MustHeal(volumes...)
+	}
+
+	t.Log("the replica that serves the reads is lost while the volume is idle")
+	reader, other := strict.Mirror.Status.Replicas[0].Node, strict.Mirror.Status.Replicas[1].Node
+	healReader := w.Cut(world.NodeA, reader)
+	for _, v := range volumes {
+		w.Await(v, "has given up "+reader, func(m *v1alpha1.VolumeMirror) bool { return on(m, reader).State != v1alpha1.ReplicaCurrent })
+	}
+	wait()
+	wait()
+
+	t.Log("the last replica loses its disk")
+	healOther := w.Cut(world.NodeA, other)
+	w.On(world.NodeA, "nvme disconnect-all")
+	wait()
+	serve(healOther, healReader)
+
+	t.Log("both current replicas lose their disks")
+	healReader, healOther = w.Cut(world.NodeA, reader), w.Cut(world.NodeA, other)
+	w.On(world.NodeA, "nvme disconnect-all")
+	wait()
+	wait()
+	serve(healReader, healOther)
+	w.Finish(volumes...)
+}

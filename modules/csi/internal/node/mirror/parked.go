@@ -1,0 +1,90 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+)
+
+// A queue without a path is parked, because the kernel would retry its I/O in a busy loop. A parked queue refuses
+// read-ahead, and the gate or a redirected queue above it then holds that request in the same loop. Those cannot be
+// parked, since they have I/O in flight below them. So the parked queues are resumed for a moment to take the request.
+// Its reader then waits, and sends no more.
+
+// passingTime is what the kernel's threads get to move waiting I/O from one device to the next. If they take longer,
+// read-ahead is refused again, and the next repair tries once more.
+const passingTime = 50 * time.Millisecond
+
+// queuesOf returns those of the legs that match.
+func (v *volume) queuesOf(legs []Leg, matches func(devmapper.Device) bool) (found []devmapper.Device, _ error) {
+	for _, leg := range legs {
+		queue, err := v.Links.Queue(leg)
+		if err != nil {
+			return nil, err
+		}
+		if matches(queue) {
+			found = append(found, queue)
+		}
+	}
+	return found, nil
+}
+
+func parked(d devmapper.Device) bool { return d.Parked }
+
+// reopen reinstates the gate if it is closed, and the redirected queues that have failed paths.
+func (v *volume) reopen(s *state, top devmapper.Device) error {
+	closed, err := v.queuesOf(s.Dropped, func(d devmapper.Device) bool { return d.Stacked() && d.FailedPaths > 0 })
+	if top.FailedPaths > 0 {
+		closed = append(closed, top)
+	}
+	if err != nil || len(closed) == 0 {
+		return err
+	}
+	resumed, err := v.resumeParked(s.legs())
+	for _, d := range closed {
+		err = errors.Join(err, v.Mapper.Reinstate(d))
+	}
+	if len(resumed) > 0 {
+		<-time.After(passingTime)
+	}
+	for _, d := range resumed {
+		err = errors.Join(err, v.Mapper.Park(d.Name)) // without a path it has sent nothing on, so this does not wait
+	}
+	return err
+}
+
+// showWaiting resumes the queues of the members for good. Their statistics then count the I/O that waits in them,
+// which the repair of a troubled mirror depends on.
+func (v *volume) showWaiting(s *state) error {
+	resumed, err := v.resumeParked(s.Members)
+	if len(resumed) > 0 {
+		<-time.After(passingTime)
+	}
+	return err
+}
+
+func (v *volume) resumeParked(legs []Leg) ([]devmapper.Device, error) {
+	queues, err := v.queuesOf(legs, parked)
+	for _, d := range queues {
+		_, failure := v.Mapper.Resume(d.Name)
+		err = errors.Join(err, failure)
+	}
+	return queues, err
+}
+
+// parkDropped is for legs that were given up and are not redirected, because too few members are left.
+func (v *volume) parkDropped(ctx context.Context) error {
+	return forEach(v.state.Load().Dropped, func(leg *Leg) error { return v.Links.Park(ctx, *leg) })
+}
+
+// mayPark reports whether a repair may park the queues of these members.
+func (v *volume) mayPark(members []member) bool {
+	if !slices.ContainsFunc(members, member.troubled) {
+		return false
+	}
+	all, err := v.devicesOf(v.state.Load())
+	return err == nil && !all.contain(troubled)
+}
