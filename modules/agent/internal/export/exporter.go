@@ -22,6 +22,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -155,14 +156,14 @@ func onlyHosts(a, b Volume) bool {
 // take is enter for a change, and also returns the backend of the volume.
 func (e *Exporter) take(ctx context.Context, s v1alpha1.Slice) (_ context.Context, backend Backend, unlock func(), err error) {
 	if backend, err = e.backends.Get(s.GetTargetBackend()); err == nil {
-		ctx, unlock, err = e.enter(ctx, e.changes, v1alpha1.OriginalUID(s))
+		ctx, unlock, err = e.enter(ctx, e.changes, model.StorageOf(s).ID(), v1alpha1.OriginalUID(s))
 	}
 	return ctx, backend, unlock, err
 }
 
 // enter waits for admission and for the volume's lock. The context that it returns has the time limit of a change.
-func (e *Exporter) enter(ctx context.Context, through *lock.Admission, volume types.UID) (context.Context, func(), error) {
-	ctx, leave, err := through.Enter(ctx, changeTimeout)
+func (e *Exporter) enter(ctx context.Context, through *lock.Admission, store string, volume types.UID) (context.Context, func(), error) {
+	ctx, leave, err := through.Enter(ctx, store, changeTimeout)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -279,19 +280,18 @@ func (e *Exporter) Remove(ctx context.Context, s v1alpha1.Slice) error {
 	return err
 }
 
-// Revoke fences the host from the volume. The backend is that of the volume's
-// object; it is empty when there is no such object any more, and then each
-// backend is asked.
-func (e *Exporter) Revoke(ctx context.Context, volume types.UID, name v1alpha1.TargetBackend, host Host) ([]Evidence, error) {
+// Revoke fences the host from the volume. s is the volume's object. It is nil when there is no such object any more,
+// and then each backend is asked.
+func (e *Exporter) Revoke(ctx context.Context, volume types.UID, s v1alpha1.Slice, host Host) ([]Evidence, error) {
 	backends := e.backends
-	if name != "" {
-		backend, err := e.backends.Get(name)
+	if s != nil {
+		backend, err := e.backends.Get(s.GetTargetBackend())
 		if err != nil {
 			return nil, err
 		}
 		backends = NewBackends(backend)
 	}
-	ctx, unlock, err := e.enter(ctx, e.fences, volume)
+	ctx, unlock, err := e.enter(ctx, e.fences, model.StorageOf(s).ID(), volume)
 	if err != nil {
 		return nil, err
 	}

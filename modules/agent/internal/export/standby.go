@@ -50,7 +50,7 @@ func (r *Restore) exportOf(ctx context.Context, backend Backend, c *candidate, s
 	canStandBy := len(v.Hosts) > 0 && blockSizeOf(c.Slice) > 0 && (provisioned == nil || provisioned.Reason != v1alpha1.ReasonDataLoss)
 	missing := c.missing
 	if missing == nil && canStandBy {
-		missing = r.ensureSilently(ctx, backend, v)
+		missing = r.ensureSilently(ctx, backend, model.StorageOf(c.Slice).ID(), v)
 	}
 	if missing == nil {
 		return &v, nil
@@ -67,8 +67,8 @@ func (r *Restore) exportOf(ctx context.Context, backend Backend, c *candidate, s
 }
 
 // ensureSilently makes an export without opening a portal for it.
-func (r *Restore) ensureSilently(ctx context.Context, backend Backend, v Volume) error {
-	ctx, leave, err := r.exporter.changes.Enter(ctx, restoreTimeout)
+func (r *Restore) ensureSilently(ctx context.Context, backend Backend, store string, v Volume) error {
+	ctx, leave, err := r.exporter.changes.Enter(ctx, store, restoreTimeout)
 	if err != nil {
 		return err
 	}

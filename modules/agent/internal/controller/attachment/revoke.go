@@ -59,12 +59,8 @@ func (r *Reconciler) revoke(ctx context.Context, a *v1alpha1.NVMeVolumeAttachmen
 // fence asks the backend that exports the volume; when the volume's object is
 // gone, each one there is.
 func (r *Reconciler) fence(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice) ([]export.Evidence, error) {
-	var backend v1alpha1.TargetBackend
-	if p != nil {
-		backend = p.GetTargetBackend()
-	}
 	started := time.Now()
-	evidence, err := r.Exporter.Revoke(ctx, a.Spec.VolumeRef.UID, backend, export.HostOf(p, a))
+	evidence, err := r.Exporter.Revoke(ctx, a.Spec.VolumeRef.UID, p, export.HostOf(p, a))
 	metrics.Fenced(started, err)
 	r.Tracer.Did(ctx, telemetry.Work{Name: "revoke", Object: a, Phase: tracing.End, Began: started, Err: err, Place: r.NodeName, Changes: observations(evidence)})
 	if err == nil {

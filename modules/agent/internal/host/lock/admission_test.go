@@ -15,7 +15,7 @@ func TestADeadlineBeginsWithTheAdmission(t *testing.T) {
 		a, processor := lock.NewAdmission(8), make(chan struct{}, 1)
 		var late atomic.Int64
 		lock.Each(make([]int, 500), 500, func(int, int) {
-			ctx, leave, _ := a.Enter(t.Context(), 30*time.Second)
+			ctx, leave, _ := a.Enter(t.Context(), "drive", 30*time.Second)
 			defer leave()
 			for range 5 {
 				processor <- struct{}{}
@@ -36,12 +36,26 @@ func TestWorkThatHangsHoldsNoPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, began := lock.NewAdmission(8), time.Now()
 		for range 17 {
-			if _, _, err := a.Enter(t.Context(), time.Hour); err != nil {
+			if _, _, err := a.Enter(t.Context(), "drive", time.Hour); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if waited := time.Since(began); waited != 2*time.Second {
 			t.Errorf("it waited %s behind 16 that hang", waited)
+		}
+	})
+}
+
+func TestWorkDoesNotWaitBehindTheBacklogOfADriveThatHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := lock.NewAdmission(8)
+		for range 100 {
+			go func() { _, _, _ = a.Enter(t.Context(), "hangs", time.Hour) }()
+		}
+		synctest.Wait()
+		began := time.Now()
+		if _, _, err := a.Enter(t.Context(), "works", time.Hour); err != nil || time.Since(began) != time.Second {
+			t.Errorf("it waited %s behind 100 that hang: %v", time.Since(began), err)
 		}
 	})
 }
