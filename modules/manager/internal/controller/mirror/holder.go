@@ -141,10 +141,11 @@ func (p *plan) startRebuild() {
 	}
 	waiting, current := p.rebuildable(), len(p.sources())
 	slices.SortStableFunc(waiting, func(a, b *v1alpha1.Replica) int { return int(a.FailedRebuilds - b.FailedRebuilds) })
+	podsWait := h.Published && current < int(p.Spec.MinCurrentReplicas) // other rebuilds may keep their slots for hours
 	for _, r := range waiting {
 		switch q := (slotRequest{involved(p.VolumeMirror, r), current, current < int(p.Spec.Replicas)}); {
 		case !r.Granted, r.Guest && p.guestYields():
-		case p.hasSlot(q):
+		case podsWait || p.hasSlot(q):
 			r.Set(v1alpha1.ReplicaSyncing, r.Message, p.now)
 			return
 		default:

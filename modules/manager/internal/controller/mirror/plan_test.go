@@ -254,6 +254,13 @@ func TestRebuildWaits(t *testing.T) {
 	}
 }
 
+func TestARebuildThatPodsWaitForNeedsNoSlot(t *testing.T) {
+	p := given(current, stale)
+	p.Spec.MinCurrentReplicas, p.hasSlot = 2, func(slotRequest) bool { return false }
+	p.publish()
+	p.expect(t, "a=Current, b=Syncing, held by pod, TooFewReplicas")
+}
+
 func TestAReplicaWhoseAgentCannotFenceIsReplaced(t *testing.T) {
 	p := given(current, current)
 	p.publish()
