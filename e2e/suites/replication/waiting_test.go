@@ -2,6 +2,7 @@ package replication
 
 import (
 	"fmt"
+	"strconv"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -86,7 +87,41 @@ func TestCachedReadsThatWaitLeaveTheProcessorIdle(t *testing.T) {
 	healReader, healOther = w.Cut(world.NodeA, reader), w.Cut(world.NodeA, other)
 	w.On(world.NodeA, "nvme disconnect-all")
 	wait()
-	wait()
+
+	t.Log("a new reader arrives each second")
+	const readers = 40
+	for _, v := range volumes {
+		w.In(v.Name, fmt.Sprintf(`for i in $(seq %d); do (dd bs=4k count=1 of=/dev/null if=%s skip=$((5000 + i * 64)) && echo ok >>/tmp/ended) & sleep 1; done >/dev/null 2>&1 &`,
+			readers, flow.DevicePath))
+	}
+	requests += readers
+	const workers = `ticks() { cat /proc/[0-9]*/stat 2>/dev/null | awk '$2 ~ /kworker/ {sum += $14 + $15} END {print sum}'; }
+before=$(ticks); sleep 30; echo $((($(ticks) - before) / 30))`
+	percent, err := strconv.Atoi(w.On(world.NodeA, workers))
+	if t.Logf("the kernel's workers took %d %% of the processor", percent); err != nil || percent > 50 {
+		t.Errorf("the readers keep the processor busy: %v", err)
+	}
 	serve(healReader, healOther)
 	w.Finish(volumes...)
+}
+
+// The disk of a replica that is being read stops waiting for its link after some time, and stays.
+func TestAWriteThatWaitsForTheSourceOfARebuildLeavesTheProcessorIdle(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-waiting-source")
+	w.Configure("csiNode.rebuildRate=2Mi")
+	w.Provide(suite.Partition)
+	v := create(w, "data", class(suite.Partition, nil))
+	w.Start(world.NodeA, v)
+	w.KeepWriting(v)
+	w.Await(v, "has all its replicas", flow.Replicated)
+	w.DeleteReplica(v, on(v.Mirror, first))
+	w.Await(v, "is being rebuilt", func(m *v1alpha1.VolumeMirror) bool { return on(m, first).Progress > 0 })
+	heal := w.Cut(world.NodeA, second)
+	w.Until("a queue has lost all its paths", world.NodeA, `dmsetup status | grep -Ec '^distort-queue-.*( F .*){8}' || true`, "1")
+	mustIdle(w, world.NodeA)
+	heal()
+	w.MustWriteOn(v)
+	w.MustHeal(v)
+	w.MustHaveEveryWrite(v)
+	w.Finish(v)
 }

@@ -104,11 +104,11 @@ func (c *copier) awaitEarlierWrites(ctx context.Context) error {
 		return c.drain(ctx, c.s)
 	}
 	return forEach(c.s.Members, func(leg *Leg) error {
-		link, err := c.linkOf(*leg)
-		if err != nil {
-			return err
-		}
 		return poll(ctx, func() (bool, error) {
+			link, err := c.linkOf(*leg)
+			if err != nil || link.Away != nil { // a parked queue does not count what it holds
+				return false, err
+			}
 			writes, err := c.Mapper.WritesInFlight(link.Queue.Number)
 			return writes == 0, err
 		})

@@ -44,6 +44,9 @@ func (v *volume) setGate(s *state, all devices) error {
 			return err // the mirror was read just before it failed, and the gate just after
 		}
 	}
+	v.gating <- struct{}{}
+	defer func() { <-v.gating }()
+	v.shut = false
 	return v.reopen(s, top)
 }
 
@@ -54,7 +57,9 @@ func queues(d devmapper.Device) bool {
 // closeGate leaves a gate that is being suspended, which admits nothing either. A kill would leave it without
 // queueing, and it would then fail I/O if it were closed.
 func (v *volume) closeGate(top devmapper.Device) error {
-	if !top.Queueing || v.draining.Load() {
+	v.gating <- struct{}{}
+	defer func() { <-v.gating }()
+	if v.shut = true; !top.Queueing || v.draining.Load() {
 		return nil
 	}
 	return v.Mapper.Hold(top)

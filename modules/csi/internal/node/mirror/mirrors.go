@@ -177,7 +177,7 @@ type Mirrors struct {
 	volumes map[handle.Handle]*volume
 }
 
-// volume is one mirror. Only state, job, pace and blinding may be read without its lock.
+// volume is one mirror. Only state, job, pace, blinding and what gating guards may be read without its lock.
 type volume struct {
 	*Mirrors
 	handle.Handle
@@ -190,6 +190,9 @@ type volume struct {
 	heat  heat
 	// blinding: the queue of the joining leg fails on purpose.
 	blinding atomic.Bool
+	// gating is held while the gate is opened or closed. shut: it was closed on purpose, so only a repair may open it.
+	gating chan struct{}
+	shut   bool
 	// draining: the gate is being suspended, or is about to be.
 	draining atomic.Bool
 	// loaded: the state is that of an earlier plugin, and the volume was not repaired since.
@@ -223,7 +226,7 @@ func New(o Options) (*Mirrors, error) {
 
 func (m *Mirrors) volume(h handle.Handle) *volume {
 	if m.volumes[h] == nil {
-		m.volumes[h] = &volume{Mirrors: m, Handle: h, lock: make(chan struct{}, 1)}
+		m.volumes[h] = &volume{Mirrors: m, Handle: h, lock: make(chan struct{}, 1), gating: make(chan struct{}, 1)}
 	}
 	return m.volumes[h]
 }

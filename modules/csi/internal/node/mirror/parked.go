@@ -12,10 +12,10 @@ import (
 // A queue without a path is parked, because the kernel would retry its I/O in a busy loop. A parked queue refuses
 // read-ahead, and the gate or a redirected queue above it then holds that request in the same loop. Those cannot be
 // parked, since they have I/O in flight below them. So the parked queues are resumed for a moment to take the request.
-// Its reader then waits, and sends no more.
+// Each reader that arrives during the outage causes that once, and then waits.
 
 // passingTime is what the kernel's threads get to move waiting I/O from one device to the next. If they take longer,
-// read-ahead is refused again, and the next repair tries once more.
+// read-ahead is refused again, and the next round tries once more.
 const passingTime = 50 * time.Millisecond
 
 // queuesOf returns those of the legs that match.
@@ -34,7 +34,33 @@ func (v *volume) queuesOf(legs []Leg, matches func(devmapper.Device) bool) (foun
 
 func parked(d devmapper.Device) bool { return d.Parked }
 
-// reopen reinstates the gate if it is closed, and the redirected queues that have failed paths.
+// admitReadAhead is for a gate that has closed above a parked queue. It does not wait for the volume's lock, which
+// a repair holds for as long as it tries to connect.
+func (v *volume) admitReadAhead() {
+	select {
+	case v.gating <- struct{}{}:
+		defer func() { <-v.gating }()
+	default:
+		return
+	}
+	s := v.state.Load()
+	if !s.open() || v.shut {
+		return
+	}
+	// The gate is read before the mirrors, whose failure may be what has closed it.
+	top, err := v.device(s.top())
+	if err == nil && top.Queueing {
+		var all devices
+		if all, err = v.devicesOf(s); err == nil && !all.contain(troubled) {
+			err = v.reopen(s, top)
+		}
+	}
+	if err != nil {
+		v.Log.Error(err, "a read that waits keeps a processor busy", "volume", v.Name)
+	}
+}
+
+// reopen reinstates the gate if it is closed, and the redirected queues that have failed paths. The caller holds gating.
 func (v *volume) reopen(s *state, top devmapper.Device) error {
 	closed, err := v.queuesOf(s.Dropped, func(d devmapper.Device) bool { return d.Stacked() && d.FailedPaths > 0 })
 	if top.FailedPaths > 0 {
@@ -50,8 +76,11 @@ func (v *volume) reopen(s *state, top devmapper.Device) error {
 	if len(resumed) > 0 {
 		<-time.After(passingTime)
 	}
+	// A queue without a path has sent nothing on. So this waits only for one that gets a new table at this moment.
+	ctx, cancel := context.WithTimeout(context.Background(), v.Patience)
+	defer cancel()
 	for _, d := range resumed {
-		err = errors.Join(err, v.Mapper.Park(d.Name)) // without a path it has sent nothing on, so this does not wait
+		err = errors.Join(err, abandonable(ctx, func() error { return v.Mapper.Park(d.Name) }))
 	}
 	return err
 }
@@ -59,6 +88,8 @@ func (v *volume) reopen(s *state, top devmapper.Device) error {
 // showWaiting resumes the queues of the members for good. Their statistics then count the I/O that waits in them,
 // which the repair of a troubled mirror depends on.
 func (v *volume) showWaiting(s *state) error {
+	v.gating <- struct{}{}
+	defer func() { <-v.gating }()
 	resumed, err := v.resumeParked(s.Members)
 	if len(resumed) > 0 {
 		<-time.After(passingTime)

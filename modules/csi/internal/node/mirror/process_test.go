@@ -60,6 +60,21 @@ func (m *model) start(k *kernel) {
 			<-time.After(3 * effectTime)
 		}
 	}()
+	go func() {
+		for p.effect("", func() error { return nil }) == nil {
+			p.round()
+			<-time.After(7 * effectTime)
+		}
+	}()
+}
+
+// round is one of the monitor. Its legs do not serve, so that none is found slow.
+func (p *process) round() {
+	all, _ := p.Survey()
+	p.mirrors.Symptoms(all, func(leg Leg) (string, devmapper.Device, bool) {
+		queue, _ := links{p}.Queue(leg)
+		return "", queue, false
+	})
 }
 
 func (p *process) kill() {
@@ -193,7 +208,7 @@ func (*process) IsOpen(blockdev.Number) (bool, error) { return true, nil }
 
 func (p *process) Resume(name string) (was bool, err error) {
 	err = p.change("resume", name, func(d *device) error {
-		if was = d.Suspended || d.Parked; d.Suspended {
+		if was = d.Suspended; was {
 			d.Queueing, d.wasQueueing = d.wasQueueing, false
 			d.resume(nil)
 		}

@@ -20,11 +20,11 @@ type Symptoms struct {
 	Diverged bool
 }
 
-// LegSurvey returns the symptoms of a leg's link, and its queue if it has a path that serves.
-type LegSurvey func(Leg) (string, devmapper.Device)
+// LegSurvey returns the symptoms of a leg's link, its queue, and whether it has a path that serves.
+type LegSurvey func(Leg) (text string, queue devmapper.Device, serves bool)
 
 // Symptoms returns those of each mirror that this node has or holds. It must be called every few seconds, since it
-// also measures how fast the legs are.
+// also measures how fast the legs are, and lets read-ahead into parked queues.
 func (m *Mirrors) Symptoms(all devmapper.Devices, ofLeg LegSurvey) map[handle.Handle]Symptoms {
 	volumes := m.all()
 	found := make(map[handle.Handle]Symptoms, len(volumes))
@@ -56,10 +56,12 @@ func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (fou
 	}
 	add("generation", s.Generation, len(s.Dropped), len(s.Unused))
 	legs, samples, works := s.legs(), map[string]devmapper.Activity{}, map[string]bool{}
+	anyParked, refused := false, false
 	for _, leg := range legs {
-		link, queue := ofLeg(leg)
-		works[leg.AttachmentID] = queue.Works() && queue.FailedPaths < devmapper.Paths
-		if add(link); queue.Works() && len(legs) > 1 {
+		link, queue, serves := ofLeg(leg)
+		works[leg.AttachmentID] = serves && queue.FailedPaths < devmapper.Paths
+		anyParked, refused = anyParked || queue.Parked, refused || queue.Stacked() && queue.FailedPaths > 0
+		if add(link); serves && len(legs) > 1 {
 			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
 				samples[leg.AttachmentID] = activity
 			}
@@ -76,9 +78,15 @@ func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (fou
 		}
 	}
 	for _, d := range own {
+		if anyParked && d.FailedPaths > 0 {
+			d.FailedPaths, refused, waits = 0, true, true // a repair for each reader would load the API server
+		}
 		add("device", d.Events, int(d.Equal), d.FailedPaths, int(slices.Max(d.Health[:])))
 		lost, found.Diverged = lost || troubled(d), found.Diverged || diverged(d)
 		waits = waits || d.FailedPaths > 0 || queues(d) && !d.Queueing
+	}
+	if anyParked && refused {
+		go v.admitReadAhead()
 	}
 	if j := v.job.Load(); j != nil {
 		add(fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))

@@ -71,6 +71,24 @@ func TestNothingSpinsWhileNoReplicaHasADisk(t *testing.T) {
 	})
 }
 
+func TestReadAheadDoesNotSpinUntilARepairHasEnded(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, a, b *replica) {
+		m.removeDisks(a, b)
+		m.request(write, 0)
+		m.request(read, 1)
+		m.mustRest()
+		connected := make(chan struct{})
+		go func() {
+			_ = m.plugin.mirrors.with(m.t.Context(), volumeHandle, func(*volume) error { <-connected; return nil })
+		}()
+		m.pass(time.Second)
+		m.request(readAhead, 2)
+		m.mustRest()
+		close(connected)
+		m.heal()
+	})
+}
+
 func TestNothingSpinsWhenAReplicaIsLostDuringAFailover(t *testing.T) {
 	for _, minCurrent := range []int32{1, 2} {
 		for moment := range time.Duration(16) {

@@ -131,7 +131,7 @@ type Mapper interface {
 	Hold(d Device) error
 	// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
 	Suspend(name string) error
-	// Resume reports whether the device was still suspended or parked. Paths that have failed stay so.
+	// Resume reports whether the device was still Suspended. It resumes a parked one too. Paths that have failed stay so.
 	Resume(name string) (bool, error)
 	// Park suspends a Multipath that has no path, since the kernel would otherwise retry its queue in a busy loop.
 	// It waits for I/O that has reached the backing device. The next change of the device resumes it.

@@ -181,14 +181,14 @@ func (l *Linux) Suspend(name string) error {
 
 // Resume implements Mapper.
 func (l *Linux) Resume(name string) (bool, error) {
-	before, _, err := l.ioctl(unix.DM_DEV_STATUS, name, unix.DmIoctl{}, nil)
-	if errors.Is(err, unix.ENXIO) || err == nil && before.Flags&unix.DM_SUSPEND_FLAG == 0 {
+	before, err := l.read(name)
+	if errors.Is(err, unix.ENXIO) || err == nil && !before.Suspended && !before.Parked {
 		return false, nil
 	}
 	if _, _, err := l.ioctl(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}, nil); err != nil {
 		return false, fmt.Errorf("resume %s: %w", name, err)
 	}
-	return err == nil, nil
+	return before.Suspended, nil
 }
 
 // IsOpen implements Mapper.

@@ -3,6 +3,7 @@ package initiator
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 )
 
 // Path is one connection of a subsystem, as sysfs shows it.
@@ -46,6 +47,11 @@ func pathsOf(controllers []controller) []Path {
 		}
 	}
 	return paths
+}
+
+// ProbeBlock is Probe for a device that Observe does not return, because none of its controllers is live.
+func (i *Initiator) ProbeBlock(ctx context.Context, b Block) error {
+	return i.Probe(ctx, Device{Path: filepath.Join(i.dev, b.Name), Number: b.Number, Size: 1})
 }
 
 // Probe reads a block, to see that the target serves I/O now. A controller stays live for seconds

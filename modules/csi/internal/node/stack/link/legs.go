@@ -178,5 +178,5 @@ func (s Legs) Park(ctx context.Context, leg mirror.Leg) error {
 	if err != nil {
 		return err
 	}
-	return l.parkIfOrphaned(ctx, d)
+	return l.parkIfOrphaned(ctx, d, nil)
 }

@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
@@ -77,7 +80,7 @@ func (l *link) checkSameAttachment(ctx context.Context, d devmapper.Device) erro
 func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) (ended string, err error) {
 	var a attachment.State
 	if st.Away != nil {
-		if err := l.parkIfOrphaned(ctx, st.Queue); err != nil {
+		if err := l.parkIfOrphaned(ctx, st.Queue, st.Paths); err != nil {
 			l.Log.Error(err, "a queue without a path keeps a processor busy", "volume", l.ID)
 		}
 		a, _ = l.askAttachment(ctx)
@@ -104,16 +107,28 @@ func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) 
 	return "", l.maintain(ctx)
 }
 
-// parkIfOrphaned parks a queue whose namespace is gone.
-func (l *link) parkIfOrphaned(ctx context.Context, d devmapper.Device) error {
+// parkIfOrphaned parks a queue whose namespace is gone, or has stopped waiting for these paths.
+func (l *link) parkIfOrphaned(ctx context.Context, d devmapper.Device, paths []initiator.Path) error {
 	if !d.Spins() || d.Stacked() { // the latter was redirected to another queue
 		return nil
 	}
 	blocks, err := l.Initiator.Blocks(l.NQN())
-	if err != nil || slices.ContainsFunc(blocks, func(b initiator.Block) bool { return b.Number == d.Backing }) {
+	i := slices.IndexFunc(blocks, func(b initiator.Block) bool { return b.Number == d.Backing })
+	if err != nil || i >= 0 && !l.failsFast(ctx, blocks[i], paths) {
 		return err
 	}
 	return l.queue.park(ctx, d)
+}
+
+// failsFast reports whether the fast_io_fail_tmo of all paths has expired, so that the device holds no request.
+// Only a read shows that.
+func (l *link) failsFast(ctx context.Context, device initiator.Block, paths []initiator.Path) bool {
+	if !l.queue.parks || len(paths) == 0 || slices.ContainsFunc(paths, initiator.Path.Live) {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	return errors.Is(l.Initiator.ProbeBlock(ctx, device), unix.EIO)
 }
 
 func (l *link) reconnect(ctx context.Context) error {

@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
@@ -92,6 +95,19 @@ func TestAQueueIsNotParkedWhileItsNamespaceMayHoldRequests(t *testing.T) {
 	}
 }
 
+func TestAQueueIsParkedWhenItsNamespaceHasStoppedWaiting(t *testing.T) {
+	for _, answer := range []error{nil, unix.EIO} {
+		n := newNode(t)
+		leg, up := n.leg("1")
+		must(t, errors.Join(n.kernel.SetState(volume.NQN(), "connecting"), n.mapper.Hold(up.Queue)))
+		n.kernel.Fault, leg.Parks = func(op string) error { return map[bool]error{true: answer}[strings.HasPrefix(op, "read ")] }, true
+		_, err := n.Legs().Repair(t.Context(), &leg)
+		if queue, _ := n.Legs().Queue(leg); queue.Parked != (answer != nil) {
+			t.Errorf("after a read that ended with %v: %+v, %v", answer, queue, err)
+		}
+	}
+}
+
 func TestTwoLegsOfOneReplicaHaveTheirOwnQueues(t *testing.T) {
 	n := newNode(t)
 	old, _ := n.leg("1")
@@ -119,7 +135,7 @@ func TestASurveyShowsALostLeg(t *testing.T) {
 	for state, works := range map[string]bool{"live": true, "connecting": false} {
 		must(t, n.kernel.SetState(volume.NQN(), state))
 		survey, err := n.Survey()
-		if text, queue := survey.Leg(leg); err != nil || (text == "") != works || queue.Works() != works {
+		if text, queue, serves := survey.Leg(leg); err != nil || (text == "") != works || !queue.Works() || serves != works {
 			t.Errorf("%s: %q, %+v, %v", state, text, queue, err)
 		}
 	}

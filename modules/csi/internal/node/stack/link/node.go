@@ -30,6 +30,7 @@ type Initiator interface {
 	Serves(p initiator.Path) bool
 	Idle(p initiator.Path) bool
 	Probe(ctx context.Context, d initiator.Device) error
+	ProbeBlock(ctx context.Context, b initiator.Block) error
 	Paths(isOurs func(hostNQN string) bool) ([]initiator.Path, error)
 	Resize(ctx context.Context, id initiator.Identity, atLeast int64) (initiator.Device, error)
 	Hold(ctx context.Context, d initiator.Device) (io.Closer, error)

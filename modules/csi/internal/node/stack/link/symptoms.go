@@ -41,8 +41,8 @@ func (s Survey) Direct(uid, hostNQN string) string {
 	return text
 }
 
-// Leg returns such a text for a leg, and its queue if it has a path that serves.
-func (s Survey) Leg(leg mirror.Leg) (string, devmapper.Device) {
+// Leg returns such a text for a leg, its queue, and whether it has both that and a path that serves.
+func (s Survey) Leg(leg mirror.Leg) (string, devmapper.Device, bool) {
 	paths, queues := s.pathsOf(leg.HostNQN), s.Devices.With(legPrefix(leg))
 	text, serves := symptoms(paths, queues), false
 	for _, p := range paths {
@@ -52,10 +52,10 @@ func (s Survey) Leg(leg mirror.Leg) (string, devmapper.Device) {
 			text += ", on standby"
 		}
 	}
-	if i := slices.IndexFunc(queues, devmapper.Device.Works); i >= 0 && serves {
-		return text, queues[i]
+	if i := slices.IndexFunc(queues, devmapper.Device.Works); i >= 0 {
+		return text, queues[i], serves
 	}
-	return text, devmapper.Device{}
+	return text, devmapper.Device{}, false
 }
 
 func (s Survey) pathsOf(hostNQN string) []initiator.Path {
