@@ -2,7 +2,6 @@ package replication
 
 import (
 	"fmt"
-	"strconv"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -41,20 +40,27 @@ func TestWritesThatWaitLeaveTheProcessorIdle(t *testing.T) {
 func TestCachedReadsThatWaitLeaveTheProcessorIdle(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-waiting-reads")
 	w.Provide(suite.Partition)
-	strict := raw(w, flow.Claim{Name: "strict", Size: "32Mi"}, class(suite.Partition, map[string]string{"min-current-replicas": "2"}))
-	usual := raw(w, flow.Claim{Name: "usual", Size: "32Mi"}, class(suite.Partition, nil))
-	volumes := []*world.Volume{strict, usual}
+	strict := create(w, "strict", class(suite.Partition, map[string]string{"min-current-replicas": "2"}))
+	volumes := []*world.Volume{strict, create(w, "usual", class(suite.Partition, nil))}
 	w.Start(world.NodeA, volumes...)
+	for _, v := range volumes {
+		w.In(v.Name, "cd "+flow.DataDir+"; for i in $(seq 60); do dd if=/dev/urandom of=$i bs=4k count=1 oflag=direct 2>/dev/null; done; sync")
+	}
 	w.MustHeal(volumes...)
 
+	// begin has each pod begin so many requests, a second apart and each for a file of its own.
+	const write, read = "dd if=/dev/urandom of=$i bs=4k count=1 oflag=direct conv=notrunc", "cat $i"
 	requests := 0
-	// wait has each pod write a block, and then read another through the cache. Neither needs to end.
+	begin := func(request string, count int) {
+		for _, v := range volumes {
+			w.In(v.Name, fmt.Sprintf("cd %s; for i in $(seq %d %d); do (%s && echo >>/tmp/ended) & sleep 1; done >/dev/null 2>&1 &",
+				flow.DataDir, requests+1, requests+count, request))
+		}
+		requests += count
+	}
 	wait := func() {
-		for _, request := range []string{"if=/dev/urandom oflag=direct conv=fsync of=%s seek=%d", "of=/dev/null if=%s skip=%d"} {
-			requests++
-			for _, v := range volumes {
-				w.In(v.Name, fmt.Sprintf("(dd bs=4k count=1 "+request+" && echo ok >>/tmp/ended) >/dev/null 2>&1 &", flow.DevicePath, requests*512))
-			}
+		for _, request := range []string{write, read} {
+			begin(request, 1)
 			mustIdle(w, world.NodeA)
 		}
 	}
@@ -75,7 +81,6 @@ func TestCachedReadsThatWaitLeaveTheProcessorIdle(t *testing.T) {
 		w.Await(v, "has given up "+reader, func(m *v1alpha1.VolumeMirror) bool { return on(m, reader).State != v1alpha1.ReplicaCurrent })
 	}
 	wait()
-	wait()
 
 	t.Log("the last replica loses its disk")
 	healOther := w.Cut(world.NodeA, other)
@@ -89,17 +94,14 @@ func TestCachedReadsThatWaitLeaveTheProcessorIdle(t *testing.T) {
 	wait()
 
 	t.Log("a new reader arrives each second")
-	const readers = 40
-	for _, v := range volumes {
-		w.In(v.Name, fmt.Sprintf(`for i in $(seq %d); do (dd bs=4k count=1 of=/dev/null if=%s skip=$((5000 + i * 64)) && echo ok >>/tmp/ended) & sleep 1; done >/dev/null 2>&1 &`,
-			readers, flow.DevicePath))
-	}
-	requests += readers
-	const workers = `ticks() { cat /proc/[0-9]*/stat 2>/dev/null | awk '$2 ~ /kworker/ {sum += $14 + $15} END {print sum}'; }
-before=$(ticks); sleep 30; echo $((($(ticks) - before) / 30))`
-	percent, err := strconv.Atoi(w.On(world.NodeA, workers))
-	if t.Logf("the kernel's workers took %d %% of the processor", percent); err != nil || percent > 50 {
-		t.Errorf("the readers keep the processor busy: %v", err)
+	begin(read, 30)
+	var percent, closings int
+	_, err := fmt.Sscan(w.On(world.NodeA, `ticks() { cat /proc/[0-9]*/stat 2>/dev/null | awk '$2 ~ /kworker/ {sum += $14 + $15} END {print sum}'; }
+closings() { dmsetup status --target multipath | awk '/^distort-mirror-/ {sum += $NF} END {print sum}'; }
+t=$(ticks) c=$(closings); sleep 30; echo $((($(ticks) - t) / 30)) $(($(closings) - c))`), &percent, &closings)
+	t.Logf("the gates closed %d times, and the kernel's workers took %d %% of the processor", closings, percent)
+	if err != nil || percent > 50 || closings == 0 {
+		t.Errorf("the readers must reach the gates, and leave the processor mostly idle: %v", err)
 	}
 	serve(healReader, healOther)
 	w.Finish(volumes...)
