@@ -8,13 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-const (
-	// A job reads chunks, up to parallel of them in one step.
-	chunkSize = 1 << 20
-	parallel  = 8
-	// A request of a pod may wait behind a whole step. So steps that take longer than this get fewer chunks.
-	longestStep = 500 * time.Millisecond
-)
+// chunkSize is what a job reads at once. Each step has as many chunks as its depth says.
+const chunkSize = 1 << 20
 
 // scan walks through the chunks of a volume in which one of the legs may have data.
 type scan struct {
@@ -40,11 +35,11 @@ func (v *volume) scan(ctx context.Context, j *job, s scan) error {
 	v.askForHoles(ctx, j, s)
 	offset, equal := j.offset.Load(), j.holes.Load()
 	work := workload{began: time.Now(), left: s.count(offset, equal)}
-	for width := 1; offset < s.size; j.offset.Store(offset) {
+	for depth := (depth{chunks: 1}); offset < s.size; j.offset.Store(offset) {
 		if answers := j.holes.Load(); answers != equal {
 			equal, work.left = answers, s.count(offset, answers)
 		}
-		pairs, err := s.buffers.take(ctx, width)
+		pairs, err := s.buffers.take(ctx, depth.chunks)
 		if err != nil {
 			return err
 		}
@@ -60,7 +55,7 @@ func (v *volume) scan(ctx context.Context, j *job, s scan) error {
 			err = together(visits...)
 		}
 		s.buffers.release(pairs)
-		width = nextWidth(len(pairs), time.Since(began))
+		depth.note(len(visits), time.Since(began))
 		if err == nil && s.stepped != nil {
 			err = s.stepped(offset)
 		}
@@ -74,16 +69,6 @@ func (v *volume) scan(ctx context.Context, j *job, s scan) error {
 		j.workload.Store(new(work))
 	}
 	return nil
-}
-
-func nextWidth(width int, took time.Duration) int {
-	switch {
-	case took > longestStep:
-		return max(1, width/2)
-	case took < longestStep/2:
-		return min(parallel, width+1)
-	}
-	return width
 }
 
 // newLimiter counts chunks. A rate of 0 is no limit.
