@@ -24,7 +24,7 @@ type Activity struct {
 func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 	// The columns of Documentation/block/stat.rst.
 	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards = 0, 2, 3, 4, 6, 7, 8, 11
-	text, err := blockdev.ReadAttribute(filepath.Join(l.Sys, "dev", "block", device.String(), "stat"))
+	text, err := l.statistics.Read(l.Sys + "/dev/block/" + device.String() + "/stat")
 	if err != nil {
 		return Activity{}, err
 	}

@@ -20,9 +20,10 @@ import (
 type Linux struct {
 	Sys, Dev string
 
-	opening sync.Mutex
-	control int
-	index   index
+	opening    sync.Mutex
+	control    int
+	index      index
+	statistics blockdev.Polled
 }
 
 var _ Mapper = (*Linux)(nil)

@@ -61,7 +61,7 @@ func TestSubsystemsAreListedOnlyAfterTheKernelHasAddedOne(t *testing.T) {
 	paths()
 	opens, listings := initiator.CountOpens(k.Sysfs()), initiator.CountReads(k.Sysfs(), "nvme-subsystem")
 	if n := paths(); n != 10 || opens.Load() != 10 {
-		t.Errorf("a round takes %d opens for %d connections", opens.Load(), n)
+		t.Errorf("a round takes %d reads for %d connections", opens.Load(), n)
 	}
 	for _, id := range ids {
 		_, _, err := i.Observe(id)

@@ -24,6 +24,7 @@ func init() {
 		return name
 	}
 	readFile = func(name string) (string, error) { return blockdev.ReadAttribute(note(name)) }
+	pollFile = func(p *blockdev.Polled, name string) (string, error) { return p.Read(note(name)) }
 	readDir = func(name string) ([]entry, error) { return readEntries(note(name)) }
 }
 

@@ -86,7 +86,7 @@ func (i *Initiator) allControllers(isOurs func(hostNQN string) bool) (ours []con
 			continue
 		}
 		if known != nil {
-			c.state, err = attribute(c.dir, "state")
+			c.state, err = i.sysfs.poll(c.dir, "state")
 		}
 		if err == nil && c.portal == (Portal{}) {
 			err = i.withPortals(all[n : n+1])

@@ -11,7 +11,7 @@ import (
 )
 
 // All of sysfs is read through these; a test counts their calls.
-var readFile, readDir = blockdev.ReadAttribute, readEntries
+var readFile, pollFile, readDir = blockdev.ReadAttribute, (*blockdev.Polled).Read, readEntries
 
 // entry is one of a directory.
 type entry struct {

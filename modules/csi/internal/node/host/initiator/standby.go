@@ -19,7 +19,7 @@ func (i *Initiator) Serves(p Path) bool {
 func (i *Initiator) accessible(dir string) bool {
 	state := ""
 	if path, known := i.pathDirs.Load(dir); known {
-		state, _ = attribute(path.(string), "ana_state")
+		state, _ = i.sysfs.poll(path.(string), "ana_state")
 	}
 	if state == "" {
 		list, _ := entries(dir)

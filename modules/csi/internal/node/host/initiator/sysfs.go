@@ -31,6 +31,8 @@ type sysfs struct {
 	root string
 	// added is Options.Added.
 	added func() bool
+	// states are the attributes that each round of the monitor reads.
+	states blockdev.Polled
 
 	mu sync.Mutex
 	// listed is nil when the subsystems must be listed again.
@@ -110,8 +112,14 @@ func entries(dir string) ([]entry, error) {
 }
 
 // attribute reads one attribute; one that is not there is empty.
-func attribute(dir, name string) (string, error) {
-	text, err := readFile(dir + "/" + name)
+func attribute(dir, name string) (string, error) { return trimmed(readFile(dir + "/" + name)) }
+
+// poll is attribute for one that is read again and again.
+func (s *sysfs) poll(dir, name string) (string, error) {
+	return trimmed(pollFile(&s.states, dir+"/"+name))
+}
+
+func trimmed(text string, err error) (string, error) {
 	if vanished(err) {
 		return "", nil
 	}
