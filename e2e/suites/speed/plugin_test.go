@@ -12,18 +12,14 @@ import (
 
 const pluginProcess = "p=/proc/$(pgrep -x distort-csi); "
 
-// pluginShare returns the percent of a processor that the node plugin takes, as the lower of two periods. Each has
-// two rounds of its periodic repairs.
-func (r replicated) pluginShare() float64 {
-	var periods cost
-	for range 2 {
-		var from, before, to, after float64
-		_, err := fmt.Sscan(r.On(consumerNode, pluginProcess+`sample() { cut -d' ' -f1 /proc/uptime; awk '{print $14 + $15}' $p/stat; }; sample; sleep 44; sample`),
-			&from, &before, &to, &after)
-		r.Must(err)
-		periods = append(periods, (after-before)/(to-from)) // a tick is a hundredth of a second
-	}
-	return periods.least()
+// pluginShare returns the percent of a processor that the node plugin takes in so many seconds. It begins a minute
+// after the call, when the repairs that follow a change have ended.
+func (r replicated) pluginShare(seconds int) float64 {
+	var from, before, to, after float64
+	script := pluginProcess + `sample() { cut -d' ' -f1 /proc/uptime; awk '{print $14 + $15}' $p/stat; }; sleep 60; sample; sleep ` + fmt.Sprint(seconds) + "; sample"
+	_, err := fmt.Sscan(r.On(consumerNode, script), &from, &before, &to, &after)
+	r.Must(err)
+	return (after - before) / (to - from) // a tick is a hundredth of a second
 }
 
 func (r replicated) peakMemory() string {
@@ -36,10 +32,11 @@ func TestReplicatedAtRest(t *testing.T) {
 	suite.InstallReleased(t, w.Lab, w.Flow, nil)
 	r := w.replicated()
 	volumes := r.fillUp(nil, count)
-	released := r.pluginShare()
+	// Both periods are whole multiples of the pause between two routine repairs.
+	released := r.pluginShare(66)
 	suite.Upgrade(t, w.Lab, install.Chart{})
 	r.Until("the mirrors are taken over", consumerNode, "dmsetup ls | grep -c members || true", fmt.Sprint(count))
-	now := r.pluginShare()
+	now := r.pluginShare(182)
 	r.publish(fmt.Sprintf(`The node plugin at rest
 
 Its share of one emulated processor, with %d idle volumes of two replicas. A released plugin has the same volumes first.

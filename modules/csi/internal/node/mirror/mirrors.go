@@ -177,7 +177,7 @@ type Mirrors struct {
 	volumes map[handle.Handle]*volume
 }
 
-// volume is one mirror. Only state, job, pace, blinding and what gating guards may be read without its lock.
+// volume is one mirror. Only its atomic fields, pace and what gating guards may be read without its lock.
 type volume struct {
 	*Mirrors
 	handle.Handle
@@ -203,6 +203,8 @@ type volume struct {
 	converged string
 	// settled is the resourceVersion of the object that the devices are known to match; it may be empty.
 	settled string
+	// hasSettled: the last repair has succeeded, and has left settled set.
+	hasSettled atomic.Bool
 }
 
 // New takes over the mirrors that an earlier process has left.

@@ -64,6 +64,7 @@ func (v *volume) repair(ctx context.Context) (failure string, err error) {
 		}
 		return v.down(ctx)
 	})
+	v.hasSettled.Store(err == nil && v.settled != "")
 	return failure, err
 }
 

@@ -18,6 +18,10 @@ type Symptoms struct {
 	Stalled, CanFailOver bool
 	// Diverged: until a repair closes the gate, writes are acknowledged that only one replica has.
 	Diverged bool
+	// Settled: the last repair has left nothing to do.
+	Settled bool
+	// Requests grows with those that the legs have ended. It is zero if they are not counted.
+	Requests int64
 }
 
 // LegSurvey returns the symptoms of a leg's link, its queue, and whether it has a path that serves.
@@ -64,6 +68,7 @@ func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (fou
 		if add(link); serves && len(legs) > 1 {
 			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
 				samples[leg.AttachmentID] = activity
+				found.Requests += 1 + activity.Reads + activity.Writes + activity.Discards
 			}
 		}
 	}
@@ -92,5 +97,6 @@ func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (fou
 		add(fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))
 	}
 	found.Text, found.Stalled, found.CanFailOver = string(text), s.Published && (lost || waits), s.Published && lost && spare
+	found.Settled = v.hasSettled.Load() && !lost && !waits && (s.Checkpointed == s.Generation || !s.Complete || len(legs) == 1)
 	return found
 }

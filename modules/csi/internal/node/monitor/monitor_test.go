@@ -20,6 +20,7 @@ import (
 type host struct {
 	sync.Mutex
 	symptoms, failure string
+	use               stack.Use
 	refusal           error
 	repairs           int
 	reports           []string
@@ -28,7 +29,7 @@ type host struct {
 func (h *host) Survey() (map[layer.Volume]stack.Symptoms, error) {
 	h.Lock()
 	defer h.Unlock()
-	return map[layer.Volume]stack.Symptoms{{ID: "a"}: {Text: h.symptoms}, {ID: "hangs"}: {Text: "no live path"}}, nil
+	return map[layer.Volume]stack.Symptoms{{ID: "a"}: {Text: h.symptoms, Use: h.use}, {ID: "hangs"}: {Text: "no live path"}}, nil
 }
 
 func (h *host) Repair(ctx context.Context, v layer.Volume) (string, error) {
@@ -84,6 +85,18 @@ func TestMonitor(t *testing.T) {
 		if n := during(time.Millisecond, func() { h.symptoms = "a leg has failed"; alarm.Ring() }); n != 1 {
 			t.Errorf("%d repairs right after an event of the kernel", n)
 		}
+		during(time.Minute, func() { h.use = stack.Use{Settled: true} })
+		if n := during(6*time.Minute, func() {}); n != 12 {
+			t.Errorf("%d repairs in six minutes of a mirror whose I/O is not counted", n)
+		}
+		during(time.Minute, func() { h.use.Requests = 1 })
+		if n := during(6*time.Minute, func() {}); n != 2 {
+			t.Errorf("%d repairs in six minutes of an idle mirror", n)
+		}
+		if n := during(30*time.Second, func() { h.use.Requests++ }); n != 1 {
+			t.Errorf("%d repairs in the half minute after a request", n)
+		}
+		during(time.Minute, func() { h.use = stack.Use{} })
 		during(time.Minute, func() { h.failure, h.refusal = "the cause", errors.New("no answer") })
 		during(time.Minute, func() { h.failure, h.refusal = "what is left of it", nil })
 		during(time.Minute, func() { h.failure = "" })

@@ -13,9 +13,11 @@ import (
 
 const (
 	// A volume is repaired at once when its symptoms change. While they last, the pause doubles up to
-	// longestPause, because each repair asks the API server. One without symptoms is looked at every wellPause.
+	// longestPause, because each repair asks the API server. One that is well is looked at every wellPause.
 	longestPause = 20 * time.Second
 	wellPause    = 30 * time.Second
+	// idlePause is that of a mirror without I/O, whose filesystem can find no error and whose checkpoint cannot age.
+	idlePause = 3 * time.Minute
 	// tidyPause is how long the routine repair after a failover waits. The kernel notices the lost connections of
 	// other volumes within half a keep-alive, and their failovers come first.
 	tidyPause = 2 * time.Second
@@ -41,10 +43,18 @@ type volume struct {
 
 func (v *volume) running() bool { return !v.admitted.IsZero() }
 
+// idle reports whether it is settled, and has had no I/O since its last repair began.
+func (v *volume) idle() bool {
+	return v.seen.Settled && v.seen.Requests != 0 && v.seen.Requests == v.treated.Requests
+}
+
 // note reports whether a repair is due.
 func (v *volume) note(symptoms stack.Symptoms, now time.Time) bool {
 	v.seen = symptoms
-	changed := v.seen != v.treated
+	if v.pause == idlePause && !v.idle() && !v.running() {
+		v.pause, v.due = wellPause, v.due.Add(wellPause-idlePause)
+	}
+	changed := v.seen.Differ(v.treated)
 	if v.running() || !changed && now.Before(v.due) || symptoms.Urgency == stack.Routine && now.Before(v.calm) {
 		v.queued = time.Time{}
 		return false
@@ -60,8 +70,12 @@ func (v *volume) begin(now time.Time) {
 	switch {
 	case v.seen.Text == "":
 		v.pause = wellPause
-	case v.seen != v.treated:
+	case v.seen.Differ(v.treated):
 		v.pause = tick
+	case v.idle() && v.pause >= wellPause:
+		v.pause = idlePause
+	case v.seen.Settled:
+		v.pause = wellPause
 	default:
 		v.pause = min(2*v.pause, longestPause)
 	}
@@ -74,7 +88,7 @@ func (v *volume) finish() (changed bool) {
 	if v.admitted, v.due = (time.Time{}), now.Add(v.pause); v.treated.Urgency == stack.Failover {
 		v.calm = now.Add(tidyPause)
 	}
-	return v.seen != v.treated
+	return v.seen.Differ(v.treated)
 }
 
 func (v *volume) repair(ctx context.Context, host Host, log logr.Logger) {

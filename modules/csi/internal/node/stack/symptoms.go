@@ -27,6 +27,22 @@ type Symptoms struct {
 	Urgency
 	// Immediate: data is at risk until the repair begins, so it waits for no other.
 	Immediate bool
+	// Use only says when the next routine repair is due.
+	Use
+}
+
+// Use is what a replicated volume does while its text stays the same.
+type Use struct {
+	// Settled: its last repair has left nothing to do.
+	Settled bool
+	// Requests changes when it has had I/O. It is zero if that is not known.
+	Requests int64
+}
+
+// Differ reports whether a repair may have work that one with the other symptoms had not.
+func (s Symptoms) Differ(other Symptoms) bool {
+	s.Use = other.Use
+	return s != other
 }
 
 // Survey returns the symptoms of each volume that has a record or a mirror. It reads each kind of thing once, however
@@ -62,6 +78,7 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 	for m, found := range h.mirrors.Symptoms(links.Devices, links.Leg) {
 		v := layer.Volume{ID: m.String(), UID: m.UID}
 		s := all[v]
+		s.Use = Use{Settled: found.Settled, Requests: found.Requests}
 		if s.Text, s.Immediate = s.Text+found.Text, found.Diverged; found.CanFailOver {
 			s.Urgency = Failover
 		} else if found.Stalled {
