@@ -60,7 +60,7 @@ manager:
     # What the container requests.
     requests: {cpu: 20m, memory: 64Mi}
     # What the container may use at most.
-    limits: {memory: 256Mi}
+    limits: {memory: 512Mi}
   # The nodes on which the pods may run.
   nodeSelector: {}
   # The taints that the pods tolerate.

@@ -80,13 +80,13 @@ func TestMeasure(t *testing.T) {
 }
 
 // start runs the programs with that further environment and so many claimed drives. Attachments get keys,
-// as with the chart's defaults.
-func start(t *testing.T, drives int, env []string) *bench {
+// as with the chart's defaults. What managerEnv sets takes precedence in the manager.
+func start(t *testing.T, drives int, env []string, managerEnv ...string) *bench {
 	t.Helper()
 	// One agent stands for a whole cluster of them.
 	unlimited := []string{"--kube-api-qps=2000", "--kube-api-burst=2000"}
 	s := programs.Start(t, programs.Options{
-		Node: []string{"DISTORT_HELPER_DRIVES=" + strconv.Itoa(drives)}, Fsync: true, Keys: true, Env: env, ManagerEnv: env,
+		Node: []string{"DISTORT_HELPER_DRIVES=" + strconv.Itoa(drives)}, Fsync: true, Keys: true, Env: env, ManagerEnv: slices.Concat(env, managerEnv),
 		Flags: map[string][]string{programs.Agent: unlimited, programs.Manager: unlimited},
 	})
 	b := &bench{t: t, system: s, product: newDriver(s.CSI)}

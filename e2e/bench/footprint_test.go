@@ -40,13 +40,13 @@ func TestMeasureAnIdleNode(t *testing.T) {
 
 func TestMeasureMemoryWithAttachedVolumes(t *testing.T) {
 	skipUnlessMeasuring(t)
-	limit := chartsLimit(t)
-	b := start(t, statedFor/volumesPerDrive+1, []string{"GOMEMLIMIT=" + strconv.FormatInt(limit, 10)})
+	limits := chartsLimits(t)
+	b := start(t, statedFor/volumesPerDrive+1, []string{fmt.Sprint("GOMEMLIMIT=", limits[programs.CSI])}, fmt.Sprint("GOMEMLIMIT=", limits[programs.Manager]))
 	b.attached(statedFor)
 	mib := func(bytes int64) string { return fmt.Sprintf("%d MiB", bytes>>20) }
 	rows := [][]string{{"program", "while they are created", "while it starts again", "limit of the chart"}}
 	for _, program := range []string{programs.Manager, programs.CSI} {
-		filling := b.system.Usage(program).Peak
+		filling, limit := b.system.Usage(program).Peak, limits[program]
 		b.system.Restart(program)
 		b.attached(1) // which needs its caches filled
 		b.settle(10 * time.Second)
@@ -84,8 +84,8 @@ func persistentVolume(name, id string) *corev1.PersistentVolume {
 	}}
 }
 
-// chartsLimit is the lower of the default memory limits of manager and CSI controller, in bytes.
-func chartsLimit(t *testing.T) int64 {
+// chartsLimits are the default memory limits of manager and CSI controller, in bytes.
+func chartsLimits(t *testing.T) map[string]int64 {
 	root, err := repo.Root()
 	must(t, err)
 	text, err := os.ReadFile(filepath.Join(root, "charts", "distort", "values.yaml"))
@@ -94,7 +94,7 @@ func chartsLimit(t *testing.T) int64 {
 		Manager, CSIController struct{ Resources corev1.ResourceRequirements }
 	}
 	must(t, yaml.Unmarshal(text, &values))
-	return min(values.Manager.Resources.Limits.Memory().Value(), values.CSIController.Resources.Limits.Memory().Value())
+	return map[string]int64{programs.Manager: values.Manager.Resources.Limits.Memory().Value(), programs.CSI: values.CSIController.Resources.Limits.Memory().Value()}
 }
 
 func writeSection(t *testing.T, text string) {
