@@ -93,10 +93,18 @@ func runSuite(ctx context.Context, o Options, tests []Test) ([]Test, error) {
 	run := &suiteRun{Options: o, left: slices.Clone(tests), current: tests[0], begin: time.Now()}
 	if err := errors.Join(run.read(events), cmd.Wait()); err != nil {
 		// That covers a test binary that did not compile, or died.
-		run.left = slices.DeleteFunc(run.left, func(t Test) bool { return t == run.current })
+		run.left = slices.DeleteFunc(run.left, func(t Test) bool { return t == run.current || choosesTests(o.Flags) })
 		return run.left, errors.Join(&FailedError{Test: run.current, cause: err, messages: run.last.String()}, run.end(Failed))
 	}
 	return nil, nil
+}
+
+// choosesTests reports whether the flags override the list of tests. Another run would then begin with the failed one.
+func choosesTests(flags []string) bool {
+	return slices.ContainsFunc(flags, func(flag string) bool {
+		name, _, _ := strings.Cut(flag, "=")
+		return name == "-run" || name == "--run"
+	})
 }
 
 // suiteRun follows one go test.

@@ -81,6 +81,18 @@ func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
 	}
 }
 
+func TestATestThatAFlagChoosesFailsOnlyOnce(t *testing.T) {
+	t.Setenv("GOWORK", "off")
+	repo := checkout(t)
+	tests, err := Choose(repo, []string{"d", "e"})
+	Must(t, err)
+	ignore := func(Test, Outcome) error { return nil }
+	left, err := Run(t.Context(), Options{Repo: repo, Flags: []string{"-run", "Fails"}, Out: io.Discard, Err: io.Discard, Ended: ignore}, tests)
+	if got, want := fmt.Sprint(left), "[e/TestOne]"; err == nil || got != want {
+		t.Errorf("left are %s after %v, want %s after a failure", got, err, want)
+	}
+}
+
 func TestListsNameSuitesAndStepsThatExist(t *testing.T) {
 	catalogue, err := prepare.Catalogue("")
 	Must(t, err)
