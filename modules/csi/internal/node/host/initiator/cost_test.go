@@ -77,6 +77,42 @@ func TestSubsystemsAreListedOnlyAfterTheKernelHasAddedOne(t *testing.T) {
 	}
 }
 
+func TestAnObservationReadsOnlyWhatCanChange(t *testing.T) {
+	k, other := onKernel(t)
+	var added atomic.Bool
+	i := initiator.New(initiator.Options{Kernel: k, Sysfs: k.Sysfs(), Dev: k.Dev(), Added: func() bool { return added.Swap(false) }})
+	id := connectNumber(t, k, i, 0)
+	opens := initiator.CountOpens(k.Sysfs())
+	// observe compares with an initiator that remembers nothing.
+	observe := func(after string) (reads int64) {
+		t.Helper()
+		want := fmt.Sprint(other.Observe(id))
+		opens.Store(0)
+		if got := fmt.Sprint(i.Observe(id)); got != want {
+			t.Errorf("after %s: observed %s, want %s", after, got, want)
+		}
+		return opens.Load()
+	}
+	observe("the connect")
+	for _, state := range []string{"live", "connecting", "live"} {
+		must(t, k.SetState(id.NQN, state))
+		if reads := observe("the state " + state); reads != 2 {
+			t.Errorf("%d reads in the state %s, want those of state and size", reads, state)
+		}
+	}
+	device, _, err := i.Observe(id)
+	must(t, err)
+	sizes, err := filepath.Glob(filepath.Join(k.Sysfs(), "class", "nvme-subsystem", "*", device.Name, "size"))
+	must(t, err)
+	must(t, os.WriteFile(sizes[0], []byte("8\n"), 0o644))
+	observe("a new size")
+	must(t, other.Disconnect(t.Context(), id.NQN))
+	observe("a disconnect")
+	connectNumber(t, k, other, 0)
+	added.Store(true)
+	observe("a new connect")
+}
+
 func connectNumber(t *testing.T, k *initiatortest.Kernel, i *initiator.Initiator, n int) initiator.Identity {
 	v, to := exported(), target(portalA)
 	v.NQN, v.UUID = fmt.Sprintf("%s%04x", nqn1[:len(nqn1)-4], n), fmt.Sprintf("%08x%s", n, uuid1[8:])

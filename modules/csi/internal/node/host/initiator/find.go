@@ -53,29 +53,22 @@ func (i *Initiator) Find(ctx context.Context, id Identity) (_ Device, err error)
 
 // observe reads sysfs once. A *NotFoundError may go away by waiting.
 func (i *Initiator) observe(id Identity) (Device, []controller, error) {
-	dirs, err := i.sysfs.subsystems(id.NQN)
+	return i.observeBy(id, func(_ *listing, dir string) (contents, error) { return i.readContents(dir) })
+}
+
+func (i *Initiator) observeBy(id Identity, read func(l *listing, dir string) (contents, error)) (Device, []controller, error) {
+	l, err := i.sysfs.list()
 	if err != nil {
 		return Device{}, nil, fmt.Errorf("list subsystems: %w", err)
 	}
 	var controllers []controller
 	var seen []namespace
-	for _, dir := range dirs {
-		list, err := controllersIn(dir)
-		if err == nil {
-			err = i.withPortals(list)
-		}
+	for _, dir := range l.dirs[id.NQN] {
+		c, err := read(l, dir)
 		if err != nil {
-			return Device{}, nil, fmt.Errorf("list controllers of %s: %w", id.NQN, err)
+			return Device{}, nil, fmt.Errorf("list controllers and namespaces of %s: %w", id.NQN, err)
 		}
-		controllers = append(controllers, list...)
-		if len(list) == 0 {
-			continue // what is left of a subsystem, or a local one
-		}
-		all, err := namespaces(dir, list)
-		if err != nil {
-			return Device{}, nil, fmt.Errorf("list namespaces of %s: %w", id.NQN, err)
-		}
-		seen = append(seen, all...)
+		controllers, seen = append(controllers, c.controllers...), append(seen, c.namespaces...)
 	}
 	device, err := i.choose(id, controllers, seen)
 	return device, controllers, err

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 )
 
@@ -22,6 +23,8 @@ type listing struct {
 	dirs map[string][]string
 	// controllers is nil until they were asked for. Their states are those of that time.
 	controllers atomic.Pointer[[]controller]
+	// contents has those of the directories that were observed.
+	contents sync.Map
 }
 
 // subsystems lists the directories of the subsystem instances that this NQN covers,

@@ -26,7 +26,7 @@ func (p Path) String() string { return fmt.Sprintf("%s %s %s", p.Controller, p.P
 // says why (*NotFoundError, ErrAmbiguous); the paths are there nevertheless. It
 // sends nothing and cannot hang.
 func (i *Initiator) Observe(id Identity) (Device, []Path, error) {
-	device, controllers, err := i.observe(id)
+	device, controllers, err := i.observeBy(id, i.recallContents)
 	return device, pathsOf(controllers), err
 }
 

@@ -74,10 +74,10 @@ func (c controller) goingAway() bool {
 
 // namespace is one block device as sysfs shows it.
 type namespace struct {
-	identity Identity
-	name     string
-	number   Number
-	size     int64 // bytes
+	identity  Identity
+	name, dir string
+	number    Number
+	size      int64 // bytes
 	// controller is the only one that reaches the device, where the kernel was
 	// started with nvme_core.multipath=N; else empty.
 	controller string
@@ -238,7 +238,7 @@ func namespacesIn(dir, nqn, controller string) ([]namespace, error) {
 
 // readNamespace is false for what has no device node.
 func readNamespace(name, dir string) (namespace, bool, error) {
-	n := namespace{name: name}
+	n := namespace{name: name, dir: dir}
 	var dev, size, nsid, hidden string
 	for _, a := range []struct {
 		name string
@@ -257,16 +257,23 @@ func readNamespace(name, dir string) (namespace, bool, error) {
 	if n.number, err = blockdev.ParseNumber(dev); err != nil {
 		return namespace{}, false, err
 	}
-	const sectorSize = 512 // the unit of the attribute, whatever the device's block size
-	sectors, err := strconv.ParseInt(size, 10, 64)
-	if err != nil || sectors < 0 || sectors > (1<<63-1)/sectorSize {
-		return namespace{}, false, fmt.Errorf("size %q is not a number of sectors", size)
+	if n.size, err = parseSize(size); err != nil {
+		return namespace{}, false, err
 	}
-	n.size = sectors * sectorSize
 	id, err := strconv.ParseUint(nsid, 10, 32)
 	if err != nil {
 		return namespace{}, false, fmt.Errorf("nsid %q is not a number", nsid)
 	}
 	n.identity.NSID = uint32(id)
 	return n, true, nil
+}
+
+// parseSize returns the bytes of the attribute size.
+func parseSize(text string) (int64, error) {
+	const sectorSize = 512 // the unit of the attribute, whatever the device's block size
+	sectors, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || sectors < 0 || sectors > (1<<63-1)/sectorSize {
+		return 0, fmt.Errorf("size %q is not a number of sectors", text)
+	}
+	return sectors * sectorSize, nil
 }
