@@ -5,6 +5,7 @@ import (
 	"maps"
 	"sync"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -56,10 +57,14 @@ func (p *Polled) Read(path string) (string, error) {
 	return text, nil
 }
 
+// readFromStart keeps the call from Go's scheduler, which on a busy node would hand the processor to another thread.
 func readFromStart(fd int) (string, error) {
 	var buffer [512]byte
-	n, err := unix.Pread(fd, buffer[:], 0)
-	return string(buffer[:max(n, 0)]), err
+	n, _, errno := unix.RawSyscall6(unix.SYS_PREAD64, uintptr(fd), uintptr(unsafe.Pointer(&buffer)), uintptr(len(buffer)), 0, 0, 0)
+	if errno != 0 {
+		return "", errno
+	}
+	return string(buffer[:n]), nil
 }
 
 // sweep closes the files that nobody reads any more.

@@ -82,22 +82,35 @@ func request(control int, command uintptr, name string, header unix.DmIoctl, dat
 		*answer = header
 		answer.Data_size = uint32(size)
 		copy(buffer[unix.SizeofDmIoctl:], data)
-		call := func() error {
-			if _, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(control), command, uintptr(unsafe.Pointer(answer))); errno != 0 {
-				return errno
-			}
-			return nil
-		}
-		var err error
-		if command == unix.DM_DEV_SUSPEND {
-			err = detach.WithoutSignals(call) // one would end the wait for I/O
-		} else {
-			err = call()
-		}
+		err := call(control, command, answer)
 		if err != nil || answer.Flags&unix.DM_BUFFER_FULL_FLAG == 0 {
 			return *answer, buffer[min(answer.Data_start, answer.Data_size):answer.Data_size], err
 		}
 	}
+}
+
+// call makes the system call. The header is followed by its data.
+func call(control int, command uintptr, header *unix.DmIoctl) error {
+	waiting := func() error {
+		_, _, errno := unix.Syscall(unix.SYS_IOCTL, uintptr(control), command, uintptr(unsafe.Pointer(header)))
+		return errorOf(errno)
+	}
+	switch command {
+	case unix.DM_DEV_SUSPEND:
+		return detach.WithoutSignals(waiting) // one would end the wait for I/O
+	case unix.DM_TABLE_STATUS:
+		// It waits for nothing. On a busy node Go's scheduler would hand the processor to another thread all the same.
+		_, _, errno := unix.RawSyscall(unix.SYS_IOCTL, uintptr(control), command, uintptr(unsafe.Pointer(header)))
+		return errorOf(errno)
+	}
+	return waiting()
+}
+
+func errorOf(errno unix.Errno) error {
+	if errno == 0 {
+		return nil
+	}
+	return errno
 }
 
 func (l *Linux) read(name string) (Device, error) {
