@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
@@ -161,16 +163,22 @@ func (v *volume) save(s *state) (err error) {
 
 func writeState(path string, s *state) error {
 	text, err := json.Marshal(s)
-	if err == nil {
-		err = os.MkdirAll(filepath.Dir(path), 0o700)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		err = os.WriteFile(path+".new", text, 0o600)
+	aside := path + ".new"
+	if err = os.WriteFile(aside, text, 0o600); errors.Is(err, fs.ErrNotExist) {
+		err = errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(aside, text, 0o600))
 	}
 	if err != nil {
 		return err
 	}
-	return os.Rename(path+".new", path)
+	// ext4 begins to write a file to the disk when a rename replaces another, but not for an exchange.
+	if unix.Renameat2(unix.AT_FDCWD, aside, unix.AT_FDCWD, path, unix.RENAME_EXCHANGE) != nil {
+		return os.Rename(aside, path)
+	}
+	_ = os.Remove(aside) // or the next save overwrites it
+	return nil
 }
 
 // change saves what do makes of a copy of the state.
