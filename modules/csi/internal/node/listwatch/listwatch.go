@@ -20,6 +20,7 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/managedfields"
 )
 
 type object[T any] interface {
@@ -39,6 +40,7 @@ func Attachments(config *rest.Config, scheme *runtime.Scheme, namespace, node st
 
 func selected[T any, P object[T]](config *rest.Config, scheme *runtime.Scheme, namespace, resource string, by fields.Set) (*toolscache.ListWatch, error) {
 	config = rest.CopyConfig(config)
+	config.Wrap(managedfields.Drop)
 	config.APIPath, config.GroupVersion, config.ContentType = "/apis", &v1alpha1.GroupVersion, runtime.ContentTypeJSON
 	config.NegotiatedSerializer = serializer.NewCodecFactory(scheme).WithoutConversion()
 	api, err := rest.RESTClientFor(config)

@@ -53,6 +53,9 @@ func TestANodeGetsItsOwnObjectsAndTheServersErrors(t *testing.T) {
 	if e := first(""); len(listed) != 1 || e.Type != watch.Added || !reflect.DeepEqual(e.Object, &listed[0]) {
 		t.Errorf("listed %d, and watched %s", len(listed), e.Type)
 	}
+	if len(listed[0].ManagedFields) > 0 {
+		t.Errorf("the managed fields were decoded: %v", listed[0].ManagedFields)
+	}
 	if e := first("1"); e.Type != watch.Error || !apierrors.IsResourceExpired(apierrors.FromObject(e.Object)) {
 		t.Errorf("from a version that is too old: %+v", e)
 	}

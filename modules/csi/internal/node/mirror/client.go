@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/managedfields"
 )
 
 // Client implements Objects.
@@ -39,8 +40,9 @@ func NewClient(config *rest.Config, scheme *runtime.Scheme, namespace, nodeID st
 	connections := connrotation.NewDialer(dial)
 	config.Dial, c.closeAll = connections.DialContext, connections.CloseAll
 	var err error
-	if c.client, err = client.New(config, client.Options{Scheme: scheme}); err == nil {
-		c.held, err = newHeld(config, scheme, nodeID)
+	if c.held, err = newHeld(config, scheme, nodeID); err == nil {
+		config.Wrap(managedfields.Drop)
+		c.client, err = client.New(config, client.Options{Scheme: scheme})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("client for VolumeMirrors: %w", err)
@@ -64,7 +66,6 @@ func (c *Client) Get(ctx context.Context, h handle.Handle) (*v1alpha1.VolumeMirr
 // Update implements Objects.
 func (c *Client) Update(ctx context.Context, m *v1alpha1.VolumeMirror) error {
 	m.Summarize()
-	m.ManagedFields = nil // the API server keeps its own
 	if err := c.request(ctx, func(ctx context.Context) error { return c.client.Status().Update(ctx, m) }); err != nil {
 		return fmt.Errorf("write the status of VolumeMirror %s: %w", m.Name, err)
 	}

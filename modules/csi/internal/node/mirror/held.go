@@ -6,7 +6,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -21,8 +20,7 @@ func newHeld(config *rest.Config, scheme *runtime.Scheme, nodeID string) (*held,
 	if err != nil {
 		return nil, err
 	}
-	informer := toolscache.NewSharedInformer(source, &v1alpha1.VolumeMirror{}, 0)
-	return &held{informer}, informer.SetTransform(cache.TransformStripManagedFields())
+	return &held{toolscache.NewSharedInformer(source, &v1alpha1.VolumeMirror{}, 0)}, nil
 }
 
 // Watch returns at once. It keeps Held current until ctx ends, and calls changed after each change.
