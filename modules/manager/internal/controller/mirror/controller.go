@@ -45,6 +45,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err == nil && p == nil {
 		err = r.evacuate(ctx, request.Name)
 	} else if err == nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
+		if wait, err := r.untilFailoversEnd(ctx, base); wait > 0 || err != nil {
+			return ctrl.Result{RequeueAfter: wait}, err
+		}
 		if p, base, err = r.decide(ctx, r.Live, request.Name); err == nil && p != nil {
 			err = r.carryOut(telemetry.Log(ctx, base), p, base)
 		}
