@@ -145,9 +145,13 @@ func (s *state) clone() *state {
 
 func (v *volume) file() string { return filepath.Join(v.Dir, v.UID+".json") }
 
+// asideSuffix ends the name under which a state is written before it replaces the last one.
+const asideSuffix = ".new"
+
 // save replaces the state; nil removes it. The file is not synced, since the devices do not outlive a crash either.
 func (v *volume) save(s *state) (err error) {
 	if s == nil {
+		_ = os.Remove(v.file() + asideSuffix) // a kill may have left it
 		if err = os.Remove(v.file()); errors.Is(err, fs.ErrNotExist) {
 			err = nil
 		}
@@ -166,7 +170,7 @@ func writeState(path string, s *state) error {
 	if err != nil {
 		return err
 	}
-	aside := path + ".new"
+	aside := path + asideSuffix
 	if err = os.WriteFile(aside, text, 0o600); errors.Is(err, fs.ErrNotExist) {
 		err = errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(aside, text, 0o600))
 	}

@@ -46,6 +46,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		err = r.evacuate(ctx, request.Name)
 	} else if err == nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
 		if wait, err := r.untilFailoversEnd(ctx, base); wait > 0 || err != nil {
+			r.noteRebuild(request.Name, &plan{VolumeMirror: base})
 			return ctrl.Result{RequeueAfter: wait}, err
 		}
 		if p, base, err = r.decide(ctx, r.Live, request.Name); err == nil && p != nil {

@@ -21,9 +21,9 @@ func TestRebuildsWaitForTheFailoversOfTheirHolder(t *testing.T) {
 		return &v1alpha1.VolumeMirror{
 			ObjectMeta: metav1.ObjectMeta{Name: name},
 			Spec:       v1alpha1.VolumeMirrorSpec{Replicas: 2, MinCurrentReplicas: 1, Partition: &v1alpha1.NVMePartitionSpec{}},
-			Status: v1alpha1.VolumeMirrorStatus{Holder: &v1alpha1.MirrorHolder{NodeID: "holder", Published: true}, Replicas: []v1alpha1.Replica{
-				{Name: "first", Node: "lost", State: v1alpha1.ReplicaCurrent, AttachmentID: "1"},
-				{Name: "second", Node: "alive", State: v1alpha1.ReplicaCurrent, AttachmentID: "2"},
+			Status: v1alpha1.VolumeMirrorStatus{Holder: &v1alpha1.MirrorHolder{NodeID: "holder", Published: true}, Open: true, Replicas: []v1alpha1.Replica{
+				{Name: "first", Node: "lost", State: v1alpha1.ReplicaCurrent, AttachmentID: "1", Granted: true},
+				{Name: "second", Node: "alive", State: v1alpha1.ReplicaCurrent, AttachmentID: "2", Granted: true},
 			}},
 		}
 	}
@@ -35,13 +35,20 @@ func TestRebuildsWaitForTheFailoversOfTheirHolder(t *testing.T) {
 		change func(m, other *v1alpha1.VolumeMirror)
 		want   time.Duration
 	}{
-		"another volume may follow":     {func(_, _ *v1alpha1.VolumeMirror) {}, own},
-		"it has followed":               {func(_, other *v1alpha1.VolumeMirror) { giveUp(other, 0) }, failoverTime},
-		"none has followed":             {func(m, _ *v1alpha1.VolumeMirror) { giveUp(m, failoverTime) }, 0},
-		"the other has another holder":  {func(_, other *v1alpha1.VolumeMirror) { other.Status.Holder.NodeID = "other" }, 0},
-		"the other is on other nodes":   {func(_, other *v1alpha1.VolumeMirror) { other.Status.Replicas[0].Node = "third" }, 0},
-		"pods wait for the rebuild":     {func(m, _ *v1alpha1.VolumeMirror) { m.Spec.MinCurrentReplicas = 2 }, 0},
-		"the volume is being detached":  {func(m, _ *v1alpha1.VolumeMirror) { m.Status.Holder.Releasing = true }, 0},
+		"another volume may follow":    {func(_, _ *v1alpha1.VolumeMirror) {}, own},
+		"it has followed":              {func(_, other *v1alpha1.VolumeMirror) { giveUp(other, 0) }, failoverTime},
+		"none has followed":            {func(m, _ *v1alpha1.VolumeMirror) { giveUp(m, failoverTime) }, 0},
+		"the other has another holder": {func(_, other *v1alpha1.VolumeMirror) { other.Status.Holder.NodeID = "other" }, 0},
+		"the other is on other nodes":  {func(_, other *v1alpha1.VolumeMirror) { other.Status.Replicas[0].Node = "third" }, 0},
+		"pods wait for the rebuild":    {func(m, _ *v1alpha1.VolumeMirror) { m.Spec.MinCurrentReplicas = 2 }, 0},
+		"the volume is being detached": {func(m, _ *v1alpha1.VolumeMirror) { m.Status.Holder.Releasing = true }, 0},
+		"a pod is starting":            {func(m, _ *v1alpha1.VolumeMirror) { m.SetHolder(m.Status.Holder, now) }, 0},
+		"it is not staged yet":         {func(m, _ *v1alpha1.VolumeMirror) { m.Status.Open = false }, 0},
+		"one of three is late": {func(m, other *v1alpha1.VolumeMirror) {
+			giveUp(m, nextFailoverTime)
+			giveUp(other, nextFailoverTime-time.Second)
+			other.Status.Replicas[1].Node = "lost"
+		}, time.Second},
 		"a migration has ended":         {func(m, _ *v1alpha1.VolumeMirror) { m.Status.Replicas[0].Leaving = true }, 0},
 		"the holder's clock is far off": {func(m, _ *v1alpha1.VolumeMirror) { giveUp(m, -time.Hour) }, 0},
 	} {
