@@ -102,7 +102,8 @@ agent:
   rdmaPort: 4421
   # The port of NVMe/TCP targets with TLS.
   tlsPort: 4422
-  # The node's folder for its key, which must survive a reboot. Empty: the node does not authenticate.
+  # The node's folder for its key, the history of its volumes and the note of an orderly shutdown. It must
+  # survive a reboot. Empty: the node does not authenticate, keeps no history, and takes every reboot for a crash.
   stateDir: /var/lib/distort/state
   # The node's port for probes, on the loopback address only.
   healthPort: 9811
@@ -250,7 +251,7 @@ csiNode:
   # The node's /run. The driver marks its mounts as _netdev in mount/utab, and installs a rule in
   # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Empty does neither.
   runDir: /run
-  # Load nvme-tcp, nvme-rdma, dm-crypt, dm-multipath and dm-round-robin at start.
+  # Load nvme-fabrics, nvme-tcp, nvme-rdma, dm-crypt, dm-multipath, dm-round-robin, dm-mirror and loop at start.
   loadModules: true
   resources:
     # What the container requests. The CPU request is its share beside busy pods, which failovers depend on.

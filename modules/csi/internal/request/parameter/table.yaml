@@ -12,7 +12,7 @@
   values: [[partition], [lvm, lvm-linear], [lvm-thin, lvmthin, lvm_thin, thin-lvm], [lvol]]
   backends: [kernel, spdk]
   text: >-
-    How a drive is divided. With `kernel`: `partition`, the default; `lvm`, whose volumes can always expand; or
+    How a drive is divided. With `kernel`: `partition`, the default; `lvm`, whose volumes expand into any free space of their drive; or
     `lvm-thin`, which adds snapshots and clones. See [LVM](../operations/lvm.md). With `spdk`, `partition` and `lvol`
     both mean its logical volumes.
 - name: transport
@@ -33,7 +33,7 @@
   text: Options of mkfs.ext4 or mkfs.xfs; see [mount and mkfs options](../operations/mount-options.md).
 - name: check-filesystem
   type: boolean
-  text: Checks the filesystem before a node mounts it. A damaged one is refused, never repaired.
+  text: Checks the filesystem before a node mounts it. It is refused if it is still damaged after the [safe repairs](../operations/outages.md#repair-a-damaged-filesystem).
 
 - name: authentication
   aliases: [auth]
@@ -79,7 +79,7 @@
 - name: keep-together-by-label
   aliases: [keep-together-by-labels, keep-together-by]
   type: text
-  text: Keys of labels, separated by commas. Claims of a namespace with the same values get one pool or drive, as a group snapshot needs.
+  text: Keys of labels, separated by commas. Claims of a namespace with the same values get one pool or drive. A group snapshot within one ZFS pool pauses no writes.
 - name: prefer-pod-node
   type: boolean
   text: "Prefers the node of the claim's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
@@ -101,7 +101,7 @@
 
 - name: ctrl-loss-tmo
   type: seconds
-  text: How long the kernel tries to reconnect, -1 to 86400; -1, the default, is for ever.
+  text: How long the kernel tries to reconnect, -1 to 86400; -1, the default, is for ever. A class with replicas must keep the default.
 - name: reconnect-delay
   type: seconds
   text: The time between two attempts, 1 to 3600; default 10.
@@ -110,7 +110,7 @@
   text: After how long without an answer a connection is lost, 1 to 3600; default the kernel's.
 - name: fast-io-fail-tmo
   type: seconds
-  text: After how long without a connection I/O fails, -1 to 86400 and not above `ctrl-loss-tmo`; -1, the default, is never.
+  text: After how long without a connection I/O fails, -1 to 86400 and not above `ctrl-loss-tmo`; -1, the default, is never. A class with replicas must keep the default.
 - name: nr-io-queues
   type: integer
   text: Queues of a connection, 1 to 1024; default one for each CPU, up to 8.
