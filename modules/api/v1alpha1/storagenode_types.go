@@ -35,6 +35,14 @@ const (
 // or CapacityAccountingFailed. Written by distort-agent.
 const ConditionPoolsAvailable = "PoolsAvailable"
 
+// Condition PoolsHealthy of a StorageNode is false while a declared pool has lost redundancy, and absent otherwise.
+// Such a pool keeps serving, and takes new volumes only when no healthy one can. Written by distort-agent.
+const (
+	ConditionPoolsHealthy = "PoolsHealthy"
+	// ReasonPoolDegraded: ZFS reports the pool as DEGRADED. The message names it.
+	ReasonPoolDegraded = "PoolDegraded"
+)
+
 // Condition ZFSCompatible of a StorageNode: the agent's ZFS programs suit the node's kernel
 // module. Only a node where they may not has it; its pools are used all the same. Written by
 // distort-agent.
@@ -128,6 +136,9 @@ type PoolStatus struct {
 	// Ready is true when volumes can be placed on the pool.
 	// +optional
 	Ready bool `json:"ready,omitempty"`
+	// Degraded is true while ZFS reports that the pool works with a missing or failing disk.
+	// +optional
+	Degraded bool `json:"degraded,omitempty"`
 	// InUse is true while the pool holds a Volume.
 	// +optional
 	InUse bool `json:"inUse,omitempty"`
@@ -214,7 +225,7 @@ type StorageNodeStatus struct {
 	// +listType=set
 	// +optional
 	MissingPools []PoolGUID `json:"missingPools,omitempty"`
-	// Conditions are Ready, PoolsAvailable, Audited, ZFSCompatible and ThinPoolHealthy.
+	// Conditions are Ready, PoolsAvailable, PoolsHealthy, Audited, ZFSCompatible and ThinPoolHealthy.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

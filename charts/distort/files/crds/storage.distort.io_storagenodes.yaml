@@ -120,8 +120,8 @@ spec:
             description: StorageNodeStatus is written by distort-agent, but for Reservations.
             properties:
               conditions:
-                description: Conditions are Ready, PoolsAvailable, Audited, ZFSCompatible
-                  and ThinPoolHealthy.
+                description: Conditions are Ready, PoolsAvailable, PoolsHealthy, Audited,
+                  ZFSCompatible and ThinPoolHealthy.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -326,6 +326,10 @@ spec:
                       description: CapacityObservedAt is when the sample was taken.
                       format: date-time
                       type: string
+                    degraded:
+                      description: Degraded is true while ZFS reports that the pool
+                        works with a missing or failing disk.
+                      type: boolean
                     freeBytes:
                       description: FreeBytes is the sampled free space, less what
                         thin volumes still count for.
