@@ -160,7 +160,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.ShutdownMarker, "shutdown-marker", o.ShutdownMarker, "file that exists while the node goes down, at which volatile write caches are flushed (DISTORT_SHUTDOWN_MARKER)")
 	flags.BoolVar(&o.NoWriteCounters, "no-write-counters", false, "do not count the writes to replicas; they are then compared as a whole after a crash of their pod's node")
 	flags.BoolVar(&o.KeepWriteCaches, "keep-write-caches", o.KeepWriteCaches, "leave the write caches of drives and zvols on; their pods must then be restarted after a power loss (DISTORT_KEEP_WRITE_CACHES)")
-	flags.StringVar(&o.StateDir, "state-dir", o.StateDir, "folder of the node's key, which must survive a reboot; without it hosts are not authenticated (DISTORT_STATE_DIR)")
+	flags.StringVar(&o.StateDir, "state-dir", o.StateDir, "folder of the node's key, history and note of an orderly shutdown, which must survive a reboot; without it hosts are not authenticated (DISTORT_STATE_DIR)")
 	flags.StringSliceVar(&o.SharedSerials, "shared-serials", nil, "serial numbers that several NVMe drives have, with * for any text; those drives are identified by node and PCI address")
 	flags.StringSliceVar(&o.DeviceDeny, "device-deny", o.DeviceDeny, "drive that is never touched, by serial number or PCI address; may be given again")
 	flags.StringSliceVar(&o.BlockDevices, "block-devices", o.BlockDevices, "further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and SATA/SCSI disks; comma-separated or given again")

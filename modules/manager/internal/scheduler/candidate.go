@@ -73,6 +73,8 @@ type Candidate struct {
 	Blank bool
 	// Busy is true for a drive with so many volumes that a blank one should be opened.
 	Busy bool
+	// Degraded is true for a pool that has lost redundancy.
+	Degraded bool
 	Store
 }
 

@@ -198,10 +198,15 @@ func TestRulesOfDrives(t *testing.T) {
 func TestRulesOfPools(t *testing.T) {
 	run(t, v1alpha1.KindVolume, map[string]testCase{
 		"its drives are broken": {func(s *scene) { s.a.DriveRefusal = eligibility.InventoryIncomplete }, "a1"},
-		"a little ahead":        {func(s *scene) { s.a.Sampled = now.Add(30 * time.Second) }, "a1"},
-		"from the future":       {func(s *scene) { s.all(func(n *Node) { n.Sampled = now.Add(31 * time.Second) }) }, "4 storage node's clock ahead"},
-		"another name":          {func(s *scene) { s.class(func(c *ClassSpec) { c.Pool = "other" }) }, "4 pool of another name"},
-		"no more reservations":  {func(s *scene) { s.a.candidates[0].Store.(*Pool).Full, s.Size = true, 9*unit }, "3 insufficient space, 1 too many new volumes"},
+		"degraded":              {func(s *scene) { s.a.candidates[0].Degraded = true }, "a2"},
+		"degraded beside a cordoned node": {func(s *scene) {
+			s.a.candidates[0].Degraded, s.a.candidates[1].Degraded, s.b.Unschedulable = true, true, true
+		}, "b1"},
+		"only a degraded one has space": {func(s *scene) { s.a.candidates[0].Degraded, s.Size = true, 9*unit }, "a1"},
+		"a little ahead":                {func(s *scene) { s.a.Sampled = now.Add(30 * time.Second) }, "a1"},
+		"from the future":               {func(s *scene) { s.all(func(n *Node) { n.Sampled = now.Add(31 * time.Second) }) }, "4 storage node's clock ahead"},
+		"another name":                  {func(s *scene) { s.class(func(c *ClassSpec) { c.Pool = "other" }) }, "4 pool of another name"},
+		"no more reservations":          {func(s *scene) { s.a.candidates[0].Store.(*Pool).Full, s.Size = true, 9*unit }, "3 insufficient space, 1 too many new volumes"},
 	})
 }
 

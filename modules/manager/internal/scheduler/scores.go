@@ -11,6 +11,7 @@ var scores = [...]struct {
 	scope scope
 	cost  func(*Request, *Node, *Candidate) int64
 }{
+	{perClass, degraded},
 	{perNode, unschedulable},
 	{perNode, networkDomain},
 	{perNode, onReplacedNode},
@@ -30,6 +31,8 @@ func costIf(bad bool) int64 {
 	}
 	return 0
 }
+
+func degraded(_ *Request, _ *Node, c *Candidate) int64 { return costIf(c.Degraded) }
 
 func unschedulable(_ *Request, n *Node, _ *Candidate) int64 { return costIf(n.Unschedulable) }
 

@@ -43,6 +43,7 @@ type observation struct {
 // poolObservation is one pool of the node.
 type poolObservation struct {
 	name       string
+	degraded   bool
 	space      *zfs.Space // nil when no sample could be taken
 	generation int64
 }
@@ -167,7 +168,7 @@ func (r *Reporter) observePool(ctx context.Context, n *v1alpha1.StorageNode, s *
 			s.awaited = true
 		}
 	}
-	seen := poolObservation{name: p.Name, generation: r.begin(guid, published, volumes)}
+	seen := poolObservation{name: p.Name, degraded: p.Degraded(), generation: r.begin(guid, published, volumes)}
 	err := r.ZFS.Check(ctx, p)
 	switch {
 	case err != nil:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -14,6 +15,23 @@ import (
 	"github.com/distort-io/distort/modules/api/capacity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
+
+func TestADegradedPoolIsReportedUntilItIsOnline(t *testing.T) {
+	w := scenario.NewWorld(t)
+	scenario.WithPool(w)
+	for _, health := range []string{"ONLINE", "DEGRADED", "ONLINE"} {
+		w.Node.Pools.SetHealth("tank", health)
+		w.Boot().MustSettle()
+		status, degraded := w.StorageNode().Status, health == "DEGRADED"
+		c := meta.FindStatusCondition(status.Conditions, v1alpha1.ConditionPoolsHealthy)
+		if p := status.Pools[0]; !p.Ready || p.Degraded != degraded || (c != nil) != degraded {
+			t.Fatalf("a pool that is %s is reported as %+v, with the condition %+v", health, p, c)
+		}
+		if degraded && (c.Status != metav1.ConditionFalse || c.Reason != v1alpha1.ReasonPoolDegraded || !strings.Contains(c.Message, "pool tank")) {
+			t.Errorf("the condition is %+v", c)
+		}
+	}
+}
 
 func TestStorageNodeSaysWhyItIsNotReady(t *testing.T) {
 	node := func(w *scenario.World) *corev1.Node {

@@ -48,6 +48,7 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 			Message: s.skew, ObservedGeneration: have.Generation,
 		})
 	}
+	setPoolHealth(&st, have.Generation)
 	setThinHealth(&st, s, have.Generation)
 	st.Orphans, st.MissingPools = nil, nil
 	for _, guid := range have.Spec.AuthoritativePoolGUIDs {
@@ -64,6 +65,24 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 	return st
 }
 
+// setPoolHealth names the pools that are degraded. One that could not be read keeps its last state.
+func setPoolHealth(st *v1alpha1.StorageNodeStatus, generation int64) {
+	var degraded []string
+	for _, p := range st.Pools {
+		if p.Degraded {
+			degraded = append(degraded, "pool "+p.Name+" is DEGRADED")
+		}
+	}
+	if len(degraded) == 0 {
+		meta.RemoveStatusCondition(&st.Conditions, v1alpha1.ConditionPoolsHealthy)
+		return
+	}
+	meta.SetStatusCondition(&st.Conditions, metav1.Condition{
+		Type: v1alpha1.ConditionPoolsHealthy, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonPoolDegraded,
+		Message: strings.Join(degraded, "; ") + "; zpool status on the node names the disk", ObservedGeneration: generation,
+	})
+}
+
 // pools are the declared pools in their order. One that could not be sampled keeps
 // its last sample, so that its generation never goes back.
 func (r *Reporter) pools(have *v1alpha1.StorageNode, s *observation, ready bool) []v1alpha1.PoolStatus {
@@ -77,7 +96,7 @@ func (r *Reporter) pools(have *v1alpha1.StorageNode, s *observation, ready bool)
 		}
 		p.Ready, p.InUse = false, s.inUse[guid]
 		if seen, there := s.pools[guid]; there {
-			p.Name = seen.name
+			p.Name, p.Degraded = seen.name, seen.degraded
 			if seen.space != nil {
 				// A few blocks more or less are no news.
 				p.FreeBytes, p.Thin = seen.space.FreeBytes/capacity.Unit*capacity.Unit, seen.space.Thin

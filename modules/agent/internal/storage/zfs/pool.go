@@ -30,7 +30,10 @@ type Pool struct {
 }
 
 // Online reports whether ZFS calls the pool usable.
-func (p Pool) Online() bool { return p.Health == "ONLINE" || p.Health == "DEGRADED" }
+func (p Pool) Online() bool { return p.Health == "ONLINE" || p.Degraded() }
+
+// Degraded reports whether the pool works with a missing or failing disk.
+func (p Pool) Degraded() bool { return p.Health == "DEGRADED" }
 
 // Usable says why nothing can be changed on the pool, as far as ZFS knows.
 func (p Pool) Usable() error {

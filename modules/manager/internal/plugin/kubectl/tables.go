@@ -119,7 +119,9 @@ func volumeRow(branch string, v overview.Volume) []cell {
 
 func poolRow(branch string, pool overview.Pool) []cell {
 	status := cell{"NotReady", bad}
-	if pool.Ready {
+	if pool.Ready && pool.Degraded {
+		status = cell{"Ready,Degraded", busy}
+	} else if pool.Ready {
 		status = cell{"Ready", good}
 	}
 	return row(branch+"pool "+pool.Name, status, "", "zfs", pool.Space)

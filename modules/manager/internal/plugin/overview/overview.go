@@ -82,6 +82,8 @@ type Pool struct {
 	// Space is that of its volumes, and what is left; what others keep there is not in it.
 	Space
 	Thin *v1alpha1.PoolThinStatus `json:"thin,omitempty"`
+	// Degraded is true for a pool that has lost redundancy.
+	Degraded bool `json:"degraded,omitempty"`
 }
 
 // Volume is what is placed on a drive or pool.
@@ -160,7 +162,7 @@ func describeOwner(i *gather.Inventory, n *Node, owner *v1alpha1.StorageNode) {
 		n.State = v1alpha1.ReasonDisabled
 	}
 	for _, p := range owner.Status.Pools {
-		pool := Pool{Name: p.Name, GUID: string(p.GUID), Ready: p.Ready, Thin: p.Thin, Space: Space{Free: eligibility.Unreserved(owner, &p)}}
+		pool := Pool{Name: p.Name, GUID: string(p.GUID), Ready: p.Ready, Degraded: p.Degraded, Thin: p.Thin, Space: Space{Free: eligibility.Unreserved(owner, &p)}}
 		for j := range i.Pooled {
 			if v := &i.Pooled[j]; v.Spec.OwnerNode == owner.Name && v.Spec.PoolGUID == p.GUID {
 				bytes := max(v.GetSize(), v.GetActualSize())

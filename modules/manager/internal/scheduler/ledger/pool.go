@@ -79,7 +79,7 @@ func (b poolBook) describe(l *Ledger, holds []*hold) (all []*scheduler.Candidate
 	for _, at := range b.locations() {
 		sample := b.sample(at.Pool)
 		all = append(all, &scheduler.Candidate{
-			Location: at, Name: string(at.Pool), Refusal: eligibility.Pool(b.owner, sample, len(l.medium(at).accounts) > 1),
+			Location: at, Name: string(at.Pool), Degraded: sample.Degraded, Refusal: eligibility.Pool(b.owner, sample, len(l.medium(at).accounts) > 1),
 			Store: &scheduler.Pool{
 				Name: sample.Name, FreeBytes: max(0, sample.FreeBytes-taken[at.Pool]),
 				OvercommitRatio: eligibility.Overcommit(sample, true), Full: len(reservations) >= v1alpha1.MaxReservations,
