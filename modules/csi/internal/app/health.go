@@ -10,8 +10,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
+	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 // readiness is what must be true before the program counts as ready.
@@ -73,8 +76,12 @@ func (p *parts) serveHTTP(ctx context.Context, o Options) error {
 	probes := http.NewServeMux()
 	probes.HandleFunc("/healthz", answerOK)
 	probes.Handle("/readyz", p.ready)
+	// kubectl distort top reads these through a forwarded port, so it works where metrics are not served.
+	volumes := prometheus.NewRegistry()
+	volumes.MustRegister(metrics.Volumes)
+	probes.Handle("/metrics/volumes", promhttp.HandlerFor(volumes, promhttp.HandlerOpts{}))
 	samples := http.NewServeMux()
-	samples.Handle("/metrics", promhttp.HandlerFor(metrics.Registry, promhttp.HandlerOpts{}))
+	samples.Handle("/metrics", promhttp.HandlerFor(ctrlmetrics.Registry, promhttp.HandlerOpts{}))
 	for _, s := range []struct {
 		address string
 		handler http.Handler

@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsstat"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
@@ -40,6 +41,8 @@ type Host struct {
 	Quiesce quiesce.Kernel
 	// NetworkMounts is nil without --run-dir.
 	NetworkMounts stack.NetworkMounts
+	// NFSStatistics may be nil.
+	NFSStatistics stack.NFSStatistics
 	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
 	Prepare func(ctx context.Context) (mapper bool)
 	Keyring nodekey.Keyring
@@ -80,6 +83,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Disks:       mirror.LinuxDisks{},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
+		NFSStatistics:    nfsstat.Read,
 		WatchConnections: watchConnections,
 		CanAuthenticate:  initiator.CanAuthenticate,
 		Commands:         command.Exec{},

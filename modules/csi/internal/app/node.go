@@ -97,7 +97,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	})
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
-		Records: host.Records, NetworkMounts: host.NetworkMounts, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
+		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
 	if err != nil {
@@ -111,6 +111,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	}
 	p.node = server
 	metrics.Paths(server.PathStates)
+	metrics.Volumes.SetSource(stacks.Statistics)
 	watch := func(events func(context.Context, func()) error) {
 		if err := events(ctx, alarm.Ring); err != nil {
 			log.Error(err, "some faults of volumes are noticed only after seconds")

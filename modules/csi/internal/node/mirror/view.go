@@ -86,3 +86,20 @@ func (m *Mirrors) ReportFailure(ctx context.Context, h handle.Handle, holder, me
 		return m.Objects.Update(ctx, o)
 	})
 }
+
+// Devices returns the device that pods use, and the queues below it by the names of their replicas. The device is zero if the
+// volume has none.
+func (m *Mirrors) Devices(h handle.Handle) (top devmapper.Device, queues map[string]devmapper.Device, err error) {
+	s := m.stateOf(h)
+	if !s.open() {
+		return top, nil, nil
+	}
+	queues = map[string]devmapper.Device{}
+	for _, leg := range s.active() {
+		if queues[leg.Name], err = m.Links.Queue(leg); err != nil {
+			return top, nil, err
+		}
+	}
+	top, err = m.device(s.top())
+	return top, queues, err
+}

@@ -51,6 +51,8 @@ type Options struct {
 	Recorder formatonce.Recorder
 	// NetworkMounts may be nil.
 	NetworkMounts NetworkMounts
+	// NFSStatistics may be nil.
+	NFSStatistics NFSStatistics
 	// Keys may be zero: the node then connects to no target that demands authentication.
 	Keys link.Keys
 	// Mirrors has what replicated volumes need besides. Without its Objects, none can be staged.

@@ -26,7 +26,7 @@ var (
 	})
 )
 
-func init() { ctrlmetrics.Registry.MustRegister(calls, mounted, paths) }
+func init() { ctrlmetrics.Registry.MustRegister(calls, mounted, paths, Volumes) }
 
 // Calls counts and times calls.
 func Calls() grpc.UnaryServerInterceptor {

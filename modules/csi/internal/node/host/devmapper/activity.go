@@ -18,6 +18,8 @@ type Activity struct {
 	// Waited is the sum of the times that the reads and writes took.
 	Waited   time.Duration
 	InFlight int64
+	// ReadTime is the part of Waited that the reads took.
+	ReadTime time.Duration
 }
 
 // Activity implements Mapper.
@@ -39,7 +41,7 @@ func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 	}
 	return Activity{
 		Reads: n[reads], Writes: n[writes], Discards: n[discards], BytesRead: n[sectorsRead] * sectorSize, BytesWritten: n[sectorsWritten] * sectorSize,
-		Waited: time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight],
+		Waited: time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight], ReadTime: time.Duration(n[readTime]) * time.Millisecond,
 	}, nil
 }
 

@@ -1,0 +1,102 @@
+package stack
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+	"sync"
+
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
+	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
+)
+
+// NFSStatistics returns those of the node's NFS mounts by the exported path; nfsstat.Read is one.
+type NFSStatistics func() (map[string]metrics.IO, error)
+
+// Statistics returns what the kernel has counted for each staged volume and each of its replicas. It takes no volume's lock and
+// sends no I/O, so it answers during an outage too. What cannot be read is logged and left out.
+func (h *Host) Statistics() (all []metrics.IO) {
+	records, failures := h.Records.List()
+	var datasets NFSStatistics
+	if h.NFSStatistics != nil {
+		datasets = sync.OnceValues(h.NFSStatistics)
+	}
+	seen := map[string]bool{} // a deleted volume may still be staged beside a new one of its name
+	for _, r := range records {
+		volume, err := handle.Parse(r.VolumeHandle)
+		var found []metrics.IO
+		if err == nil && r.State == staging.Staged && !seen[volume.Name] {
+			found, err = h.statisticsOf(volume, r, datasets)
+		}
+		if !errors.Is(err, fs.ErrNotExist) { // else its device was just removed
+			failures = errors.Join(failures, err)
+		}
+		for _, io := range found {
+			io.Volume, seen[volume.Name] = volume.Name, true
+			all = append(all, io)
+		}
+	}
+	if failures != nil {
+		h.Log.Error(failures, "the statistics of some volumes cannot be read")
+	}
+	return all
+}
+
+func (h *Host) statisticsOf(volume handle.Handle, r staging.Record, datasets NFSStatistics) (found []metrics.IO, err error) {
+	top, queues, err := h.mirrors.Devices(volume)
+	switch {
+	case err != nil, top.Works():
+	case r.Identity.NQN != "":
+		top, err = h.plainDevice(volume, r)
+	case r.Mirrored, datasets == nil:
+	default:
+		all, err := datasets()
+		if io, mounted := all[identity.ExportPath(volume.UID)]; mounted {
+			found = append(found, io)
+		}
+		return found, err
+	}
+	if err != nil || top.Name == "" {
+		return nil, err
+	}
+	own, err := h.count(top)
+	if err != nil {
+		return nil, err
+	}
+	for replica, queue := range queues {
+		if io, err := h.count(queue); err == nil { // else the replica is just being given up
+			io.Replica = replica
+			found = append(found, io)
+		}
+	}
+	return append(found, own), nil
+}
+
+// plainDevice returns the queue of a volume without a mirror, or else its namespace. It is zero if there is neither.
+func (h *Host) plainDevice(volume handle.Handle, r staging.Record) (devmapper.Device, error) {
+	queues, err := h.Mapper.List(link.PrefixOf(volume.UID))
+	if i := slices.IndexFunc(queues, devmapper.Device.Works); i >= 0 {
+		return queues[i], nil
+	} else if err != nil || len(queues) > 0 {
+		return devmapper.Device{}, err
+	}
+	blocks, err := h.Initiator.Blocks(r.Identity.NQN)
+	if len(blocks) == 0 {
+		return devmapper.Device{}, err
+	}
+	return devmapper.Device{Name: blocks[0].Name, Number: blocks[0].Number}, nil
+}
+
+func (h *Host) count(d devmapper.Device) (metrics.IO, error) {
+	a, err := h.Mapper.Activity(d.Number)
+	return metrics.IO{
+		Read:     metrics.Transfers{Operations: a.Reads, Bytes: a.BytesRead, Time: a.ReadTime},
+		Write:    metrics.Transfers{Operations: a.Writes, Bytes: a.BytesWritten, Time: a.Waited - a.ReadTime},
+		InFlight: a.InFlight,
+		Blocked:  d.FailedPaths == devmapper.Paths || d.Target == devmapper.Gate && d.FailedPaths > 0,
+	}, err
+}

@@ -1,0 +1,84 @@
+package metrics
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// Transfers are the reads or the writes that have ended.
+type Transfers struct {
+	Operations, Bytes int64
+	// Time is the sum of their latencies.
+	Time time.Duration
+}
+
+// IO is what the kernel has counted for a volume, or for the connection to one of its replicas.
+type IO struct {
+	// Volume and Replica are names of objects. Replica is empty for the volume itself.
+	Volume, Replica string
+	Read, Write     Transfers
+	InFlight        int64
+	// Blocked: the device has no path. The requests that wait in it may be missing from InFlight.
+	Blocked bool
+}
+
+var (
+	volumeOperations = prometheus.NewDesc("distort_csi_volume_operations_total",
+		"Reads and writes of a volume on this node. Flushes count as writes.", []string{"volume", "operation"}, nil)
+	volumeBytes = prometheus.NewDesc("distort_csi_volume_bytes_total", "Bytes that this node has read from and written to a volume.", []string{"volume", "operation"}, nil)
+	volumeTime  = prometheus.NewDesc("distort_csi_volume_latency_seconds_total", "Sum of the latencies of the reads and writes of a volume.", []string{"volume", "operation"}, nil)
+	volumeQueue = prometheus.NewDesc("distort_csi_volume_requests_in_flight", "Requests to a volume that have not ended. Always 0 for NFS.", []string{"volume"}, nil)
+	volumeBlock = prometheus.NewDesc("distort_csi_volume_blocked", "1 while a volume holds its I/O because it has no path to its storage, else 0.", []string{"volume"}, nil)
+
+	replicaOperations = prometheus.NewDesc("distort_csi_replica_operations_total",
+		"Reads and writes that a volume's mirror has sent to a replica, without those of rebuilds.", []string{"volume", "replica", "operation"}, nil)
+	replicaBytes = prometheus.NewDesc("distort_csi_replica_bytes_total", "Bytes of the reads and writes that a mirror has sent to a replica.", []string{"volume", "replica", "operation"}, nil)
+	replicaTime  = prometheus.NewDesc("distort_csi_replica_latency_seconds_total",
+		"Sum of the latencies of the reads and writes that a mirror has sent to a replica.", []string{"volume", "replica", "operation"}, nil)
+	replicaQueue = prometheus.NewDesc("distort_csi_replica_requests_in_flight", "Requests to a replica that have not ended.", []string{"volume", "replica"}, nil)
+)
+
+// VolumeCollector reads the statistics of the kernel at each scrape.
+type VolumeCollector struct{ read atomic.Pointer[func() []IO] }
+
+// Volumes is the collector of this program. It has no samples until it has a source.
+var Volumes = &VolumeCollector{}
+
+// SetSource names the function that reads the statistics.
+func (c *VolumeCollector) SetSource(read func() []IO) { c.read.Store(&read) }
+
+// Describe implements prometheus.Collector.
+func (c *VolumeCollector) Describe(to chan<- *prometheus.Desc) {
+	for _, desc := range []*prometheus.Desc{volumeOperations, volumeBytes, volumeTime, volumeQueue, volumeBlock, replicaOperations, replicaBytes, replicaTime, replicaQueue} {
+		to <- desc
+	}
+}
+
+// Collect implements prometheus.Collector.
+func (c *VolumeCollector) Collect(to chan<- prometheus.Metric) {
+	read := c.read.Load()
+	if read == nil {
+		return // not a node
+	}
+	for _, io := range (*read)() {
+		operations, bytes, seconds, labels := volumeOperations, volumeBytes, volumeTime, []string{io.Volume}
+		if io.Replica != "" {
+			operations, bytes, seconds, labels = replicaOperations, replicaBytes, replicaTime, []string{io.Volume, io.Replica}
+			to <- prometheus.MustNewConstMetric(replicaQueue, prometheus.GaugeValue, float64(io.InFlight), labels...)
+		} else {
+			blocked := 0.0
+			if io.Blocked {
+				blocked = 1
+			}
+			to <- prometheus.MustNewConstMetric(volumeQueue, prometheus.GaugeValue, float64(io.InFlight), labels...)
+			to <- prometheus.MustNewConstMetric(volumeBlock, prometheus.GaugeValue, blocked, labels...)
+		}
+		for operation, t := range map[string]Transfers{"read": io.Read, "write": io.Write} {
+			for counter, value := range map[*prometheus.Desc]float64{operations: float64(t.Operations), bytes: float64(t.Bytes), seconds: t.Time.Seconds()} {
+				to <- prometheus.MustNewConstMetric(counter, prometheus.CounterValue, value, append(labels, operation)...)
+			}
+		}
+	}
+}
