@@ -11,6 +11,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
 var unclaimed = prometheus.NewDesc("distort_manager_volumes_without_persistent_volume",
@@ -19,7 +20,10 @@ var unclaimed = prometheus.NewDesc("distort_manager_volumes_without_persistent_v
 // collectTimeout bounds the reading of the cache.
 const collectTimeout = 5 * time.Second
 
-// Kinds of gauges. No label names a volume or a drive.
+// gauge reports one sample.
+type gauge func(desc *prometheus.Desc, value float64, labels ...string)
+
+// Gauges of the whole inventory.
 var (
 	nodeReady    = prometheus.NewDesc("distort_manager_storage_node_ready", "1 when the storage node can take volumes, else 0.", []string{"node"}, nil)
 	nodeCapacity = prometheus.NewDesc("distort_manager_capacity_bytes", "Allocatable size of the claimed drives of a storage node.", []string{"node"}, nil)
@@ -48,7 +52,7 @@ func Inventory(cache client.Reader, bindings *binding.Cache) {
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy, replicated, replicas} {
+	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy, replicated, replicas, poolDegraded, volumeInfo, replicaInfo} {
 		to <- desc
 	}
 }
@@ -61,10 +65,18 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), collectTimeout)
 	defer cancel()
-	if err := collect(ctx, cache, func(desc *prometheus.Desc, value float64, label string) {
-		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, label)
-	}); err != nil {
+	report := func(desc *prometheus.Desc, value float64, labels ...string) {
+		to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
+	}
+	if err := collect(ctx, cache, report); err != nil {
 		to <- prometheus.NewInvalidMetric(drives, err)
+	}
+	all, err := gather.Objects(ctx, cache)
+	if err == nil {
+		err = collectClaims(ctx, all, cache.bindings.Bound, report)
+	}
+	if err != nil {
+		to <- prometheus.NewInvalidMetric(volumeInfo, err)
 	}
 	missing, err := binding.Missing(ctx, cache, cache.bindings.Handles, time.Now())
 	if err != nil {
@@ -74,7 +86,7 @@ func (c *collector) Collect(to chan<- prometheus.Metric) {
 	to <- prometheus.MustNewConstMetric(unclaimed, prometheus.GaugeValue, float64(len(missing)))
 }
 
-func collect(ctx context.Context, cache client.Reader, gauge func(*prometheus.Desc, float64, string)) error {
+func collect(ctx context.Context, cache client.Reader, gauge gauge) error {
 	var nodes v1alpha1.RDMAStorageNodeList
 	var devices v1alpha1.NVMeDeviceList
 	var partitions v1alpha1.NVMePartitionList
@@ -86,6 +98,7 @@ func collect(ctx context.Context, cache client.Reader, gauge func(*prometheus.De
 		}
 	}
 	collectMirrors(mirrors.Items, gauge)
+	collectPools(owners.Items, gauge)
 	collectThinPools(devices.Items, owners.Items, gauge)
 	for i := range nodes.Items {
 		ready := 0.0

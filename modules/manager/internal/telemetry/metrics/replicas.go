@@ -12,7 +12,7 @@ var (
 	replicas   = prometheus.NewDesc("distort_manager_replicas", "Replicas of replicated volumes by state.", []string{"state"}, nil)
 )
 
-func collectMirrors(mirrors []v1alpha1.VolumeMirror, gauge func(*prometheus.Desc, float64, string)) {
+func collectMirrors(mirrors []v1alpha1.VolumeMirror, gauge gauge) {
 	byReason := map[string]float64{
 		v1alpha1.ReasonReplicated: 0, v1alpha1.ReasonDegraded: 0, v1alpha1.ReasonRebuilding: 0, v1alpha1.ReasonTooFewReplicas: 0, v1alpha1.ReasonNoCurrentReplica: 0,
 	}

@@ -13,7 +13,7 @@ var (
 	thinUnhealthy = prometheus.NewDesc("distort_manager_thin_pools_unhealthy", "Thin pools of a storage node that are nearly full, full or failed.", []string{"node"}, nil)
 )
 
-func collectThinPools(devices []v1alpha1.NVMeDevice, owners []v1alpha1.StorageNode, gauge func(*prometheus.Desc, float64, string)) {
+func collectThinPools(devices []v1alpha1.NVMeDevice, owners []v1alpha1.StorageNode, gauge gauge) {
 	type worst struct{ data, metadata, unhealthy int32 }
 	nodes := map[string]worst{}
 	for i := range devices {

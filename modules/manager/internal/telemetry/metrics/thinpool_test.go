@@ -23,7 +23,7 @@ func TestThinPoolsOfDrivesAndOfZFSCountTogether(t *testing.T) {
 		owner("without thin volumes", v1alpha1.PoolStatus{}),
 	}
 	names, got := map[*prometheus.Desc]string{thinData: "data", thinMetadata: "metadata", thinUnhealthy: "unhealthy"}, map[string]float64{}
-	collectThinPools([]v1alpha1.NVMeDevice{drive}, owners, func(d *prometheus.Desc, value float64, node string) { got[node+" "+names[d]] = value })
+	collectThinPools([]v1alpha1.NVMeDevice{drive}, owners, func(d *prometheus.Desc, value float64, node ...string) { got[node[0]+" "+names[d]] = value })
 	if diff := cmp.Diff(map[string]float64{"n1 data": 0.9, "n1 metadata": 0.85, "n1 unhealthy": 2}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
