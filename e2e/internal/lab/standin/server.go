@@ -17,7 +17,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestexec"
 )
 
-// serve answers what the API server asks kubelet for kubectl exec and kubectl logs.
+// serve answers what the API server asks kubelet for kubectl exec, logs and port-forward.
 func (c *cluster) serve(ctx context.Context) error {
 	routes := http.NewServeMux()
 	for route, handle := range map[string]func(*process, http.ResponseWriter, *http.Request) error{"exec": (*process).serveExec, "containerLogs": (*process).serveLog} {
@@ -31,6 +31,7 @@ func (c *cluster) serve(ctx context.Context) error {
 			}
 		})
 	}
+	routes.HandleFunc("/portForward/{namespace}/{pod}", c.servePortForward)
 	server := &http.Server{Handler: routes, ReadHeaderTimeout: time.Minute}
 	defer context.AfterFunc(ctx, func() { server.Close() })()
 	return server.Serve(c.Listener)

@@ -66,7 +66,7 @@ no answer from the API server.`,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},
 	}
 	o.bind(root.PersistentFlags())
-	root.AddCommand(newDiscover(o), newClaimDrives(o), newWipe(o), newVolumes(o))
+	root.AddCommand(newDiscover(o), newClaimDrives(o), newWipe(o), newVolumes(o), newTop(o))
 	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o),
 		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newUseReplica(o), newSkipUnreadable(o), newMigrate(o), newEvacuate(o), newForceDetach(o), newVersion(o))
 	return root

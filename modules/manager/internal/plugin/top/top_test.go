@@ -1,0 +1,81 @@
+package top
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// sample has so many writes of 4 KiB and 2 ms to a volume and to its replica.
+func sample(t *testing.T, second int64, writes, inFlight, blocked int) Sample {
+	t.Helper()
+	var text strings.Builder
+	for kind, labels := range map[string]string{"volume": `volume="v"`, "replica": `volume="v",replica="r"`} {
+		add := func(name, kindOfValue, more string, value float64) {
+			fmt.Fprintf(&text, "# TYPE distort_csi_%s_%s %s\ndistort_csi_%[1]s_%[2]s{%[4]s%s} %g\n", kind, name, kindOfValue, labels, more, value)
+		}
+		for name, each := range map[string]float64{"operations_total": 1, "bytes_total": 4096, "latency_seconds_total": 0.002} {
+			add(name, "counter", `,operation="write"`, each*float64(writes))
+		}
+		if add("requests_in_flight", "gauge", "", float64(inFlight)); kind == "volume" {
+			add("blocked", "gauge", "", float64(blocked))
+		}
+	}
+	s, err := Parse(strings.NewReader(text.String()), time.Unix(second, 0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestTwoSamplesGiveRates(t *testing.T) {
+	busy := Rates{OperationsPerSecond: 250, BytesPerSecond: 250 * 4096, LatencySeconds: 0.002}
+	for name, c := range map[string]struct {
+		before, now Sample
+		want        Load
+	}{
+		"busy":             {sample(t, 0, 500, 1, 0), sample(t, 2, 1000, 3, 0), Load{Write: busy, InFlight: 3}},
+		"a new device":     {sample(t, 0, 9000, 0, 0), sample(t, 2, 500, 0, 0), Load{Write: busy}},
+		"idle":             {sample(t, 0, 500, 0, 0), sample(t, 2, 500, 0, 0), Load{}},
+		"a request is new": {sample(t, 0, 500, 0, 0), sample(t, 2, 500, 1, 0), Load{InFlight: 1}},
+		"a request waits":  {sample(t, 0, 500, 1, 0), sample(t, 2, 500, 1, 0), Load{InFlight: 1, Waiting: true}},
+		"it has no path":   {sample(t, 0, 500, 0, 0), sample(t, 2, 500, 0, 1), Load{Waiting: true}},
+	} {
+		got := Between("n", c.before, c.now)
+		if len(got) != 1 || got[0].Load != c.want || len(got[0].Replicas) != 1 || got[0].Replicas[0].Write != c.want.Write {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+	if got := Between("n", Sample{}, sample(t, 2, 500, 0, 0)); got != nil {
+		t.Errorf("one sample gives %+v", got)
+	}
+}
+
+func TestAReplicaWithoutIOIsListedToo(t *testing.T) {
+	names := Names{claims: map[string]string{"v": "app/data"}, replicas: map[string][]v1alpha1.Replica{
+		"v": {{Name: "r", Node: "b", State: v1alpha1.ReplicaCurrent}, {Name: "lost", Node: "a", State: v1alpha1.ReplicaStale}},
+	}}
+	v := Volume{Name: "v", Replicas: []Replica{{Name: "r", Load: Load{InFlight: 1}}}}
+	names.Describe(&v)
+	want := Volume{Claim: "app/data", Name: "v", Replicas: []Replica{{Name: "lost", Node: "a", State: "Stale"}, {"r", "b", "Current", Load{InFlight: 1}}}}
+	if diff := cmp.Diff(want, v); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestVolumesThatWaitComeFirst(t *testing.T) {
+	all := []Volume{
+		{Name: "iops", Load: Load{Read: Rates{9, 1, 1}}}, {Name: "bandwidth", Load: Load{Write: Rates{1, 9, 1}}},
+		{Name: "latency", Load: Load{Write: Rates{1, 1, 9}}}, {Name: "waits", Load: Load{Waiting: true}},
+	}
+	for order, figure := range Orders {
+		if Sort(all, figure); all[0].Name != "waits" || all[1].Name != order {
+			t.Errorf("by %s: %+v", order, all)
+		}
+	}
+}
