@@ -51,6 +51,20 @@ groups:
         annotations:
           summary: '{{ $value }} connections over {{ $labels.transport }} of {{ $labels.instance }} are down.'
           description: I/O to volumes without another path waits until the target is back or ctrl-loss-tmo ends.
+      # The last line adds the claim if the manager is there to name it.
+      - alert: DistortVolumeIOWaits
+        expr: |-
+          group by (volume) (
+            distort_csi_volume_blocked == 1
+            or min_over_time(distort_csi_volume_requests_in_flight[2m]) > 0
+              and sum without (operation) (increase(distort_csi_volume_operations_total[2m])) == 0
+          )
+          * on (volume) group_left (claim) (topk by (volume) (1, distort_manager_volume_info) or on (volume) group by (volume) (distort_csi_volume_blocked))
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The I/O of {{ or $labels.claim $labels.volume }} waits.
+          description: kubectl distort top shows its node and its replicas, and kubectl distort explain says why.
       - alert: DistortCallsFail
         expr: sum by (method, code) (rate(distort_csi_rpc_duration_seconds_count{code=~"Internal|Unknown|DataLoss|FailedPrecondition"}[10m])) > 0.01
         for: 10m
@@ -95,6 +109,12 @@ groups:
         annotations:
           summary: A thin pool of {{ $labels.node }} is nearly full, full or failed.
           description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.
+      - alert: DistortPoolDegraded
+        expr: max by (node, pool) (distort_manager_pool_degraded) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Pool {{ $labels.pool }} of {{ $labels.node }} has lost redundancy.
+          description: Its volumes go on. zpool status on the node names the disk to replace.
       - alert: DistortDriveWarning
         expr: distort_agent_drive_critical_warning > 0
         for: 2m

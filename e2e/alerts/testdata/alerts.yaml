@@ -290,3 +290,46 @@ tests:
             exp_annotations:
               summary: Drive A is nearly worn out, or has new media errors.
               description: Plan to replace it. kubectl distort evacuate empties it.
+
+  - name: a pool loses a disk
+    interval: 1m
+    input_series:
+      - {series: 'distort_manager_pool_degraded{node="s1",pool="tank"}', values: '0 0 1 1'}
+    alert_rule_test:
+      - {alertname: DistortPoolDegraded, eval_time: 1m, exp_alerts: []}
+      - alertname: DistortPoolDegraded
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, node: s1, pool: tank}
+            exp_annotations:
+              summary: Pool tank of s1 has lost redundancy.
+              description: Its volumes go on. zpool status on the node names the disk to replace.
+
+  - name: the I/O of two volumes waits, beside a busy and an idle one
+    interval: 30s
+    input_series:
+      - {series: 'distort_manager_volume_info{volume="hangs",claim="app/data"}', values: '1x20'}
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="hangs"}', values: '0x20'}
+      - {series: 'distort_csi_volume_requests_in_flight{instance="n",volume="hangs"}', values: '2x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="hangs",operation="write"}', values: '0+10x8 80x11'}
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="pathless"}', values: '0x8 1x11'}
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="busy"}', values: '0x20'}
+      - {series: 'distort_csi_volume_requests_in_flight{instance="n",volume="busy"}', values: '2x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="busy",operation="read"}', values: '0x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="busy",operation="write"}', values: '0+10x20'}
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="idle"}', values: '0x20'}
+      - {series: 'distort_csi_volume_requests_in_flight{instance="n",volume="idle"}', values: '0x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="idle",operation="write"}', values: '5x20'}
+    alert_rule_test:
+      - {alertname: DistortVolumeIOWaits, eval_time: 5m, exp_alerts: []}
+      - alertname: DistortVolumeIOWaits
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, volume: hangs, claim: app/data}
+            exp_annotations:
+              summary: The I/O of app/data waits.
+              description: kubectl distort top shows its node and its replicas, and kubectl distort explain says why.
+          - exp_labels: {severity: critical, volume: pathless}
+            exp_annotations:
+              summary: The I/O of pathless waits.
+              description: kubectl distort top shows its node and its replicas, and kubectl distort explain says why.
