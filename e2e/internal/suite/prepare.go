@@ -17,6 +17,7 @@ var steps = map[string][]string{
 	"restore": {prepare.StepZFS},
 	"speed":   {prepare.StepZFS, prepare.StepApplications},
 	"upgrade": {prepare.StepZFS, prepare.StepReleased},
+	"upkeep":  {prepare.StepZFS},
 	"velero":  {prepare.StepVeleroImage, prepare.StepS3},
 	"walk":    {prepare.StepZFS},
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
