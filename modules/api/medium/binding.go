@@ -27,8 +27,9 @@ type Binding struct {
 	// MountOptions and Attributes are what the StorageClass has put into the PersistentVolume.
 	MountOptions []string          `json:"m,omitempty"`
 	Attributes   map[string]string `json:"p,omitempty"`
-	// RateLimits, Replicas, MinCurrentReplicas and ReplaceAfterSeconds are those of the volume's spec.
+	// RateLimits, IOLimits, Replicas, MinCurrentReplicas and ReplaceAfterSeconds are those of the volume's spec.
 	RateLimits          v1alpha1.RateLimits `json:"l,omitzero"`
+	IOLimits            v1alpha1.IOLimits   `json:"io,omitzero"`
 	Replicas            int32               `json:"r,omitempty"`
 	MinCurrentReplicas  int32               `json:"mr,omitempty"`
 	ReplaceAfterSeconds int32               `json:"ra,omitempty"`

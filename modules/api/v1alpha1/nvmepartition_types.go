@@ -233,6 +233,9 @@ type NVMePartitionSpec struct {
 	// RateLimits of a logical volume. They may change while it is in use.
 	// +optional
 	RateLimits RateLimits `json:"rateLimits,omitempty,omitzero"`
+	// IOLimits of the volume's pods. They may change while it is in use. Those of a replica mean nothing.
+	// +optional
+	IOLimits IOLimits `json:"ioLimits,omitempty,omitzero"`
 	// Security is how the volume is protected on the fabric and at rest.
 	// +optional
 	Security Security `json:"security,omitempty,omitzero"`

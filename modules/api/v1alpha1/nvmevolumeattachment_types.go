@@ -212,6 +212,14 @@ type NVMeVolumeAttachmentStatus struct {
 	// Freeze is the last one that a group snapshot has asked for. Written by distort-csi on the node.
 	// +optional
 	Freeze *Freeze `json:"freeze,omitempty"`
+	// Trim is the last one that distort-manager has asked for. Written by distort-csi on the node.
+	// +optional
+	Trim *Trim `json:"trim,omitempty"`
+	// IOLimitsError says why the node does not enforce the volume's ioLimits. Written by distort-csi on the node.
+	// distort-manager repeats it as an event on the claim.
+	// +kubebuilder:validation:MaxLength=512
+	// +optional
+	IOLimitsError string `json:"ioLimitsError,omitempty"`
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`

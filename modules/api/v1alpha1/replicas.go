@@ -45,7 +45,7 @@ func (r *Replica) Set(state ReplicaState, message string, now time.Time) {
 	r.Unreadable, r.EstimatedEnd, r.Intact = nil, nil, false
 	switch state {
 	case ReplicaCurrent:
-		r.FailedRebuilds, r.AwaySince = 0, nil
+		r.FailedRebuilds, r.AwaySince, r.Damaged = 0, nil, false
 	case ReplicaStale, ReplicaRemoving:
 		r.AttachmentID, r.Granted = "", false
 	case ReplicaSyncing:

@@ -192,6 +192,7 @@ type Adoption struct {
 // +kubebuilder:validation:XValidation:rule="(self.provenance == 'Imported') == has(self.adopts) && has(self.adopts) == (self.capacity == 0)",message="provenance Imported needs adopts and capacity 0, and Dynamic neither"
 // +kubebuilder:validation:XValidation:rule="has(self.security) == has(oldSelf.security) && (!has(self.security) || self.security == oldSelf.security)",message="security is immutable"
 // +kubebuilder:validation:XValidation:rule="!has(self.security) || self.type == 'block'",message="security needs type block"
+// +kubebuilder:validation:XValidation:rule="!has(self.ioLimits) || self.type == 'block'",message="ioLimits needs type block"
 // +kubebuilder:validation:XValidation:rule="!has(self.security) || !has(self.security.tls) || !self.security.tls || self.transport == 'nvme-tcp'",message="security.tls needs transport nvme-tcp"
 type VolumeSpec struct {
 	// Type of the volume.
@@ -228,6 +229,9 @@ type VolumeSpec struct {
 	// +kubebuilder:validation:MaxLength=16
 	// +optional
 	Compression string `json:"compression,omitempty"`
+	// IOLimits of the volume's pods. They may change while it is in use. Those of a replica mean nothing.
+	// +optional
+	IOLimits IOLimits `json:"ioLimits,omitempty,omitzero"`
 	// SourceSnapshot is what the volume is restored from.
 	// +optional
 	SourceSnapshot *SnapshotReference `json:"sourceSnapshot,omitempty"`

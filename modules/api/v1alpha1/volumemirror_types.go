@@ -92,7 +92,8 @@ type VolumeMirrorSpec struct {
 	// Migration asks for one replica to be migrated. Removing it cancels that, unless the copy is current already.
 	// +optional
 	Migration *Migration `json:"migration,omitempty"`
-	// Verify asks for a comparison of the current replicas, once for each new value. Written by `kubectl distort verify`.
+	// Verify asks for a comparison of the current replicas, once for each new value. Written by `kubectl distort verify`,
+	// and by distort-manager for its schedule.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Verify string `json:"verify,omitempty"`
@@ -165,6 +166,9 @@ type Replica struct {
 	// opened since. It is current again as soon as the last holder is fenced on it.
 	// +optional
 	Intact bool `json:"intact,omitempty"`
+	// Damaged is true for a stale replica that has wrong data, so that its rebuild compares all of it. Written by `kubectl distort repair`.
+	// +optional
+	Damaged bool `json:"damaged,omitempty"`
 	// AttachmentID is that of the holder's attachment. A replica that becomes stale gets a new one, so that no
 	// write from before can land after its rebuild.
 	// +kubebuilder:validation:MaxLength=36
@@ -243,28 +247,6 @@ type MirrorHolder struct {
 	HostPublicKey PublicKey `json:"hostPublicKey,omitempty"`
 }
 
-// Verification is the result of a comparison.
-type Verification struct {
-	// Request is the spec.verify that it answers.
-	// +kubebuilder:validation:MaxLength=64
-	Request string `json:"request"`
-	// Time is when it ended.
-	Time metav1.Time `json:"time"`
-	// Replicas are those that were compared.
-	// +listType=atomic
-	// +kubebuilder:validation:MaxItems=8
-	// +kubebuilder:validation:items:MaxLength=253
-	// +optional
-	Replicas []string `json:"replicas,omitempty"`
-	// DifferentBytes is the size of the blocks in which they differ.
-	// +optional
-	DifferentBytes int64 `json:"differentBytes,omitempty"`
-	// Error says why the comparison was not completed.
-	// +kubebuilder:validation:MaxLength=512
-	// +optional
-	Error string `json:"error,omitempty"`
-}
-
 // VolumeMirrorStatus is written by distort-manager, distort-csi and the holder, each under the resourceVersion
 // that it has decided with. That orders the loss of a replica against a change of the holder.
 type VolumeMirrorStatus struct {
@@ -281,6 +263,9 @@ type VolumeMirrorStatus struct {
 	// current replicas may differ in writes that were not acknowledged.
 	// +optional
 	Open bool `json:"open,omitempty"`
+	// NoDiscards is true while no earlier holder can have left blocks that a discard has made different.
+	// +optional
+	NoDiscards bool `json:"noDiscards,omitempty"`
 	// Checkpoint is the last one. Written by the holder. Without it, replicas are compared as a whole after a holder's crash.
 	// +optional
 	Checkpoint *Checkpoint `json:"checkpoint,omitempty"`
@@ -314,7 +299,7 @@ type VolumeMirrorStatus struct {
 	// LastStageFailure is written by the holder. distort-manager repeats it as an event on the claim.
 	// +optional
 	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
-	// Conditions are Replicated and Migrating; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
+	// Conditions are Replicated, Migrating and Verified; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
 	// they sum up those of the replicas and their attachments.
 	// +listType=map
 	// +listMapKey=type

@@ -128,6 +128,35 @@ spec:
                 - ext4
                 - xfs
                 type: string
+              ioLimits:
+                description: IOLimits of the volume's pods. They may change while
+                  it is in use. Those of a replica mean nothing.
+                properties:
+                  readIOPS:
+                    description: ReadIOPS are reads in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 2
+                    type: integer
+                  readMiBps:
+                    description: ReadMiBps are MiB read in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                  writeIOPS:
+                    description: WriteIOPS are writes in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 2
+                    type: integer
+                  writeMiBps:
+                    description: WriteMiBps are MiB written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                type: object
               movedFrom:
                 description: |-
                   MovedFrom is the former nodeName, which changes only together with this field. Written by

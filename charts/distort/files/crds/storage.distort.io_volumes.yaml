@@ -148,6 +148,35 @@ spec:
                 - ext4
                 - xfs
                 type: string
+              ioLimits:
+                description: IOLimits of the volume's pods. They may change while
+                  it is in use. Those of a replica mean nothing.
+                properties:
+                  readIOPS:
+                    description: ReadIOPS are reads in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 2
+                    type: integer
+                  readMiBps:
+                    description: ReadMiBps are MiB read in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                  writeIOPS:
+                    description: WriteIOPS are writes in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 2
+                    type: integer
+                  writeMiBps:
+                    description: WriteMiBps are MiB written in a second.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                type: object
               movedFrom:
                 description: |-
                   MovedFrom is the former ownerNode, which changes only together with this field. Written by
@@ -519,6 +548,8 @@ spec:
                 || self.security == oldSelf.security)
             - message: security needs type block
               rule: '!has(self.security) || self.type == ''block'''
+            - message: ioLimits needs type block
+              rule: '!has(self.ioLimits) || self.type == ''block'''
             - message: security.tls needs transport nvme-tcp
               rule: '!has(self.security) || !has(self.security.tls) || !self.security.tls
                 || self.transport == ''nvme-tcp'''

@@ -427,6 +427,12 @@ spec:
                 maxLength: 44
                 pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
+              ioLimitsError:
+                description: |-
+                  IOLimitsError says why the node does not enforce the volume's ioLimits. Written by distort-csi on the node.
+                  distort-manager repeats it as an event on the claim.
+                maxLength: 512
+                type: string
               lastStageFailure:
                 description: LastStageFailure is written by distort-csi on the node.
                   distort-manager repeats it as an event on the claim.
@@ -528,6 +534,21 @@ spec:
                 maxLength: 44
                 pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
+              trim:
+                description: Trim is the last one that distort-manager has asked for.
+                  Written by distort-csi on the node.
+                properties:
+                  error:
+                    description: Error is absent if the filesystem was trimmed.
+                    maxLength: 512
+                    type: string
+                  request:
+                    description: Request is the one that it answers.
+                    maxLength: 64
+                    type: string
+                required:
+                - request
+                type: object
               writeCache:
                 description: |-
                   WriteCache identifies the volatile cache on the storage node that holds the host's writes until they

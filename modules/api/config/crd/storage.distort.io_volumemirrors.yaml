@@ -223,6 +223,35 @@ spec:
                     - ext4
                     - xfs
                     type: string
+                  ioLimits:
+                    description: IOLimits of the volume's pods. They may change while
+                      it is in use. Those of a replica mean nothing.
+                    properties:
+                      readIOPS:
+                        description: ReadIOPS are reads in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 2
+                        type: integer
+                      readMiBps:
+                        description: ReadMiBps are MiB read in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                      writeIOPS:
+                        description: WriteIOPS are writes in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 2
+                        type: integer
+                      writeMiBps:
+                        description: WriteMiBps are MiB written in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                    type: object
                   movedFrom:
                     description: |-
                       MovedFrom is the former nodeName, which changes only together with this field. Written by
@@ -614,8 +643,9 @@ spec:
                 maxLength: 64
                 type: string
               verify:
-                description: Verify asks for a comparison of the current replicas,
-                  once for each new value. Written by `kubectl distort verify`.
+                description: |-
+                  Verify asks for a comparison of the current replicas, once for each new value. Written by `kubectl distort verify`,
+                  and by distort-manager for its schedule.
                 maxLength: 64
                 type: string
               volume:
@@ -689,6 +719,35 @@ spec:
                     - ext4
                     - xfs
                     type: string
+                  ioLimits:
+                    description: IOLimits of the volume's pods. They may change while
+                      it is in use. Those of a replica mean nothing.
+                    properties:
+                      readIOPS:
+                        description: ReadIOPS are reads in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 2
+                        type: integer
+                      readMiBps:
+                        description: ReadMiBps are MiB read in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                      writeIOPS:
+                        description: WriteIOPS are writes in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 2
+                        type: integer
+                      writeMiBps:
+                        description: WriteMiBps are MiB written in a second.
+                        format: int64
+                        maximum: 1000000000
+                        minimum: 1
+                        type: integer
+                    type: object
                   movedFrom:
                     description: |-
                       MovedFrom is the former ownerNode, which changes only together with this field. Written by
@@ -1065,6 +1124,8 @@ spec:
                     || self.security == oldSelf.security)
                 - message: security needs type block
                   rule: '!has(self.security) || self.type == ''block'''
+                - message: ioLimits needs type block
+                  rule: '!has(self.ioLimits) || self.type == ''block'''
                 - message: security.tls needs transport nvme-tcp
                   rule: '!has(self.security) || !has(self.security.tls) || !self.security.tls
                     || self.transport == ''nvme-tcp'''
@@ -1153,7 +1214,7 @@ spec:
                 type: string
               conditions:
                 description: |-
-                  Conditions are Replicated and Migrating; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
+                  Conditions are Replicated, Migrating and Verified; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
                   they sum up those of the replicas and their attachments.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -1317,6 +1378,10 @@ spec:
                 minLength: 1
                 pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                 type: string
+              noDiscards:
+                description: NoDiscards is true while no earlier holder can have left
+                  blocks that a discard has made different.
+                type: boolean
               open:
                 description: |-
                   Open is true from before a holder's first write until it has stopped in order. While it is true,
@@ -1373,6 +1438,11 @@ spec:
                         the first of its failed rebuilds ended.
                       format: date-time
                       type: string
+                    damaged:
+                      description: Damaged is true for a stale replica that has wrong
+                        data, so that its rebuild compares all of it. Written by `kubectl
+                        distort repair`.
+                      type: boolean
                     estimatedEnd:
                       description: EstimatedEnd is when its rebuild ends if it keeps
                         its rate so far.
@@ -1555,13 +1625,55 @@ spec:
                 properties:
                   differentBytes:
                     description: DifferentBytes is the size of the blocks in which
-                      they differ.
+                      they differ, or which one of them cannot read.
+                    format: int64
+                    type: integer
+                  discardedBytes:
+                    description: DiscardedBytes is the size of further blocks that
+                      are blank on only some replicas. A discard explains those.
                     format: int64
                     type: integer
                   error:
                     description: Error says why the comparison was not completed.
                     maxLength: 512
                     type: string
+                  files:
+                    description: Files are the first that have such a block. They
+                      are known only while the filesystem is mounted.
+                    items:
+                      maxLength: 512
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  outlier:
+                    description: Outlier is the replica that cannot read those blocks,
+                      or that differs from two others which agree.
+                    maxLength: 253
+                    type: string
+                  ranges:
+                    description: Ranges are the first of the different blocks. The
+                      offsets count from the start of the replica.
+                    items:
+                      description: ByteRange is a part of a volume.
+                      properties:
+                        length:
+                          description: Length in bytes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                        offset:
+                          description: Offset of its first byte.
+                          format: int64
+                          minimum: 0
+                          type: integer
+                      required:
+                      - length
+                      - offset
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   replicas:
                     description: Replicas are those that were compared.
                     items:
