@@ -35,6 +35,26 @@ func TestRateLimitsChangeAsFarAsTheyAreNamed(t *testing.T) {
 	wantError(t, h.modify(brief, id, map[string]string{"rw-ios-per-sec": "0"}), codes.DeadlineExceeded, "not read back yet")
 }
 
+func TestTheNodeGetsTheLimitsOfAKernelVolume(t *testing.T) {
+	h := newHarness(t, controlplanetest.Behaviour{})
+	id := h.created("pvc-1", func(r *csi.CreateVolumeRequest) {
+		maps.Copy(r.Parameters, map[string]string{"readIOPS": "20", "w-mbytes-per-sec": "5"})
+		r.MutableParameters = map[string]string{"w-mbytes-per-sec": "7"}
+	})
+	h.must(h.modify(enough, id, map[string]string{"r-ios-per-sec": "0", "wiops": "300"}))
+	h.wantRequests("PATCH nvmepartitions/NAME")
+	for key, value := range map[string]string{"r-ios-per-sec": "1", "w-ios-per-sec": "-2", "r-mbytes-per-sec": "1.5", "rw-ios-per-sec": "1000"} {
+		wantError(t, h.modify(enough, id, map[string]string{key: value}), codes.InvalidArgument, key)
+	}
+	h.published(id, nodeA, mountCapability())
+	var attachments v1alpha1.NVMeVolumeAttachmentList
+	h.must(server.Client().List(t.Context(), &attachments, client.InNamespace(h.namespace)))
+	want, p := v1alpha1.IOLimits{WriteIOPS: 300, WriteMiBps: 7}, h.partitions()[0]
+	if got, _ := attachments.Items[0].IOLimits(); got != want || p.Spec.IOLimits != want || p.Spec.RateLimits != (v1alpha1.RateLimits{}) {
+		t.Errorf("the attachment has %+v, and the volume %+v", got, p.Spec)
+	}
+}
+
 func TestCopiesOfLogicalVolumesNeedAMirrorToLeaveTheirBackend(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	source := h.created("source", onSPDK)

@@ -16,7 +16,7 @@ import (
 )
 
 // ControllerModifyVolume changes ZFS's compression or SPDK's rate limits, and waits until
-// distort-agent has read them back. It also records another number of replicas. What cannot
+// distort-agent has read them back. It also records other limits for the node, and another number of replicas. What cannot
 // change is refused, never passed over. A value that ZFS does not take is withdrawn, so
 // that it does not happen later, unasked.
 func (s *Server) ControllerModifyVolume(ctx context.Context, r *csi.ControllerModifyVolumeRequest) (*csi.ControllerModifyVolumeResponse, error) {
@@ -42,7 +42,8 @@ func (s *Server) modify(ctx context.Context, want request.Modify) error {
 	if err != nil {
 		return err
 	}
-	wanted, badAttribute := want.Attributes(p)
+	all, badAttribute := want.Attributes(p)
+	wanted := all.Attributes
 	replicas, badReplicas := want.Replicas(p)
 	if err = cmp.Or(badAttribute, badReplicas, modifiable(p)); err == nil {
 		p, err = s.setReplicas(ctx, p, replicas)
@@ -59,6 +60,8 @@ func (s *Server) modify(ctx context.Context, want request.Modify) error {
 		switch actual, refusal := p.GetActualAttributes(), modifyRefusal(p); {
 		case p.GetAttributes() != wanted:
 			p, err = s.setAttributes(ctx, p, wanted)
+		case actual == wanted && v1alpha1.IOLimitsOf(p) != all.IOLimits:
+			p, err = s.change(ctx, p, "change the limits of "+p.GetName(), func(changed v1alpha1.Slice) { v1alpha1.SetIOLimits(changed, all.IOLimits) })
 		case actual == wanted:
 			return nil
 		case refusal != nil:

@@ -153,6 +153,7 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 				return nil, err
 			}
 			v1alpha1.CreateFor(a, p)
+			a.SetIOLimits(v1alpha1.IOLimitsOf(p))
 			telemetry.Mark(ctx, a)
 			s.protection.Protect(a)
 			if err = s.client.Create(ctx, a); apierrors.IsAlreadyExists(err) {

@@ -39,7 +39,7 @@ func TestWhatPartitionsCannotDoIsRefusedWithTheReason(t *testing.T) {
 		code codes.Code
 		says []string
 	}{
-		"modify":                  {modify(id, iops), codes.InvalidArgument, []string{`"bandwidth", "iops"`, "cannot change; want replicas"}},
+		"modify":                  {modify(id, iops), codes.InvalidArgument, []string{`"bandwidth", "iops"`, "cannot change; want r-ios-per-sec, r-mbytes-per-sec, replicas"}},
 		"modify nothing":          {modify(id, nil), codes.InvalidArgument, []string{"mutable_parameters are missing"}},
 		"modify what is gone":     {modify(gone, iops), codes.NotFound, nil},
 		"modify without a name":   {modify("", iops), codes.InvalidArgument, []string{"volume_id is missing"}},

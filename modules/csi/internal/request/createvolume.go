@@ -52,6 +52,7 @@ type CreateVolume struct {
 	// Thin is for SPDK and ZFS, RateLimits for SPDK.
 	Thin       bool
 	RateLimits v1alpha1.RateLimits
+	IOLimits   v1alpha1.IOLimits
 	// BlockSize in bytes and Compression of a Volume's zvol; zero leaves them to ZFS.
 	BlockSize   int32
 	Compression string
@@ -90,7 +91,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		return CreateVolume{}, err
 	}
 	// They take precedence over the others (CSI spec, CreateVolumeRequest).
-	if err := setMutable(&p.attributes, p.backend.Class, r.GetMutableParameters()); err != nil {
+	if err := p.attributes.setMutable(p.backend.Class, p.transport, r.GetMutableParameters()); err != nil {
 		return CreateVolume{}, err
 	}
 	access, err := parseCapabilities(r.GetVolumeCapabilities())
@@ -140,7 +141,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		Source: source, RequestedBy: requester(r.GetParameters(), "pvc"),
 		Name: r.GetName(), ObjectName: identity.VolumeName(r.GetName()), Size: whole, Padding: whole - size, Security: p.security,
 		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
-		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, Compression: p.attributes.Compression,
+		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, IOLimits: p.attributes.IOLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Placement: p.placement, Rules: p.placement.Rules, Context: p.context, filesystemOpen: open, mountFlags: flags,
 		Replication: p.replication,
 	}, nil
@@ -269,6 +270,7 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		OnPool        OnPool                  `json:"onPool,omitzero"`
 		Thin          bool                    `json:"thin,omitempty"`
 		RateLimits    v1alpha1.RateLimits     `json:"rateLimits,omitzero"`
+		IOLimits      v1alpha1.IOLimits       `json:"ioLimits,omitzero"`
 		Source        string                  `json:"source,omitempty"`
 		Context       map[string]string       `json:"context,omitempty"`
 		Security      v1alpha1.Security       `json:"security,omitzero"`
@@ -279,7 +281,7 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
 		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
 		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(), Security: c.Security, Placement: c.Placement,
-		Replication: c.Replication,
+		Replication: c.Replication, IOLimits: c.IOLimits,
 	})
 }
 

@@ -215,7 +215,7 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		"a source": {func(r *create) {
 			r.VolumeContentSource = &csi.VolumeContentSource{}
 		}, []string{"volume_content_source", "neither a snapshot nor a volume"}},
-		"mutable parameters": {func(r *create) { r.MutableParameters = map[string]string{"iops": "canary"} }, []string{`mutable_parameters "iops"`, "cannot change; want replicas"}},
+		"mutable parameters": {func(r *create) { r.MutableParameters = map[string]string{"iops": "canary"} }, []string{`mutable_parameters "iops"`, "cannot change; want r-ios-per-sec, r-mbytes-per-sec, replicas"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := request.ParseCreateVolume(valid(c.change), defaults)

@@ -39,14 +39,14 @@ func ParseModify(r *csi.ControllerModifyVolumeRequest, namespace string) (Modify
 
 // Attributes are those that the volume shall have: what the request does not name stays
 // (CSI spec, ControllerModifyVolumeRequest). The error is ErrInvalid.
-func (m Modify) Attributes(volume v1alpha1.Slice) (v1alpha1.Attributes, error) {
-	a := volume.GetAttributes()
-	err := setMutable(&a, backend.Of(volume).Class, m.parameters)
+func (m Modify) Attributes(volume v1alpha1.Slice) (Attributes, error) {
+	a := Attributes{volume.GetAttributes(), v1alpha1.IOLimitsOf(volume)}
+	err := a.setMutable(backend.Of(volume).Class, volume.GetTransport(), m.parameters)
 	return a, err
 }
 
 // setMutable reads mutable_parameters for a volume of this target-backend.
-func setMutable(a *v1alpha1.Attributes, class string, values map[string]string) error {
+func (a *Attributes) setMutable(class string, transport v1alpha1.Transport, values map[string]string) error {
 	known := slices.DeleteFunc(slices.Clone(mutable), func(key string) bool {
 		p, _ := parameter.Find(key)
 		return !p.Serves(class)
@@ -64,7 +64,7 @@ func setMutable(a *v1alpha1.Attributes, class string, values map[string]string) 
 	if err != nil {
 		return err
 	}
-	return setAttributes(a, "mutable_parameters", values)
+	return a.set("mutable_parameters", class, transport, values)
 }
 
 // Replicas is how many the volume shall have, or 0 if the request does not say. The error is ErrInvalid.
@@ -105,33 +105,4 @@ func withMutableReplicas(class, mutable map[string]string) map[string]string {
 		}
 	}
 	return all
-}
-
-// setAttributes reads those of the values that can change; in says where they came from.
-func setAttributes(a *v1alpha1.Attributes, in string, values map[string]string) error {
-	for _, limit := range []struct {
-		key  string
-		to   *int64
-		step int64
-	}{
-		{ParameterReadWriteIOPS, &a.RateLimits.ReadWriteIOPS, v1alpha1.RateLimitIOPSStep},
-		{ParameterReadWriteMiBps, &a.RateLimits.ReadWriteMiBps, 1},
-		{ParameterReadMiBps, &a.RateLimits.ReadMiBps, 1},
-		{ParameterWriteMiBps, &a.RateLimits.WriteMiBps, 1},
-	} {
-		v, given := values[limit.key]
-		if !given {
-			continue
-		}
-		n, err := strconv.ParseInt(v, 10, 64)
-		if err != nil || n < 0 || n > v1alpha1.MaxRateLimit || n%limit.step != 0 {
-			return invalidf("%s %s %s: want 0 for no limit, or up to %d in steps of %d", in, limit.key, shown(v), v1alpha1.MaxRateLimit, limit.step)
-		}
-		*limit.to = n
-	}
-	if v, given := values[ParameterCompression]; given {
-		a.Compression = v
-		return checkCompression(in, v)
-	}
-	return nil
 }

@@ -26,6 +26,8 @@ const (
 	ParameterReadWriteMiBps   = "rw-mbytes-per-sec"
 	ParameterReadMiBps        = "r-mbytes-per-sec"
 	ParameterWriteMiBps       = "w-mbytes-per-sec"
+	ParameterReadIOPS         = "r-ios-per-sec"
+	ParameterWriteIOPS        = "w-ios-per-sec"
 	ParameterFilesystem       = "csi.storage.k8s.io/fstype"
 	ParameterPool             = "pool"
 	ParameterType             = "type"
@@ -55,7 +57,7 @@ type parameters struct {
 	backend          backend.Backend
 	blockSize        int32
 	onPool           OnPool
-	attributes       v1alpha1.Attributes
+	attributes       Attributes
 	thin             bool
 	transport        v1alpha1.Transport
 	filesystem       string
@@ -95,7 +97,7 @@ func parseParameters(typed map[string]string, d Defaults) (parameters, error) {
 	}
 	var err error
 	p.placement, err = parsePlacement(values)
-	faults = append(faults, err, setAttributes(&p.attributes, "parameter", values), p.setContext(values), p.setReplication(values))
+	faults = append(faults, err, p.attributes.set("parameter", p.backend.Class, p.transport, values), p.setContext(values), p.setReplication(values))
 	if errors.Join(faults...) == nil {
 		return p, nil
 	}
@@ -145,7 +147,7 @@ func (p *parameters) setBackend(values map[string]string, d Defaults) (faults er
 	class := cmp.Or(values[ParameterTargetBackend], impliedBackend(values), string(d.Backend))
 	for _, row := range parameter.All() {
 		if _, given := values[row.Name]; given && !row.Serves(class) {
-			faults = errors.Join(faults, invalidf("parameter %s: belongs to %s %s, not %q", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), class))
+			faults = errors.Join(faults, invalidf("parameter %s: belongs to %s %s, not %q%s", row.Name, ParameterTargetBackend, parameter.Either(row.Backends), class, separateLimits(row.Name)))
 			delete(values, row.Name)
 		}
 	}

@@ -138,14 +138,22 @@
   text: Limits the MiB read and written per second; 0 is no limit.
 - name: r-mbytes-per-sec
   type: integer
-  backends: [spdk]
   mutable: true
-  text: Limits the MiB read per second; 0 is no limit.
+  text: "[Limits](../operations/limit-io.md) the MiB read per second; 0 is no limit. Not for NFS."
 - name: w-mbytes-per-sec
   type: integer
-  backends: [spdk]
   mutable: true
-  text: Limits the MiB written per second; 0 is no limit.
+  text: Limits the MiB written per second; 0 is no limit. Not for NFS.
+- name: r-ios-per-sec
+  aliases: [riops, read-iops]
+  type: integer
+  mutable: true
+  text: Limits the reads per second, to 2 or more; 0 is no limit. Not for NFS.
+- name: w-ios-per-sec
+  aliases: [wiops, write-iops]
+  type: integer
+  mutable: true
+  text: Limits the writes per second, to 2 or more; 0 is no limit. Not for NFS.
 
 - name: pool
   type: text
