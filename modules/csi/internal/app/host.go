@@ -9,6 +9,8 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/distort-io/distort/modules/api/nodekey"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/cgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/command"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
@@ -19,12 +21,14 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
+	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
+	"github.com/distort-io/distort/modules/csi/internal/node/trim"
 )
 
 // Host is the machine that the Node service works on.
@@ -39,6 +43,11 @@ type Host struct {
 	Disks mirror.Disks
 	// Quiesce may be nil. The node then flushes nothing for snapshots.
 	Quiesce quiesce.Kernel
+	// Trim and Limits may be nil. The node then does not answer what attachments ask of them.
+	Trim   trim.Kernel
+	Limits limits.Kernel
+	// StableWrites may be nil.
+	StableWrites func(blockdev.Number) error
 	// NetworkMounts is nil without --run-dir.
 	NetworkMounts stack.NetworkMounts
 	// NFSStatistics may be nil.
@@ -80,9 +89,12 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Keyring:     nodekey.KernelKeyring{},
 		Mapper:      mapper,
 		Quiesce:     quiesce.Linux{Mapper: mapper},
+		Trim:        trim.Linux{},
+		Limits:      cgroup.Root("/sys/fs/cgroup"),
 		Disks:       mirror.LinuxDisks{},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
+		StableWrites:     mapper.StableWrites,
 		NFSStatistics:    nfsstat.Read,
 		WatchConnections: watchConnections,
 		CanAuthenticate:  initiator.CanAuthenticate,

@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/formatrecord"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
@@ -98,13 +99,17 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
 		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
+		Quiesce: host.Quiesce, StableWrites: host.StableWrites,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
 	if err != nil {
 		return nil, err
 	}
+	if host.Limits != nil {
+		p.limits = &limits.Keeper{Stacks: stacks, Kernel: host.Limits, Answers: attachment.Client{Client: c}, Log: log}
+	}
 	server, err := node.New(node.Options{
-		Host: stacks, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup, Registering: p.announcer.Announce,
+		Host: stacks, Limits: p.limits, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup, Registering: p.announcer.Announce,
 	})
 	if err != nil {
 		return nil, err

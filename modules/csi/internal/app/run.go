@@ -20,6 +20,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller"
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
 	"github.com/distort-io/distort/modules/csi/internal/features"
+	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/registration"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
@@ -85,6 +86,7 @@ type parts struct {
 	controller *controller.Server
 	node       csi.NodeServer
 	announcer  *features.Announcer
+	limits     *limits.Keeper
 }
 
 func (p *parts) assemble(ctx context.Context, o Options, config *rest.Config, host Host, log logr.Logger) error {

@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/listwatch"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
+	"github.com/distort-io/distort/modules/csi/internal/node/trim"
 )
 
 // announceTimeout is longer than storage nodes wait for the news of a shutdown.
@@ -46,8 +47,18 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		if err != nil {
 			return err
 		}
+		answers := attachment.Client{Client: c}
+		quiescer := &quiesce.Server{Freezer: freezer, Stacks: s, Answers: answers, Limits: p.limits, Log: log}
+		observers := []attachment.Observer{quiescer}
+		if host.Trim != nil {
+			observers = append(observers, &trim.Server{Kernel: host.Trim, Stacks: s, Answers: answers, Log: log})
+		}
+		if p.limits != nil {
+			observers = append(observers, p.limits)
+		}
 		p.group.Go(func() error {
-			(&quiesce.Server{Freezer: freezer, Stacks: s, Answers: attachment.Client{Client: c}, Log: log}).Run(ctx, attachments)
+			attachment.Watch(logr.NewContext(ctx, log), attachments, observers...)
+			quiescer.Wait()
 			return nil
 		})
 	}
@@ -61,6 +72,10 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 				brief, cancel := context.WithTimeout(end, announceTimeout)
 				defer cancel()
 				_ = p.announcer.Write(brief, v1alpha1.FeatureShuttingDown)
+				return nil
+			})
+			p.group.Go(func() error {
+				p.limits.LiftAll(end)
 				return nil
 			})
 			s.FailFast(end)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
+	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
@@ -20,6 +21,8 @@ import (
 // Options configure a Server. Host is required.
 type Options struct {
 	Host *stack.Host
+	// Limits may be nil.
+	Limits *limits.Keeper
 	// Topology is this node's place, for example {key: network domain}.
 	Topology map[string]string
 	// MaxVolumes is how many volumes the node takes; 0 means no limit.
@@ -38,6 +41,7 @@ type Server struct {
 	csi.UnimplementedNodeServer
 
 	host        *stack.Host
+	limits      *limits.Keeper
 	registering func()
 	topology    map[string]string
 	maxVolumes  int64
@@ -56,7 +60,7 @@ func New(o Options) (*Server, error) {
 	if o.Host == nil {
 		return nil, errors.New("node service: no host")
 	}
-	s := &Server{host: o.Host, registering: o.Registering, topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes, fsGroup: o.FSGroup, timeout: o.Timeout}
+	s := &Server{host: o.Host, limits: o.Limits, registering: o.Registering, topology: maps.Clone(o.Topology), maxVolumes: o.MaxVolumes, fsGroup: o.FSGroup, timeout: o.Timeout}
 	if s.timeout <= 0 {
 		s.timeout = 2 * time.Minute
 	}

@@ -41,7 +41,11 @@ func (s *Server) NodeUnstageVolume(ctx context.Context, req *csi.NodeUnstageVolu
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	if err := s.change(ctx, r.Volume, func(ctx context.Context, volume *stack.Stack) error { return volume.Unstage(ctx, r.path) }); err != nil {
+	err = s.change(ctx, r.Volume, func(ctx context.Context, volume *stack.Stack) error {
+		defer s.limits.Lift(ctx, r.Volume.Handle())()
+		return volume.Unstage(ctx, r.path)
+	})
+	if err != nil {
 		return nil, err
 	}
 	return &csi.NodeUnstageVolumeResponse{}, nil

@@ -74,8 +74,7 @@ func (c Client) AcceptLoss(ctx context.Context, ref formatonce.AttachmentRef, ca
 
 // ReportFailure implements link.Attachments.
 func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, message string) error {
-	runes := []rune(message)
-	failure := v1alpha1.StageFailure{Message: string(runes[:min(len(runes), v1alpha1.MaxStageFailure)]), Time: metav1.Now()}
+	failure := v1alpha1.StageFailure{Message: clip(message), Time: metav1.Now()}
 	return patchStatus(ctx, c.Client, ref, map[string]any{"lastStageFailure": failure})
 }
 
@@ -88,6 +87,23 @@ func (c Client) AnswerFlush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachmen
 func (c Client) AnswerFreeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, f v1alpha1.Freeze) error {
 	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"freeze": f})
 }
+
+// AnswerTrim implements trim.Answers.
+func (c Client) AnswerTrim(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, t v1alpha1.Trim) error {
+	t.Error = clip(t.Error)
+	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"trim": t})
+}
+
+// AnswerLimits implements limits.Answers.
+func (c Client) AnswerLimits(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, failure string) error {
+	if failure = clip(failure); failure == a.Status.IOLimitsError {
+		return nil
+	}
+	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"ioLimitsError": failure})
+}
+
+// clip shortens a message to what each field of the status takes.
+func clip(message string) string { return fmt.Sprintf("%.*s", v1alpha1.MaxStageFailure, message) }
 
 // patchStatus sets fields of the status, unless the name belongs to another attachment by now.
 func patchStatus(ctx context.Context, c client.Client, ref formatonce.AttachmentRef, fields map[string]any) error {

@@ -31,7 +31,9 @@ func (m *Mirrors) Close(ctx context.Context, h handle.Handle) error {
 		if err := v.ensure(ctx, view.Top.Name, dead(view.Top)); err != nil {
 			return err
 		}
+		discarded := v.hasDiscarded(view.Top)
 		return v.update(ctx, func(status *v1alpha1.VolumeMirrorStatus) {
+			status.NoDiscards = status.NoDiscards && !discarded
 			// No counter sees what an administrator repairs on a storage node.
 			status.Open, status.Checkpoint = false, nil
 		})

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // job reads whole replicas in the background.
@@ -20,15 +22,16 @@ type job struct {
 	opened     chan struct{}
 	markOpened func()
 	done       chan struct{}
-	// err and end may be read when done is closed.
-	err error
-	end time.Time
+	// err, end and what a verification has found may be read when done is closed.
+	err   error
+	end   time.Time
+	found v1alpha1.Verification
 	// reported is when its progress was last recorded. The lock of the volume guards it.
 	reported time.Time
 	// progress is nil until a copy has some.
 	progress atomic.Pointer[progress]
-	// offset is how far it has got, and different how many bytes a verification has found.
-	offset, different atomic.Int64
+	// offset is how far it has got.
+	offset atomic.Int64
 	// workload is nil until a scan has made a step.
 	workload atomic.Pointer[workload]
 	// holes is nil until the storage nodes have answered.

@@ -160,6 +160,9 @@ func (d *device) submit(b *bio) {
 		} else if d.activity.Writes, d.writing = d.activity.Writes+1, d.writing-1; d.counts != nil && b.op != flush {
 			d.counts[b.region]++
 		}
+		if b.op == discard {
+			d.activity.Discards++
+		}
 		if result == requeued {
 			d.deferred = append(d.deferred, b)
 		} else {

@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/extents"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 )
 
@@ -144,6 +145,14 @@ type Disks interface {
 	Open(path string, write bool) (Disk, error)
 }
 
+// Contents knows what is above the mirror of a volume that pods use. Its calls may wait for the volume's I/O.
+type Contents interface {
+	// Flush writes out the page cache.
+	Flush(context.Context, handle.Handle) error
+	// Files visits the data of all files, with offsets from the start of the replicas. A raw volume has none.
+	Files(context.Context, handle.Handle, func(extents.Extent)) error
+}
+
 // Options configure Mirrors. Those up to Disks are required, unless Objects is nil: the node then holds no mirror.
 type Options struct {
 	NodeID string
@@ -153,6 +162,8 @@ type Options struct {
 	Links   Links
 	Mapper  devmapper.Mapper
 	Disks   Disks
+	// Contents may be nil.
+	Contents Contents
 	// Patience is how long a device or a connection is waited for in one call; 0 means 15 s.
 	Patience time.Duration
 	// Rate is how many bytes of volumes all rebuilds and verifications may get through in a second; 0 means any.

@@ -229,6 +229,7 @@ func (v *volume) recordOpen(ctx context.Context, o *v1alpha1.VolumeMirror, reach
 			r.Set(v1alpha1.ReplicaStale, "node "+v.NodeID+" started the volume without it", time.Now())
 		}
 	}
+	o.Status.NoDiscards = o.Status.NoDiscards && !o.Status.Open
 	o.Status.Open, o.Status.NeedsRestart = true, false
 	return members, v.Objects.Update(ctx, o)
 }

@@ -352,6 +352,7 @@ func (d disk) ReadAt(p []byte, offset int64) (int, error) {
 	if err := d.do(read, offset, &value); err != nil {
 		return 0, err
 	}
+	clear(p)
 	binary.LittleEndian.PutUint64(p, value)
 	return len(p), d.look(func() error {
 		if len(p) == chunkSize {

@@ -32,7 +32,7 @@ func (v *volume) work(ctx context.Context, o *v1alpha1.VolumeMirror) (busy bool,
 		return true, v.advance(ctx, o, s)
 	case len(syncing) > 0:
 		return true, v.join(ctx, o, syncing[0])
-	case o.AwaitsVerification():
+	case o.AwaitsVerification() && !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Damaged }):
 		return true, v.verify(ctx, o, s)
 	}
 	return false, v.stopJob(ctx)
@@ -49,7 +49,10 @@ func (v *volume) join(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1
 	err = v.change(func(s *state) {
 		leg.Params = s.Params
 		s.Joining = &joining{Leg: leg}
-		if was, known := s.Absent[leg.UID]; !known || was.Rebuilt != nil {
+		switch was, known := s.Absent[leg.UID]; {
+		case r.Damaged && was.Rebuilt == nil: // no counter has seen the damage
+			delete(s.Absent, leg.UID)
+		case !r.Damaged && (!known || was.Rebuilt != nil):
 			s.Joining.Baseline = baselineOf(o.Status.Checkpoint, s.Members, leg.Name)
 		}
 	})

@@ -19,6 +19,8 @@ type Target struct {
 	Path   string          `json:"path"`
 	Number blockdev.Number `json:"number"`
 	Raw    bool            `json:"raw,omitempty"`
+	// Encrypted: the filesystem begins after a LUKS header.
+	Encrypted bool `json:"-"`
 	// Mapping is the device of the device mapper that all I/O of a raw volume passes.
 	Mapping string `json:"mapping,omitempty"`
 }
@@ -39,8 +41,8 @@ type Linux struct{ Mapper devmapper.Mapper }
 // FIFREEZE and FITHAW of linux/fs.h.
 const freezeRequest, thawRequest = 0xc0045877, 0xc0045878
 
-// open makes sure that it is the volume. After an unmount, the path is in the node's own filesystem.
-func open(t Target) (*os.File, error) {
+// Open makes sure that it is the volume. After an unmount, the path is in the node's own filesystem.
+func (t Target) Open() (*os.File, error) {
 	f, err := os.OpenFile(t.Path, os.O_RDONLY|unix.O_NOFOLLOW, 0)
 	if err != nil {
 		return nil, err
@@ -60,7 +62,7 @@ func open(t Target) (*os.File, error) {
 
 // Flush implements Kernel.
 func (Linux) Flush(t Target) error {
-	f, err := open(t)
+	f, err := t.Open()
 	if err != nil {
 		return err
 	}
@@ -72,7 +74,7 @@ func (Linux) Flush(t Target) error {
 
 // Freeze implements Kernel.
 func (l Linux) Freeze(t Target) (io.Closer, error) {
-	f, err := open(t)
+	f, err := t.Open()
 	switch {
 	case err != nil:
 		return nil, err
@@ -99,7 +101,7 @@ func (l Linux) Thaw(t Target) (bool, error) {
 	if t.Raw {
 		return l.Mapper.Resume(t.Mapping)
 	}
-	f, err := open(t)
+	f, err := t.Open()
 	if err == nil {
 		err = errors.Join(unix.IoctlSetInt(int(f.Fd()), thawRequest, 0), f.Close())
 	}

@@ -22,6 +22,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
 
@@ -40,12 +42,14 @@ type Answers interface {
 	AnswerFreeze(context.Context, *v1alpha1.NVMeVolumeAttachment, v1alpha1.Freeze) error
 }
 
-// Server answers the requests of one node. Observe and Forget must not be called concurrently.
+// Server answers the requests of one node. It is an attachment.Observer.
 type Server struct {
 	Freezer Freezer
 	Stacks  Stacks
 	Answers Answers
-	Log     logr.Logger
+	// Limits may be nil.
+	Limits *limits.Keeper
+	Log    logr.Logger
 
 	attachments map[types.UID]*requests
 	freezes     sync.WaitGroup
@@ -101,23 +105,15 @@ func (s *Server) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 }
 
 // Forget ends the freeze of an attachment that is gone.
-func (s *Server) Forget(uid types.UID) {
-	if r := s.attachments[uid]; r != nil {
+func (s *Server) Forget(a *v1alpha1.NVMeVolumeAttachment) {
+	if r := s.attachments[a.UID]; r != nil {
 		r.withdraw(errors.New("the attachment was deleted"))
-		delete(s.attachments, uid)
+		delete(s.attachments, a.UID)
 	}
 }
 
 // Wait returns when nothing is frozen any more.
 func (s *Server) Wait() { s.freezes.Wait() }
-
-func volumeOf(a *v1alpha1.NVMeVolumeAttachment) handle.Handle {
-	if h, replica := v1alpha1.ReplicaOf(a); replica {
-		return h
-	}
-	ref := a.Spec.VolumeRef
-	return handle.Handle{Kind: handle.Kind(ref.Kind), Namespace: ref.Namespace, Name: ref.Name, UID: string(ref.UID)}
-}
 
 // flush answers all requests that have come before it begins.
 func (s *Server) flush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r *requests) {
@@ -128,14 +124,16 @@ func (s *Server) flush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r 
 		return
 	}
 	r.flushed = request
-	t, err := s.locateAfterFailover(ctx, volumeOf(a))
+	t, err := s.locateAfterFailover(ctx, attachment.VolumeOf(a))
 	if err == nil && t != (Target{}) {
+		restore := s.Limits.Lift(ctx, attachment.VolumeOf(a))
 		err = s.Freezer.Flush(t)
+		restore()
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	if err := s.Answers.AnswerFlush(ctx, a, v1alpha1.Flush{Request: request, Error: textOf(err)}); err != nil {
-		s.Log.Error(err, "a flush was not reported", "volume", volumeOf(a).Name)
+		s.Log.Error(err, "a flush was not reported", "volume", attachment.VolumeOf(a).Name)
 	}
 }
 
@@ -153,10 +151,11 @@ func (s *Server) locateAfterFailover(ctx context.Context, volume handle.Handle) 
 
 // freeze returns nil only if nothing was written between its first answer and the withdrawal of the request.
 func (s *Server) freeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, answer v1alpha1.Freeze) error {
-	t, err := s.Stacks.Locate(ctx, volumeOf(a))
+	t, err := s.Stacks.Locate(ctx, attachment.VolumeOf(a))
 	if err = cmp.Or(err, context.Cause(ctx)); err != nil {
 		return err
 	}
+	defer s.Limits.Lift(ctx, attachment.VolumeOf(a))()
 	ctx, cancel := context.WithTimeoutCause(ctx, v1alpha1.MaxFreezeSeconds*time.Second, fmt.Errorf("the freeze has reached its limit of %d s", v1alpha1.MaxFreezeSeconds))
 	defer cancel()
 	err = s.Freezer.while(t, answer.ID, func() error {
@@ -171,7 +170,7 @@ func (s *Server) freeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, a
 	if err != nil {
 		return err
 	}
-	if now, err := s.Stacks.Locate(context.WithoutCancel(ctx), volumeOf(a)); err != nil || now != t {
+	if now, err := s.Stacks.Locate(context.WithoutCancel(ctx), attachment.VolumeOf(a)); err != nil || now != t {
 		return cmp.Or(err, errors.New("the volume was staged or unstaged meanwhile"))
 	}
 	return nil
@@ -182,7 +181,7 @@ func (s *Server) answerEnd(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	defer cancel()
 	answer.Ended, answer.Error = true, textOf(failure)
 	if err := errors.Join(failure, s.Answers.AnswerFreeze(ctx, a, answer)); err != nil {
-		s.Log.Error(err, "a freeze has failed", "volume", volumeOf(a).Name)
+		s.Log.Error(err, "a freeze has failed", "volume", attachment.VolumeOf(a).Name)
 	}
 }
 

@@ -117,7 +117,7 @@ func TestAFreezeEnds(t *testing.T) {
 		"the controller dies":    {event: func(*run) {}, says: "limit of 30 s"},
 		"no API server":          {cutOff: true, event: func(*run) {}, says: "limit of 30 s"},
 		"the plugin stops":       {event: func(r *run) { r.stop() }, says: "canceled"},
-		"the attachment is gone": {event: func(r *run) { r.server.Forget("a") }, says: "deleted"},
+		"the attachment is gone": {event: func(r *run) { r.server.Forget(&v1alpha1.NVMeVolumeAttachment{ObjectMeta: metav1.ObjectMeta{UID: "a"}}) }, says: "deleted"},
 		"thawed by another":      {event: func(r *run) { r.frozen.Store(false); withdraw(r) }, says: "has ended the freeze"},
 		"staged meanwhile":       {unstaged: true, event: func(r *run) { r.unstaged.Store(false); withdraw(r) }, says: "staged"},
 	} {

@@ -9,10 +9,12 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/mounts"
@@ -53,6 +55,10 @@ type Options struct {
 	NetworkMounts NetworkMounts
 	// NFSStatistics may be nil.
 	NFSStatistics NFSStatistics
+	// Quiesce may be nil. A verification then knows nothing of what is above a mirror.
+	Quiesce quiesce.Kernel
+	// StableWrites has a filesystem that is mounted from now on leave each page alone while it is written to the device. It may be nil.
+	StableWrites func(blockdev.Number) error
 	// Keys may be zero: the node then connects to no target that demands authentication.
 	Keys link.Keys
 	// Mirrors has what replicated volumes need besides. Without its Objects, none can be staged.
@@ -108,6 +114,9 @@ func NewHost(o Options) (*Host, error) {
 	h.recent.From = o.Filesystems
 	h.raws = &raw.Node{Devices: o.Filesystems, Loops: o.Loops, Log: o.Log}
 	o.Mirrors.NodeID, o.Mirrors.Links, o.Mirrors.Mapper, o.Mirrors.Log = o.NodeID, h.links.Legs(), o.Mapper, o.Log
+	if o.Quiesce != nil {
+		o.Mirrors.Contents = contents{h}
+	}
 	var err error
 	h.mirrors, err = mirror.New(o.Mirrors)
 	return h, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
@@ -28,7 +29,7 @@ func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.T
 		return none, err
 	}
 	if !s.block {
-		return quiesce.Target{Path: st.Mount.Path, Number: st.Mount.Number}, nil
+		return quiesce.Target{Path: st.Mount.Path, Number: st.Mount.Number, Encrypted: st.Encrypted}, nil
 	}
 	mapping := st.Queue.Name
 	if mapping == "" && s.replicated {
@@ -38,4 +39,28 @@ func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.T
 		}
 	}
 	return quiesce.Target{Path: st.Device.Path, Number: st.Device.Number, Raw: true, Mapping: mapping}, nil
+}
+
+// WithDevice implements limits.Stacks.
+func (h *Host) WithDevice(ctx context.Context, volume handle.Handle, do func(blockdev.Number) error) error {
+	v := layer.Volume{ID: volume.String(), UID: volume.UID}
+	unlock, err := h.linkLocks.lock(ctx, v.ID)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	s, err := h.Open(v)
+	if err != nil || !s.staged() || s.dataset {
+		return err
+	}
+	switch st, err := s.Observe(); {
+	case err != nil, st.Failure != "":
+		return err
+	case st.Away == nil:
+		return do(st.Device.Number)
+	case len(st.Blocks) > 0 && (s.replicated || st.Queue.Name != ""):
+		return do(st.Blocks[len(st.Blocks)-1].Number) // those of the device mapper outlast an outage
+	default:
+		return layer.Errorf(layer.ErrAway, "%v", st.Away)
+	}
 }

@@ -172,11 +172,24 @@ func (s *Stack) upLink(ctx context.Context) (*layer.State, error) {
 	case err != nil, s.dataset:
 		return st, err
 	case s.replicated:
-		return st, s.mirrored().Up(ctx, st)
+		if err = s.mirrored().Up(ctx, st); err == nil {
+			s.stabilize(st)
+		}
+		return st, err
 	}
 	direct := s.direct()
 	defer s.keep(direct)
 	return st, direct.Up(ctx, st)
+}
+
+// stabilize keeps a page that a pod changes during its write from reaching the replicas with different contents. LUKS writes a copy anyway.
+func (s *Stack) stabilize(st *layer.State) {
+	if s.StableWrites == nil || s.block || s.request.Publish.Encrypted {
+		return
+	}
+	if err := s.StableWrites(st.Device.Number); err != nil {
+		s.Log.Error(err, "pages may change while they are written, which a verification can take for a difference", "volume", s.ID)
+	}
 }
 
 func (s *Stack) upUpper(ctx context.Context, st *layer.State) error {

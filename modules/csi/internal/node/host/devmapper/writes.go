@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 )
 
 // Writes says how many writes and discards have ended in each area of a device. The counters are those of
@@ -112,4 +114,10 @@ func (l *Linux) Writes(d Device) (Writes, error) {
 		return Writes{}, fmt.Errorf("%s has %d bytes, and counters for %d areas of %d", d.Name, d.Size, len(w.Counts), w.Area)
 	}
 	return w, nil
+}
+
+// StableWrites has a filesystem that is mounted on a device from now on leave each page alone while it is being written.
+// The filesystem keeps that when the device gets another table.
+func (l *Linux) StableWrites(device blockdev.Number) error {
+	return os.WriteFile(filepath.Join(l.Sys, "dev", "block", device.String(), "queue", "stable_writes"), []byte("1"), 0o600)
 }

@@ -1,0 +1,40 @@
+// Package cgroup limits the I/O of processes to a block device, by io.max of cgroup v2.
+package cgroup
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+)
+
+// Root is where the node has mounted its cgroups.
+type Root string
+
+// Limit sets the limits in each cgroup right below the root. One of those has all pods below it, whatever kubelet's cgroup driver
+// and cgroupRoot are, so the pods share the limits, and have them from their start. The kernel forgets them with the device.
+func (r Root) Limit(device blockdev.Number, l v1alpha1.IOLimits) error {
+	files, err := filepath.Glob(filepath.Join(string(r), "*", "io.max"))
+	if len(files) == 0 && l != (v1alpha1.IOLimits{}) {
+		return fmt.Errorf("no cgroup in %s has io.max: the node needs cgroup v2 with the controller io, and a kernel with CONFIG_BLK_DEV_THROTTLING", r)
+	}
+	const mebi = 1 << 20
+	line := fmt.Sprintf("%s rbps=%s wbps=%s riops=%s wiops=%s\n", device, value(l.ReadMiBps*mebi), value(l.WriteMiBps*mebi), value(l.ReadIOPS), value(l.WriteIOPS))
+	for _, file := range files {
+		if failed := os.WriteFile(file, []byte(line), 0o600); !errors.Is(failed, os.ErrNotExist) { // else the cgroup was just removed
+			err = errors.Join(err, failed)
+		}
+	}
+	return err
+}
+
+func value(limit int64) string {
+	if limit == 0 {
+		return "max"
+	}
+	return strconv.FormatInt(limit, 10)
+}

@@ -1,0 +1,170 @@
+package mirror
+
+import (
+	"bytes"
+	"fmt"
+	"hash/maphash"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+const (
+	blockSize = 4096
+	// maxBlocks bounds the memory of a verification. It follows so many blank blocks, and so many others. Further ones are only counted.
+	maxBlocks = 1 << 15
+)
+
+// version stands for what one member has in a block: one of these, or else a hash.
+type version uint64
+
+const (
+	unreadable version = iota
+	allZeros
+	allOnes
+)
+
+func versionOf(block []byte) version {
+	switch {
+	case bytes.Equal(block, zeros[:len(block)]):
+		return allZeros
+	case block[0] == 0xff && bytes.Equal(block[1:], block[:len(block)-1]):
+		return allOnes
+	}
+	return max(allOnes+1, version(maphash.Bytes(hashSeed, block)))
+}
+
+// versions has one for each member.
+type versions []version
+
+func (all versions) agree() bool {
+	return !slices.ContainsFunc(all, func(v version) bool { return v != all[0] || v == unreadable })
+}
+
+// blank reports whether a discard would explain their difference. A drive reads discarded blocks as zeros, as ones, or as they were.
+func (all versions) blank() bool {
+	return slices.DeleteFunc(slices.Clone(all), func(v version) bool { return v == allZeros || v == allOnes }).agree()
+}
+
+// outlier returns the index of the member that is known to be the wrong one, or -1.
+func (all versions) outlier() int {
+	for i, v := range all {
+		if others := slices.Delete(slices.Clone(all), i, i+1); others.agree() && (len(others) > 1 || v == unreadable) {
+			return i
+		}
+	}
+	return -1
+}
+
+// differences are the blocks in which the members do not agree.
+type differences struct {
+	s     *state
+	disks []Disk
+
+	// mu guards the rest during a scan.
+	mu sync.Mutex
+	// blocks are by offset. seen counts those that the scan has found, by whether they are blank.
+	blocks map[int64]versions
+	seen   map[bool]int64
+}
+
+func newDifferences(s *state, disks []Disk) *differences {
+	return &differences{s: s, disks: disks, blocks: map[int64]versions{}, seen: map[bool]int64{}}
+}
+
+// compare notes those of a chunk.
+func (d *differences) compare(offset int64, a, b []byte) error {
+	_, err := d.disks[0].ReadAt(a, offset)
+	if err == nil && !slices.ContainsFunc(d.disks[1:], func(other Disk) bool {
+		_, err := other.ReadAt(b, offset)
+		return err != nil || !bytes.Equal(a, b)
+	}) {
+		return nil
+	}
+	chunk, err := d.read(offset, a)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for i, block := range chunk {
+		if block.agree() {
+			continue
+		}
+		if d.seen[block.blank()]++; d.seen[block.blank()] <= maxBlocks {
+			d.blocks[offset+int64(i)*blockSize] = block
+		}
+	}
+	return err
+}
+
+// read returns the versions of each block of a chunk.
+func (d *differences) read(offset int64, buffer []byte) ([]versions, error) {
+	chunk := make([]versions, len(buffer)/blockSize)
+	for member, disk := range d.disks {
+		_, whole := disk.ReadAt(buffer, offset)
+		for i := range chunk {
+			block, err := buffer[i*blockSize:][:blockSize], whole
+			if err != nil {
+				_, err = disk.ReadAt(block, offset+int64(i)*blockSize)
+			}
+			if err == nil {
+				chunk[i] = append(chunk[i], versionOf(block))
+			} else if _, err = findReadable(disk, d.s.Size); err == nil {
+				chunk[i] = append(chunk[i], unreadable)
+			} else {
+				return nil, fmt.Errorf("replica %s cannot be read: %w", d.s.Members[member].Name, err)
+			}
+		}
+	}
+	return chunk, nil
+}
+
+// chunks returns the offsets of those that have any.
+func (d *differences) chunks() (offsets []int64) {
+	for _, offset := range slices.Sorted(maps.Keys(d.blocks)) {
+		offsets = append(offsets, offset/chunkSize*chunkSize)
+	}
+	return slices.Compact(offsets)
+}
+
+// confirm forgets those of a chunk that have changed on any member.
+func (d *differences) confirm(offset int64, buffer []byte) error {
+	chunk, err := d.read(offset, buffer)
+	for i, now := range chunk {
+		if at := offset + int64(i)*blockSize; !slices.Equal(now, d.blocks[at]) {
+			delete(d.blocks, at)
+		}
+	}
+	return err
+}
+
+// result judges what is left. With discarded, a blank block is harmless unless it has a file.
+func (d *differences) result(discarded bool, files map[int64]string) (found v1alpha1.Verification) {
+	var ranges []v1alpha1.ByteRange
+	outliers := map[int]bool{}
+	for _, offset := range slices.Sorted(maps.Keys(d.blocks)) {
+		block, file := d.blocks[offset], clip(strings.ToValidUTF8(files[offset], "?"), v1alpha1.MaxReplicaMessage)
+		if discarded && block.blank() && file == "" {
+			found.DiscardedBytes += blockSize
+			continue
+		}
+		found.DifferentBytes += blockSize
+		ranges, outliers[block.outlier()] = append(ranges, v1alpha1.ByteRange{Offset: offset, Length: blockSize}), true
+		if file != "" && len(found.Files) < maxListed && !slices.Contains(found.Files, file) {
+			found.Files = append(found.Files, file)
+		}
+	}
+	for blank, count := range d.seen {
+		if further := max(0, count-maxBlocks) * blockSize; discarded && blank {
+			found.DiscardedBytes += further
+		} else if found.DifferentBytes > 0 && further > 0 { // if none of the others has lasted, neither have these
+			found.DifferentBytes, outliers[-1] = found.DifferentBytes+further, true
+		}
+	}
+	if ranges = merged(ranges); len(outliers) == 1 && !outliers[-1] {
+		found.Outlier = d.s.Members[slices.Collect(maps.Keys(outliers))[0]].Name
+	}
+	found.Ranges = ranges[:min(len(ranges), maxListed)]
+	return found
+}
