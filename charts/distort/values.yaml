@@ -310,6 +310,13 @@ podFailover:
   # How long Kubernetes must have marked a node as unreachable before that.
   delaySeconds: 10
 
+upkeep:
+  # When the filesystems of thin volumes are trimmed. The syntax is that of a CronJob, in UTC unless it
+  # begins with a zone such as "CRON_TZ=Europe/Berlin ". Empty means never.
+  trim: "0 2 * * 0"
+  # When the replicas of each volume are compared.
+  verify: "0 3 1 * *"
+
 # Annotate the nodes that store volumes, so that cluster-autoscaler and Karpenter do not remove them.
 autoscalerGuard: true
 

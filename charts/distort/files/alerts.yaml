@@ -109,6 +109,12 @@ groups:
         annotations:
           summary: A thin pool of {{ $labels.node }} is nearly full, full or failed.
           description: Writes to its volumes fail once it is full. Condition ThinPoolHealthy of the NVMeDevice or StorageNode says what to do.
+      - alert: DistortReplicasDiffer
+        expr: max by (claim) (distort_manager_volume_different_bytes) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: The replicas of claim {{ $labels.claim }} differ.
+          description: One of them has wrong or unreadable data. kubectl distort repair shows where, and makes them equal.
       - alert: DistortPoolDegraded
         expr: max by (node, pool) (distort_manager_pool_degraded) > 0
         labels: {severity: warning}

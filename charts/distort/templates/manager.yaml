@@ -44,6 +44,10 @@ spec:
           env:
             {{- include "distort.memoryLimit" . | nindent 12 }}
             - {name: DISTORT_WATCH_NODES, value: "true"}
+            {{- with .Values.upkeep }}
+            - {name: DISTORT_TRIM_SCHEDULE, value: {{ .trim | default "" | quote }}}
+            - {name: DISTORT_VERIFY_SCHEDULE, value: {{ .verify | default "" | quote }}}
+            {{- end }}
             {{- if .Values.drainGuard }}
             - {name: DISTORT_DRAIN_GUARD_TEMPLATE, value: {{ include "distort.name" "drain-guard" }}}
             {{- end }}

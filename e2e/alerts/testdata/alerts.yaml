@@ -305,6 +305,21 @@ tests:
               summary: Pool tank of s1 has lost redundancy.
               description: Its volumes go on. zpool status on the node names the disk to replace.
 
+  - name: a verification finds a difference in one of two volumes
+    interval: 1m
+    input_series:
+      - {series: 'distort_manager_volume_different_bytes{volume="a",claim="app/data"}', values: '0 0 4096'}
+      - {series: 'distort_manager_volume_different_bytes{volume="b",claim="app/logs"}', values: '0 0 0'}
+    alert_rule_test:
+      - {alertname: DistortReplicasDiffer, eval_time: 1m, exp_alerts: []}
+      - alertname: DistortReplicasDiffer
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: critical, claim: app/data}
+            exp_annotations:
+              summary: The replicas of claim app/data differ.
+              description: One of them has wrong or unreadable data. kubectl distort repair shows where, and makes them equal.
+
   - name: the I/O of two volumes waits, beside a busy and an idle one
     interval: 30s
     input_series:

@@ -38,12 +38,14 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/claim"
 	"github.com/distort-io/distort/modules/manager/internal/controller/failover"
 	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
+	"github.com/distort-io/distort/modules/manager/internal/controller/iolimits"
 	"github.com/distort-io/distort/modules/manager/internal/controller/mirror"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodeguard"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/controller/placement"
 	"github.com/distort-io/distort/modules/manager/internal/controller/restore"
 	"github.com/distort-io/distort/modules/manager/internal/controller/stagefailure"
+	"github.com/distort-io/distort/modules/manager/internal/controller/upkeep"
 	"github.com/distort-io/distort/modules/manager/internal/controller/verdict"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
@@ -220,6 +222,16 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"stage failures": func() error {
 			return (&stagefailure.Reconciler{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(mgr)
+		},
+		"I/O limits": func() error {
+			return (&iolimits.Reconciler{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder}).SetupWithManager(ctx, mgr)
+		},
+		"upkeep": func() (err error) {
+			r := &upkeep.Reconciler{Client: mgr.GetClient(), Bindings: bindings, Recorder: recorder, Clock: clock, MaxPerNode: o.MaxUpkeepPerNode}
+			if r.Trim, r.Verify, err = o.schedules(); err != nil || r.Trim.Never() && r.Verify.Never() {
+				return err
+			}
+			return r.SetupWithManager(mgr)
 		},
 		"mirror": func() error {
 			r := &mirror.Reconciler{

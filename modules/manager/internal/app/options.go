@@ -12,6 +12,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/controller/failover"
+	"github.com/distort-io/distort/modules/manager/internal/controller/upkeep"
 )
 
 // Options are the settings of distort-manager, a flag each.
@@ -32,6 +33,10 @@ type Options struct {
 	// PodFailover moves the pods of a node that has been unreachable for PodFailoverDelay.
 	PodFailover      bool
 	PodFailoverDelay time.Duration
+	// TrimSchedule and VerifySchedule are in the syntax of a CronJob; empty means never. One node takes part in
+	// MaxUpkeepPerNode of those jobs at a time.
+	TrimSchedule, VerifySchedule string
+	MaxUpkeepPerNode             int
 	// AutoClaim is a list of autoclaim.Rule as JSON.
 	AutoClaim string
 	// Idle makes the program do nothing, as the pod of a drain guard.
@@ -64,6 +69,7 @@ func Defaults(getenv func(string) string) Options {
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
 		DrainGuardTemplate: getenv("DISTORT_DRAIN_GUARD_TEMPLATE"), AnnotateNodes: getenv("DISTORT_ANNOTATE_NODES") == "true",
 		WatchNodes: getenv("DISTORT_WATCH_NODES") == "true", PodFailoverDelay: 10 * time.Second,
+		TrimSchedule: getenv("DISTORT_TRIM_SCHEDULE"), VerifySchedule: getenv("DISTORT_VERIFY_SCHEDULE"), MaxUpkeepPerNode: 2,
 	}
 	if o.Namespace == "" {
 		o.Namespace = v1alpha1.DefaultNamespace
@@ -83,6 +89,9 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.BoolVar(&o.WatchNodes, "watch-nodes", o.WatchNodes, "free the rebuild slots of unreachable nodes, and follow the annotation force-detach-node (DISTORT_WATCH_NODES)")
 	flags.BoolVar(&o.PodFailover, "pod-failover", false, "fence and delete the pods of unreachable nodes, and restart pods whose volume has failed; implies --watch-nodes")
 	flags.DurationVar(&o.PodFailoverDelay, "pod-failover-delay", o.PodFailoverDelay, "how long Kubernetes must have marked a node as unreachable before its pods fail over")
+	flags.StringVar(&o.TrimSchedule, "trim-schedule", o.TrimSchedule, "when thin volumes are trimmed, as for a CronJob; default never (DISTORT_TRIM_SCHEDULE)")
+	flags.StringVar(&o.VerifySchedule, "verify-schedule", o.VerifySchedule, "when replicas are compared, as for a CronJob; default never (DISTORT_VERIFY_SCHEDULE)")
+	flags.IntVar(&o.MaxUpkeepPerNode, "max-upkeep-per-node", o.MaxUpkeepPerNode, "how many trims and comparisons one node takes part in at a time")
 	flags.StringVar(&o.AutoClaim, "auto-claim", "", "rules by which blank drives are claimed, as JSON; see the chart's value autoClaim")
 	flags.BoolVar(&o.Idle, "idle", false, "do nothing until a signal comes, as the pod of a drain guard")
 	flags.BoolVar(&o.LeaderElect, "leader-elect", o.LeaderElect, "let one of several replicas work, by the Lease "+leaderElectionID)
@@ -105,6 +114,16 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 
 func (o Options) watchesNodes() bool { return o.WatchNodes || o.PodFailover }
 
+func (o Options) schedules() (trim, verify upkeep.Schedule, err error) {
+	if trim, err = upkeep.ParseSchedule(o.TrimSchedule); err != nil {
+		return trim, verify, fmt.Errorf("--trim-schedule (the chart's upkeep.trim) %w", err)
+	}
+	if verify, err = upkeep.ParseSchedule(o.VerifySchedule); err != nil {
+		return trim, verify, fmt.Errorf("--verify-schedule (the chart's upkeep.verify) %w", err)
+	}
+	return trim, verify, nil
+}
+
 // minLeaseDuration leaves a leader time for more than one renewal.
 const minLeaseDuration = 3 * time.Second
 
@@ -122,6 +141,12 @@ func (o Options) Validate() error {
 	}
 	if o.MaxRebuildsPerNode < 1 {
 		errs = append(errs, fmt.Errorf("--max-rebuilds-per-node %d: must be at least 1", o.MaxRebuildsPerNode))
+	}
+	if o.MaxUpkeepPerNode < 1 {
+		errs = append(errs, fmt.Errorf("--max-upkeep-per-node %d: must be at least 1", o.MaxUpkeepPerNode))
+	}
+	if _, _, err := o.schedules(); err != nil {
+		errs = append(errs, err)
 	}
 	if o.PodFailover && o.PodFailoverDelay < failover.MinDelay {
 		errs = append(errs, fmt.Errorf("--pod-failover-delay %v: must be at least %v", o.PodFailoverDelay, failover.MinDelay))

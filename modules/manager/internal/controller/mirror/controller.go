@@ -84,6 +84,7 @@ func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.Volum
 		}
 		r.reportReplication(ctx, p, base)
 		r.reportMigration(ctx, p, base)
+		r.reportVerification(ctx, p, base)
 	}
 	failures := []error{r.warnReplaced(ctx, p, base)}
 	for _, do := range p.effects(r.Namespace) {

@@ -134,6 +134,7 @@ func (p *plan) newAttachment(r *v1alpha1.Replica, namespace string) *v1alpha1.NV
 		},
 	}
 	v1alpha1.CreateFor(a, v)
+	a.SetIOLimits(v1alpha1.IOLimitsOf(p.VolumeMirror))
 	p.own(a, v1alpha1.AccessFinalizer)
 	return a
 }

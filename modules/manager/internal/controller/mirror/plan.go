@@ -48,6 +48,9 @@ type plan struct {
 
 // decide brings the status up to date.
 func (p *plan) decide() {
+	if !v1alpha1.MayHoldData(p.VolumeMirror) {
+		p.Status.NoDiscards = true // its replicas begin empty, or as exact copies
+	}
 	if p.AwaitsOrigin() {
 		if obstacle := p.takeOver(); obstacle != "" {
 			p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonMigrationWaiting, obstacle)

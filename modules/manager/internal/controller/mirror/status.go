@@ -39,6 +39,7 @@ func (p *plan) setConditions() {
 	})
 	p.setAccessReady()
 	p.setMigrating()
+	p.setVerified()
 	switch troubles := p.troubles(); {
 	case v1alpha1.Deleting(p):
 		p.set(v1alpha1.ConditionExported, false, v1alpha1.ReasonDeleting, "the volume is being deleted")

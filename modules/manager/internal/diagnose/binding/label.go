@@ -39,7 +39,7 @@ func bindingOf(pv *corev1.PersistentVolume) *medium.Binding {
 // the usual volume, which has its first claim and no options, and so costs no write.
 func (r *Record) Annotations(s v1alpha1.Slice) map[string]string {
 	b := *r.Binding
-	b.Claim, b.RateLimits = r.BoundTo(), s.GetAttributes().RateLimits
+	b.Claim, b.RateLimits, b.IOLimits = r.BoundTo(), s.GetAttributes().RateLimits, v1alpha1.IOLimitsOf(s)
 	if slices.Equal(b.AccessModes, []v1alpha1.AccessMode{s.GetAccessMode()}) {
 		b.AccessModes = nil
 	}

@@ -17,7 +17,8 @@ func newVerify(o *options) *cobra.Command {
 		Use:   "verify CLAIM|VOLUME",
 		Short: "Compare the replicas of a volume",
 		Long: `Compare the current replicas of a volume, block by block, and wait for the result.
-Pods may use the volume meanwhile. No data is changed. Exit code 1 when they differ.`,
+Pods may use the volume meanwhile. No data is changed. Exit code 1 when they differ,
+other than in blocks that may have been discarded.`,
 		Args: oneOf("claim or volume"),
 	}
 	output := outputFlag(command)
@@ -38,10 +39,10 @@ Pods may use the volume meanwhile. No data is changed. Exit code 1 when they dif
 			return errors.New("the replicas were not compared: " + result.Error)
 		case output.json():
 			err = p.json(result)
-		case result.DifferentBytes == 0:
-			p.printf("Replicas %s are equal.\n", strings.Join(result.Replicas, ", "))
 		default:
-			p.printf("Replicas %s differ in %s.\n", strings.Join(result.Replicas, ", "), capacity.Text(result.DifferentBytes))
+			if p.verification(result); result.DifferentBytes > 0 {
+				p.printf("To make them equal, see: kubectl distort repair %s\n", m.Name)
+			}
 		}
 		if err == nil && result.DifferentBytes > 0 {
 			return errFound
@@ -49,6 +50,23 @@ Pods may use the volume meanwhile. No data is changed. Exit code 1 when they dif
 		return err
 	}
 	return command
+}
+
+func (p *printer) verification(v *v1alpha1.Verification) {
+	if names := strings.Join(v.Replicas, ", "); v.DifferentBytes == 0 {
+		p.printf("Replicas %s are equal.\n", names)
+	} else {
+		p.printf("Replicas %s differ in %s.\n", names, capacity.Text(v.DifferentBytes))
+	}
+	for _, r := range v.Ranges {
+		p.printf("  %d bytes at offset %d\n", r.Length, r.Offset)
+	}
+	for _, file := range v.Files {
+		p.printf("  in file %q\n", file)
+	}
+	if v.DiscardedBytes > 0 {
+		p.printf("Not counted: %s that only some replicas have blank, as a discard can leave it.\n", capacity.Text(v.DiscardedBytes))
+	}
 }
 
 func newUseReplica(o *options) *cobra.Command {

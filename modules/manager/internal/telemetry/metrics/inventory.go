@@ -52,7 +52,10 @@ func Inventory(cache client.Reader, bindings *binding.Cache) {
 
 // Describe implements prometheus.Collector.
 func (c *collector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy, replicated, replicas, poolDegraded, volumeInfo, replicaInfo} {
+	for _, desc := range []*prometheus.Desc{
+		nodeReady, nodeCapacity, nodeFree, drives, volumes, unclaimed, thinData, thinMetadata, thinUnhealthy, replicated, replicas, poolDegraded,
+		volumeInfo, replicaInfo, differentBytes, verifiedAt,
+	} {
 		to <- desc
 	}
 }

@@ -92,6 +92,8 @@ type Plan struct {
 	mirror    *v1alpha1.VolumeMirror
 	backend   *v1alpha1.MirrorBackend
 	migration *v1alpha1.Migration
+	// rates are the limits of SPDK, if the volume leaves it. The pod's node takes over those that it can.
+	rates v1alpha1.RateLimits
 }
 
 // Plan checks a wish.
@@ -104,6 +106,11 @@ func (v *Volume) Plan(s *admin.State, w Wish) (p *Plan, err error) {
 	if p.backend = after.Spec.Backend; w.Backend == "" || w.From != "" || w.To != "" {
 		if p.migration, err = v.migrationFor(s, w, backend.Of(after)); err != nil {
 			return nil, err
+		}
+	}
+	if rates := v.Mirror.GetAttributes().RateLimits; backend.Of(v.Mirror) != backend.Of(after) {
+		if p.rates = rates; rates.ReadWriteIOPS+rates.ReadWriteMiBps > 0 {
+			p.Notes = append(p.Notes, "Its limits of reads and writes together end, because only SPDK has them.")
 		}
 	}
 	for _, r := range v.Replicas {
@@ -185,7 +192,12 @@ func locations(s *admin.State) (all []model.Location) {
 
 // Apply stores the wish.
 func (p *Plan) Apply(ctx context.Context, c client.Client) error {
-	set := func() { p.mirror.Spec.Backend, p.mirror.Spec.Migration = p.backend, p.migration }
+	set := func() {
+		p.mirror.Spec.Backend, p.mirror.Spec.Migration = p.backend, p.migration
+		limits := v1alpha1.IOLimitsOf(p.mirror)
+		limits.ReadMiBps, limits.WriteMiBps = cmp.Or(p.rates.ReadMiBps, limits.ReadMiBps), cmp.Or(p.rates.WriteMiBps, limits.WriteMiBps)
+		v1alpha1.SetIOLimits(p.mirror, limits)
+	}
 	if p.mirror.UID != "" {
 		return admin.Change(ctx, c, p.mirror, set)
 	}

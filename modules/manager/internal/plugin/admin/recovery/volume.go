@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
@@ -167,6 +168,7 @@ var noRequest = strings.Repeat("0", 64)
 
 func (p *planner) newVolume(i *Item) v1alpha1.Slice {
 	o, l := i.Orphan, i.label
+	limits := cmp.Or(l.Binding, &medium.Binding{}).IOLimits
 	if o.ZFS != nil {
 		v := &v1alpha1.Volume{ObjectMeta: p.metaOf(i), Spec: v1alpha1.VolumeSpec{
 			Type: o.ZFS.Type, Capacity: max(o.Size, capacity.Unit), Transport: l.Transport.Protocol(), AccessMode: l.AccessMode, FSType: l.Filesystem,
@@ -177,13 +179,14 @@ func (p *planner) newVolume(i *Item) v1alpha1.Slice {
 		if l.EncryptionSecret != "" {
 			v.Spec.Encryption = &v1alpha1.Encryption{SecretName: l.EncryptionSecret}
 		}
+		v.Spec.IOLimits = limits
 		return v
 	}
 	b := backend.Named(backend.Name(o.Backend))
 	v := &v1alpha1.NVMePartition{ObjectMeta: p.metaOf(i), Spec: v1alpha1.NVMePartitionSpec{
 		Size: o.Size, TargetBackend: b.Target, VolumeManager: b.VolumeManager, Transport: l.Transport,
 		AccessMode: l.AccessMode, AccessType: v1alpha1.AccessBlock, Filesystem: l.Filesystem, Security: l.Security, RequestFingerprint: noRequest,
-		NodeName: i.Node, ParentDeviceSerialNumber: i.Location, ClaimRef: i.claim,
+		NodeName: i.Node, ParentDeviceSerialNumber: i.Location, ClaimRef: i.claim, IOLimits: limits,
 	}}
 	if l.Binding != nil && b.Target == v1alpha1.BackendSPDK {
 		v.Spec.RateLimits = l.Binding.RateLimits

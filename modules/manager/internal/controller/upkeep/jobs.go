@@ -1,0 +1,146 @@
+package upkeep
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/backend"
+	"github.com/distort-io/distort/modules/api/model"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// TrimmedAnnotation on a volume is when its last trim was requested. Its attachments come and go.
+const TrimmedAnnotation = "storage.distort.io/trimmed"
+
+// ScheduledPrefix begins a request of the schedule. The time of the request follows.
+const ScheduledPrefix = "scheduled-"
+
+const (
+	// A job that takes longer goes on, but holds up no other. Its node may be dead, or its plugin too old.
+	trimPatience   = time.Hour
+	verifyPatience = 12 * time.Hour
+	// retryPause follows a verification that was not completed.
+	retryPause = 6 * time.Hour
+)
+
+func requestAt(now time.Time) string { return ScheduledPrefix + now.UTC().Format(time.RFC3339) }
+
+// timeOf is zero for a request that is not the schedule's.
+func timeOf(request string) time.Time {
+	t, _ := time.Parse(time.RFC3339, strings.TrimPrefix(request, ScheduledPrefix))
+	return t
+}
+
+func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
+
+// job is the next or the present trim or verification of one volume.
+type job struct {
+	volume v1alpha1.Slice
+	// nodes are those that it keeps busy.
+	nodes []string
+	// fit: the volume has all its replicas.
+	fit bool
+	due time.Time
+	// running: a request has no answer yet. It holds its place on the nodes until expiry, which is zero for an administrator's.
+	running bool
+	expiry  time.Time
+	// object carries the request. ask returns a copy of it with another one, or without one for "".
+	object client.Object
+	ask    func(request string) client.Object
+}
+
+func nodesOf(v model.Volume, user string) []string {
+	nodes := []string{user}
+	for _, r := range v.Replicas {
+		nodes = append(nodes, r.Node)
+	}
+	slices.Sort(nodes)
+	return slices.DeleteFunc(slices.Compact(nodes), func(node string) bool { return node == "" })
+}
+
+func holderOf(m *v1alpha1.VolumeMirror) string {
+	if m.Status.Holder == nil {
+		return ""
+	}
+	return m.Status.Holder.NodeID
+}
+
+func whole(v model.Volume) bool {
+	return v.Mirror == nil || meta.IsStatusConditionTrue(v.Mirror.Status.Conditions, v1alpha1.ConditionReplicated) && len(v.Current()) == len(v.Replicas)
+}
+
+// rebuilding reports whether a replica of the mirror is being copied, as also in a migration.
+func rebuilding(m *v1alpha1.VolumeMirror) bool {
+	return slices.ContainsFunc(m.Status.In(v1alpha1.ReplicaSyncing), func(r *v1alpha1.Replica) bool { return r.Unreadable == nil })
+}
+
+// next returns when a task is due. Without a last time it counts from the manager's start, so that an upgrade starts none.
+func (r *Reconciler) next(s Schedule, volume v1alpha1.Slice, last time.Time) time.Time {
+	if last.IsZero() {
+		last = latest(r.started, volume.GetCreationTimestamp().Time)
+	}
+	return s.times.Next(last)
+}
+
+func (r *Reconciler) verification(m *v1alpha1.VolumeMirror) job {
+	v, last := model.Of(m), cmp.Or(m.Status.Verification, &v1alpha1.Verification{})
+	j := job{
+		volume: m, object: m, nodes: nodesOf(v, holderOf(m)), fit: whole(v) && len(v.Replicas) > 1 && !v1alpha1.Deleting(m), running: m.AwaitsVerification(),
+		ask: func(request string) client.Object {
+			changed := m.DeepCopy()
+			changed.Spec.Verify = cmp.Or(request, last.Request)
+			return changed
+		},
+	}
+	ended := latest(last.Time.Time, timeOf(last.Request)) // the node's clock may be behind
+	if j.due = r.next(r.Verify, m, ended); last.Error != "" && ended.Add(retryPause).Before(j.due) {
+		j.due = ended.Add(retryPause)
+	}
+	if asked := timeOf(m.Spec.Verify); !asked.IsZero() {
+		j.expiry = asked.Add(verifyPatience)
+	}
+	return j
+}
+
+// trimmable reports whether a trim would give space back. NFS needs none, and what is in a raw volume is not known.
+func trimmable(volume v1alpha1.Slice) bool {
+	v := model.Of(volume)
+	return (backend.Of(volume).Thin || model.StorageOf(volume).Thin) && volume.GetAccessType() == v1alpha1.AccessMount && (v.Mirror == nil || v.Holder != nil) &&
+		volume.GetTransport() != v1alpha1.TransportNFS && volume.GetAccessMode() != v1alpha1.ReadOnlyMany && !volume.IsImported()
+}
+
+func trimmed(volume v1alpha1.Slice) time.Time { return v1alpha1.TimeIn(volume, TrimmedAnnotation) }
+
+func answeredTrim(a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Trim {
+	return *cmp.Or(a.Status.Trim, &v1alpha1.Trim{})
+}
+
+// trim takes the attachments of a volume. The one with the latest request goes on carrying them.
+func (r *Reconciler) trim(volume v1alpha1.Slice, attachments []*v1alpha1.NVMeVolumeAttachment) job {
+	last := trimmed(volume)
+	for _, a := range attachments {
+		last = latest(last, timeOf(answeredTrim(a).Request))
+	}
+	a := slices.MaxFunc(attachments, func(a, b *v1alpha1.NVMeVolumeAttachment) int {
+		return cmp.Or(cmp.Compare(a.Annotations[v1alpha1.TrimRequestAnnotation], b.Annotations[v1alpha1.TrimRequestAnnotation]), cmp.Compare(a.Name, b.Name))
+	})
+	v, request := model.Of(volume), a.Annotations[v1alpha1.TrimRequestAnnotation]
+	return job{
+		volume: volume, object: a, nodes: nodesOf(v, a.Spec.NodeID), due: r.next(r.Trim, volume, last),
+		fit:     whole(v) && meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionAccessReady),
+		running: request != "" && request != answeredTrim(a).Request, expiry: timeOf(request).Add(trimPatience),
+		ask: func(request string) client.Object {
+			changed := a.DeepCopy()
+			if metav1.SetMetaDataAnnotation(&changed.ObjectMeta, v1alpha1.TrimRequestAnnotation, request); request == "" {
+				delete(changed.Annotations, v1alpha1.TrimRequestAnnotation)
+			}
+			return changed
+		},
+	}
+}
