@@ -98,7 +98,7 @@ func (d *Demo) heal(ctx context.Context, s *shown, volume string) (string, error
 	var out strings.Builder
 	var result v1alpha1.Verification
 	err = d.Lab.Plugin(ctx, &out, "verify", volume, "--output=json")
-	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || result.Error != "" || result.DifferentBytes > 0 {
+	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || result.Error != "" || result.DifferentBytes+result.DiscardedBytes > 0 {
 		return "", errors.Join(fmt.Errorf("kubectl distort verify: %s", out.String()), err)
 	}
 	_, err = ledger.AwaitRound(ctx, d.Flow, s.pod())

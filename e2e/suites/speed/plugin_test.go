@@ -58,7 +58,7 @@ func TestReplicatedMemory(t *testing.T) {
 	r.Kubectl(patch...)
 	for _, v := range volumes {
 		r.Await(v, "is verified", func(m *v1alpha1.VolumeMirror) bool { return m.Status.Verification != nil })
-		if result := v.Mirror.Status.Verification; result.Error != "" || result.DifferentBytes > 0 {
+		if result := v.Mirror.Status.Verification; result.Error != "" || result.DifferentBytes+result.DiscardedBytes > 0 {
 			t.Errorf("%s: %+v", v.Name, result)
 		}
 	}

@@ -60,7 +60,7 @@ func agreesWithFio(w *world.World, v *world.Volume) {
 	var report struct {
 		Jobs []struct{ Read, Write fioTotals }
 	}
-	w.Must(json.Unmarshal([]byte(w.In(v.Name, fio(v, "--rw=randrw --rwmixread=60 --bs=4k"))), &report))
+	w.Must(json.Unmarshal([]byte(w.In(v.Name, fio(v, "--rw=randrw --rwmixread=50 --bs=4k --loops=3"))), &report))
 	after, job := counted(w, v), report.Jobs[0]
 	agree := func(want float64, keys ...string) {
 		got := 0.0
@@ -119,13 +119,8 @@ func TestIOIsCountedByClaim(t *testing.T) {
 	w.Configure("metrics.enabled=true", "agent.nfs=true")
 	w.Provide(suite.Partition)
 	w.Provide(suite.Dataset)
-	on := func(nodes, replicas, filesystem string) map[string]string {
-		class := suite.Partition.Class("tcp", filesystem)
-		class["node-selector"], class["replicas"] = "kubernetes.io/hostname in ("+nodes+")", replicas
-		return class
-	}
-	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "32Mi"}, on(world.Storage, "1", "ext4")))
-	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "32Mi", Block: true}, on("storage,storage-2", "2", "")))
+	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "32Mi"}, classOn(suite.Partition, "ext4", oneNode, nil)))
+	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "32Mi", Block: true}, classOn(suite.Partition, "", twoNodes, nil)))
 	shared := w.Create(suite.Dataset, "shared", "", "nfs", "32Mi")
 	w.Start(world.NodeA, plain, mirrored)
 	w.Start(world.NodeB, shared)

@@ -44,7 +44,8 @@ func (w *World) Await(v *Volume, what string, done func(*v1alpha1.VolumeMirror) 
 	v.Mirror = m
 }
 
-// Compare returns in how many bytes the replicas of a volume differ, as kubectl distort verify says.
+// Compare returns in how many bytes the replicas of a volume differ, as kubectl distort verify says. A lost write
+// may look like a discard, so those count too.
 func (w *World) Compare(v *Volume) int64 {
 	w.T.Helper()
 	different, err := w.compare(w.T.Context(), v)
@@ -59,7 +60,7 @@ func (w *World) compare(ctx context.Context, v *Volume) (int64, error) {
 	if err != nil || json.Unmarshal([]byte(out.String()), &result) != nil || len(result.Replicas) != int(v.Mirror.Spec.Replicas) {
 		return 0, errors.Join(fmt.Errorf("verify %s: %s", v.Claim, out.String()), err)
 	}
-	return result.DifferentBytes, nil
+	return result.DifferentBytes + result.DiscardedBytes, nil
 }
 
 // MustHeal waits until all replicas of the volumes are current, and checks that they are equal.
