@@ -30,7 +30,7 @@ const (
 	ReasonPoolIdentityMismatch = "PoolIdentityMismatch"
 )
 
-// ConditionPoolsAvailable of a StorageNode is false while a declared pool is missing or cannot be
+// Condition PoolsAvailable of a StorageNode is false while a declared pool is missing or cannot be
 // read, and absent otherwise. The node's other pools work on. Its reason is PoolIdentityMismatch
 // or CapacityAccountingFailed. Written by distort-agent.
 const ConditionPoolsAvailable = "PoolsAvailable"
@@ -44,7 +44,7 @@ const (
 )
 
 // Condition ZFSCompatible of a StorageNode: the agent's ZFS programs suit the node's kernel
-// module. Only a node where they may not has it; its pools are used all the same. Written by
+// module. It is present only when they may not suit it. The node's pools are used all the same. Written by
 // distort-agent.
 const (
 	ConditionZFSCompatible = "ZFSCompatible"
