@@ -65,7 +65,7 @@ func TestReplicatedBesideRAID(t *testing.T) {
 	volumes := r.start("partition", "128Mi", name)
 	rows := [][]string{{"request", "DISTORT", "md", "ratio", "md against itself"}}
 	r.awaitCalm(volumes)
-	written, guests := 0, []string{consumerNode, r.stores[0].Name, r.stores[1].Name}
+	guests := []string{consumerNode, r.stores[0].Name, r.stores[1].Name}
 	r.withRAID(func(raid string) {
 		ours, before := r.mirrors()[0], r.versions()
 		r.On(consumerNode, "head -c 4M /dev/urandom >/run/data; udevadm settle; udevadm control --stop-exec-queue")
@@ -75,7 +75,7 @@ func TestReplicatedBesideRAID(t *testing.T) {
 		r.On(consumerNode, "udevadm control --start-exec-queue")
 		for uid, version := range r.versions() {
 			if before[uid] != version {
-				written++
+				t.Logf("object %s was written during the measurement", uid)
 			}
 		}
 	})
@@ -84,7 +84,6 @@ func TestReplicatedBesideRAID(t *testing.T) {
 
 Thousands of instructions on all three nodes for one direct request of 4 KiB over TCP, as the lowest of %d turns of %d. The md array
 has no bitmap, and its legs are drives of the same two storage nodes, exported by hand.
-Meanwhile %d objects of the volume were written.
 
-%s`, jobTurns, requests, written, figures.Table(rows)))
+%s`, jobTurns, requests, figures.Table(rows)))
 }

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -53,6 +54,6 @@ func (r *Reconciler) record(ctx context.Context, v v1alpha1.Slice, kind, reason,
 		regarding = append(regarding, claim)
 	}
 	for _, o := range regarding {
-		r.Recorder.Eventf(o, nil, kind, reason, "Replicate", "%s", message[:min(len(message), maxNote)])
+		r.Recorder.Eventf(o, nil, kind, reason, "Replicate", "%s", strings.ToValidUTF8(message[:min(len(message), maxNote)], ""))
 	}
 }
