@@ -8,8 +8,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // told keeps what was told.
@@ -22,7 +20,7 @@ func (r *told) Eventf(_, _ runtime.Object, _, _, _, format string, args ...any) 
 func TestEventsSayInWhichTraceTheyHappened(t *testing.T) {
 	const traceID = "0af7651916cd43dd8448eb211c80319c"
 	volume := func(traceparent string) runtime.Object {
-		p := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Name: "pvc-1"}}
+		p := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Name: "pvc-1"}}
 		Carrier{Object: p}.Set("traceparent", traceparent)
 		return p
 	}

@@ -25,6 +25,12 @@ const (
 // Resize is the phase in which a volume gets this size in bytes.
 func Resize(size int64) Phase { return Phase("resize " + strconv.FormatInt(size, 10)) }
 
+// Attach is the phase of a VolumeMirror in which the holder with this ID is admitted.
+func Attach(holder string) Phase { return Phase("attach " + holder) }
+
+// Detach is the phase of a VolumeMirror in which the holder with this ID is fenced.
+func Detach(holder string) Phase { return Phase("detach " + holder) }
+
 // Derive is the trace ID of a later phase of the object with this UID. Such a
 // phase begins with a DELETE or a change of the spec, which cannot carry a
 // context; the programs agree on its trace without a write. It is never zero.
@@ -40,8 +46,12 @@ var wellFormed = regexp.MustCompile(`^[0-9a-f]{2}-([0-9a-f]{32})-([0-9a-f]{16})-
 
 // Traceparent is the context that the object carries; "" when there is none or a
 // malformed one: anybody who may annotate the object may write what he likes.
-func Traceparent(o metav1.Object) string {
-	value := Carrier{o}.Get("traceparent")
+func Traceparent(o metav1.Object) string { return checked(Carrier{o}.Get("traceparent")) }
+
+func checked(value string) string {
+	if value == "" {
+		return ""
+	}
 	ids := wellFormed.FindStringSubmatch(value)
 	if ids == nil || strings.HasPrefix(value, "ff") || strings.Trim(ids[1], "0") == "" || strings.Trim(ids[2], "0") == "" {
 		return ""
@@ -52,12 +62,11 @@ func Traceparent(o metav1.Object) string {
 // ID is the trace of a phase of the object's life, as 32 hexadecimal digits; ""
 // for an object that carries no context.
 func ID(o metav1.Object, phase Phase) string {
-	parent := Traceparent(o)
-	switch {
-	case parent == "":
-		return ""
-	case phase == Begin:
+	if parent := Parent(o, phase); parent != "" {
 		return parent[3:35]
+	}
+	if Traceparent(o) == "" {
+		return ""
 	}
 	id := Derive(o.GetUID(), phase)
 	return hex.EncodeToString(id[:])

@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/tracing"
 )
 
 // FeatureMigration: the node's plugin can use a VolumeMirror that has an origin.
@@ -126,6 +127,7 @@ func NewMirrorOver(s Slice) *VolumeMirror {
 	if by := s.GetAnnotations()[RequestedByAnnotation]; by != "" {
 		m.Annotations[RequestedByAnnotation] = by
 	}
+	tracing.SetParent(m, tracing.Begin, tracing.Traceparent(s))
 	if m.SetTemplate(s); m.Spec.Volume != nil {
 		v := m.Spec.Volume
 		v.OwnerNode, v.PoolGUID, v.NetworkDomain, v.MovedFrom, v.SourceSnapshot, v.SourceVolume = "", "", "", "", nil, nil
