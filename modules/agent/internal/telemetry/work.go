@@ -59,11 +59,14 @@ func (t *Tracer) Did(ctx context.Context, w Work) {
 		}
 	}
 	first, tooOld := t.first(w)
-	switch {
+	switch parent := remote(tracing.Parent(w.Object, w.Phase)); {
 	case w.Late || tooOld:
 		link(own, "cause")
 	case w.Phase == tracing.Begin:
 		ctx = trace.ContextWithRemoteSpanContext(ctx, own)
+	case parent.IsValid():
+		ctx = trace.ContextWithRemoteSpanContext(ctx, parent)
+		link(own, "cause")
 	default:
 		ctx = context.WithValue(ctx, traceIDKey{}, trace.TraceID(tracing.Derive(w.Object.GetUID(), w.Phase)))
 		link(own, "cause")
