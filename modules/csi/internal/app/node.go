@@ -85,7 +85,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		if err := objects.Watch(logr.NewContext(ctx, log), alarm.Ring); err != nil {
 			return nil, err
 		}
-		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring}
+		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring, Tracer: p.tracer}
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	if host.Quiesce != nil {

@@ -45,11 +45,7 @@ func (t *Tracer) Call(ctx context.Context, info *grpc.UnaryServerInfo, o Origin,
 		o.Earlier = cmp.Or(o.Earlier, t.first(call))
 		options = append(options, trace.WithAttributes(attribute.String("distort.volume", o.Volume)))
 	}
-	for relation, traceparent := range map[string]string{"first attempt": o.Earlier, "cause": o.Cause} {
-		if span := remote(traceparent); span.IsValid() {
-			options = append(options, trace.WithLinks(trace.Link{SpanContext: span, Attributes: []attribute.KeyValue{attribute.String("distort.link", relation)}}))
-		}
-	}
+	options = append(options, links(o.Earlier, o.Cause))
 	switch earlier := remote(o.Earlier); {
 	case earlier.IsValid():
 		ctx = trace.ContextWithRemoteSpanContext(ctx, earlier)
@@ -70,6 +66,17 @@ func (t *Tracer) Call(ctx context.Context, info *grpc.UnaryServerInfo, o Origin,
 	return response, err
 }
 
+// links go to the spans that these traceparents name. Each may be empty.
+func links(firstAttempt, cause string) trace.SpanStartOption {
+	var all []trace.Link
+	for relation, traceparent := range map[string]string{"first attempt": firstAttempt, "cause": cause} {
+		if span := remote(traceparent); span.IsValid() {
+			all = append(all, trace.Link{SpanContext: span, Attributes: []attribute.KeyValue{attribute.String("distort.link", relation)}})
+		}
+	}
+	return trace.WithLinks(all...)
+}
+
 // traceparent names the span of a call.
 func traceparent(ctx context.Context) string {
 	carrier := propagation.MapCarrier{}
@@ -83,6 +90,13 @@ func ID(ctx context.Context) string {
 		return span.TraceID().String()
 	}
 	return ""
+}
+
+// MarkPhase makes the span of the call the parent of a later phase of the object. Without a span it does nothing.
+func MarkPhase(ctx context.Context, o metav1.Object, phase tracing.Phase) {
+	if trace.SpanContextFromContext(ctx).IsValid() {
+		tracing.SetParent(o, phase, traceparent(ctx))
+	}
 }
 
 // Mark lets the object carry the span of the call that makes it. Without a span

@@ -157,12 +157,13 @@ func (v *volume) lastResort(s *state) string {
 // recordStale writes the object if a replica that is given up is recorded as current or as being rebuilt. That
 // also keeps a promotion from landing whose answer was lost.
 func (v *volume) recordStale(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, d decision, abort bool, why error) error {
+	var given []*v1alpha1.Replica
 	changed, now := false, time.Now()
 	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
 		if s.Published && !has(d.keep, r.Name) {
 			v.Log.Info("giving up a replica", "volume", v.Name, "replica", r.Name, "reason", d.reasons[r.Name])
 			r.Set(v1alpha1.ReplicaStale, "node "+v.NodeID+" gave it up: "+d.reasons[r.Name], now)
-			changed = true
+			changed, given = true, append(given, r)
 		}
 	}
 	if abort && is(o, s.Joining.Leg, v1alpha1.ReplicaSyncing) {
@@ -182,5 +183,5 @@ func (v *volume) recordStale(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 	if why != nil && s.Joining.Connected {
 		distrust(o.Status.Checkpoint, s.Joining.Name)
 	}
-	return v.Objects.Update(ctx, o)
+	return v.traceRecord(o, given, func() error { return v.Objects.Update(ctx, o) })
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/extents"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
 // Errors that callers branch on.
@@ -49,6 +50,8 @@ type Leg struct {
 	TLS          bool                     `json:"tls,omitempty"`
 	// WriteCache names the volatile cache of its storage node. It is empty where writes are durable.
 	WriteCache string `json:"writeCache,omitempty"`
+	// Traceparent is that of the attachment. It names the operation to which the replica's rebuild belongs.
+	Traceparent string `json:"traceparent,omitempty"`
 	// Disconnected is true once a leg that was given up has no controller.
 	Disconnected bool `json:"disconnected,omitempty"`
 	// Hangs: it was given up as too slow, so nothing must wait for its requests.
@@ -171,6 +174,8 @@ type Options struct {
 	// Changed is called when a job has ended, so that Repair has work.
 	Changed func()
 	Log     logr.Logger
+	// Tracer makes spans of failovers and rebuilds; nil makes none.
+	Tracer *telemetry.Tracer
 }
 
 // Mirrors are those of one node.
@@ -216,6 +221,7 @@ type volume struct {
 	settled string
 	// hasSettled: the last repair has succeeded, and has left settled set.
 	hasSettled atomic.Bool
+	spans      spans
 }
 
 // New takes over the mirrors that an earlier process has left.
@@ -266,7 +272,7 @@ func (m *Mirrors) with(ctx context.Context, h handle.Handle, do func(*volume) er
 	select {
 	case v.lock <- struct{}{}:
 		defer func() { <-v.lock }()
-		return do(v)
+		return v.traced(do)
 	case <-ctx.Done():
 		return fmt.Errorf("the mirror of volume %s is being changed: %w", h.Name, ctx.Err())
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
 var volumeHandle = handle.Handle{Kind: handle.VolumeMirror, Name: "pvc-1", UID: "00000000-0000-4000-8000-000000000001"}
@@ -57,6 +58,8 @@ type model struct {
 	processes  []*process
 	// former is the last holder that lost the volume while it was alive.
 	former *process
+	// tracer is that of the next plugin.
+	tracer *telemetry.Tracer
 
 	// apiDown fails requests. lateAnswer fails the next write, which lands at a later step.
 	apiDown, lateAnswer bool

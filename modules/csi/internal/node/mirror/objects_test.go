@@ -60,6 +60,7 @@ func (m *model) store(o *v1alpha1.VolumeMirror) error {
 
 func (p *process) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (Leg, error) {
 	leg := Leg{Name: r.Name, UID: string(r.UID), Node: r.Node, AttachmentID: r.AttachmentID}
+	leg.Traceparent = "00-" + traceOf(r.AttachmentID) + "-b7ad6b7169203331-01"
 	err := p.look(func() error {
 		if p.sabotage != lostCacheHidden {
 			leg.WriteCache = p.replicas[r.Name].admittedWith

@@ -43,7 +43,7 @@ func (m *model) start(k *kernel) {
 		m.must(os.CopyFS(dir, os.DirFS(m.plugin.mirrors.Dir)))
 	}
 	var err error
-	p.mirrors, err = New(Options{NodeID: "node", Dir: dir, Objects: p, Links: links{p}, Mapper: p, Disks: p, Patience: 3 * time.Second})
+	p.mirrors, err = New(Options{NodeID: "node", Dir: dir, Objects: p, Links: links{p}, Mapper: p, Disks: p, Patience: 3 * time.Second, Tracer: m.tracer})
 	m.must(err)
 	ctx, cancel := context.WithCancel(m.t.Context())
 	m.plugin, m.processes, p.cancel = p, append(m.processes, p), cancel

@@ -65,6 +65,7 @@ func (v *volume) join(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1
 }
 
 func (v *volume) advance(ctx context.Context, o *v1alpha1.VolumeMirror, s *state) error {
+	v.traceRebuild(o, s.Joining)
 	switch j := v.job.Load(); {
 	case s.Joining.Connected:
 		return v.advanceCopy(ctx, o, s, j)
@@ -129,6 +130,7 @@ func (v *volume) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 		if err := v.Objects.Update(ctx, o); err != nil {
 			return err
 		}
+		v.traceRebuildEnd(nil)
 		v.Log.Info("a replica is current again", "volume", v.Name, "replica", s.Joining.Name)
 		return errAgain
 	case j == nil, finished && (skipped != nil || time.Since(j.end) > unreadablePause):
