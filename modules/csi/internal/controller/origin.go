@@ -4,9 +4,12 @@ import (
 	"context"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -42,8 +45,7 @@ func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
 	case *csi.ControllerUnpublishVolumeRequest:
 		return s.unpublishOrigin(ctx, r)
 	case *csi.CreateSnapshotRequest:
-		o := newSnapshot()
-		if err := s.client.Get(ctx, client.ObjectKey{Name: identity.VolumeName(r.GetName())}, o); err == nil && !v1alpha1.Deleting(o) {
+		if o := s.knownSnapshot(ctx, identity.VolumeName(r.GetName()), func(o *v1alpha1.Snapshot) bool { return !v1alpha1.Deleting(o) }); o != nil {
 			return telemetry.Origin{Earlier: tracing.Traceparent(o)}
 		}
 	case *csi.DeleteSnapshotRequest:
@@ -67,6 +69,12 @@ func (s *Server) publishOrigin(ctx context.Context, r *csi.ControllerPublishVolu
 		return telemetry.Origin{}
 	}
 	o := telemetry.Origin{Volume: p.GetName(), Cause: tracing.Traceparent(p)}
+	if m := model.Of(p).Mirror; m != nil {
+		if h := publishedTo(m); h != nil && h.NodeID == r.GetNodeId() && !h.Releasing {
+			o.Earlier = tracing.Parent(m, tracing.Attach(h.ID))
+		}
+		return o
+	}
 	a := newAttachment()
 	name, err := s.attachmentName(ctx, p, r.GetNodeId())
 	if err == nil {
@@ -84,6 +92,12 @@ func (s *Server) unpublishOrigin(ctx context.Context, r *csi.ControllerUnpublish
 		return telemetry.Origin{}
 	}
 	o := telemetry.Origin{Volume: want.Volume.Name}
+	if m, _ := readMirror(ctx, s.client, want.Volume); m != nil {
+		if h := publishedTo(m); h != nil && (want.NodeID == "" || want.NodeID == h.NodeID) {
+			o.TraceID, o.Cause = tracing.Derive(m.UID, tracing.Detach(h.ID)), tracing.Parent(m, tracing.Attach(h.ID))
+		}
+		return o
+	}
 	known, err := s.cachedAttachments(ctx, want.Volume.UID)
 	if held := only(known, want); err == nil && len(held) > 0 {
 		o.TraceID, o.Cause = tracing.Derive(held[0].UID, tracing.End), tracing.Traceparent(&held[0])
@@ -96,11 +110,30 @@ func (s *Server) deleteSnapshotOrigin(ctx context.Context, id string) telemetry.
 	if err != nil {
 		return telemetry.Origin{}
 	}
-	o := newSnapshot()
-	if err := s.client.Get(ctx, client.ObjectKey{Name: h.Name}, o); err != nil || string(v1alpha1.OriginalUID(o)) != h.UID {
+	o := s.knownSnapshot(ctx, h.Name, func(o *v1alpha1.Snapshot) bool { return snapshotHandle(o).UID == h.UID })
+	if o == nil {
 		return telemetry.Origin{}
 	}
-	return telemetry.Origin{TraceID: tracing.Derive(o.UID, tracing.End), Cause: tracing.Traceparent(o)}
+	uid := o.UID
+	if h.Kind == handle.MirrorSnapshot {
+		uid = types.UID(h.String()) // a repeated call may find another copy
+	}
+	return telemetry.Origin{TraceID: tracing.Derive(uid, tracing.End), Cause: tracing.Traceparent(o)}
+}
+
+// knownSnapshot is the Snapshot with this name or one of its copies, nil when the cache has none that is wanted.
+func (s *Server) knownSnapshot(ctx context.Context, name string, wanted func(*v1alpha1.Snapshot) bool) *v1alpha1.Snapshot {
+	if o := newSnapshot(); s.client.Get(ctx, client.ObjectKey{Name: name}, o) == nil && wanted(o) {
+		return o
+	}
+	var copies v1alpha1.SnapshotList
+	_ = s.client.List(ctx, &copies, client.MatchingFields{indexCopyOf: name}) // the call then begins a trace
+	for i := range copies.Items {
+		if o := &copies.Items[i]; wanted(o) {
+			return o
+		}
+	}
+	return nil
 }
 
 // knownVolume is the volume of an ID, nil when the cache does not have it.

@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/request/publishcontext"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
 // publishedTo returns the holder that has the mirror for its pods, or nil.
@@ -103,17 +104,28 @@ func (s *Server) becomeHolder(ctx context.Context, m *v1alpha1.VolumeMirror, nod
 	if err := errors.Join(s.hasSlot(ctx, node), s.askForKeys(terms, m, node)); err != nil {
 		return err
 	}
-	if _, forced := m.Annotations[v1alpha1.ForceDetachAnnotation]; forced {
-		// The permission was for one holder, and must not end a later one on the same node.
-		base := m.DeepCopy()
-		delete(m.Annotations, v1alpha1.ForceDetachAnnotation)
-		if err := s.client.Patch(ctx, m, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
-			return fmt.Errorf("remove annotation %s of VolumeMirror %s: %w", v1alpha1.ForceDetachAnnotation, m.Name, err)
-		}
+	id := s.newAttachmentID()
+	if err := s.annotateFor(ctx, m, id); err != nil {
+		return err
 	}
 	return s.setHolder(ctx, m, v1alpha1.MirrorHolder{
-		NodeID: node.NodeID, ID: s.newAttachmentID(), Published: true, Authentication: terms.Spec.Authentication, HostPublicKey: terms.Spec.HostPublicKey,
+		NodeID: node.NodeID, ID: id, Published: true, Authentication: terms.Spec.Authentication, HostPublicKey: terms.Spec.HostPublicKey,
 	})
+}
+
+// annotateFor prepares the annotations for the next holder. A permission to force a detach was for one holder, and
+// must not end a later one on the same node.
+func (s *Server) annotateFor(ctx context.Context, m *v1alpha1.VolumeMirror, holder string) error {
+	if _, forced := m.Annotations[v1alpha1.ForceDetachAnnotation]; !forced && telemetry.ID(ctx) == "" {
+		return nil
+	}
+	base := m.DeepCopy()
+	delete(m.Annotations, v1alpha1.ForceDetachAnnotation)
+	telemetry.MarkPhase(ctx, m, tracing.Attach(holder))
+	if err := s.client.Patch(ctx, m, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
+		return fmt.Errorf("annotate VolumeMirror %s for its next holder: %w", m.Name, err)
+	}
+	return nil
 }
 
 func (s *Server) setHolder(ctx context.Context, m *v1alpha1.VolumeMirror, h v1alpha1.MirrorHolder) error {

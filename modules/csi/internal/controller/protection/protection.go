@@ -13,7 +13,9 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
 // Guard protects the objects of one driver. It is safe for concurrent use.
@@ -53,6 +55,9 @@ func (g *Guard) patch(ctx context.Context, o client.Object, key, value string, o
 	before.SetUID("") // so that the patch has the UID, which the API server compares
 	annotate(after, key, value)
 	if key == v1alpha1.ConfirmDeleteAnnotation {
+		if _, part := v1alpha1.ReplicaOf(o); part {
+			telemetry.MarkPhase(ctx, after, tracing.End) // each copy of a snapshot would derive another trace
+		}
 		// One empty entry clears managedFields, which the API server would update at each write until the object is gone.
 		after.SetManagedFields([]metav1.ManagedFieldsEntry{{}})
 	}
