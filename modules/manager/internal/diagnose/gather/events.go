@@ -18,6 +18,9 @@ func (g *Gatherer) Events(ctx context.Context, s explain.Snapshot) ([]corev1.Eve
 	if s.Claim != nil {
 		objects = append(objects, s.Claim)
 	}
+	if s.Mirror != nil {
+		objects = append(objects, s.Mirror)
+	}
 	if s.Slice() != nil {
 		objects = append(objects, s.Slice())
 	}

@@ -8,11 +8,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/tracing/waterfall"
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/jaeger"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/timeline"
@@ -27,15 +24,6 @@ type history struct {
 	Timeline []timeline.Entry `json:"timeline,omitempty"`
 	// Unreadable is what the user has no right to.
 	Unreadable []explain.Unreadable `json:"unreadable,omitempty"`
-}
-
-// phase is one trace.
-type phase struct {
-	Name    string `json:"name"`
-	TraceID string `json:"traceID"`
-	// Trace is what Jaeger has, Missing why it has nothing.
-	Trace   *jaeger.Trace `json:"trace,omitempty"`
-	Missing string        `json:"missing,omitempty"`
 }
 
 func newTrace(o *options) *cobra.Command {
@@ -99,62 +87,15 @@ and the IDs under which traces can be found.`,
 // history asks Jaeger, or the objects when there is no Jaeger or no trace.
 func (s *session) history(ctx context.Context, snapshot explain.Snapshot, source *jaeger.Client) (history, error) {
 	h := history{Subject: snapshot.Subject, Phases: phasesOf(snapshot), Unreadable: snapshot.Unreadable}
-	if source != nil && len(h.Phases) > 0 {
-		return h, h.ask(ctx, snapshot, source)
+	// Version 0.1.0 has given the mirror of a migrated volume no context, but its operations have spans.
+	if source != nil && (len(h.Phases) > 0 || snapshot.Mirror != nil) {
+		if err := h.ask(ctx, snapshot, source); err != nil || len(h.Phases) > 0 {
+			return h, err
+		}
 	}
 	events, err := s.gatherer.Events(ctx, snapshot)
 	h.Timeline = timeline.Of(snapshot, events)
 	return h, err
-}
-
-// phasesOf are the phases that the objects of a volume know of.
-func phasesOf(s explain.Snapshot) []phase {
-	var phases []phase
-	add := func(name string, o metav1.Object, p tracing.Phase) {
-		if id := tracing.ID(o, p); id != "" {
-			phases = append(phases, phase{Name: name, TraceID: id})
-		}
-	}
-	if s.Slice() == nil {
-		return nil
-	}
-	add("provision", s.Slice(), tracing.Begin)
-	for i := range s.Attachments {
-		a := &s.Attachments[i]
-		add("attach to "+a.Spec.NodeID, a, tracing.Begin)
-		if v1alpha1.Deleting(a) {
-			add("detach from "+a.Spec.NodeID, a, tracing.End)
-		}
-	}
-	if v1alpha1.Deleting(s.Slice()) {
-		add("delete", s.Slice(), tracing.End)
-	}
-	return phases
-}
-
-// ask fills in what Jaeger has, and adds what nodes did with the volume, of which
-// no object knows.
-func (h *history) ask(ctx context.Context, s explain.Snapshot, source *jaeger.Client) error {
-	for i := range h.Phases {
-		trace, err := source.Trace(ctx, h.Phases[i].TraceID)
-		switch {
-		case errors.Is(err, jaeger.ErrNotFound):
-			h.Phases[i].Missing = "Jaeger does not have it: it was not sampled, is too old, or comes later"
-		case err != nil:
-			return err
-		default:
-			h.Phases[i].Trace = &trace
-		}
-	}
-	found, err := source.Find(ctx, "distort-csi-node", "distort.volume", s.Slice().GetName(), s.Slice().GetCreationTimestamp().Time, s.Now)
-	if err != nil {
-		return err
-	}
-	for i := range found {
-		// Jaeger answers the newest first.
-		h.Phases = append(h.Phases, phase{Name: "on a node", TraceID: found[len(found)-1-i].ID, Trace: &found[len(found)-1-i]})
-	}
-	return nil
 }
 
 // history writes the phases as trees, or the timeline.

@@ -39,6 +39,10 @@ func Of(s explain.Snapshot, events []corev1.Event) []Entry {
 	if s.Volume != nil {
 		l.life(explain.KindVolume, s.Volume)
 	}
+	if m := s.Mirror; m != nil {
+		l.life(explain.KindMirror, m)
+		l.conditions(explain.KindMirror, m.Name, m.Status.Conditions)
+	}
 	if slice := s.Slice(); slice != nil {
 		kind := string(slice.GetReference().Kind)
 		l.life(kind, slice)
