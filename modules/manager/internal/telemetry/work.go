@@ -7,7 +7,9 @@ import (
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -31,14 +33,32 @@ type Work struct {
 	// Changes that were made, a line each, and Place where.
 	Changes []string
 	Place   string
+	// Volume names the VolumeMirror by which kubectl distort trace finds the span.
+	Volume string
 }
 
 // Did makes the span of some work. Work that is done again after it failed has a
 // span of its own, which links to the first attempt.
 func (t *Tracer) Did(w Work) {
-	if t == nil {
-		return
+	if t != nil {
+		t.end(t.start(w), w)
 	}
+}
+
+// Write makes the span of a write that asks another program for work. write gets the span's traceparent, to put it on
+// the object. A write that has lost against another one has no span. The Tracer must not be nil.
+func (t *Tracer) Write(w Work, write func(traceparent string) error) error {
+	w.Began = time.Now()
+	span, carrier := t.start(w), propagation.MapCarrier{}
+	propagation.TraceContext{}.Inject(trace.ContextWithSpan(context.Background(), span), carrier)
+	w.Err = write(carrier.Get("traceparent"))
+	if !apierrors.IsConflict(w.Err) && !apierrors.IsAlreadyExists(w.Err) && !apierrors.IsNotFound(w.Err) {
+		t.end(span, w)
+	}
+	return w.Err
+}
+
+func (t *Tracer) start(w Work) trace.Span {
 	ctx, own := context.Background(), remote(tracing.Traceparent(w.Object))
 	options := []trace.SpanStartOption{trace.WithTimestamp(w.Began), trace.WithAttributes(
 		attribute.String("distort.object", w.Object.GetName()), attribute.String("distort.uid", string(w.Object.GetUID())),
@@ -49,17 +69,27 @@ func (t *Tracer) Did(w Work) {
 		}
 	}
 	first, tooOld := t.first(w)
-	switch {
+	switch parent := remote(tracing.Parent(w.Object, w.Phase)); {
 	case w.Late || tooOld:
 		link(own, "cause")
 	case w.Phase == tracing.Begin:
 		ctx = trace.ContextWithRemoteSpanContext(ctx, own)
+	case parent.IsValid():
+		ctx = trace.ContextWithRemoteSpanContext(ctx, parent)
+		link(own, "cause")
 	default:
 		ctx = context.WithValue(ctx, traceIDKey{}, trace.TraceID(tracing.Derive(w.Object.GetUID(), w.Phase)))
 		link(own, "cause")
 	}
 	link(first, "first attempt")
 	_, span := t.tracer.Start(ctx, w.Name, options...)
+	return span
+}
+
+func (t *Tracer) end(span trace.Span, w Work) {
+	if w.Volume != "" {
+		span.SetAttributes(attribute.String("distort.volume", w.Volume))
+	}
 	if w.Place != "" {
 		span.SetAttributes(attribute.String("distort.place", w.Place))
 	}

@@ -12,7 +12,9 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 	"go.opentelemetry.io/otel/trace"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/distort-io/distort/modules/api/tracing"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -167,5 +169,21 @@ func BenchmarkOff(b *testing.B) {
 func TestOffCostsNothing(t *testing.T) {
 	if allocations := testing.Benchmark(BenchmarkOff).AllocsPerOp(); allocations != 0 {
 		t.Errorf("%d allocations", allocations)
+	}
+}
+
+func TestAWriteHasASpanUnlessItHasLost(t *testing.T) {
+	tracer, exporter := newTracer(t)
+	w, conflict := Work{Name: "add replica", Object: volume(traceparent), Phase: tracing.Begin}, apierrors.NewConflict(schema.GroupResource{}, "pvc-1", nil)
+	if err := tracer.Write(w, func(string) error { return conflict }); !apierrors.IsConflict(err) || len(exporter.GetSpans()) > 0 {
+		t.Fatalf("a lost write returns %v, and has %d spans", err, len(exporter.GetSpans()))
+	}
+	var written string
+	err := tracer.Write(w, func(own string) error {
+		written = own
+		return nil
+	})
+	if spans := exporter.GetSpans(); err != nil || len(spans) != 1 || written != "00-"+traceID+"-"+spans[0].SpanContext.SpanID().String()+"-01" {
+		t.Errorf("it wrote %q with %v, and the spans are %+v", written, err, spans)
 	}
 }

@@ -85,10 +85,12 @@ func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.Volum
 		r.reportReplication(ctx, p, base)
 		r.reportMigration(ctx, p, base)
 		r.reportVerification(ctx, p, base)
+		r.traceEnded(p, base)
 	}
+	c := r.traced(p, base)
 	failures := []error{r.warnReplaced(ctx, p, base)}
 	for _, do := range p.effects(r.Namespace) {
-		failures = append(failures, write.IgnoreLost(do(ctx, r.Client)))
+		failures = append(failures, write.IgnoreLost(do(ctx, c)))
 	}
 	return errors.Join(failures...)
 }

@@ -10,14 +10,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/telemetry"
 )
 
 // maxNote is the API server's limit for the message of an event, in bytes.
 const maxNote = 1024
 
-// reportReplication records an event when the condition Replicated has changed,
-// and a span for the time in which the volume was degraded.
+// reportReplication records an event when the condition Replicated has changed.
 func (r *Reconciler) reportReplication(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) {
 	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionReplicated)
 	now := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionReplicated)
@@ -27,9 +25,6 @@ func (r *Reconciler) reportReplication(ctx context.Context, p *plan, base *v1alp
 	kind := corev1.EventTypeWarning
 	if now.Reason == v1alpha1.ReasonReplicated || now.Reason == v1alpha1.ReasonRebuilding {
 		kind = corev1.EventTypeNormal
-	}
-	if now.Status == metav1.ConditionTrue {
-		r.Tracer.Did(telemetry.Work{Name: "heal", Object: p.VolumeMirror, Late: true, Began: before.LastTransitionTime.Time, Changes: []string{before.Message}})
 	}
 	r.record(ctx, p.VolumeMirror, kind, now.Reason, now.Message)
 }
