@@ -55,7 +55,7 @@ func newCollector() *cobra.Command {
 	}}
 }
 
-// showTraces prints the trees of the collector at that URL and writes its page, which
+// showTraces prints the summary of the collector at that URL and writes its page, which
 // stays when the lab goes.
 func showTraces(ctx context.Context, out io.Writer, l *lab.Lab, collector string) error {
 	// More spans may come until then; there is nothing that says which is the last.
@@ -63,16 +63,16 @@ func showTraces(ctx context.Context, out io.Writer, l *lab.Lab, collector string
 	case <-time.After(lastSpans):
 	case <-ctx.Done():
 	}
-	fmt.Fprint(out, "\nWhat the programs did, a trace for each phase:\n")
+	fmt.Fprint(out, "\nWhat the programs did, a trace for each operation:\n\n")
 	var page bytes.Buffer
-	if err := errors.Join(fetch(ctx, out, collector+"/tree"), fetch(ctx, &page, collector)); err != nil {
+	if err := errors.Join(fetch(ctx, out, collector+"/summary"), fetch(ctx, &page, collector)); err != nil {
 		return fmt.Errorf("read the traces: %w", err)
 	}
 	path := filepath.Join(l.LogDir(), "traces.html")
 	if err := os.WriteFile(path, page.Bytes(), 0o644); err != nil {
 		return fmt.Errorf("write the page of traces: %w", err)
 	}
-	fmt.Fprintf(out, "\nas a page: %s\n", path)
+	fmt.Fprintf(out, "\nall spans, as a page: file://%s\n", path)
 	if os.Getenv(envKeep) != "" {
 		fmt.Fprintf(out, "with those that come while the lab is up: %s\n", collector)
 	}

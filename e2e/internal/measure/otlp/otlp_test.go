@@ -93,30 +93,21 @@ func TestBothProtocolsAreReceived(t *testing.T) {
 	}
 }
 
-func TestTreeShowsParentsRetriesAndFailures(t *testing.T) {
+func TestTheSummaryHasALineForEachKindOfOperation(t *testing.T) {
+	traces := Traces(read(recorded(t).GetResourceSpans()))
 	var out strings.Builder
-	if err := WriteTree(&out, Traces(read(recorded(t).GetResourceSpans()))); err != nil {
+	if err := WriteSummary(&out, append(traces, traces[1], traces[1])); err != nil {
 		t.Fatal(err)
 	}
-	var got []string
-	for line := range strings.Lines(out.String()) {
-		got = append(got, strings.TrimRight(line, "\n"))
+	const want = `  OPERATION                TRACES  SPANS  FAILED SPANS  LONGEST
+  CreateVolume             1       5      2             3.25s
+  ControllerPublishVolume  3       6      0             90ms
+`
+	if out.String() != want {
+		t.Errorf("got\n%s\nwant\n%s", &out, want)
 	}
-	want := []string{
-		"",
-		"CreateVolume pvc-1  3.25s  trace 0af7651916cd43dd8448eb211c80319c",
-		"  +0s     2s     csi.v1.Controller/CreateVolume    distort-csi-controller  FAILED: not exported yet",
-		"  +10ms   12ms     place                           distort-manager         ",
-		"  +40ms   500ms    export                          distort-agent           FAILED: slice is in use on this node",
-		"  +3s     250ms    csi.v1.Controller/CreateVolume  distort-csi-controller  again, after b7ad6b7169203331",
-		"  +3.05s  100ms    export                          distort-agent           again, after b7ad6b7169203333",
-		"",
-		"ControllerPublishVolume pvc-1  90ms  trace 1af7651916cd43dd8448eb211c80319c",
-		"  +0s    90ms  csi.v1.Controller/ControllerPublishVolume  distort-csi-controller  ",
-		"  +20ms  30ms    grant                                    distort-agent           ",
-	}
-	if strings.Join(got, "\n") != strings.Join(want, "\n") {
-		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	if got := traces[0].Title(); got != "CreateVolume pvc-1" {
+		t.Errorf("the title is %q", got)
 	}
 }
 
@@ -174,7 +165,7 @@ func TestViewsGrowWithWhatIsReceived(t *testing.T) {
 	r := NewReceiver()
 	views := r.Views("Traces")
 	for _, want := range []bool{false, true} {
-		for _, path := range []string{"/", "/tree"} {
+		for _, path := range []string{"/", "/summary"} {
 			answer := httptest.NewRecorder()
 			views.ServeHTTP(answer, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
 			if answer.Code != http.StatusOK || strings.Contains(answer.Body.String(), "CreateVolume") != want {

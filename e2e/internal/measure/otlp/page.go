@@ -27,11 +27,11 @@ func WritePage(w io.Writer, title string, traces []Trace) error {
 	return waterfall.Write(w, title, all)
 }
 
-// Views serves what was received so far: at / as a page, at /tree as text.
+// Views serves what was received so far: at / as a page, at /summary as a table.
 func (r *Receiver) Views(title string) http.Handler {
 	// Who left before the end does not miss the rest.
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) { _ = WritePage(w, title, Traces(r.Spans())) })
-	mux.HandleFunc("GET /tree", func(w http.ResponseWriter, _ *http.Request) { _ = WriteTree(w, Traces(r.Spans())) })
+	mux.HandleFunc("GET /summary", func(w http.ResponseWriter, _ *http.Request) { _ = WriteSummary(w, Traces(r.Spans())) })
 	return mux
 }

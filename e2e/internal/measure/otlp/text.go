@@ -1,8 +1,10 @@
 package otlp
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"path"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -25,54 +27,49 @@ func (t Trace) extent() (begin time.Time, length time.Duration) {
 	return begin, end.Sub(begin)
 }
 
-// Title says what a trace is about: its first span and that one's volume or object.
-func (t Trace) Title() string {
-	title := ""
+// subject is the name of the first span of a trace, and that one's volume or object.
+func (t Trace) subject() (operation, of string) {
 	t.Walk(func(s *Span, _ int) {
-		if title != "" {
-			return
-		}
-		_, title, _ = strings.Cut(s.Name, "/")
-		if title == "" {
-			title = s.Name
-		}
-		for _, key := range []string{"distort.volume", "distort.object"} {
-			if of := s.Attribute(key); of != "" {
-				title += " " + of
-				return
-			}
+		if operation == "" {
+			operation, of = path.Base(s.Name), cmp.Or(s.Attribute("distort.volume"), s.Attribute("distort.object"))
 		}
 	})
-	return title
+	return operation, of
 }
 
-// WriteTree writes the traces as trees, with when each span began and how long it
-// took.
-func WriteTree(w io.Writer, traces []Trace) error {
+// Title says what a trace is about.
+func (t Trace) Title() string {
+	operation, of := t.subject()
+	return strings.TrimSpace(operation + " " + of)
+}
+
+// WriteSummary writes a line for each kind of operation, in the order of their first traces.
+func WriteSummary(w io.Writer, traces []Trace) error {
+	type summary struct {
+		traces, spans, failed int
+		longest               time.Duration
+	}
+	var names []string
+	byName := map[string]*summary{}
 	for _, t := range traces {
-		begin, length := t.extent()
-		fmt.Fprintf(w, "\n%s  %s  trace %s\n", t.Title(), waterfall.Brief(length), t.ID)
-		table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-		t.Walk(func(s *Span, depth int) {
-			fmt.Fprintf(table, "  +%s\t%s\t%s%s\t%s\t%s\n", waterfall.Brief(s.Start.Sub(begin)), waterfall.Brief(s.Duration()), strings.Repeat("  ", depth), s.Name, s.Service, remark(s))
+		name, _ := t.subject()
+		if byName[name] == nil {
+			names, byName[name] = append(names, name), &summary{}
+		}
+		sum := byName[name]
+		_, length := t.extent()
+		sum.traces, sum.longest = sum.traces+1, max(sum.longest, length)
+		t.Walk(func(s *Span, _ int) {
+			if sum.spans++; s.Failed {
+				sum.failed++
+			}
 		})
-		if err := table.Flush(); err != nil {
-			return err
-		}
 	}
-	return nil
-}
-
-// remark is what is notable about a span.
-func remark(s *Span) string {
-	var parts []string
-	if s.Failed {
-		parts = append(parts, "FAILED: "+s.Failure)
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "  OPERATION\tTRACES\tSPANS\tFAILED SPANS\tLONGEST")
+	for _, name := range names {
+		sum := byName[name]
+		fmt.Fprintf(table, "  %s\t%d\t%d\t%d\t%s\n", name, sum.traces, sum.spans, sum.failed, waterfall.Brief(sum.longest))
 	}
-	for _, l := range s.Links {
-		if l.Relation == "first attempt" {
-			parts = append(parts, "again, after "+l.ID)
-		}
-	}
-	return strings.Join(parts, "; ")
+	return table.Flush()
 }
