@@ -11,6 +11,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -34,7 +35,9 @@ service:
   pipelines: {traces: {receivers: [otlp], exporters: [jaeger_storage_exporter]}}
   telemetry: {metrics: {level: none}, logs: {level: warn}}`
 
-func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
+// startWithJaeger also returns the environment of further agents, and the address of the query API.
+func startWithJaeger(t *testing.T) (s *system, env []string, query string) {
+	t.Helper()
 	if os.Getenv(envJaeger) == "" {
 		t.Skip("run `make jaeger-test`, which builds Jaeger and sets " + envJaeger)
 	}
@@ -44,7 +47,12 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 	must(t, jaeger.Start())
 	t.Cleanup(func() { _ = jaeger.Wait() }) // killed with the test's context
 
-	s := (&system{t: t}).start(programs.ExportTo("grpc", overGRPC), programs.ExportTo("http/protobuf", overHTTP))
+	env = programs.ExportTo("grpc", overGRPC)
+	return (&system{t: t}).start(env, programs.ExportTo("http/protobuf", overHTTP)), env, query
+}
+
+func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
+	s, _, query := startWithJaeger(t)
 	s.claimDrive()
 	s.Order("use " + firstDevice)
 	if _, err := s.createVolume(3 * time.Second); err == nil {
@@ -62,14 +70,39 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 		"text": `CreateVolume.*manager +place.*agent +carve.*agent +export +device is in use.*CreateVolume +links to.*attach to consumer-1.*PublishVolume.*agent +grant`,
 		"html": `^<!doctype html>.*class="failed".*>place <.*>carve <.*>again<.*>grant <`,
 	} {
-		var got string
-		err := wait.PollUntilContextTimeout(t.Context(), time.Second, time.Minute, true, func(context.Context) (bool, error) {
-			got = s.Kubectl("trace", "data", "-n", namespace, "--jaeger-url", "http://"+query, "-o", output)
-			return regexp.MatchString("(?s)"+want, got)
-		})
-		if err != nil {
-			t.Errorf("%v: want %s in\n%s", err, want, got)
-		}
+		s.wantFromJaeger(query, output, want)
+	}
+}
+
+func TestThePluginFindsAMigratedVolumeInJaeger(t *testing.T) {
+	s, env, query := startWithJaeger(t)
+	s.addStorageNodes(env)
+	id, err := s.createThin(volumeName, thinVolume("1"), nil)
+	must(t, err)
+	s.bind("data", id)
+	s.migrate(false)
+	programs.Until(s.System, &v1alpha1.VolumeMirrorList{}, "the migration has ended", func(m *v1alpha1.VolumeMirror) bool {
+		return meta.IsStatusConditionFalse(m.Status.Conditions, v1alpha1.ConditionMigrating) && len(m.Status.Replicas) == 1
+	})
+	s.publish(id)
+	s.expand(id)
+	s.unpublish(id)
+
+	s.wantFromJaeger(query, "text", `provision  trace.*CreateVolume.*agent +carve.*`+
+		`migration  trace.*manager +migrate.*manager +add replica.*agent +carve.*manager +remove replica.*agent +uncarve.*`+
+		`attach  trace.*manager +attach replica.*agent +grant.*expand  trace.*agent +grow.*detach  trace.*agent +revoke`)
+}
+
+// wantFromJaeger waits until kubectl distort trace prints what a regular expression matches.
+func (s *system) wantFromJaeger(query, output, want string) {
+	s.t.Helper()
+	var got string
+	err := wait.PollUntilContextTimeout(s.t.Context(), time.Second, time.Minute, true, func(context.Context) (bool, error) {
+		got = s.Kubectl("trace", "data", "-n", namespace, "--jaeger-url", "http://"+query, "-o", output)
+		return regexp.MatchString("(?s)"+want, got)
+	})
+	if err != nil {
+		s.t.Errorf("%v: want %s in\n%s", err, want, got)
 	}
 }
 

@@ -38,12 +38,19 @@ func startSystem(t *testing.T) *system {
 // start starts programs that export their spans as these environments say.
 func (s *system) start(overGRPC, overHTTP []string) *system {
 	s.t.Helper()
-	s.System = programs.Start(s.t, programs.Options{
-		Env: overGRPC, ManagerEnv: overHTTP, Node: []string{"DISTORT_HELPER_SERIAL=" + serial},
-		Flags: map[string][]string{programs.Agent: {"--check-interval=1s", "--scan-interval=1s"}},
-	})
+	o := agentWith(serial, overGRPC)
+	o.ManagerEnv = overHTTP
+	s.System = programs.Start(s.t, o)
 	s.api, s.csi = s.API, s.CSI
 	return s
+}
+
+// agentWith describes a storage node with one drive. It has LVM only together with a pool, which nothing declares.
+func agentWith(drive string, env []string) programs.Options {
+	return programs.Options{
+		Env: env, Node: []string{"DISTORT_HELPER_SERIAL=" + drive, "DISTORT_HELPER_POOL=1"},
+		Flags: map[string][]string{programs.Agent: {"--check-interval=1s", "--scan-interval=1s"}},
+	}
 }
 
 func must(t *testing.T, err error) {
