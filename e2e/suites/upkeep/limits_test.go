@@ -83,8 +83,8 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	w.EnableSnapshots()
 	limits := map[string]string{"r-ios-per-sec": "20", "w-mbytes-per-sec": "1"}
 	const limited, reads, writes = "rbps=max wbps=1048576 riops=20 wiops=max", "--rw=randread --bs=4k", "--rw=randwrite --bs=64k"
-	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "160Mi"}, w.Encrypted(classOn(suite.Thin, "ext4", oneNode, limits))))
-	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "32Mi", Block: true}, classOn(suite.Thin, "", twoNodes, limits)))
+	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "96Mi"}, classOn(suite.Thin, "ext4", oneNode, limits)))
+	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "32Mi", Block: true}, w.Encrypted(classOn(suite.Thin, "", twoNodes, limits))))
 	both := []*world.Volume{plain, mirrored}
 	w.Start(world.NodeA, both...)
 	if w.On(world.NodeA, "cat /sys/fs/cgroup/cgroup.subtree_control") == "" {
@@ -102,10 +102,12 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 		wantRate(w, v, writes, 16)
 	}
 
-	// The kernel would take over a minute for this at the limit, and a snapshot waits half of one.
-	w.In(plain.Name, "dd if=/dev/zero of="+flow.DataDir+"/cached bs=1M count=80 2>/dev/null")
+	// The kernel would take 36 s for this at the limit, and a snapshot waits 30.
+	w.In(plain.Name, "dd if=/dev/zero of="+flow.DataDir+"/cached bs=1M count=36 2>/dev/null")
 	w.Snapshot("flushed", plain)
-	w.UntilKubectl(v1alpha1.ConsistencyFlushed, "get", "snapshots.storage.distort.io", "-o", `jsonpath={..storage\.distort\.io/consistency}`)
+	if got := w.Kubectl("get", "snapshots.storage.distort.io", "-o", `jsonpath={..storage\.distort\.io/consistency}`); got != v1alpha1.ConsistencyFlushed {
+		t.Errorf("the snapshot is %s", got)
+	}
 	w.Kubectl("delete", "volumesnapshot", "-n", w.Namespace, "flushed")
 	awaitLimits(w, limited, 2)
 

@@ -116,7 +116,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	}
 	p.node = server
 	metrics.Paths(server.PathStates)
-	metrics.Volumes.SetSource(stacks.Statistics)
+	metrics.Volumes.SetSource(func() []metrics.IO { return p.limits.Annotate(stacks.Statistics()) })
 	watch := func(events func(context.Context, func()) error) {
 		if err := events(ctx, alarm.Ring); err != nil {
 			log.Error(err, "some faults of volumes are noticed only after seconds")

@@ -17,12 +17,15 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 const (
 	// timeout bounds one attempt, and retryPause follows one that has failed.
 	timeout    = 10 * time.Second
 	retryPause = 15 * time.Second
+	// renewPause follows one that has succeeded. The kernel forgets limits when the controller io is turned off.
+	renewPause = 2 * time.Minute
 )
 
 // Stacks finds the devices of volumes; stack.Host is one.
@@ -43,7 +46,7 @@ type Answers interface {
 	AnswerLimits(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, failure string) error
 }
 
-// Keeper is an attachment.Observer. It does nothing for a volume that has never had limits. Apply, Lift and LiftAll accept a nil Keeper.
+// Keeper is an attachment.Observer. It does nothing for a volume that has never had limits. Its other methods accept a nil Keeper.
 type Keeper struct {
 	Stacks  Stacks
 	Kernel  Kernel
@@ -60,6 +63,8 @@ type volume struct {
 	// attachments are those with limits; a replicated volume has several.
 	attachments map[types.UID]*v1alpha1.NVMeVolumeAttachment
 	wanted      v1alpha1.IOLimits
+	// enforced: the kernel has taken the last limits that were set.
+	enforced bool
 	// lifted counts the callers of Lift that have not restored the limits yet.
 	lifted int
 	// due wakes its goroutine, which stop ends.
@@ -112,6 +117,28 @@ func (k *Keeper) Forget(a *v1alpha1.NVMeVolumeAttachment) {
 			delete(k.volumes, v.Handle)
 		}
 	}
+}
+
+// Annotate adds the limits to the statistics of the volumes.
+func (k *Keeper) Annotate(all []metrics.IO) []metrics.IO {
+	if k == nil {
+		return all
+	}
+	byName := map[string]v1alpha1.IOLimits{}
+	k.mu.Lock()
+	for h, v := range k.volumes {
+		if v.enforced {
+			byName[h.Name] = v.wanted
+		}
+	}
+	k.mu.Unlock()
+	for i := range all {
+		if io, l := &all[i], byName[all[i].Volume]; io.Replica == "" {
+			const mebi = 1 << 20
+			io.Read.MaxOperations, io.Read.MaxBytes, io.Write.MaxOperations, io.Write.MaxBytes = l.ReadIOPS, l.ReadMiBps*mebi, l.WriteIOPS, l.WriteMiBps*mebi
+		}
+	}
+	return all
 }
 
 // Apply is for a volume that may have got a new device. A failure keeps no pod from starting: it is reported, and tried again.
@@ -173,11 +200,15 @@ func (k *Keeper) set(ctx context.Context, v *volume) error {
 			limits = v1alpha1.IOLimits{}
 		}
 		k.mu.Unlock()
-		return k.Kernel.Limit(device, limits)
+		err := k.Kernel.Limit(device, limits)
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		v.enforced = err == nil
+		return err
 	})
 }
 
-// keep sets the limits whenever they are due, and again until that succeeds.
+// keep sets the limits whenever they are due, and again from time to time.
 func (k *Keeper) keep(ctx context.Context, v *volume) {
 	for again := (<-chan time.Time)(nil); ; {
 		select {
@@ -190,7 +221,7 @@ func (k *Keeper) keep(ctx context.Context, v *volume) {
 		if !errors.Is(err, layer.ErrAway) && !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			err = errors.Join(err, k.answer(ctx, v, err))
 		}
-		if again = nil; err != nil {
+		if again = time.After(renewPause); err != nil {
 			again = time.After(retryPause)
 		}
 	}

@@ -6,16 +6,20 @@ import (
 	"hash/maphash"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/extents"
 )
 
 const (
 	blockSize = 4096
-	// maxBlocks bounds the memory of a verification. It follows so many blank blocks, and so many others. Further ones are only counted.
+	// maxBlocks bounds the memory of a verification. It follows so many blank blocks, and so many others.
 	maxBlocks = 1 << 15
+	// maxRanges bounds the ranges in which it notes further blank ones. The rest is only counted.
+	maxRanges = 1 << 19
 )
 
 // version stands for what one member has in a block: one of these, or else a hash.
@@ -63,16 +67,24 @@ func (all versions) outlier() int {
 type differences struct {
 	s     *state
 	disks []Disk
+	// discarded: pods may have discarded blocks. known are those that the last verification has found different.
+	discarded bool
+	known     []v1alpha1.ByteRange
+	// files has the name of each block in which the filesystem has data.
+	files map[int64]string
 
 	// mu guards the rest during a scan.
 	mu sync.Mutex
 	// blocks are by offset. seen counts those that the scan has found, by whether they are blank.
 	blocks map[int64]versions
 	seen   map[bool]int64
+	// further are the blank ones beyond maxBlocks, and followed counts those of them that are in blocks all the same.
+	further  []v1alpha1.ByteRange
+	followed int64
 }
 
-func newDifferences(s *state, disks []Disk) *differences {
-	return &differences{s: s, disks: disks, blocks: map[int64]versions{}, seen: map[bool]int64{}}
+func newDifferences(s *state, discarded bool, known []v1alpha1.ByteRange) *differences {
+	return &differences{s: s, discarded: discarded, known: known, files: map[int64]string{}, blocks: map[int64]versions{}, seen: map[bool]int64{}}
 }
 
 // compare notes those of a chunk.
@@ -87,15 +99,42 @@ func (d *differences) compare(offset int64, a, b []byte) error {
 	chunk, err := d.read(offset, a)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	var further []v1alpha1.ByteRange
 	for i, block := range chunk {
 		if block.agree() {
 			continue
 		}
+		at := offset + int64(i)*blockSize
 		if d.seen[block.blank()]++; d.seen[block.blank()] <= maxBlocks {
-			d.blocks[offset+int64(i)*blockSize] = block
+			d.blocks[at] = block
+		} else if block.blank() && d.isKnown(at) && d.followed < maxBlocks {
+			d.blocks[at], d.followed = block, d.followed+1
+		} else if block.blank() {
+			further = append(further, v1alpha1.ByteRange{Offset: at, Length: blockSize})
 		}
 	}
+	if len(d.further) < maxRanges {
+		d.further = append(d.further, merged(further)...)
+	}
 	return err
+}
+
+func (d *differences) isKnown(offset int64) bool {
+	return slices.ContainsFunc(d.known, func(r v1alpha1.ByteRange) bool { return r.Offset <= offset && offset < r.Offset+r.Length })
+}
+
+// follow takes those of the further blocks up that have data of a file. The next read finds their versions.
+func (d *differences) follow(e extents.Extent) {
+	first := sort.Search(len(d.further), func(i int) bool { return d.further[i].Offset+d.further[i].Length > e.Offset })
+	for _, r := range d.further[first:] {
+		if r.Offset >= e.Offset+e.Length {
+			return
+		}
+		end := min(r.Offset+r.Length, e.Offset+e.Length)
+		for at := max(r.Offset, (e.Offset+blockSize-1)/blockSize*blockSize); at+blockSize <= end && d.followed < maxBlocks; at += blockSize {
+			d.blocks[at], d.followed = nil, d.followed+1
+		}
+	}
 }
 
 // read returns the versions of each block of a chunk.
@@ -132,20 +171,23 @@ func (d *differences) chunks() (offsets []int64) {
 func (d *differences) confirm(offset int64, buffer []byte) error {
 	chunk, err := d.read(offset, buffer)
 	for i, now := range chunk {
-		if at := offset + int64(i)*blockSize; !slices.Equal(now, d.blocks[at]) {
+		at := offset + int64(i)*blockSize
+		if before, followed := d.blocks[at]; followed && before == nil && !now.agree() {
+			d.blocks[at] = now
+		} else if !slices.Equal(now, before) {
 			delete(d.blocks, at)
 		}
 	}
 	return err
 }
 
-// result judges what is left. With discarded, a blank block is harmless unless it has a file.
-func (d *differences) result(discarded bool, files map[int64]string) (found v1alpha1.Verification) {
+// result judges what is left.
+func (d *differences) result() (found v1alpha1.Verification) {
 	var ranges []v1alpha1.ByteRange
 	outliers := map[int]bool{}
 	for _, offset := range slices.Sorted(maps.Keys(d.blocks)) {
-		block, file := d.blocks[offset], clip(strings.ToValidUTF8(files[offset], "?"), v1alpha1.MaxReplicaMessage)
-		if discarded && block.blank() && file == "" {
+		block, file := d.blocks[offset], clip(strings.ToValidUTF8(d.files[offset], "?"), v1alpha1.MaxReplicaMessage)
+		if d.discarded && block.blank() && file == "" && !d.isKnown(offset) {
 			found.DiscardedBytes += blockSize
 			continue
 		}
@@ -156,7 +198,10 @@ func (d *differences) result(discarded bool, files map[int64]string) (found v1al
 		}
 	}
 	for blank, count := range d.seen {
-		if further := max(0, count-maxBlocks) * blockSize; discarded && blank {
+		if blank {
+			count -= d.followed
+		}
+		if further := max(0, count-maxBlocks) * blockSize; d.discarded && blank {
 			found.DiscardedBytes += further
 		} else if found.DifferentBytes > 0 && further > 0 { // if none of the others has lasted, neither have these
 			found.DifferentBytes, outliers[-1] = found.DifferentBytes+further, true

@@ -152,7 +152,7 @@ type Disks interface {
 type Contents interface {
 	// Flush writes out the page cache.
 	Flush(context.Context, handle.Handle) error
-	// Files visits the data of all files, with offsets from the start of the replicas. A raw volume has none.
+	// Files visits what is known to have data, with offsets from the start of the replicas. A raw volume has none.
 	Files(context.Context, handle.Handle, func(extents.Extent)) error
 }
 

@@ -1,7 +1,9 @@
 package mirror
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -90,6 +92,54 @@ func TestAPageThatChangedInFlightRaisesNoAlarm(t *testing.T) {
 		got := m.verified()
 		m.expect(got.DifferentBytes == 0 && got.Error == "" && m.object.Status.NoDiscards, "%+v", m.object.Status)
 	})
+}
+
+func TestAnAlarmOutlastsWhatHasShownIt(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, b *replica) {
+		m.rot(b, 1, 0)
+		m.plugin.mirrors.Contents = above{regions: []int64{1}}
+		m.verified()
+		m.plugin.mirrors.Contents, m.object.Status.NoDiscards = nil, false
+		got := m.verified()
+		m.expect(got.DifferentBytes == blockSize, "without the filesystem: %+v", got)
+		m.request(write, 1)
+		got = m.verified()
+		m.expect(got.DifferentBytes == 0, "after the block was written: %+v", got)
+	})
+	scenario(t, 3, 1, func(m *model, _, b *replica) {
+		m.rot(b, 1, rotten)
+		m.verified()
+		b.cut = true
+		m.request(write, 2)
+		m.until("it fails over", m.idle)
+		got := m.verified()
+		m.expect(got.DifferentBytes == blockSize && got.Outlier == "b" && len(got.Replicas) == 3 && got.Error != "", "without the replica: %+v", got)
+	})
+}
+
+// filled is a disk with one byte everywhere.
+type filled struct {
+	Disk
+	with byte
+}
+
+func (d filled) ReadAt(p []byte, _ int64) (int, error) {
+	return copy(p, bytes.Repeat([]byte{d.with}, len(p))), nil
+}
+
+func TestAFileIsFoundBehindManyDiscardedBlocks(t *testing.T) {
+	const size = 2 * maxBlocks * blockSize
+	d, a, b := newDifferences(&state{Size: size}, true, nil), newBuffer(chunkSize), newBuffer(chunkSize)
+	d.disks = []Disk{filled{with: 0}, filled{with: 7}}
+	var err error
+	for offset := int64(0); offset < size; offset += chunkSize {
+		err = errors.Join(err, d.compare(offset, a, b))
+	}
+	d.follow(extents.Extent{Offset: size - blockSize, Length: blockSize})
+	d.files[size-blockSize], err = "last", errors.Join(err, d.confirm(size-chunkSize, a))
+	if got := d.result(); err != nil || got.DifferentBytes != blockSize || got.DiscardedBytes != size-blockSize || !slices.Equal(got.Files, []string{"last"}) {
+		t.Errorf("%+v, %v", got, err)
+	}
 }
 
 func TestTheWrongReplicaIsNamedWhereThatIsKnown(t *testing.T) {

@@ -19,7 +19,7 @@ type Target struct {
 	Path   string          `json:"path"`
 	Number blockdev.Number `json:"number"`
 	Raw    bool            `json:"raw,omitempty"`
-	// Encrypted: the filesystem begins after a LUKS header.
+	// Encrypted: its data begins after a LUKS header.
 	Encrypted bool `json:"-"`
 	// Mapping is the device of the device mapper that all I/O of a raw volume passes.
 	Mapping string `json:"mapping,omitempty"`

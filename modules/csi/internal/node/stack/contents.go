@@ -23,6 +23,9 @@ func (c contents) Flush(ctx context.Context, volume handle.Handle) error {
 
 func (c contents) Files(ctx context.Context, volume handle.Handle, visit func(extents.Extent)) error {
 	t, err := c.Locate(ctx, volume)
+	if t.Encrypted {
+		visit(extents.Extent{File: "(LUKS header)", Length: luks.HeaderSize})
+	}
 	if err != nil || t == (quiesce.Target{}) || t.Raw {
 		return err
 	}
@@ -30,11 +33,11 @@ func (c contents) Files(ctx context.Context, volume handle.Handle, visit func(ex
 	if err != nil {
 		return err
 	}
-	err = extents.Walk(ctx, root, func(e extents.Extent) {
+	shifted := func(e extents.Extent) {
 		if t.Encrypted {
 			e.Offset += luks.HeaderSize
 		}
 		visit(e)
-	})
-	return errors.Join(err, root.Close())
+	}
+	return errors.Join(extents.WalkMetadata(root, shifted), extents.Walk(ctx, root, shifted), root.Close())
 }

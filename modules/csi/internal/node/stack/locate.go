@@ -38,7 +38,7 @@ func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.T
 			return none, err
 		}
 	}
-	return quiesce.Target{Path: st.Device.Path, Number: st.Device.Number, Raw: true, Mapping: mapping}, nil
+	return quiesce.Target{Path: st.Device.Path, Number: st.Device.Number, Raw: true, Encrypted: st.Encrypted, Mapping: mapping}, nil
 }
 
 // WithDevice implements limits.Stacks.

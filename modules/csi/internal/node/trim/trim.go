@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -96,14 +97,16 @@ func (s *Server) answer(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r
 // trim sees that the storage answers before each step.
 func (s *Server) trim(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) error {
 	for offset := int64(0); ; offset += stepSize {
-		var t quiesce.Target
-		err := wait.PollUntilContextCancel(ctx, pause, true, func(ctx context.Context) (_ bool, err error) {
-			t, err = s.Stacks.Locate(ctx, attachment.VolumeOf(a))
-			return err == nil && t != (quiesce.Target{}), ctx.Err()
+		err := wait.PollUntilContextCancel(ctx, pause, true, func(ctx context.Context) (bool, error) {
+			t, err := s.Stacks.Locate(ctx, attachment.VolumeOf(a))
+			if err != nil || t == (quiesce.Target{}) || ctx.Err() != nil {
+				return false, ctx.Err()
+			}
+			if err = s.Kernel.Trim(t, offset, stepSize); errors.Is(err, fs.ErrNotExist) {
+				return false, nil // it was just unmounted
+			}
+			return true, err
 		})
-		if err == nil {
-			err = s.Kernel.Trim(t, offset, stepSize)
-		}
 		if errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {

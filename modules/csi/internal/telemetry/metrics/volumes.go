@@ -12,6 +12,8 @@ type Transfers struct {
 	Operations, Bytes int64
 	// Time is the sum of their latencies.
 	Time time.Duration
+	// MaxOperations and MaxBytes are the node's limits for one second, or 0.
+	MaxOperations, MaxBytes int64
 }
 
 // IO is what the kernel has counted for a volume, or for the connection to one of its replicas.
@@ -27,10 +29,13 @@ type IO struct {
 var (
 	volumeOperations = prometheus.NewDesc("distort_csi_volume_operations_total",
 		"Reads and writes of a volume on this node. Flushes count as writes.", []string{"volume", "operation"}, nil)
-	volumeBytes = prometheus.NewDesc("distort_csi_volume_bytes_total", "Bytes that this node has read from and written to a volume.", []string{"volume", "operation"}, nil)
-	volumeTime  = prometheus.NewDesc("distort_csi_volume_latency_seconds_total", "Sum of the latencies of the reads and writes of a volume.", []string{"volume", "operation"}, nil)
-	volumeQueue = prometheus.NewDesc("distort_csi_volume_requests_in_flight", "Requests to a volume that have not ended. Always 0 for NFS.", []string{"volume"}, nil)
-	volumeBlock = prometheus.NewDesc("distort_csi_volume_blocked", "1 while a volume holds its I/O because it has no path to its storage, else 0.", []string{"volume"}, nil)
+	volumeBytes     = prometheus.NewDesc("distort_csi_volume_bytes_total", "Bytes that this node has read from and written to a volume.", []string{"volume", "operation"}, nil)
+	volumeTime      = prometheus.NewDesc("distort_csi_volume_latency_seconds_total", "Sum of the latencies of the reads and writes of a volume.", []string{"volume", "operation"}, nil)
+	volumeQueue     = prometheus.NewDesc("distort_csi_volume_requests_in_flight", "Requests to a volume that have not ended. Always 0 for NFS.", []string{"volume"}, nil)
+	volumeBlock     = prometheus.NewDesc("distort_csi_volume_blocked", "1 while a volume holds its I/O because it has no path to its storage, else 0.", []string{"volume"}, nil)
+	operationsLimit = prometheus.NewDesc("distort_csi_volume_limit_operations_per_second",
+		"The limit that the node sets for a volume. The wait for it is not part of the latency.", []string{"volume", "operation"}, nil)
+	bytesLimit = prometheus.NewDesc("distort_csi_volume_limit_bytes_per_second", "The limit that the node sets for the bandwidth of a volume.", []string{"volume", "operation"}, nil)
 
 	replicaOperations = prometheus.NewDesc("distort_csi_replica_operations_total",
 		"Reads and writes that a volume's mirror has sent to a replica, without those of rebuilds.", []string{"volume", "replica", "operation"}, nil)
@@ -51,7 +56,9 @@ func (c *VolumeCollector) SetSource(read func() []IO) { c.read.Store(&read) }
 
 // Describe implements prometheus.Collector.
 func (c *VolumeCollector) Describe(to chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{volumeOperations, volumeBytes, volumeTime, volumeQueue, volumeBlock, replicaOperations, replicaBytes, replicaTime, replicaQueue} {
+	for _, desc := range []*prometheus.Desc{
+		volumeOperations, volumeBytes, volumeTime, volumeQueue, volumeBlock, operationsLimit, bytesLimit, replicaOperations, replicaBytes, replicaTime, replicaQueue,
+	} {
 		to <- desc
 	}
 }
@@ -78,6 +85,11 @@ func (c *VolumeCollector) Collect(to chan<- prometheus.Metric) {
 		for operation, t := range map[string]Transfers{"read": io.Read, "write": io.Write} {
 			for counter, value := range map[*prometheus.Desc]float64{operations: float64(t.Operations), bytes: float64(t.Bytes), seconds: t.Time.Seconds()} {
 				to <- prometheus.MustNewConstMetric(counter, prometheus.CounterValue, value, append(labels, operation)...)
+			}
+			for limit, value := range map[*prometheus.Desc]int64{operationsLimit: t.MaxOperations, bytesLimit: t.MaxBytes} {
+				if value > 0 {
+					to <- prometheus.MustNewConstMetric(limit, prometheus.GaugeValue, float64(value), io.Volume, operation)
+				}
 			}
 		}
 	}

@@ -128,7 +128,7 @@ func (p *plan) supply() {
 	}
 	var replaced []string
 	for _, r := range p.members() {
-		migrates := p.misplaced(r) != "" && r.Replaces == "" && !r.Leaving && !p.unopened() && !p.facts[r.Name].beingCopied
+		migrates := p.misplaced(r) != "" && r.Replaces == "" && !r.Leaving && !p.unopened() && !p.facts[r.Name].beingCopied && !p.indispensable(r)
 		if (p.expired(r) || migrates) && p.replacementOf(r) == nil && !p.temporary(r.Name) {
 			replaced = append(replaced, r.Name)
 		}

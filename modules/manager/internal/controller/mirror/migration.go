@@ -92,6 +92,8 @@ func (p *plan) migrationState(r *v1alpha1.Replica) (reason, detail string) {
 		return v1alpha1.ReasonNoDestination, p.unplaced(next).Message
 	case len(p.sources()) == 0:
 		detail = "a current replica"
+	case p.indispensable(r):
+		detail = "a repair, because the replicas differ and this one may be right; see kubectl distort repair " + p.Name
 	case p.unopened():
 		detail = "node " + p.Status.Holder.NodeID + " to open the mirror"
 	case next == nil || next.Node == "":

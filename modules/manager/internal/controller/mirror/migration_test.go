@@ -49,6 +49,19 @@ func cramp(p *plan) {
 	a.Status.Conditions = append(a.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionResized, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonGrowthNoSpace})
 }
 
+func TestOnlyTheWrongReplicaLeavesWhileTheyDiffer(t *testing.T) {
+	for outlier, want := range map[string]string{"": "", "b": "", "a": "Stale, "} {
+		p := given(current, current)
+		p.Status.Verification = &v1alpha1.Verification{Replicas: []string{"a", "b"}, DifferentBytes: 4096, Outlier: outlier}
+		p.publish()
+		p.Spec.Migration = &v1alpha1.Migration{Replica: "a"}
+		p.expect(t, "a=Current, b=Current, "+want+"held by pod, Replicated")
+	}
+	p := given(current, current)
+	p.Spec.Replicas, p.Status.Verification = 1, &v1alpha1.Verification{Replicas: []string{"a", "b"}, DifferentBytes: 4096}
+	p.expect(t, "a=Current, b=Current, Replicated")
+}
+
 func TestMigration(t *testing.T) {
 	evacuate := func(why string) func(*plan) {
 		return func(p *plan) { p.with("a", func(f *facts) { f.evacuated = why }) }

@@ -70,7 +70,7 @@ func (p *plan) removeSurplus() {
 // would pause until the holder noticed a fence, and only the holder knows that the others still work.
 func (p *plan) dismiss(r *v1alpha1.Replica, why string) {
 	switch available := p.unavailable(r) == ""; {
-	case available && p.facts[r.Name].beingCopied:
+	case available && (p.facts[r.Name].beingCopied || p.indispensable(r)):
 	case available && r.State == v1alpha1.ReplicaCurrent && p.published() && p.Status.Open:
 		r.Leaving = true
 	default:

@@ -3,6 +3,7 @@ package mirror
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,6 +35,16 @@ func (p *plan) setVerified() {
 	default:
 		p.set(v1alpha1.ConditionVerified, true, v1alpha1.ReasonReplicasEqual, "the replicas are equal")
 	}
+}
+
+// indispensable reports whether a replica may be the only one with the right data. It then stays until the repair.
+func (p *plan) indispensable(r *v1alpha1.Replica) bool {
+	v := p.Status.Verification
+	if v == nil || v.DifferentBytes == 0 || r.Name == v.Outlier {
+		return false
+	}
+	compared := slices.DeleteFunc(p.Status.In(v1alpha1.ReplicaCurrent), func(r *v1alpha1.Replica) bool { return !slices.Contains(v.Replicas, r.Name) })
+	return len(compared) > 1 && slices.Contains(compared, r)
 }
 
 // reportVerification records an event when the condition Verified has got another message, unless all is well.

@@ -84,6 +84,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 		return ctrl.Result{}, err
 	}
 	jobs, failures := r.trims(ctx)
+	var verifications []job
 	busy := sets.New[string]()
 	for i := range mirrors.Items {
 		m := &mirrors.Items[i]
@@ -91,11 +92,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 			busy.Insert(nodesOf(model.Of(m), holderOf(m))...)
 		}
 		if !r.Verify.Never() {
-			jobs = append(jobs, r.verification(m))
+			verifications = append(verifications, verification(m))
 		}
 	}
 	now := r.Clock()
-	start, withdraw, next := choose(jobs, busy, r.MaxPerNode, now)
+	start, withdraw, next := choose(append(r.plan(r.Trim, jobs), r.plan(r.Verify, verifications)...), busy, r.MaxPerNode, now)
 	for _, j := range withdraw {
 		failures = errors.Join(failures, write.IgnoreLost(write.Patch(ctx, r.Client, j.ask(""), j.object)))
 	}
@@ -160,7 +161,7 @@ func (r *Reconciler) trims(ctx context.Context) (jobs []job, failures error) {
 	for _, attachments := range byVolume {
 		volume, err := attached.Volume(ctx, r.Client, attachments[0])
 		if volume != nil && trimmable(volume) {
-			j := r.trim(volume, attachments)
+			j := trim(volume, attachments)
 			jobs, err = append(jobs, j), r.record(ctx, volume, j.object.(*v1alpha1.NVMeVolumeAttachment))
 		}
 		failures = errors.Join(failures, err)

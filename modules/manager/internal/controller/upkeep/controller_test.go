@@ -15,6 +15,8 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
+var created = metav1.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
 // cluster begins at noon, and its schedules are at each midnight.
 type cluster struct {
 	*Reconciler
@@ -82,7 +84,7 @@ func (c *cluster) verified(m *v1alpha1.VolumeMirror, failure string) {
 }
 
 func mirror(name string, nodes ...string) *v1alpha1.VolumeMirror {
-	m := &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1alpha1.VolumeMirrorSpec{Partition: &v1alpha1.NVMePartitionSpec{}}}
+	m := &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: created}, Spec: v1alpha1.VolumeMirrorSpec{Partition: &v1alpha1.NVMePartitionSpec{}}}
 	m.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReplicated, Status: metav1.ConditionTrue}}
 	for _, node := range nodes {
 		m.Status.Replicas = append(m.Status.Replicas, v1alpha1.Replica{Name: name + node, Node: node, State: v1alpha1.ReplicaCurrent})
@@ -97,6 +99,7 @@ func TestEachNodeVerifiesAFewVolumesAtATime(t *testing.T) {
 	c.after(time.Hour, "a", "b", "far")
 	c.verified(a, "")
 	c.verified(far, "a replica was lost")
+	c.started = c.now // the next manager goes on with the round
 	c.after(time.Minute, "b", "c")
 	c.verified(b, "")
 	c.verified(third, "")
@@ -130,7 +133,7 @@ func TestAThinFilesystemIsTrimmedOnceForEachTime(t *testing.T) {
 		"thin": {Thin: true, FSType: "ext4"}, "thick": {FSType: "ext4"}, "raw": {Thin: true, Type: v1alpha1.VolumeBlock},
 		"dataset": {Thin: true, Type: v1alpha1.VolumeFilesystem, Transport: "nfs"}, "read": {Thin: true, FSType: "xfs", AccessMode: v1alpha1.ReadOnlyMany},
 	} {
-		v := &v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: spec}
+		v := &v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: name, CreationTimestamp: created}, Spec: spec}
 		objects = append(objects, v, attachment(name, v))
 	}
 	c := newCluster(t, objects...)

@@ -46,7 +46,9 @@ type job struct {
 	nodes []string
 	// fit: the volume has all its replicas.
 	fit bool
-	due time.Time
+	// last is when the volume last had one, and asked when the schedule last asked for one. Either may be zero.
+	last, asked time.Time
+	due         time.Time
 	// running: a request has no answer yet. It holds its place on the nodes until expiry, which is zero for an administrator's.
 	running bool
 	expiry  time.Time
@@ -80,15 +82,27 @@ func rebuilding(m *v1alpha1.VolumeMirror) bool {
 	return slices.ContainsFunc(m.Status.In(v1alpha1.ReplicaSyncing), func(r *v1alpha1.Replica) bool { return r.Unreadable == nil })
 }
 
-// next returns when a task is due. Without a last time it counts from the manager's start, so that an upgrade starts none.
-func (r *Reconciler) next(s Schedule, volume v1alpha1.Slice, last time.Time) time.Time {
-	if last.IsZero() {
-		last = latest(r.started, volume.GetCreationTimestamp().Time)
+// plan sets when the jobs of one task are due. A volume's first one counts from the manager's start, so that an upgrade starts
+// none. It counts from the volume's creation if others show that the schedule has run since then.
+func (r *Reconciler) plan(s Schedule, jobs []job) []job {
+	var ran time.Time
+	for _, j := range jobs {
+		ran = latest(ran, j.asked)
 	}
-	return s.times.Next(last)
+	for i := range jobs {
+		j := &jobs[i]
+		due := s.times.Next(latest(j.last, j.volume.GetCreationTimestamp().Time))
+		if j.last.IsZero() && due.After(ran) {
+			due = latest(due, s.times.Next(r.started))
+		}
+		if j.due.IsZero() || due.Before(j.due) {
+			j.due = due
+		}
+	}
+	return jobs
 }
 
-func (r *Reconciler) verification(m *v1alpha1.VolumeMirror) job {
+func verification(m *v1alpha1.VolumeMirror) job {
 	v, last := model.Of(m), cmp.Or(m.Status.Verification, &v1alpha1.Verification{})
 	j := job{
 		volume: m, object: m, nodes: nodesOf(v, holderOf(m)), fit: whole(v) && len(v.Replicas) > 1 && !v1alpha1.Deleting(m), running: m.AwaitsVerification(),
@@ -98,12 +112,11 @@ func (r *Reconciler) verification(m *v1alpha1.VolumeMirror) job {
 			return changed
 		},
 	}
-	ended := latest(last.Time.Time, timeOf(last.Request)) // the node's clock may be behind
-	if j.due = r.next(r.Verify, m, ended); last.Error != "" && ended.Add(retryPause).Before(j.due) {
-		j.due = ended.Add(retryPause)
+	if j.last = latest(last.Time.Time, timeOf(last.Request)); last.Error != "" { // the node's clock may be behind
+		j.due = j.last.Add(retryPause)
 	}
-	if asked := timeOf(m.Spec.Verify); !asked.IsZero() {
-		j.expiry = asked.Add(verifyPatience)
+	if j.asked = timeOf(m.Spec.Verify); !j.asked.IsZero() {
+		j.expiry = j.asked.Add(verifyPatience)
 	}
 	return j
 }
@@ -122,7 +135,7 @@ func answeredTrim(a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Trim {
 }
 
 // trim takes the attachments of a volume. The one with the latest request goes on carrying them.
-func (r *Reconciler) trim(volume v1alpha1.Slice, attachments []*v1alpha1.NVMeVolumeAttachment) job {
+func trim(volume v1alpha1.Slice, attachments []*v1alpha1.NVMeVolumeAttachment) job {
 	last := trimmed(volume)
 	for _, a := range attachments {
 		last = latest(last, timeOf(answeredTrim(a).Request))
@@ -132,7 +145,7 @@ func (r *Reconciler) trim(volume v1alpha1.Slice, attachments []*v1alpha1.NVMeVol
 	})
 	v, request := model.Of(volume), a.Annotations[v1alpha1.TrimRequestAnnotation]
 	return job{
-		volume: volume, object: a, nodes: nodesOf(v, a.Spec.NodeID), due: r.next(r.Trim, volume, last),
+		volume: volume, object: a, nodes: nodesOf(v, a.Spec.NodeID), last: last, asked: latest(last, timeOf(request)),
 		fit:     whole(v) && meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionAccessReady),
 		running: request != "" && request != answeredTrim(a).Request, expiry: timeOf(request).Add(trimPatience),
 		ask: func(request string) client.Object {

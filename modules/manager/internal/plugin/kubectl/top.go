@@ -152,6 +152,8 @@ func loadRow(name, node, state string, l top.Load) []cell {
 	status := plain(state)
 	if l.Waiting {
 		status = cell{strings.TrimPrefix(state+",Waiting", ","), bad}
+	} else if l.Limited {
+		status = cell{"Limited", busy}
 	}
 	return append(row, plain(fmt.Sprint(l.InFlight)), status)
 }

@@ -21,6 +21,8 @@ type Load struct {
 	InFlight int64 `json:"inFlight"`
 	// Waiting: the device has no path, or it has had requests all the time and has ended none.
 	Waiting bool `json:"waiting"`
+	// Limited: it runs near a limit of its node. The requests that wait for that are in neither InFlight nor the latencies.
+	Limited bool `json:"limited,omitempty"`
 }
 
 // Volume is the load of one on one node.
@@ -65,7 +67,14 @@ func Between(node string, before, now Sample) (all []Volume) {
 func (c *counters) since(was *counters, elapsed time.Duration) Load {
 	l := Load{Read: c.read.since(was.read, elapsed), Write: c.write.since(was.write, elapsed), InFlight: int64(c.inFlight)}
 	l.Waiting = c.blocked > 0 || c.inFlight > 0 && was.inFlight > 0 && l.operations() == 0
+	l.Limited = c.read.limits(l.Read) || c.write.limits(l.Write)
 	return l
+}
+
+// limits reports whether a rate is near its limit. The kernel admits whole requests ten times a second, so large ones stay well below it.
+func (t transfers) limits(r Rates) bool {
+	const near = 0.6
+	return t.maxOperations > 0 && r.OperationsPerSecond >= near*t.maxOperations || t.maxBytes > 0 && r.BytesPerSecond >= near*t.maxBytes
 }
 
 func (t transfers) since(was transfers, elapsed time.Duration) Rates {

@@ -26,7 +26,7 @@ type counters struct {
 	inFlight, blocked float64
 }
 
-type transfers struct{ operations, bytes, seconds float64 }
+type transfers struct{ operations, bytes, seconds, maxOperations, maxBytes float64 }
 
 // Parse reads a plugin's metrics in the text format of Prometheus.
 func Parse(text io.Reader, now time.Time) (Sample, error) {
@@ -67,6 +67,10 @@ func (s Sample) add(quantity string, m *dto.Metric) {
 	case t == nil:
 	case quantity == "operations_total":
 		t.operations = m.GetCounter().GetValue()
+	case quantity == "limit_operations_per_second":
+		t.maxOperations = m.GetGauge().GetValue()
+	case quantity == "limit_bytes_per_second":
+		t.maxBytes = m.GetGauge().GetValue()
 	case quantity == "bytes_total":
 		t.bytes = m.GetCounter().GetValue()
 	case quantity == "latency_seconds_total":

@@ -56,6 +56,16 @@ func TestTwoSamplesGiveRates(t *testing.T) {
 	}
 }
 
+func TestAVolumeAtItsLimitSaysSo(t *testing.T) {
+	for limit, want := range map[float64]bool{0: false, 260: true, 1000: false} {
+		now := sample(t, 2, 500, 0, 0)
+		now.devices[device{volume: "v"}].write.maxOperations = limit
+		if got := Between("n", sample(t, 0, 0, 0, 0), now); got[0].Limited != want {
+			t.Errorf("250 writes with a limit of %g: %+v", limit, got)
+		}
+	}
+}
+
 func TestAReplicaWithoutIOIsListedToo(t *testing.T) {
 	names := Names{claims: map[string]string{"v": "app/data"}, replicas: map[string][]v1alpha1.Replica{
 		"v": {{Name: "r", Node: "b", State: v1alpha1.ReplicaCurrent}, {Name: "lost", Node: "a", State: v1alpha1.ReplicaStale}},

@@ -21,7 +21,7 @@ type Extent struct {
 	Offset, Length int64
 }
 
-// Walk visits the extents of all regular files below a directory. It follows no symbolic link, enters no other
+// Walk visits the extents of all regular files below a directory, and with ext4 those of the directories. It follows no symbolic link, enters no other
 // mount, and leaves out what is removed meanwhile.
 func Walk(ctx context.Context, dir *os.File, visit func(Extent)) error {
 	return walk(ctx, dir, "", visit)
@@ -29,6 +29,9 @@ func Walk(ctx context.Context, dir *os.File, visit func(Extent)) error {
 
 func walk(ctx context.Context, dir *os.File, prefix string, visit func(Extent)) error {
 	const batch = 256
+	if err := visitFile(dir, prefix+"/", visit); err != nil && !errors.Is(err, unix.EOPNOTSUPP) {
+		return err
+	}
 	for {
 		names, err := dir.Readdirnames(batch)
 		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) {

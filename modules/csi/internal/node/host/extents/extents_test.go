@@ -31,6 +31,7 @@ func TestOnlyWrittenPartsOfFilesAreVisited(t *testing.T) {
 	if errors.Is(err, unix.EOPNOTSUPP) || errors.Is(err, unix.ENOTTY) || errors.Is(err, unix.ENOSYS) {
 		t.Skipf("the filesystem of %s has no extents: %v", dir, err)
 	}
+	maps.DeleteFunc(got, func(name string, _ int64) bool { return name == "/" || name == "a/" }) // only ext4 has those
 	if err != nil || !maps.Equal(got, map[string]int64{"a/sparse": pieces * block}) {
 		t.Errorf("found %v, %v", got, err)
 	}

@@ -123,6 +123,9 @@ func (v *Volume) Plan(s *admin.State, w Wish) (p *Plan, err error) {
 			p.Notes = append(p.Notes, admin.Name(&s.Snapshots[i])+" stays where it is, and keeps its space there.")
 		}
 	}
+	if last := v.Mirror.Status.Verification; last != nil && last.DifferentBytes > 0 {
+		p.Notes = append(p.Notes, "The replicas differ. One that may be right moves only after kubectl distort repair.")
+	}
 	if v.Mirror.UID == "" {
 		p.Notes = append(p.Notes, "Afterwards only nodes with the kernel modules for replicated volumes can use it.")
 	}
