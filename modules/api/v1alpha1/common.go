@@ -199,6 +199,12 @@ type TopologyRequirement struct {
 	// +listType=atomic
 	// +optional
 	Preferred []DomainName `json:"preferred,omitempty"`
+	// All are domains of which each must reach the volume. distort-manager gives a later replica
+	// those of its PersistentVolume.
+	// +kubebuilder:validation:MaxItems=64
+	// +listType=atomic
+	// +optional
+	All []DomainName `json:"all,omitempty"`
 }
 
 // Portal is an address where a target listens.

@@ -52,6 +52,17 @@ const (
 	ReasonVersionsDiffer = "VersionsDiffer"
 )
 
+// Condition EndpointsResolved of a StorageNode: each host of spec.endpoints stands for an address that the node
+// can serve on. Only a node with spec.endpoints has it. Written by distort-agent.
+const (
+	ConditionEndpointsResolved = "EndpointsResolved"
+	// ReasonResolved: volumes are served on the addresses of spec.endpoints.
+	ReasonResolved = "Resolved"
+	// ReasonUnresolved (retryable): a name has no answer, or a host is no address of the node. Volumes stay on the
+	// addresses that they had. The message names each such host.
+	ReasonUnresolved = "Unresolved"
+)
+
 // EndpointProtocol is what an endpoint of a storage node speaks.
 // +kubebuilder:validation:Enum=nfs;nvme-tcp;nvme-rdma
 type EndpointProtocol string
@@ -94,12 +105,38 @@ type StorageNodeSpec struct {
 	Evacuate bool `json:"evacuate,omitempty"`
 	// NetworkDomain is the network that the node's endpoints are on.
 	NetworkDomain DomainName `json:"networkDomain"`
+	// ReachableFrom are further network domains whose nodes reach the endpoints. It may change at any
+	// time, which moves no volume and changes no PersistentVolume.
+	// +kubebuilder:validation:MaxItems=63
+	// +listType=set
+	// +optional
+	ReachableFrom []DomainName `json:"reachableFrom,omitempty"`
+	// Endpoints choose the addresses on which the node serves its drives and pools. A protocol without one
+	// has the addresses that the agent is configured with, and nfs those of nvme-tcp.
+	// +kubebuilder:validation:MaxItems=16
+	// +listType=map
+	// +listMapKey=protocol
+	// +listMapKey=host
+	// +optional
+	Endpoints []EndpointHost `json:"endpoints,omitempty"`
 	// OvercommitRatio is how many times their space each pool may promise to thin volumes,
 	// such as 1.5. Absent means 1. It may change at any time.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000
 	// +optional
 	OvercommitRatio float64 `json:"overcommitRatio,omitempty"`
+}
+
+// EndpointHost names addresses of a storage node for one protocol.
+type EndpointHost struct {
+	// Protocol that is served there.
+	Protocol EndpointProtocol `json:"protocol"`
+	// Host is an IPv4 address, an IPv6 address without brackets, or a DNS name. The node's agent resolves
+	// a name, and uses those of its addresses that the node has.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="isIP(self) || self.matches('^([A-Za-z0-9]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?[.])*[A-Za-z]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?[.]?$')",message="must be an IP address or a DNS name, without a port, brackets or a scheme",messageExpression="'host ' + self + ' must be an IP address or a DNS name, without a port, brackets or a scheme'"
+	Host string `json:"host"`
 }
 
 // Endpoint is an address of a storage node.
@@ -110,6 +147,10 @@ type Endpoint struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Host string `json:"host"`
+	// Address is the IP address that Host stands for, if that is a DNS name. A name with several has an entry for each.
+	// +kubebuilder:validation:MaxLength=45
+	// +optional
+	Address string `json:"address,omitempty"`
 	// Port that the endpoint listens on.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=65535
@@ -189,7 +230,7 @@ type StorageNodeStatus struct {
 	// LastObservedTime is when the pools were last sampled.
 	// +optional
 	LastObservedTime *metav1.Time `json:"lastObservedTime,omitempty"`
-	// ReachableFrom are the network domains that reach the endpoints.
+	// ReachableFrom are the network domains that reach the endpoints: spec.networkDomain and spec.reachableFrom.
 	// +kubebuilder:validation:MaxItems=64
 	// +listType=set
 	// +optional
@@ -225,7 +266,7 @@ type StorageNodeStatus struct {
 	// +listType=set
 	// +optional
 	MissingPools []PoolGUID `json:"missingPools,omitempty"`
-	// Conditions are Ready, PoolsAvailable, PoolsHealthy, Audited, ZFSCompatible and ThinPoolHealthy.
+	// Conditions are Ready, EndpointsResolved, PoolsAvailable, PoolsHealthy, Audited, ZFSCompatible and ThinPoolHealthy.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
@@ -243,6 +284,7 @@ type StorageNodeStatus struct {
 // +kubebuilder:printcolumn:name="Enabled",type=boolean,JSONPath=`.spec.enabled`
 // +kubebuilder:printcolumn:name="Ready",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].status`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
+// +kubebuilder:printcolumn:name="Reachable From",type=string,JSONPath=`.spec.reachableFrom`,priority=1
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type StorageNode struct {
 	metav1.TypeMeta   `json:",inline"`

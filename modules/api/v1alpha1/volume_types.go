@@ -281,7 +281,7 @@ type VolumeSpec struct {
 	// PoolGUID is the pool.
 	// +optional
 	PoolGUID PoolGUID `json:"poolGUID,omitempty"`
-	// NetworkDomain is the owner's network domain.
+	// NetworkDomain is that of the first owner.
 	// +optional
 	NetworkDomain DomainName `json:"networkDomain,omitempty"`
 	// MovedFrom is the former ownerNode, which changes only together with this field. Written by

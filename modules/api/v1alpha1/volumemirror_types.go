@@ -253,7 +253,7 @@ type VolumeMirrorStatus struct {
 	// Size in bytes, which every current replica has. It is absent until all first replicas exist.
 	// +optional
 	Size int64 `json:"size,omitempty"`
-	// NetworkDomain is that of all replicas.
+	// NetworkDomain is that of the first replica's node.
 	// +optional
 	NetworkDomain DomainName `json:"networkDomain,omitempty"`
 	// Holder is absent while no node has the volume.

@@ -29,6 +29,10 @@ spec:
     - jsonPath: .status.conditions[?(@.type=="Ready")].reason
       name: Reason
       type: string
+    - jsonPath: .spec.reachableFrom
+      name: Reachable From
+      priority: 1
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
@@ -89,6 +93,44 @@ spec:
                 default: true
                 description: Enabled lets new volumes be placed here.
                 type: boolean
+              endpoints:
+                description: |-
+                  Endpoints choose the addresses on which the node serves its drives and pools. A protocol without one
+                  has the addresses that the agent is configured with, and nfs those of nvme-tcp.
+                items:
+                  description: EndpointHost names addresses of a storage node for
+                    one protocol.
+                  properties:
+                    host:
+                      description: |-
+                        Host is an IPv4 address, an IPv6 address without brackets, or a DNS name. The node's agent resolves
+                        a name, and uses those of its addresses that the node has.
+                      maxLength: 253
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: must be an IP address or a DNS name, without a port,
+                          brackets or a scheme
+                        messageExpression: '''host '' + self + '' must be an IP address
+                          or a DNS name, without a port, brackets or a scheme'''
+                        rule: isIP(self) || self.matches('^([A-Za-z0-9]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?[.])*[A-Za-z]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?[.]?$')
+                    protocol:
+                      description: Protocol that is served there.
+                      enum:
+                      - nfs
+                      - nvme-tcp
+                      - nvme-rdma
+                      type: string
+                  required:
+                  - host
+                  - protocol
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-map-keys:
+                - protocol
+                - host
+                x-kubernetes-list-type: map
               evacuate:
                 description: Evacuate keeps new volumes off the node's drives and
                   pools, and migrates those that they have.
@@ -107,6 +149,20 @@ spec:
                 maximum: 1000
                 minimum: 1
                 type: number
+              reachableFrom:
+                description: |-
+                  ReachableFrom are further network domains whose nodes reach the endpoints. It may change at any
+                  time, which moves no volume and changes no PersistentVolume.
+                items:
+                  description: DomainName is the value of a network domain, in the
+                    grammar of label values.
+                  maxLength: 63
+                  minLength: 1
+                  pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                  type: string
+                maxItems: 63
+                type: array
+                x-kubernetes-list-type: set
             required:
             - networkDomain
             type: object
@@ -120,8 +176,8 @@ spec:
             description: StorageNodeStatus is written by distort-agent, but for Reservations.
             properties:
               conditions:
-                description: Conditions are Ready, PoolsAvailable, PoolsHealthy, Audited,
-                  ZFSCompatible and ThinPoolHealthy.
+                description: Conditions are Ready, EndpointsResolved, PoolsAvailable,
+                  PoolsHealthy, Audited, ZFSCompatible and ThinPoolHealthy.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -185,6 +241,12 @@ spec:
                 items:
                   description: Endpoint is an address of a storage node.
                   properties:
+                    address:
+                      description: Address is the IP address that Host stands for,
+                        if that is a DNS name. A name with several has an entry for
+                        each.
+                      maxLength: 45
+                      type: string
                     host:
                       description: Host is an IPv4 address, an IPv6 address without
                         brackets, or a DNS name.
@@ -396,8 +458,8 @@ spec:
                 - guid
                 x-kubernetes-list-type: map
               reachableFrom:
-                description: ReachableFrom are the network domains that reach the
-                  endpoints.
+                description: 'ReachableFrom are the network domains that reach the
+                  endpoints: spec.networkDomain and spec.reachableFrom.'
                 items:
                   description: DomainName is the value of a network domain, in the
                     grammar of label values.

@@ -184,7 +184,7 @@ spec:
                 maxLength: 253
                 type: string
               networkDomain:
-                description: NetworkDomain is the owner's network domain.
+                description: NetworkDomain is that of the first owner.
                 maxLength: 63
                 minLength: 1
                 pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
@@ -410,6 +410,20 @@ spec:
               topology:
                 description: Topology says from where the volume must be reachable.
                 properties:
+                  all:
+                    description: |-
+                      All are domains of which each must reach the volume. distort-manager gives a later replica
+                      those of its PersistentVolume.
+                    items:
+                      description: DomainName is the value of a network domain, in
+                        the grammar of label values.
+                      maxLength: 63
+                      minLength: 1
+                      pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
                   preferred:
                     description: Preferred ranks domains inside Requisite, best first.
                     items:
