@@ -98,7 +98,7 @@ func rdmaNode() *v1alpha1.RDMAStorageNode {
 
 func storageNode() *v1alpha1.StorageNode {
 	return &v1alpha1.StorageNode{Spec: v1alpha1.StorageNodeSpec{
-		AuthoritativePoolGUIDs: []v1alpha1.PoolGUID{"1234567890123456789"}, NetworkDomain: "rack-1",
+		AuthoritativePoolGUIDs: []v1alpha1.PoolGUID{"1234567890123456789"}, NetworkDomain: "rack-1", ReachableFrom: []v1alpha1.DomainName{"rack-2"},
 	}}
 }
 

@@ -29,6 +29,15 @@ func usedStorageNode() *aStorageNode {
 	return n
 }
 
+// serveOn gives a StorageNode these endpoints for NFS.
+func serveOn(hosts ...string) func(*aStorageNode) {
+	return func(n *aStorageNode) {
+		for _, host := range hosts {
+			n.Spec.Endpoints = append(n.Spec.Endpoints, v1alpha1.EndpointHost{Protocol: v1alpha1.ProtocolNFS, Host: host})
+		}
+	}
+}
+
 func storageNodeRefusals() []refusal {
 	guids := func(n int) []v1alpha1.PoolGUID {
 		all := make([]v1alpha1.PoolGUID, n)
@@ -47,6 +56,11 @@ func storageNodeRefusals() []refusal {
 		refuse("the same GUID twice", "spec.authoritativePoolGUIDs[1]", "Duplicate value", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = []v1alpha1.PoolGUID{"1", "1"} }),
 		refuse("33 GUIDs", "spec.authoritativePoolGUIDs", "must have at most 32 items", storageNode, func(n *aStorageNode) { n.Spec.AuthoritativePoolGUIDs = guids(33) }),
 		refuse("domain that is no label value", "spec.networkDomain", "should match", storageNode, func(n *aStorageNode) { n.Spec.NetworkDomain = "a/b" }),
+		refuse("further domain that is no label value", "spec.reachableFrom[1]", "should match", storageNode, func(n *aStorageNode) { n.Spec.ReachableFrom = []v1alpha1.DomainName{"a", "b c"} }),
+		refuse("the same further domain twice", "spec.reachableFrom[1]", "Duplicate value", storageNode, func(n *aStorageNode) { n.Spec.ReachableFrom = []v1alpha1.DomainName{"a", "a"} }),
+		refuse("endpoint with a port", "spec.endpoints[0].host", "host a.example:4420 must be an IP address or a DNS name", storageNode, serveOn("a.example:4420")),
+		refuse("endpoint in brackets", "spec.endpoints[0].host", "must be an IP address or a DNS name, without a port, brackets or a scheme", storageNode, serveOn("[fd00::1]")),
+		refuse("endpoint that is nearly an address", "spec.endpoints[3].host", "host 10.0.0.256 must be", storageNode, serveOn("fd00::1", "10.0.0.1", "A-1.example.", "10.0.0.256")),
 		refuse("no domain", "spec.networkDomain", "should be at least 1 chars long", storageNode, func(n *aStorageNode) { n.Spec.NetworkDomain = "" }),
 	}
 }

@@ -5,6 +5,7 @@ package agenttest
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -199,6 +200,16 @@ func (n *Node) Portals(context.Context) inventory.PortalScan {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return inventory.PortalScan{Complete: true, Portals: slices.Clone(n.portals)}
+}
+
+// TCPPortal is what inventory.Reader.TCPPortal answers on a node that has no other addresses than its portals.
+func (n *Node) TCPPortal(address netip.Addr) (inventory.Portal, error) {
+	for _, p := range n.Portals(context.Background()).Portals {
+		if p.Address == address {
+			return inventory.Portal{Fabric: inventory.FabricTCP, Address: address, Interface: p.Interface, NUMANode: -1}, nil
+		}
+	}
+	return inventory.Portal{}, fmt.Errorf("no interface has the address %s", address)
 }
 
 // VolumeIDs are the UUIDs of the volumes on the drive, sorted.

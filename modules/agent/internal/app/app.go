@@ -152,7 +152,9 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	if err := addReports(mgr, o, host, node, gate, uevents, check); err != nil {
 		return nil, err
 	}
-	if err := addSPDK(mgr, host.SPDK, func() { check.Now(); uevents.Poke() }); err != nil {
+	rescan := func() { check.Now(); uevents.Poke() }
+	node.Endpoints.Changed = rescan
+	if err := errors.Join(mgr.Add(node.Endpoints), addSPDK(mgr, host.SPDK, rescan)); err != nil {
 		return nil, err
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
@@ -209,7 +211,7 @@ func addVolumes(ctx context.Context, mgr manager.Manager, o Options, host Host, 
 	metrics.Node(measured)
 
 	recorder := tracing.Events(mgr.GetEventRecorder(component))
-	pools, err := pool.NewReporter(pool.Config{Client: c, Recorder: recorder, NodeName: o.NodeName, ZFS: host.ZFS, Portals: node.Portals, Delay: reconcileutil.Jittered(o.ScanInterval)})
+	pools, err := pool.NewReporter(pool.Config{Client: c, Recorder: recorder, NodeName: o.NodeName, ZFS: host.ZFS, Portals: node.Portals, Endpoints: node.Endpoints, Delay: reconcileutil.Jittered(o.ScanInterval)})
 	if err != nil {
 		return nil, err
 	}
@@ -247,7 +249,7 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 	reporter, err := report.New(report.Config{
 		Zeroing: host.Zeroing, CannotAuthenticate: cannotAuthenticate(host.Key, node.Exports),
 		VolumeManagers: managers, Health: host.Health, Recorder: mgr.GetEventRecorder(component),
-		SPDK: spdk, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), NodeName: o.NodeName, Hardware: node.Hardware, Media: node.Prober,
+		SPDK: spdk, Client: mgr.GetClient(), Live: mgr.GetAPIReader(), NodeName: o.NodeName, Hardware: node.Hardware, Addresses: node.Endpoints, Media: node.Prober,
 		Tables: drive.DriversIn(node.Drivers), Orphans: check.Orphans, Unseen: check.Unseen, Ready: gate.IsOpen,
 		TCPPort: o.TCPPort, RDMAPort: o.RDMAPort, Delay: reconcileutil.Jittered(o.ScanInterval),
 	})

@@ -1,11 +1,14 @@
 package app
 
 import (
+	"net"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
+	"github.com/distort-io/distort/modules/agent/internal/endpoint"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
+	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/gpt"
@@ -20,11 +23,13 @@ import (
 
 // Backends are the node as the controllers see it.
 type Backends struct {
-	Hardware Hardware
+	Hardware inventory.Drives
 	Prober   report.Prober
 	Drivers  storage.Registry
 	Exports  export.Backends
 	Portals  export.Portals
+	// Endpoints chooses the addresses of Portals.
+	Endpoints *endpoint.Selector
 }
 
 // NewBackends registers the storage drivers and the targets that the host has. secrets reads
@@ -46,9 +51,10 @@ func NewBackends(host Host, o Options, cache, secrets client.Reader) (Backends, 
 	}
 	b.Drivers[backend.ZFS] = &zfs.Driver{Owner: zfs.Owner{Client: cache, NodeName: o.NodeName, ZFS: host.ZFS}, Secrets: secrets, Namespace: o.Namespace}
 
-	b.Portals = export.WithTLS(export.NewHostPortals(b.Hardware, o.TCPPort, o.RDMAPort), o.TLSPort)
+	b.Endpoints = endpoint.New(cache, o.NodeName, host.Hardware, net.DefaultResolver)
+	b.Portals = export.WithTLS(export.NewHostPortals(b.Endpoints, o.TCPPort, o.RDMAPort), o.TLSPort)
 	if host.NFS != nil {
-		b.Exports[host.NFS.Name()], b.Portals = host.NFS, nfs.WithPortals(b.Portals, host.NFS)
+		b.Exports[host.NFS.Name()], b.Portals = host.NFS, nfs.WithPortals(b.Portals, export.NewHostPortals(endpoint.NFS{Selector: b.Endpoints}, nfs.Port, o.RDMAPort), host.NFS)
 	}
 	return b, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/report"
 	"github.com/distort-io/distort/modules/agent/internal/controller/wipe"
+	"github.com/distort-io/distort/modules/agent/internal/endpoint"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/counters"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
@@ -41,7 +42,7 @@ import (
 // Hardware is what a node's drives and addresses are read from.
 type Hardware interface {
 	inventory.Drives
-	export.PortalSource
+	endpoint.Addresses
 }
 
 // Host is everything of the node that the agent reads and changes. Tests bring

@@ -118,3 +118,20 @@ func (r *Reader) tcpPortal(a netip.Addr, iface string) Portal {
 	}
 	return p
 }
+
+// TCPPortal is the portal of any address of this host that the chosen networks allow.
+func (r *Reader) TCPPortal(a netip.Addr) (Portal, error) {
+	if err := usable(a); err != nil {
+		return Portal{}, err
+	}
+	name, err := r.addrs.Owner(a)
+	switch {
+	case err != nil:
+		return Portal{}, err
+	case name == "":
+		return Portal{}, fmt.Errorf("no interface has the address %s", a)
+	case !r.tcpFilter.allows(Portal{Address: a, Interface: name}):
+		return Portal{}, fmt.Errorf("%s is outside the networks %v of --tcp-cidr", a, r.tcpFilter.networks)
+	}
+	return r.tcpPortal(a, name), nil
+}

@@ -72,3 +72,8 @@ func (n *Node) Probe(_ context.Context, d inventory.Drive) media.Finding {
 	}
 	return media.Finding{Verdict: media.Blank}
 }
+
+// TCPPortal finds no address beside that of Portals.
+func (*Node) TCPPortal(address netip.Addr) (inventory.Portal, error) {
+	return inventory.Portal{}, fmt.Errorf("no interface has the address %s", address)
+}

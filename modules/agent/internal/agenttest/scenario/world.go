@@ -161,7 +161,7 @@ func (w *World) NewAgent() *Agent {
 	recorder := events.NewFakeRecorder(1000)
 	gate := volume.NewGate()
 	reporter, err := report.New(report.Config{
-		Client: p.Client, NodeName: NodeName, Hardware: p.Hardware, Media: p.Prober, Tables: drive.DriversIn(p.Drivers),
+		Client: p.Client, NodeName: NodeName, Hardware: p.Hardware, Addresses: p.Endpoints, Media: p.Prober, Tables: drive.DriversIn(p.Drivers),
 		Orphans: func() ([]string, bool) { return nil, true }, Unseen: func() string { return "" }, Ready: func() bool { return true }, TCPPort: 4420, RDMAPort: 4421,
 		Now: func() time.Time { return now },
 	})
@@ -169,7 +169,7 @@ func (w *World) NewAgent() *Agent {
 		w.T.Fatal(err)
 	}
 	pools, err := pool.NewReporter(pool.Config{
-		Client: p.Client, Recorder: recorder, NodeName: NodeName, ZFS: p.ZFS, Portals: p.Portals, Delay: noDelay,
+		Client: p.Client, Recorder: recorder, NodeName: NodeName, ZFS: p.ZFS, Portals: p.Portals, Endpoints: p.Endpoints, Delay: noDelay,
 		Now: func() time.Time { return now },
 	})
 	if err != nil {

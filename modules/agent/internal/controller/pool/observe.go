@@ -21,6 +21,8 @@ import (
 type observation struct {
 	reason, message string
 	endpoints       []v1alpha1.Endpoint
+	// unresolved say which hosts of spec.endpoints cannot be used.
+	unresolved []string
 	// pools are those that are imported; nil when they were not read.
 	pools map[v1alpha1.PoolGUID]poolObservation
 	// faults say which declared pools cannot be used, and faultReason is that of the first.
@@ -72,7 +74,7 @@ func (r *Reporter) observe(ctx context.Context, n *v1alpha1.StorageNode, audit b
 			no(v1alpha1.ReasonInvalidAuthoritativeIdentity, "authoritativePoolGUIDs has %q, which is not a 64-bit number that is not zero", guid)
 		}
 	}
-	if err := r.observeEndpoints(ctx, s); err != nil {
+	if err := r.observeEndpoints(ctx, n, s); err != nil {
 		no(v1alpha1.ReasonEndpointInvalid, "%v", err)
 	}
 	if len(n.Spec.AuthoritativePoolGUIDs) == 0 {
@@ -135,13 +137,15 @@ func (r *Reporter) observeNode(ctx context.Context, n *v1alpha1.StorageNode, no 
 }
 
 // observeEndpoints finds the addresses that volumes are served from.
-func (r *Reporter) observeEndpoints(ctx context.Context, s *observation) error {
+func (r *Reporter) observeEndpoints(ctx context.Context, n *v1alpha1.StorageNode, s *observation) error {
+	choice := r.Endpoints.Choose(ctx)
+	s.unresolved = choice.Faults
 	var errs []error
 	for _, t := range []v1alpha1.Transport{v1alpha1.TransportTCP, v1alpha1.TransportRDMA, v1alpha1.TransportNFS} {
 		portals, err := r.Portals.On(ctx, t)
 		errs = append(errs, err)
 		for _, p := range portals {
-			s.endpoints = append(s.endpoints, v1alpha1.Endpoint{Protocol: t.Protocol(), Host: p.Address, Port: p.Port})
+			s.endpoints = append(s.endpoints, choice.Endpoint(n.Spec.Endpoints, t.Protocol(), p))
 		}
 	}
 	const limit = 64 // of the API

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
+	"github.com/distort-io/distort/modules/agent/internal/endpoint"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/storage/zfs"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -38,6 +39,8 @@ type Config struct {
 	ZFS      *zfs.Manager
 	// Portals are where targets of this node listen.
 	Portals export.Portals
+	// Endpoints has chosen them.
+	Endpoints *endpoint.Selector
 	// Delay is the time to the next audit; nil means half a minute to a minute.
 	Delay func() time.Duration
 	// Now is the clock; nil means time.Now.
@@ -75,8 +78,8 @@ type Reporter struct {
 
 // NewReporter returns a Reporter.
 func NewReporter(c Config) (*Reporter, error) {
-	if c.Client == nil || c.NodeName == "" || c.ZFS == nil || c.Portals == nil {
-		return nil, errors.New("pool reporter: client, node name, ZFS and portals must all be set")
+	if c.Client == nil || c.NodeName == "" || c.ZFS == nil || c.Portals == nil || c.Endpoints == nil {
+		return nil, errors.New("pool reporter: client, node name, ZFS, portals and endpoints must all be set")
 	}
 	if c.Delay == nil {
 		c.Delay = reconcileutil.Jittered(time.Minute)

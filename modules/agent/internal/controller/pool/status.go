@@ -9,6 +9,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/reconcileutil"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -19,7 +20,7 @@ const maxMessage = 2048
 func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.StorageNodeStatus {
 	st := *have.Status.DeepCopy()
 	st.ObservedGeneration = have.Generation
-	st.ReachableFrom = []v1alpha1.DomainName{have.Spec.NetworkDomain}
+	st.ReachableFrom = eligibility.DomainsOf(have, "")
 	st.Endpoints = s.endpoints
 	ready := s.reason == v1alpha1.ReasonObservationSucceeded
 	st.Pools = r.pools(have, s, ready)
@@ -48,6 +49,7 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 			Message: s.skew, ObservedGeneration: have.Generation,
 		})
 	}
+	setResolved(&st, have, s.unresolved)
 	setPoolHealth(&st, have.Generation)
 	setThinHealth(&st, s, have.Generation)
 	st.Orphans, st.MissingPools = nil, nil
@@ -63,6 +65,19 @@ func (r *Reporter) status(have *v1alpha1.StorageNode, s *observation) v1alpha1.S
 		meta.SetStatusCondition(&st.Conditions, c)
 	}
 	return st
+}
+
+// setResolved names the hosts of spec.endpoints that cannot be used.
+func setResolved(st *v1alpha1.StorageNodeStatus, have *v1alpha1.StorageNode, unresolved []string) {
+	if len(have.Spec.Endpoints) == 0 {
+		meta.RemoveStatusCondition(&st.Conditions, v1alpha1.ConditionEndpointsResolved)
+		return
+	}
+	c := metav1.Condition{Type: v1alpha1.ConditionEndpointsResolved, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonResolved, ObservedGeneration: have.Generation}
+	if message := strings.Join(unresolved, "; "); message != "" {
+		c.Status, c.Reason, c.Message = metav1.ConditionFalse, v1alpha1.ReasonUnresolved, message[:min(len(message), maxMessage)]
+	}
+	meta.SetStatusCondition(&st.Conditions, c)
 }
 
 // setPoolHealth names the pools that are degraded. One that could not be read keeps its last state.

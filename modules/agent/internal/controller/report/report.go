@@ -51,8 +51,12 @@ const (
 // Inventory is the hardware of this node (inventory.Reader).
 type Inventory interface {
 	Scan(ctx context.Context) inventory.Scan
-	Portals(ctx context.Context) inventory.PortalScan
 	Uses(device string) ([]inventory.Use, error)
+}
+
+// Addresses are those that the node serves on (endpoint.Selector).
+type Addresses interface {
+	Portals(ctx context.Context) inventory.PortalScan
 }
 
 // Prober says what is on a drive (media.Prober).
@@ -75,12 +79,13 @@ type Config struct {
 	// volume.Indexes, and writes.
 	Client client.Client
 	// Live reads from the API server.
-	Live     client.Reader
-	NodeName string
-	Hardware Inventory
-	Media    Prober
-	Tables   Lister
-	Health   *health.Monitor
+	Live      client.Reader
+	NodeName  string
+	Hardware  Inventory
+	Addresses Addresses
+	Media     Prober
+	Tables    Lister
+	Health    *health.Monitor
 	// Orphans are what the target has although no object asks for it; false when
 	// nobody has looked yet (export.Check).
 	Orphans func() ([]string, bool)
@@ -119,8 +124,8 @@ type Reporter struct {
 
 // New returns a Reporter.
 func New(c Config) (*Reporter, error) {
-	if c.Client == nil || c.NodeName == "" || c.Hardware == nil || c.Media == nil || c.Tables == nil || c.Orphans == nil || c.Unseen == nil || c.Ready == nil {
-		return nil, errors.New("reporter: client, node name, hardware, media, tables, orphans, unseen and ready must all be set")
+	if c.Client == nil || c.NodeName == "" || c.Hardware == nil || c.Addresses == nil || c.Media == nil || c.Tables == nil || c.Orphans == nil || c.Unseen == nil || c.Ready == nil {
+		return nil, errors.New("reporter: client, node name, hardware, addresses, media, tables, orphans, unseen and ready must all be set")
 	}
 	if c.TCPPort < 1 || c.TCPPort > 65535 || c.RDMAPort < 1 || c.RDMAPort > 65535 || c.TCPPort == c.RDMAPort {
 		return nil, fmt.Errorf("reporter: TCP port %d and RDMA port %d must differ and lie in 1 to 65535", c.TCPPort, c.RDMAPort)
@@ -154,7 +159,7 @@ func (r *Reporter) Reconcile(ctx context.Context, req reconcile.Request) (reconc
 	defer cancel()
 	scan := r.Hardware.Scan(scanCtx)
 	r.Health.Refresh(ctx, scan.Drives)
-	portals := r.Hardware.Portals(scanCtx)
+	portals := r.Addresses.Portals(scanCtx)
 	err := errors.Join(r.reportDrives(ctx, scanCtx, scan), r.reportNode(ctx, scanCtx, scan, portals))
 	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
 		// The cache does not show yet what was written; it will.

@@ -131,7 +131,7 @@ func newWorld(t *testing.T, objects ...client.Object) *world {
 				return w.counted("patch "+sub, o, func() error { return c.SubResource(sub).Patch(ctx, o, p, opts...) })
 			},
 		}).Build()
-	r, err := New(Config{Client: c, Live: c, NodeName: node, Hardware: w, Media: w, Tables: w, Ready: func() bool { return w.started },
+	r, err := New(Config{Client: c, Live: c, NodeName: node, Hardware: w, Addresses: w, Media: w, Tables: w, Ready: func() bool { return w.started },
 		Orphans: func() ([]string, bool) { return w.audited, w.audited != nil }, Unseen: func() string { return w.unseen },
 		TCPPort: 4420, RDMAPort: 4421, Delay: func() time.Duration { return 45 * time.Second }, Now: func() time.Time { return w.clock }})
 	if err != nil {

@@ -137,7 +137,7 @@ func TestReporterOnAnAPIServer(t *testing.T) {
 	drive := inventory.Drive{Serial: "S4EV NX0R", Model: "Model with spaces", PCIAddress: "10000:e1:00.0", NUMANode: 1, State: inventory.StateLive,
 		Name: "nvme0n1", Path: "/dev/nvme0n1", Dev: inventory.DevNum{Major: 259}, SizeBytes: 1 << 40, BlockBytes: 4096}
 	h.set(inventory.Scan{Complete: true, Drives: []inventory.Drive{drive}})
-	r, err := report.New(report.Config{Client: mgr.GetClient(), NodeName: node, Hardware: h, Media: h, Tables: h,
+	r, err := report.New(report.Config{Client: mgr.GetClient(), NodeName: node, Hardware: h, Addresses: h, Media: h, Tables: h,
 		Ready: func() bool { return true }, Orphans: func() ([]string, bool) { return nil, true }, Unseen: func() string { return "" },
 		TCPPort: 4420, RDMAPort: 4421, Delay: func() time.Duration { return time.Hour }}) // only events wake it here
 	if err != nil {

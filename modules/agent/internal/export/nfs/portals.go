@@ -7,15 +7,15 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// WithPortals adds to a node's portals those of its nfsd, which listens on all addresses of
-// TCP while it runs.
-func WithPortals(portals export.Portals, server *Server) export.Portals {
-	return nfsPortals{portals, server}
+// WithPortals adds to a node's portals those of its nfsd, which listens on all addresses while it
+// runs. Hosts are given the TCP portals of own.
+func WithPortals(others, own export.Portals, server *Server) export.Portals {
+	return nfsPortals{others, own, server}
 }
 
 type nfsPortals struct {
-	others export.Portals
-	server *Server
+	others, own export.Portals
+	server      *Server
 }
 
 func (n nfsPortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.Portal, error) {
@@ -25,9 +25,5 @@ func (n nfsPortals) On(ctx context.Context, t v1alpha1.Transport) ([]v1alpha1.Po
 	if running, err := n.server.Running(); err != nil || !running {
 		return nil, err
 	}
-	all, err := n.others.On(ctx, v1alpha1.TransportTCP)
-	for i := range all {
-		all[i].Port = Port
-	}
-	return all, err
+	return n.own.On(ctx, v1alpha1.TransportTCP)
 }

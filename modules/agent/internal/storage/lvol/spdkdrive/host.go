@@ -30,7 +30,6 @@ import (
 // Kernel is what the kernel knows of this node's hardware; inventory.Reader has it.
 type Kernel interface {
 	Scan(ctx context.Context) inventory.Scan
-	Portals(ctx context.Context) inventory.PortalScan
 	Partitions(device string, numbers ...int) ([]inventory.Partition, error)
 	Uses(device string) ([]inventory.Use, error)
 	// UsesNow is Uses for the moment before something destructive.
@@ -178,9 +177,6 @@ func (h *Host) Uses(device string) ([]inventory.Use, error) {
 	}
 	return h.Kernel.Uses(device)
 }
-
-// Portals are those of Kernel.
-func (h *Host) Portals(ctx context.Context) inventory.PortalScan { return h.Kernel.Portals(ctx) }
 
 // Changes counts the changes of what is on a drive, for drive.Driver.
 func (h *Host) Changes(serial string) uint64 {
