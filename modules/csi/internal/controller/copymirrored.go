@@ -3,7 +3,6 @@ package controller
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -14,9 +13,9 @@ func (s *Server) refusesMirror(ctx context.Context, c content, want request.Crea
 	if c.mirrored == nil {
 		return nil
 	}
-	domain, err := s.inventory.Domain(ctx, c.node)
+	domains, err := s.inventory.NodeDomains(ctx, c.node)
 	has := v1alpha1.SecurityOf(c.mirrored)
-	switch t := want.Topology; {
+	switch {
 	case err != nil:
 		return err
 	case !isMirror(c.mirrored) && v1alpha1.Immovable(c.mirrored) != "":
@@ -25,8 +24,8 @@ func (s *Server) refusesMirror(ctx context.Context, c content, want request.Crea
 		return refusef(request.ErrInvalid, "parameter %s \"%t\": must be as for the source", request.ParameterTLS, want.Security.TLS)
 	case cmp.Or(want.Security.Authentication, s.authentication) == v1alpha1.AuthenticationRequired && cmp.Or(has.Authentication, s.authentication) != v1alpha1.AuthenticationRequired:
 		return refusef(request.ErrInvalid, "parameter %s %q: must be as for the source", request.ParameterAuthentication, v1alpha1.AuthenticationRequired)
-	case t != nil && len(t.Requisite) > 0 && !slices.Contains(t.Requisite, domain):
-		return refusef(errNoCapacity, "the source is in network domain %q, requested are %v", domain, t.Requisite)
+	case !domains.Meet(want.Topology):
+		return refusef(errNoCapacity, "the source is reachable from the network domains %v, requested are %v", domains, want.Topology.Requisite)
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -35,14 +34,17 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 	if err != nil {
 		return nil, toStatus(fmt.Errorf("create volume %q: %w", want.Name, err))
 	}
-	domain, err := s.inventory.Domain(ctx, p.GetTargetNode())
+	domains, err := s.inventory.Promise(ctx, p, want.Topology)
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	if t := want.Topology; t != nil && len(t.Requisite) > 0 && !slices.Contains(t.Requisite, domain) {
-		return nil, toStatus(refusef(errConflict, "volume %q is in network domain %q, requested are %v", want.Name, domain, t.Requisite))
+	switch {
+	case len(domains) == 0: // Kubernetes would take that for all of them
+		return nil, toStatus(refusef(errNotYet, "no network domain reaches all replicas of volume %q; see spec.reachableFrom of their StorageNodes", want.Name))
+	case !domains.Meet(want.Topology):
+		return nil, toStatus(refusef(errConflict, "volume %q is reachable from the network domains %v, requested are %v", want.Name, domains, want.Topology.Requisite))
 	}
-	volume := s.described(p, domain)
+	volume := s.described(p, domains)
 	volume.VolumeContext = want.Context.Encode()
 	if want.Source != nil {
 		volume.ContentSource = want.Source.Content

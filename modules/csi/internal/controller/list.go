@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -114,21 +115,21 @@ func position(p v1alpha1.Slice) request.Position {
 
 // describe reports what a volume is and which nodes have, get or lose access.
 func (s *Server) describe(ctx context.Context, p v1alpha1.Slice) (volume *csi.Volume, nodes []string, err error) {
-	domain, err := s.inventory.Domain(ctx, p.GetTargetNode())
+	domains, err := s.inventory.Domains(ctx, p)
 	if err != nil {
 		return nil, nil, err
 	}
 	nodes, err = s.publishedNodes(ctx, p)
-	return s.described(p, domain), nodes, err
+	return s.described(p, domains), nodes, err
 }
 
 // described is a volume as the driver describes it to its callers.
-func (s *Server) described(p v1alpha1.Slice, domain v1alpha1.DomainName) *csi.Volume {
-	return &csi.Volume{
-		VolumeId:           model.HandleOf(p).String(),
-		CapacityBytes:      capacityOf(p),
-		AccessibleTopology: []*csi.Topology{{Segments: map[string]string{s.defaults.TopologyKey: string(domain)}}},
+func (s *Server) described(p v1alpha1.Slice, domains eligibility.Domains) *csi.Volume {
+	volume := &csi.Volume{VolumeId: model.HandleOf(p).String(), CapacityBytes: capacityOf(p)}
+	for _, domain := range domains {
+		volume.AccessibleTopology = append(volume.AccessibleTopology, &csi.Topology{Segments: map[string]string{s.defaults.TopologyKey: string(domain)}})
 	}
+	return volume
 }
 
 // capacityOf is how many bytes the volume's user has.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -51,11 +52,8 @@ func (i *Inventory) byFailureDomain(ctx context.Context, want request.Capacity, 
 		if err != nil {
 			return nil, err
 		}
-		domain := i.defaultDomain
-		if owner != nil {
-			domain = owner.Spec.NetworkDomain
-		}
-		if want.Domain != "" && domain != want.Domain || eligibility.Transport(eligibility.Transports(node, owner), want.Transport) != "" ||
+		reached := want.Domain == "" || slices.Contains(eligibility.DomainsOf(owner, i.defaultDomain), want.Domain)
+		if !reached || eligibility.Transport(eligibility.Transports(node, owner), want.Transport) != "" ||
 			want.Selection.Node(node.Spec.NodeLabels) != "" {
 			continue
 		}

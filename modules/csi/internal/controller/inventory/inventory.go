@@ -62,15 +62,6 @@ func ByObject() map[client.Object]cache.ByObject {
 	}
 }
 
-// Domain is the network domain from which a storage node is reached.
-func (i *Inventory) Domain(ctx context.Context, node string) (v1alpha1.DomainName, error) {
-	owner, err := i.owner(ctx, node)
-	if err != nil || owner == nil {
-		return i.defaultDomain, err
-	}
-	return owner.Spec.NetworkDomain, nil
-}
-
 // Free is what placement can still give of the drive or pool that a volume is on,
 // in bytes, and how people call that; known is false when nobody has said it yet.
 func (i *Inventory) Free(ctx context.Context, volume v1alpha1.Slice) (where string, bytes int64, known bool, err error) {

@@ -1,0 +1,60 @@
+package inventory
+
+import (
+	"context"
+	"fmt"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// NodeDomains are the network domains that reach a storage node.
+func (i *Inventory) NodeDomains(ctx context.Context, node string) (eligibility.Domains, error) {
+	owner, err := i.owner(ctx, node)
+	return eligibility.DomainsOf(owner, i.defaultDomain), err
+}
+
+// Domains are the network domains that reach all replicas of a volume.
+func (i *Inventory) Domains(ctx context.Context, volume v1alpha1.Slice) (eligibility.Domains, error) {
+	common, err := i.NodeDomains(ctx, volume.GetTargetNode())
+	if err != nil {
+		return nil, err
+	}
+	for _, r := range model.Of(volume).Replicas {
+		if r.Node == "" || r.Guest || r.State == v1alpha1.ReplicaRemoving || r.Name == model.SeedName(model.HandleOf(volume)) {
+			continue
+		}
+		domains, err := i.NodeDomains(ctx, r.Node)
+		if err != nil {
+			return nil, err
+		}
+		common = common.Within(domains)
+	}
+	return common, nil
+}
+
+// Promise returns the domains for the PersistentVolume of a new volume. If that began with too few replicas, it
+// leaves out those that would keep the others off the nodes that are down.
+func (i *Inventory) Promise(ctx context.Context, volume v1alpha1.Slice, want *v1alpha1.TopologyRequirement) (eligibility.Domains, error) {
+	promised, err := i.Domains(ctx, volume)
+	if m := model.Of(volume).Mirror; err != nil || m == nil || m.Spec.InitialReplicas == 0 {
+		return promised, err
+	}
+	var nodes v1alpha1.RDMAStorageNodeList
+	if err := i.cached.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list RDMAStorageNodes: %w", err)
+	}
+	for _, node := range nodes.Items {
+		domains, err := i.NodeDomains(ctx, node.Name)
+		if err != nil {
+			return nil, err
+		}
+		if fewer := promised.Within(domains); isDown(node) && len(fewer) > 0 && fewer.Meet(want) {
+			promised = fewer
+		}
+	}
+	return promised, nil
+}
