@@ -24,6 +24,7 @@ spec:
           imagePullPolicy: {{ .Values.images.pullPolicy }}
           args:
             - --namespace={{ .Release.Namespace }}
+            - --topology-key={{ .Values.topologyKey }}
             - --default-network-domain={{ .Values.defaultNetworkDomain }}
             - --leader-elect=true
             - --leader-elect-lease-duration={{ .Values.leaderElection.leaseSeconds }}s

@@ -224,7 +224,7 @@ func TestAnAbandonedNodeLeavesNoObject(t *testing.T) {
 
 func TestOrphansAreCountedAndRecoveredOnce(t *testing.T) {
 	recoverAll := func(ctx context.Context, c client.Client) error {
-		plan, err := recovery.Find(ctx, c, recovery.Options{Namespace: namespace, ClaimNamespace: "default", TopologyKey: v1alpha1.TopologyKey, DefaultDomain: "default", Transport: "tcp"})
+		plan, err := recovery.Find(ctx, c, recovery.Options{Namespace: namespace, ClaimNamespace: "default", Transport: "tcp"})
 		if err != nil {
 			return err
 		}

@@ -49,6 +49,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/verdict"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 	"github.com/distort-io/distort/modules/manager/internal/kube/slim"
 	"github.com/distort-io/distort/modules/manager/internal/scheduler/ledger"
@@ -140,7 +141,7 @@ func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager
 			ByObject: map[client.Object]cache.ByObject{
 				&coordinationv1.Lease{}:          {Namespaces: maps.Clone(local)},
 				&v1alpha1.NVMeVolumeAttachment{}: {Namespaces: maps.Clone(local)},
-				&corev1.PersistentVolume{}:       {Transform: binding.Transform},
+				&corev1.PersistentVolume{}:       {Transform: binding.Transform(network.Settings{TopologyKey: o.TopologyKey})},
 				&v1alpha1.NVMePartition{}:        {Transform: slim.Partition},
 				&corev1.Node{}:                   {Transform: nodes.Slim},
 				&corev1.PodTemplate{}:            {Namespaces: maps.Clone(local)},

@@ -21,7 +21,7 @@ import (
 func TestParse(t *testing.T) {
 	noenv := func(string) string { return "" }
 	defaults := app.Options{
-		Namespace: "distort-system", DefaultNetworkDomain: "default", LeaderElect: true,
+		Namespace: "distort-system", DefaultNetworkDomain: "default", TopologyKey: "topology.storage.distort.io/network-domain", LeaderElect: true,
 		LeaseDuration:          15 * time.Second,
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2, PodFailoverDelay: 10 * time.Second,
 	}
@@ -43,6 +43,7 @@ func TestParse(t *testing.T) {
 		},
 		"namespace that is none":  {args: []string{"--namespace=a/b"}, err: `--namespace "a/b"`},
 		"domain that is no label": {args: []string{"--default-network-domain=a b"}, err: `--default-network-domain "a b"`},
+		"key that is no label":    {args: []string{"--topology-key=a b"}, err: `--topology-key "a b": must be a label key`},
 		"empty domain":            {args: []string{"--default-network-domain="}, err: "must be a label value and not empty"},
 		"no requests":             {args: []string{"--kube-api-qps=0"}, err: "must be above 0"},
 		"no rebuilds":             {args: []string{"--max-rebuilds-per-node=0"}, err: "--max-rebuilds-per-node 0: must be at least 1"},

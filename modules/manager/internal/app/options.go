@@ -22,6 +22,8 @@ type Options struct {
 	// DefaultNetworkDomain is the network domain of a storage node that no
 	// StorageNode describes.
 	DefaultNetworkDomain string
+	// TopologyKey is the node label by which PersistentVolumes name network domains.
+	TopologyKey string
 	// MaxRebuildsPerNode is how many rebuilds of replicas may involve one node at a time.
 	MaxRebuildsPerNode int
 	// DrainGuardTemplate names the PodTemplate of drain guards; empty means that there are none.
@@ -66,7 +68,7 @@ type Options struct {
 func Defaults(getenv func(string) string) Options {
 	o := Options{
 		Namespace: getenv("POD_NAMESPACE"), DefaultNetworkDomain: v1alpha1.DefaultNetworkDomain, LeaderElect: true, LeaseDuration: 15 * time.Second,
-		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
+		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", TopologyKey: v1alpha1.TopologyKey, KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
 		DrainGuardTemplate: getenv("DISTORT_DRAIN_GUARD_TEMPLATE"), AnnotateNodes: getenv("DISTORT_ANNOTATE_NODES") == "true",
 		WatchNodes: getenv("DISTORT_WATCH_NODES") == "true", PodFailoverDelay: 10 * time.Second,
 		TrimSchedule: getenv("DISTORT_TRIM_SCHEDULE"), VerifySchedule: getenv("DISTORT_VERIFY_SCHEDULE"), MaxUpkeepPerNode: 2,
@@ -83,6 +85,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags := pflag.NewFlagSet("distort-manager", pflag.ContinueOnError)
 	flags.StringVar(&o.Namespace, "namespace", o.Namespace, "namespace of DISTORT's own objects (POD_NAMESPACE)")
 	flags.StringVar(&o.DefaultNetworkDomain, "default-network-domain", o.DefaultNetworkDomain, "network domain of storage nodes that no StorageNode describes")
+	flags.StringVar(&o.TopologyKey, "topology-key", o.TopologyKey, "node label by which PersistentVolumes name network domains; as for distort-csi")
 	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out, receive or migrate away at a time")
 	flags.StringVar(&o.DrainGuardTemplate, "drain-guard-template", o.DrainGuardTemplate, "PodTemplate of the pods that make a drain wait for replicas; default none (DISTORT_DRAIN_GUARD_TEMPLATE)")
 	flags.BoolVar(&o.AnnotateNodes, "annotate-nodes", o.AnnotateNodes, "keep autoscalers from removing nodes that store volumes (DISTORT_ANNOTATE_NODES)")
@@ -132,6 +135,9 @@ func (o Options) Validate() error {
 	var errs []error
 	if problems := validation.IsDNS1123Label(o.Namespace); len(problems) > 0 {
 		errs = append(errs, fmt.Errorf("--namespace %q: %s", o.Namespace, strings.Join(problems, "; ")))
+	}
+	if problems := validation.IsQualifiedName(o.TopologyKey); len(problems) > 0 {
+		errs = append(errs, fmt.Errorf("--topology-key %q: must be a label key, such as %s", o.TopologyKey, v1alpha1.TopologyKey))
 	}
 	if problems := validation.IsValidLabelValue(o.DefaultNetworkDomain); len(problems) > 0 || o.DefaultNetworkDomain == "" {
 		errs = append(errs, fmt.Errorf("--default-network-domain %q: must be a label value and not empty", o.DefaultNetworkDomain))

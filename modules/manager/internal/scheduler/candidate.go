@@ -21,8 +21,8 @@ func noun(kind v1alpha1.VolumeKind) string {
 
 // NodeFacts are what a storage node's objects say about it.
 type NodeFacts struct {
-	// Domain is the network domain that reaches the node.
-	Domain v1alpha1.DomainName
+	// Domains are the network domains that reach the node.
+	Domains eligibility.Domains
 	// Labels and Unschedulable are those of the Kubernetes node.
 	Labels        map[string]string
 	Unschedulable bool

@@ -71,7 +71,7 @@ func alive(r *Request, n *Node, _ *Candidate) Reason {
 }
 
 func reachable(r *Request, n *Node, _ *Candidate) Reason {
-	return unless(len(r.Topology.Requisite) == 0 || slices.Contains(r.Topology.Requisite, n.Domain), OutsideTopology)
+	return unless(n.Domains.Meet(&r.Topology), OutsideTopology)
 }
 
 func served(r *Request, n *Node, _ *Candidate) Reason {

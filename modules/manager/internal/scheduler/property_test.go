@@ -20,7 +20,7 @@ func randomNodes(random *rand.Rand) (nodes []*Node) {
 			free[d] = random.Int64N(12)
 		}
 		n := aNode(strconv.Itoa(i)+"-", free...)
-		n.Domain, n.Unschedulable, n.Labels = pick[v1alpha1.DomainName](random, "near", "far"), rarely(), pick(random, nil, map[string]string{"zone": "a"}, map[string]string{"zone": "b"})
+		n.Domains, n.Unschedulable, n.Labels = pick(random, domains("near"), domains("far"), domains("far", "near")), rarely(), pick(random, nil, map[string]string{"zone": "a"}, map[string]string{"zone": "b"})
 		for _, c := range n.candidates {
 			c.Blank, c.Busy, c.Near = random.IntN(2) == 0, random.IntN(2) == 0, pick(random, nil, n.Transports)
 			c.Store.(*Drive).Claim.Labels = pick(random, nil, map[string]string{"tier": "fast"})

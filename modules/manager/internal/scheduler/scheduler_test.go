@@ -19,7 +19,7 @@ var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 // aNode has a drive with partitions for each number of free units. The drives of node a are a1, a2 and so on.
 func aNode(name string, free ...int64) *Node {
 	n := &Node{Name: name, AliveUntil: now.Add(time.Second), NodeFacts: NodeFacts{
-		Domain: "default", Transports: []v1alpha1.Transport{v1alpha1.TransportTCP}, Backends: []v1alpha1.TargetBackend{v1alpha1.BackendKernel},
+		Domains: domains("default"), Transports: []v1alpha1.Transport{v1alpha1.TransportTCP}, Backends: []v1alpha1.TargetBackend{v1alpha1.BackendKernel},
 	}}
 	for i, units := range free {
 		id := name + strconv.Itoa(i+1)
@@ -115,7 +115,7 @@ func TestRulesOfDrivesAndPools(t *testing.T) {
 		"exactly enough":         {func(s *scene) { s.Size = 9 * unit }, "a1"},
 		"too large":              {func(s *scene) { s.Size = 10 * unit }, "4 insufficient space"},
 		"a preferred domain": {func(s *scene) {
-			s.a.Domain, s.b.Domain, s.Topology.Preferred = "one", "two", []v1alpha1.DomainName{"two", "one"}
+			s.a.Domains, s.b.Domains, s.Topology.Preferred = domains("one"), domains("three", "two"), []v1alpha1.DomainName{"two", "one"}
 		}, "b1"},
 		"a requisite domain": {func(s *scene) { s.Topology.Requisite = []v1alpha1.DomainName{"far"} }, "4 outside the requested network domains"},
 		"no portal":          {func(s *scene) { s.class(func(c *ClassSpec) { c.Transport = v1alpha1.TransportRDMA }) }, "4 no rdma portal"},
@@ -130,7 +130,7 @@ func TestRulesOfDrivesAndPools(t *testing.T) {
 			"3 apart from its keep-together group, 1 insufficient space"},
 		"a cordoned node": {func(s *scene) { s.a.Unschedulable = true }, "b1"},
 		"a cordoned node, whatever else prefers it": {func(s *scene) {
-			s.a.Unschedulable, s.PreferredNode, s.a.Domain, s.Topology.Preferred = true, "a", "one", []v1alpha1.DomainName{"one"}
+			s.a.Unschedulable, s.PreferredNode, s.a.Domains, s.Topology.Preferred = true, "a", domains("one"), []v1alpha1.DomainName{"one"}
 			s.siblings(s.b, 0)
 		}, "b2"},
 		"only a cordoned node can":    {func(s *scene) { s.a.Unschedulable, s.Size = true, 8*unit }, "a1"},
@@ -240,3 +240,5 @@ func BenchmarkDecide(b *testing.B) {
 		}
 	})
 }
+
+func domains(names ...v1alpha1.DomainName) []v1alpha1.DomainName { return names }

@@ -37,8 +37,10 @@ func degraded(_ *Request, _ *Node, c *Candidate) int64 { return costIf(c.Degrade
 func unschedulable(_ *Request, n *Node, _ *Candidate) int64 { return costIf(n.Unschedulable) }
 
 func networkDomain(r *Request, n *Node, _ *Candidate) int64 {
-	if i := slices.Index(r.Topology.Preferred, n.Domain); i >= 0 {
-		return int64(i)
+	for i, domain := range r.Topology.Preferred {
+		if slices.Contains(n.Domains, domain) {
+			return int64(i)
+		}
 	}
 	return int64(len(r.Topology.Preferred))
 }

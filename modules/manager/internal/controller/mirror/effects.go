@@ -89,8 +89,7 @@ func (p *plan) newReplica(r *v1alpha1.Replica, namespace string) v1alpha1.Slice 
 	if p.isSeed(r.Name) {
 		v = p.seedTemplate()
 	} else if first := p.Status.NetworkDomain == ""; !first {
-		topology := &v1alpha1.TopologyRequirement{Requisite: []v1alpha1.DomainName{p.Status.NetworkDomain}}
-		model.Place(v, func(at *model.Placement) { *at = model.Placement{Topology: topology} })
+		model.Place(v, func(at *model.Placement) { *at = model.Placement{Topology: p.topology(r)} })
 	}
 	v.SetName(r.Name)
 	v.SetNamespace(namespace) // a kind of cluster scope ignores it

@@ -84,8 +84,10 @@ func (p *plan) chooseRebuilder() {
 			work = slices.Concat(sources, work)
 		}
 	}
-	// The holder is one of the storage nodes, since those are known to be alive and to reach the replicas.
-	work = slices.DeleteFunc(work, func(r *v1alpha1.Replica) bool { return p.facts[r.Name].silent })
+	// The holder is one of the storage nodes, since those are known to be alive. It must reach the replicas.
+	alive := slices.DeleteFunc(work, func(r *v1alpha1.Replica) bool { return p.facts[r.Name].silent })
+	work = slices.DeleteFunc(slices.Clone(alive), func(r *v1alpha1.Replica) bool { return !p.reaches(r, alive) })
+	p.isolated = len(alive) > 0 && len(work) == 0
 	if h := p.Status.Holder; h != nil {
 		if slices.ContainsFunc(work, func(r *v1alpha1.Replica) bool { return r.Node == h.NodeID }) {
 			return

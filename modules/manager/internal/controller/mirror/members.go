@@ -48,7 +48,9 @@ func (p *plan) observe() {
 			continue
 		}
 		r.UID, r.Node = v1alpha1.OriginalUID(f.volume), f.volume.GetTargetNode()
-		p.Status.NetworkDomain = cmp.Or(p.Status.NetworkDomain, f.domain)
+		if p.Status.NetworkDomain == "" && len(f.domains) > 0 {
+			p.Status.NetworkDomain = f.domains[0]
+		}
 		switch away := r.Node != "" && p.IsCarved() && (p.unavailable(r) != "" || p.unfenced(r)); {
 		case away && r.AwaySince == nil:
 			r.AwaySince = &metav1.Time{Time: p.now}
@@ -133,7 +135,7 @@ func (p *plan) supply() {
 			replaced = append(replaced, r.Name)
 		}
 	}
-	for range p.missing() {
+	for range p.addable() {
 		add("", state, message)
 	}
 	for _, name := range replaced {

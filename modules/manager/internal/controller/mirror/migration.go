@@ -100,6 +100,8 @@ func (p *plan) migrationState(r *v1alpha1.Replica) (reason, detail string) {
 		detail = "the new replica to be placed"
 	case p.unavailable(next) != "":
 		detail = "the new replica on node " + next.Node + ": " + p.unavailable(next)
+	case p.isolated:
+		detail = isolatedAdvice
 	case next.Unreadable != nil:
 		return v1alpha1.ReasonUnreadable, "it waits for " + p.decision(next.Unreadable)
 	case next.State == v1alpha1.ReplicaSyncing:

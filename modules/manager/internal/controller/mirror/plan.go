@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -17,7 +18,8 @@ type facts struct {
 	attachment *v1alpha1.NVMeVolumeAttachment
 	// silent: the heartbeat of its storage node has expired.
 	silent bool
-	domain v1alpha1.DomainName
+	// domains reach its storage node; none while it is not placed.
+	domains eligibility.Domains
 	// beingCopied: a snapshot or a clone of it was asked for, and is not taken yet.
 	beingCopied bool
 	// evacuated is why it must leave its drive or pool; empty if it may stay.
@@ -31,6 +33,10 @@ type plan struct {
 	*v1alpha1.VolumeMirror
 	// facts are by the name of the replica. They include objects that the status does not list yet.
 	facts map[string]facts
+	// promised are the network domains of its PersistentVolume; none while there is none.
+	promised eligibility.Domains
+	// isolated is true if it has work and no pod, and none of its storage nodes reaches the others.
+	isolated bool
 	// source is the plan of its awaitedMirror, or nil. It is only read.
 	source *plan
 	now    time.Time

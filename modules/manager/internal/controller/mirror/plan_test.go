@@ -44,7 +44,7 @@ func (p *plan) export(name, node string) {
 	v := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("uid-" + name)}, Spec: v1alpha1.NVMePartitionSpec{Size: size, NodeName: node}}
 	v.Annotations = p.newReplica(cmp.Or(p.Status.Replica(name), &v1alpha1.Replica{}), "ns").GetAnnotations()
 	v.Status.AllocatedCapacity, v.Status.Conditions = size, []metav1.Condition{{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue}}
-	p.facts[name] = facts{volume: v, domain: "default"}
+	p.facts[name] = facts{volume: v, domains: []v1alpha1.DomainName{"default"}}
 }
 
 func (p *plan) with(name string, change func(*facts)) {

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/model"
@@ -39,6 +40,9 @@ func (r *Reconciler) read(ctx context.Context, reader client.Reader, name string
 	}
 	if r.holderLost(ctx, m) {
 		p.lostHolder = m.Status.Holder.NodeID
+	}
+	if p.promised, err = r.Bindings.Domains(ctx, m); err != nil {
+		return nil, err
 	}
 	for _, replica := range names {
 		if p.facts[replica], err = r.readReplica(ctx, reader, m, replica); err != nil {
@@ -139,7 +143,10 @@ func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v
 			return f, err
 		}
 	}
-	f.silent, f.domain = node.Name == "" || silent(node), cmp.Or(owner.Spec.NetworkDomain, r.DefaultDomain)
+	if owner.Name == "" {
+		owner = nil
+	}
+	f.silent, f.domains = node.Name == "" || silent(node), eligibility.DomainsOf(owner, r.DefaultDomain)
 	f.evacuated, err = r.evacuated(ctx, v)
 	return f, err
 }

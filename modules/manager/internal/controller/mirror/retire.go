@@ -12,6 +12,7 @@ func (p *plan) retire() {
 		r.Leaving = false
 	}
 	p.retireGuest()
+	p.retireOverconstrained()
 	if p.retireSeed(); len(p.sources()) > 0 {
 		p.endReplacements()
 		p.removeSurplus()

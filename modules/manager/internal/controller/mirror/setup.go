@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -17,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
 
 // Indexes of the cache.
@@ -104,15 +106,24 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	if err := warner.Complete(reconcile.Func(r.warnEvacuated)); err != nil {
 		return err
 	}
-	return b.Watches(&v1alpha1.RDMAStorageNode{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, node client.Object) []ctrl.Request {
-		return r.related(ctx, node.GetName())
-	}), builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+	onNode := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, node client.Object) []ctrl.Request { return r.related(ctx, node.GetName()) })
+	b = b.Watches(&v1alpha1.StorageNode{}, onNode, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+	b = b.Watches(&corev1.PersistentVolume{}, handler.EnqueueRequestsFromMapFunc(namedBy), builder.WithPredicates(predicate.Funcs{UpdateFunc: func(event.UpdateEvent) bool { return false }}))
+	return b.Watches(&v1alpha1.RDMAStorageNode{}, onNode, builder.WithPredicates(predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return silent(e.ObjectOld.(*v1alpha1.RDMAStorageNode)) != silent(e.ObjectNew.(*v1alpha1.RDMAStorageNode))
 	}})).Complete(r)
 }
 
 func requestFor(name string) ctrl.Request {
 	return ctrl.Request{NamespacedName: client.ObjectKey{Name: name}}
+}
+
+// namedBy is the volume of a PersistentVolume that has network domains.
+func namedBy(_ context.Context, o client.Object) []ctrl.Request {
+	if record := o.(*binding.Record); len(record.Domains) > 0 {
+		return []ctrl.Request{requestFor(record.Handle.Name)}
+	}
+	return nil
 }
 
 // concerned are the mirror that an object belongs to or may get, and the one that it waits to copy.

@@ -131,6 +131,9 @@ func (p *plan) troubles() string {
 	if p.unopened() && p.Status.NeedsRestart {
 		all = append(all, restartAdvice)
 	}
+	if p.isolated {
+		all = append(all, "the copy waits for "+isolatedAdvice)
+	}
 	return strings.Join(all, "; ")
 }
 

@@ -12,10 +12,12 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 // Record is what the manager's cache keeps in the place of a PersistentVolume. It has a type of its own,
@@ -30,11 +32,13 @@ type Record struct {
 	Bound bool
 	// Binding has what the PersistentVolume says while it is bound. It is never modified.
 	Binding *medium.Binding
+	// Domains are the network domains of its node affinity. They are never modified.
+	Domains eligibility.Domains
 }
 
 // DeepCopyObject implements runtime.Object.
 func (r *Record) DeepCopyObject() runtime.Object {
-	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy(), r.Bound, r.Binding}
+	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy(), r.Bound, r.Binding, r.Domains}
 }
 
 // BoundTo is the claim that has the volume, as "namespace/name", or "".
@@ -45,21 +49,27 @@ func (r *Record) BoundTo() string {
 	return r.Claim.Namespace + "/" + r.Claim.Name
 }
 
-// Transform is the cache's transform for PersistentVolumes.
-func Transform(o any) (any, error) {
-	pv, ok := o.(*corev1.PersistentVolume)
-	if !ok {
+// Transform returns the cache's transform for PersistentVolumes.
+func Transform(settings network.Settings) toolscache.TransformFunc {
+	return func(o any) (any, error) {
+		if pv, ok := o.(*corev1.PersistentVolume); ok {
+			return recordOf(pv, settings), nil
+		}
 		return o, nil
 	}
+}
+
+func recordOf(pv *corev1.PersistentVolume, settings network.Settings) *Record {
 	r := &Record{}
 	r.Name, r.UID, r.ResourceVersion = pv.Name, pv.UID, pv.ResourceVersion
 	if h, ours := HandleOf(pv); ours {
 		r.Handle, r.Claim, r.Bound = h, pv.Spec.ClaimRef, pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound
+		r.Domains = settings.Promised(pv)
 	}
 	if r.Bound {
 		r.Binding = bindingOf(pv)
 	}
-	return r, nil
+	return r
 }
 
 // byName indexes Records by the object that their handle names, whatever its UID.
@@ -142,6 +152,17 @@ func (c *Cache) Claims(ctx context.Context, s v1alpha1.Slice) (all []*corev1.Obj
 	for _, r := range records {
 		if r.Handle == model.HandleOf(s) && r.Claim != nil {
 			all = append(all, r.Claim.DeepCopy())
+		}
+	}
+	return all, err
+}
+
+// Domains are the network domains in which the volume's PersistentVolumes let pods run.
+func (c *Cache) Domains(ctx context.Context, s v1alpha1.Slice) (all eligibility.Domains, err error) {
+	records, err := c.naming(ctx, s)
+	for _, r := range records {
+		if r.Handle == model.HandleOf(s) {
+			all = append(all, r.Domains.Without(all)...)
 		}
 	}
 	return all, err

@@ -10,6 +10,7 @@ import (
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 func TestALabelKeepsWhatAPersistentVolumeHad(t *testing.T) {
@@ -23,7 +24,7 @@ func TestALabelKeepsWhatAPersistentVolumeHad(t *testing.T) {
 		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: v1alpha1.HandleOf(v).String()}},
 	}}
 	label := func(pv *corev1.PersistentVolume) *medium.Binding {
-		record, err := binding.Transform(pv)
+		record, err := binding.Transform(network.Settings{})(pv)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,7 +17,7 @@ var judges = []struct {
 	judge    func(*Snapshot) Finding
 }{
 	{Claim, judgeClaim},
-	{Placement, withReplicas(judgePlacement)},
+	{Placement, withDomains(withReplicas(judgePlacement))},
 	{Storage, judgeStorage},
 	{Export, judgeExport},
 	{Access, judgeAccess},

@@ -9,6 +9,7 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 // Snapshot is everything that is known of one volume. An object that is nil does
@@ -19,6 +20,7 @@ type Snapshot struct {
 	// Namespace is the driver's.
 	Namespace string
 	Subject   Subject
+	Network   network.Settings
 
 	Claim  *corev1.PersistentVolumeClaim
 	Class  *storagev1.StorageClass
@@ -34,6 +36,8 @@ type Snapshot struct {
 	// Pooled and its Owner stand in place of those two for a volume of a pool.
 	Pooled *v1alpha1.Volume
 	Owner  *v1alpha1.StorageNode
+	// StorageNodes are those of all replicas, if the PersistentVolume has network domains.
+	StorageNodes []v1alpha1.StorageNode
 	// Target is the storage node that the partition is on, Lease its agent's.
 	Target *v1alpha1.RDMAStorageNode
 	Lease  *coordinationv1.Lease

@@ -33,6 +33,7 @@ func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 		v.readVolumeObject(ctx)
 	}
 	v.followVolumeObject(ctx)
+	v.readStorageNodes(ctx)
 	var components corev1.PodList
 	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})
 	v.s.Components = components.Items
@@ -118,6 +119,23 @@ func (v *visit) followVolumeObject(ctx context.Context) {
 	for _, a := range attachments.Items {
 		if a.Spec.VolumeRef.UID == v1alpha1.OriginalUID(s) {
 			v.s.Attachments = append(v.s.Attachments, a)
+		}
+	}
+}
+
+// readStorageNodes reads those of the replicas. They only add to the diagnosis, so a user who may not read them misses no evidence.
+func (v *visit) readStorageNodes(ctx context.Context) {
+	volume := v.s.Slice()
+	if v.s.Network = v.g.Network; volume == nil || len(v.g.Network.Promised(v.s.Volume)) == 0 {
+		return
+	}
+	if v.s.Mirror != nil {
+		volume = v.s.Mirror
+	}
+	for _, r := range model.Of(volume).Replicas {
+		var owner v1alpha1.StorageNode
+		if r.Node != "" && !r.Guest && r.State != v1alpha1.ReplicaRemoving && v.g.Reader.Get(ctx, client.ObjectKey{Name: r.Node}, &owner) == nil {
+			v.s.StorageNodes = append(v.s.StorageNodes, owner)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 // What cannot be explained.
@@ -31,7 +32,8 @@ type Gatherer struct {
 	// Namespace is the driver's.
 	Namespace string
 	// Now is time.Now outside tests.
-	Now func() time.Time
+	Now     func() time.Time
+	Network network.Settings
 }
 
 // Claim is the snapshot of one claim with all pods that use it. Its errors are

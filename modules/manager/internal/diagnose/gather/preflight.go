@@ -10,12 +10,13 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/preflight"
 )
 
-// Preflight reads what preflight checks. All of it must be readable, but DISTORT's kinds need
+// Preflight reads what preflight checks. All of it but the volumes must be readable, and DISTORT's kinds need
 // not be installed.
 func (g *Gatherer) Preflight(ctx context.Context) (*preflight.Cluster, error) {
 	var (
@@ -37,11 +38,37 @@ func (g *Gatherer) Preflight(ctx context.Context) (*preflight.Cluster, error) {
 			return nil, fmt.Errorf("read the cluster: %w", err)
 		}
 	}
+	stored, err := g.stored(ctx)
+	if err != nil && !missing(err) {
+		return nil, fmt.Errorf("read the volumes: %w", err)
+	}
 	checks, err := g.classChecks(ctx, classes.Items...)
 	return &preflight.Cluster{
+		Network: g.Network, Stored: stored,
 		Namespace: g.Namespace, Pods: pods.Items, Events: events.Items, Nodes: nodes.Items, CSINodes: csiNodes.Items,
 		Targets: targets.Items, Owners: owners.Items, Devices: devices.Items, Classes: classes.Items, ClassChecks: checks,
 	}, err
+}
+
+// stored returns the PersistentVolumes by the storage nodes of their replicas.
+func (g *Gatherer) stored(ctx context.Context) (map[string][]*corev1.PersistentVolume, error) {
+	var persistent corev1.PersistentVolumeList
+	replicas, err := Replicas(ctx, g.Reader)
+	if err == nil {
+		err = g.Reader.List(ctx, &persistent)
+	}
+	byHandle, byNode := map[string]*corev1.PersistentVolume{}, map[string][]*corev1.PersistentVolume{}
+	for i := range persistent.Items {
+		if pv := &persistent.Items[i]; pv.Spec.CSI != nil && pv.Spec.CSI.Driver == v1alpha1.DriverName {
+			byHandle[pv.Spec.CSI.VolumeHandle] = pv
+		}
+	}
+	for _, r := range replicas {
+		if pv := byHandle[model.HandleOf(r).String()]; pv != nil && !v1alpha1.Deleting(r) {
+			byNode[r.GetTargetNode()] = append(byNode[r.GetTargetNode()], pv)
+		}
+	}
+	return byNode, err
 }
 
 // classChecks are the CSI controller's checks of these classes as they are now.

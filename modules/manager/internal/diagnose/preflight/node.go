@@ -151,6 +151,7 @@ func (c *Cluster) checkStorageNode(s subject, node *corev1.Node) {
 	}
 	if owner := named(c.Owners, node.Name); owner != nil {
 		checkConditions(s, "storagenode", node.Name, owner.Status.Conditions)
+		c.checkDomains(s, owner)
 	}
 }
 

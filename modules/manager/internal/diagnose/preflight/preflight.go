@@ -11,6 +11,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 // Cluster is what is checked.
@@ -26,6 +27,9 @@ type Cluster struct {
 	Owners   []v1alpha1.StorageNode
 	Devices  []v1alpha1.NVMeDevice
 	Classes  []storagev1.StorageClass
+	Network  network.Settings
+	// Stored has the PersistentVolumes by the storage nodes of their replicas.
+	Stored map[string][]*corev1.PersistentVolume
 	// ClassChecks are by name, and of the classes as they are now.
 	ClassChecks map[string]v1alpha1.ClassCheck
 }

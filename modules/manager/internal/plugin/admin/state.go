@@ -12,10 +12,13 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 // State is the objects that those commands decide by.
@@ -69,12 +72,17 @@ func (s *State) Owner(node string) *v1alpha1.StorageNode {
 	return nil
 }
 
-// Domain is the network domain of a storage node, with this default.
-func (s *State) Domain(node string, byDefault v1alpha1.DomainName) v1alpha1.DomainName {
-	if o := s.Owner(node); o != nil {
-		return o.Spec.NetworkDomain
+// Needed returns the network domains that must reach any other place of a replica: those of its
+// PersistentVolume, or else those that reach it now.
+func (s *State) Needed(replica v1alpha1.Slice, settings network.Settings) eligibility.Domains {
+	owner := s.Owner(replica.GetTargetNode())
+	if promised := settings.Promised(s.PersistentVolume(model.HandleOf(replica))); len(promised) > 0 && owner != nil {
+		return promised
 	}
-	return byDefault
+	if domain := model.StorageOf(replica).Domain; owner == nil && domain != "" {
+		return eligibility.Domains{domain}
+	}
+	return settings.Reaching(owner)
 }
 
 // PersistentVolume is the one with this handle, or nil.

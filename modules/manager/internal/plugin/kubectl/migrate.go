@@ -53,6 +53,7 @@ Exit code 1 when it waits for room or for a restart of the pod.`,
 		if *cancel {
 			p.printf("The requested migration of %s ends, and an unfinished copy is erased.\n", v.Mirror.Name)
 		} else {
+			wish.Network = o.network
 			plan, err := v.Plan(state, wish)
 			if err != nil {
 				return err

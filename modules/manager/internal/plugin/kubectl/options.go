@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"k8s.io/client-go/kubernetes"
 	kubescheme "k8s.io/client-go/kubernetes/scheme"
@@ -17,12 +18,14 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 )
 
 // options are the flags of every command.
 type options struct {
 	kube            *genericclioptions.ConfigFlags
 	driverNamespace string
+	network         network.Settings
 	timeout         time.Duration
 	clock           func() time.Time
 }
@@ -33,6 +36,8 @@ func (o *options) bind(flags *pflag.FlagSet) {
 	o.kube.CacheDir, o.kube.Timeout = nil, nil
 	o.kube.AddFlags(flags)
 	flags.StringVar(&o.driverNamespace, "driver-namespace", v1alpha1.DefaultNamespace, "namespace that DISTORT is installed in")
+	flags.StringVar(&o.network.TopologyKey, "topology-key", v1alpha1.TopologyKey, "the installation's topology key")
+	flags.StringVar((*string)(&o.network.DefaultDomain), "default-network-domain", v1alpha1.DefaultNetworkDomain, "the installation's network domain for nodes without a StorageNode")
 	flags.DurationVar(&o.timeout, "request-timeout", 30*time.Second, "how long one request to the API server may take")
 }
 
@@ -49,6 +54,12 @@ type session struct {
 func (o *options) connect() (*session, error) {
 	if o.timeout <= 0 {
 		return nil, fmt.Errorf("--request-timeout %s: must be above 0", o.timeout)
+	}
+	if len(validation.IsQualifiedName(o.network.TopologyKey)) > 0 {
+		return nil, fmt.Errorf("--topology-key %q: must be a label key, such as %s", o.network.TopologyKey, v1alpha1.TopologyKey)
+	}
+	if domain := string(o.network.DefaultDomain); domain == "" || len(validation.IsValidLabelValue(domain)) > 0 {
+		return nil, fmt.Errorf("--default-network-domain %q: must be a label value and not empty", domain)
 	}
 	config, err := o.kube.ToRESTConfig()
 	if err != nil {
@@ -71,7 +82,7 @@ func (o *options) connect() (*session, error) {
 		return nil, fmt.Errorf("create a client: %w", err)
 	}
 	return &session{
-		gatherer:  &gather.Gatherer{Reader: api, Namespace: o.driverNamespace, Now: o.clock},
+		gatherer:  &gather.Gatherer{Reader: api, Namespace: o.driverNamespace, Now: o.clock, Network: o.network},
 		client:    api,
 		config:    config,
 		namespace: namespace,

@@ -38,8 +38,6 @@ With --apply --erase, erase the named orphans instead.`,
 	flags.StringVar(&given.EncryptionSecret, "encryption-secret", "", "Secret with the key of the named volumes, if they are encrypted and have no label")
 	passphrase := flags.String("passphrase-secret", "", "[NAMESPACE/]NAME of the Secret with the passphrase of the named volumes, if they are encrypted with LUKS")
 	flags.StringVar((*string)(&given.Transport), "transport", string(v1alpha1.TransportTCP), "tcp or rdma, for volumes without a label")
-	flags.StringVar(&given.TopologyKey, "topology-key", v1alpha1.TopologyKey, "the installation's topology key")
-	flags.StringVar((*string)(&given.DefaultDomain), "default-network-domain", v1alpha1.DefaultNetworkDomain, "the installation's network domain for nodes without a StorageNode")
 	command.RunE = func(command *cobra.Command, names []string) error {
 		if err := checkRecover(&given, *apply, *erase, names); err != nil {
 			return err
@@ -49,7 +47,7 @@ With --apply --erase, erase the named orphans instead.`,
 			return err
 		}
 		ctx, p := command.Context(), newPrinter(command.OutOrStdout())
-		given.Namespace, given.ClaimNamespace = o.driverNamespace, s.namespace
+		given.Namespace, given.ClaimNamespace, given.Network = o.driverNamespace, s.namespace, o.network
 		if given.PassphraseSecret, err = secretOf(*passphrase, s.namespace, names); err != nil {
 			return err
 		}

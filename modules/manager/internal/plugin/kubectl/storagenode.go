@@ -32,7 +32,7 @@ func onNode(o *options, command *cobra.Command, run func(nodeCommand, context.Co
 		if err != nil {
 			return err
 		}
-		c.Cluster = storagenode.Cluster{Client: s.client, Namespace: o.driverNamespace, Now: o.clock}
+		c.Cluster = storagenode.Cluster{Client: s.client, Namespace: o.driverNamespace, Now: o.clock, Network: o.network}
 		c.printer, c.node, c.asJSON = newPrinter(command.OutOrStdout()), strings.TrimPrefix(args[0], "node/"), output.json()
 		return run(c, command.Context())
 	}

@@ -42,9 +42,9 @@ func (l *Ledger) owner(n *node) *v1alpha1.StorageNode {
 
 func (l *Ledger) facts(n *node) scheduler.NodeFacts {
 	owner := l.owner(n)
-	f := scheduler.NodeFacts{Domain: l.options.DefaultDomain, DriveRefusal: eligibility.Node(n.object, owner)}
+	f := scheduler.NodeFacts{Domains: eligibility.DomainsOf(owner, l.options.DefaultDomain), DriveRefusal: eligibility.Node(n.object, owner)}
 	if owner != nil {
-		f.Domain, f.PoolRefusal = owner.Spec.NetworkDomain, eligibility.PoolNode(n.object, owner)
+		f.PoolRefusal = eligibility.PoolNode(n.object, owner)
 	}
 	if o := n.object; o != nil {
 		f.Transports, f.Backends, f.VolumeManagers = eligibility.Transports(o, owner), eligibility.Backends(o), o.Spec.VolumeManagers

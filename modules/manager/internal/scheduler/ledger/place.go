@@ -82,9 +82,9 @@ func (l *Ledger) besideSource(s v1alpha1.Slice, snapshot *v1alpha1.Snapshot) (*P
 	if at == nil {
 		return nil, cmp.Or(err, errors.New("it has no source")).Error()
 	}
-	n, domains := l.nodeNamed(at.Node), ptr.Deref(model.StorageOf(s).Topology, v1alpha1.TopologyRequirement{}).Requisite
+	n := l.nodeNamed(at.Node)
 	refusal := eligibility.Transport(n.Transports, s.GetTransport())
-	if len(domains) > 0 && !slices.Contains(domains, n.Domain) {
+	if !n.Domains.Meet(model.StorageOf(s).Topology) {
 		refusal = scheduler.OutsideTopology
 	}
 	for _, a := range l.medium(*at).accounts {

@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -23,6 +24,7 @@ type Wish struct {
 	From, To string
 	Backend  string
 	Thin     bool
+	Network  network.Settings
 }
 
 // Volume is a volume as a claim sees it.
@@ -176,6 +178,11 @@ func (v *Volume) migrationFor(s *admin.State, w Wish, b backend.Backend) (*v1alp
 		return nil, fmt.Errorf("--to %q: must be a node, a claimed drive's serial number or a pool's GUID that can store a %s; see kubectl distort capacity", w.To, b.Noun)
 	case model.StorageOf(chosen[0]).Is(w.To) && backend.Of(chosen[0]) == b:
 		return nil, nil
+	}
+	for _, l := range locations(s) {
+		if lost := w.Network.Lost(s.PersistentVolume(model.HandleOf(chosen[0])), s.Owner(l.Node)); l.Is(w.To) && len(lost) > 0 {
+			return nil, fmt.Errorf("--to %q: must be reachable from all network domains of the PersistentVolume, and StorageNode %s lacks %s", w.To, l.Node, network.Text(lost))
+		}
 	}
 	return &v1alpha1.Migration{Replica: chosen[0].GetName(), To: w.To}, nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -67,6 +68,28 @@ func TestPlan(t *testing.T) {
 		if got := plan(c.volume, c.wish); !strings.Contains(got, c.want) {
 			t.Errorf("%s %+v: got %q, want %q", c.volume, c.wish, got, c.want)
 		}
+	}
+}
+
+func TestADestinationIsReachableFromTheDomainsOfThePersistentVolume(t *testing.T) {
+	s, wish := cluster(), Wish{To: "B"}
+	s.Volumes[0].SetNamespace("ns")
+	s.Volumes[0].SetUID("00000000-0000-4000-8000-000000000001")
+	s.Owners = []v1alpha1.StorageNode{{ObjectMeta: metav1.ObjectMeta{Name: "b"}, Spec: v1alpha1.StorageNodeSpec{NetworkDomain: "hub"}}}
+	s.PersistentVolumes = []corev1.PersistentVolume{{Spec: corev1.PersistentVolumeSpec{
+		PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: v1alpha1.HandleOf(s.Volumes[0]).String()}},
+		NodeAffinity:           wish.Network.Affinity([]v1alpha1.DomainName{"hub", "edge"}),
+	}}}
+	v, err := Find(s, "default", "data")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := v.Plan(s, wish); err == nil || !strings.Contains(err.Error(), "StorageNode b lacks network domain edge") {
+		t.Errorf("without the domain: %v", err)
+	}
+	s.Owners[0].Spec.ReachableFrom = []v1alpha1.DomainName{"edge"}
+	if _, err := v.Plan(s, wish); err != nil {
+		t.Errorf("with the domain: %v", err)
 	}
 }
 

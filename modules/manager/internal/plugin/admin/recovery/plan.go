@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -26,9 +27,7 @@ import (
 type Options struct {
 	// Namespace is DISTORT's. ClaimNamespace has the claims for orphans that name none.
 	Namespace, ClaimNamespace string
-	// TopologyKey and DefaultDomain are those of the installation.
-	TopologyKey   string
-	DefaultDomain v1alpha1.DomainName
+	Network                   network.Settings
 	// Transport, Filesystem and EncryptionSecret are for volumes without a label.
 	Transport        v1alpha1.Transport
 	Filesystem       string

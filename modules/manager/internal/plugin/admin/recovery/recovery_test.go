@@ -94,7 +94,7 @@ func newAPI(t *testing.T, objects ...client.Object) client.Client {
 
 func find(t *testing.T, api client.Client, o recovery.Options) *recovery.Plan {
 	t.Helper()
-	o.Namespace, o.ClaimNamespace, o.TopologyKey, o.DefaultDomain, o.Transport = namespace, "mine", "key", "default", "tcp"
+	o.Namespace, o.ClaimNamespace, o.Network.TopologyKey, o.Transport = namespace, "mine", "key", "tcp"
 	plan, err := recovery.Find(t.Context(), api, o)
 	if err != nil {
 		t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/capacity"
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -72,10 +73,31 @@ func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
 		p.fitToClaim(p.fronts[front])
 	}
 	pv := p.fronts[front]
+	p.limitDomains(pv, front, i.Node)
 	i.ReservedFor = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
 	if i.front = pv; i.label.Security.Encrypted {
 		if pv.Spec.CSI.NodeStageSecretRef = cmp.Or(p.PassphraseSecret, pv.Spec.CSI.NodeStageSecretRef); pv.Spec.CSI.NodeStageSecretRef == nil {
 			i.Refusal = "it is encrypted with LUKS; name it with --passphrase-secret"
+		}
+	}
+}
+
+// limitDomains leaves a new PersistentVolume the network domains that reach this storage node too, and those of the
+// replicas that have objects. A replica that shares no domain with the others is not counted.
+func (p *planner) limitDomains(pv *corev1.PersistentVolume, volume handle.Handle, node string) {
+	nodes := []string{node}
+	for _, v := range p.Volumes {
+		if model.HandleOf(v) == volume && !v1alpha1.Deleting(v) {
+			nodes = append(nodes, v.GetTargetNode())
+		}
+	}
+	for _, node := range slices.DeleteFunc(nodes, func(node string) bool { return node == "" }) {
+		domains := p.Network.Reaching(p.Owner(node))
+		if pv.Spec.NodeAffinity != nil {
+			domains = domains.Within(p.Network.Promised(pv))
+		}
+		if len(domains) > 0 {
+			pv.Spec.NodeAffinity = p.Network.Affinity(domains)
 		}
 	}
 }
@@ -174,7 +196,7 @@ func (p *planner) newVolume(i *Item) v1alpha1.Slice {
 			Type: o.ZFS.Type, Capacity: max(o.Size, capacity.Unit), Transport: l.Transport.Protocol(), AccessMode: l.AccessMode, FSType: l.Filesystem,
 			VolBlockSize: o.ZFS.VolBlockSize, Thin: o.ZFS.Thin, NFSExport: l.NFSExport, Security: l.Security,
 			Provenance: v1alpha1.ProvenanceDynamic, DeletionPolicy: v1alpha1.DeletionDelete, RequestFingerprint: noRequest,
-			OwnerNode: i.Node, PoolGUID: o.ZFS.PoolGUID, NetworkDomain: p.Domain(i.Node, p.DefaultDomain),
+			OwnerNode: i.Node, PoolGUID: o.ZFS.PoolGUID, NetworkDomain: p.Network.Reaching(p.Owner(i.Node))[0],
 		}}
 		if l.EncryptionSecret != "" {
 			v.Spec.Encryption = &v1alpha1.Encryption{SecretName: l.EncryptionSecret}
@@ -206,7 +228,6 @@ func volumeModeOf(v v1alpha1.Slice) corev1.PersistentVolumeMode {
 
 // newPersistentVolume has no class: Kubernetes binds one that is reserved to a claim of any.
 func (p *planner) newPersistentVolume(v v1alpha1.Slice, i *Item, claim *corev1.ObjectReference) *corev1.PersistentVolume {
-	domain := corev1.NodeSelectorRequirement{Key: p.TopologyKey, Operator: corev1.NodeSelectorOpIn, Values: []string{string(p.Domain(i.Node, p.DefaultDomain))}}
 	return &corev1.PersistentVolume{
 		// With the annotation, external-provisioner deletes the volume if the policy is changed to Delete.
 		ObjectMeta: metav1.ObjectMeta{Name: v.GetName(), Annotations: map[string]string{"pv.kubernetes.io/provisioned-by": v1alpha1.DriverName}},
@@ -216,9 +237,6 @@ func (p *planner) newPersistentVolume(v v1alpha1.Slice, i *Item, claim *corev1.O
 			VolumeMode:  new(volumeModeOf(v)), ClaimRef: claim, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 			PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
 				Driver: v1alpha1.DriverName, VolumeHandle: model.HandleOf(v).String(), FSType: string(v.GetFilesystem()),
-			}},
-			NodeAffinity: &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{
-				NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{domain}}},
 			}},
 		},
 	}

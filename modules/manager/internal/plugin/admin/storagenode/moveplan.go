@@ -1,7 +1,6 @@
 package storagenode
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -103,7 +103,7 @@ func (c Cluster) PlanMove(ctx context.Context, from string) (*Move, error) {
 		case !answers && ready:
 			on.Refusal = "node " + from + " is Ready and its agent is silent, so it may still serve it"
 		default:
-			on.Refusal = on.obstacle(s, from)
+			on.Refusal = on.obstacle(s, from, c.Network)
 		}
 	}
 	return m, nil
@@ -136,14 +136,13 @@ func (m *Medium) mayBeAt(s *admin.State, node string) bool {
 }
 
 // obstacle says why the medium's volumes would not work on the new node.
-func (m *Medium) obstacle(s *admin.State, from string) string {
-	to := s.Domain(m.To, v1alpha1.DefaultNetworkDomain)
+func (m *Medium) obstacle(s *admin.State, from string, settings network.Settings) string {
+	to := settings.Reaching(s.Owner(m.To))
 	for _, v := range m.Volumes {
-		domain := cmp.Or(model.StorageOf(v.object).Domain, s.Domain(from, v1alpha1.DefaultNetworkDomain))
-		switch {
+		switch lacking := s.Needed(v.object, settings).Without(to); {
 		case v.object.GetTargetNode() != from:
-		case domain != to:
-			return fmt.Sprintf("its PersistentVolumes are tied to network domain %s, and node %s is in %s", domain, m.To, to)
+		case len(lacking) > 0:
+			return fmt.Sprintf("its PersistentVolumes are tied to %s, and node %s is not reachable from there; see spec.reachableFrom of its StorageNode", network.Text(lacking), m.To)
 		case v1alpha1.AwaitsHandle(v.object):
 			// A changed spec would make it look like a new volume.
 			return admin.Name(v.object) + " waits for its handle; restore its PersistentVolume first"

@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/whatif"
 	"github.com/distort-io/distort/modules/manager/internal/kube/heartbeat"
+	"github.com/distort-io/distort/modules/manager/internal/kube/network"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -27,6 +28,7 @@ type Cluster struct {
 	// Namespace is DISTORT's.
 	Namespace string
 	Now       func() time.Time
+	Network   network.Settings
 }
 
 func (c Cluster) lease(node string) *coordinationv1.Lease {
