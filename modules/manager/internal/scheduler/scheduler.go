@@ -138,13 +138,23 @@ type Rejection struct {
 func Explain(r *Request, nodes []*Node) (rejected []Rejection) {
 	for _, n := range nodes {
 		for _, c := range n.candidates {
-			for i := 0; i < len(filters) && c.Kind() == r.Kind; i++ {
-				if reason := filters[i].refuses(r, n, c); reason != "" {
-					rejected = append(rejected, Rejection{c, reason})
-					break
-				}
+			if c.Kind() != r.Kind {
+				continue
+			}
+			if reason := firstRefusal(r, n, c); reason != "" {
+				rejected = append(rejected, Rejection{c, reason})
 			}
 		}
 	}
 	return rejected
+}
+
+// firstRefusal is the reason of the first filter that refuses, of any scope.
+func firstRefusal(r *Request, n *Node, c *Candidate) Reason {
+	for _, filter := range filters {
+		if reason := filter.refuses(r, n, c); reason != "" {
+			return reason
+		}
+	}
+	return ""
 }

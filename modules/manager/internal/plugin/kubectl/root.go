@@ -68,7 +68,8 @@ no answer from the API server.`,
 	o.bind(root.PersistentFlags())
 	root.AddCommand(newDiscover(o), newClaimDrives(o), newWipe(o), newVolumes(o), newTop(o))
 	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o),
-		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newRepair(o), newUseReplica(o), newSkipUnreadable(o), newMigrate(o), newEvacuate(o), newForceDetach(o), newVersion(o))
+		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newRepair(o), newUseReplica(o), newSkipUnreadable(o),
+		newMigrate(o), newEvacuate(o), newRebalance(o), newForceDetach(o), newVersion(o))
 	return root
 }
 
