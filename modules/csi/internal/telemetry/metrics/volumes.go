@@ -86,10 +86,11 @@ func (c *VolumeCollector) Collect(to chan<- prometheus.Metric) {
 			for counter, value := range map[*prometheus.Desc]float64{operations: float64(t.Operations), bytes: float64(t.Bytes), seconds: t.Time.Seconds()} {
 				to <- prometheus.MustNewConstMetric(counter, prometheus.CounterValue, value, append(labels, operation)...)
 			}
-			for limit, value := range map[*prometheus.Desc]int64{operationsLimit: t.MaxOperations, bytesLimit: t.MaxBytes} {
-				if value > 0 {
-					to <- prometheus.MustNewConstMetric(limit, prometheus.GaugeValue, float64(value), io.Volume, operation)
-				}
+			if t.MaxOperations > 0 {
+				to <- prometheus.MustNewConstMetric(operationsLimit, prometheus.GaugeValue, float64(t.MaxOperations), io.Volume, operation)
+			}
+			if t.MaxBytes > 0 {
+				to <- prometheus.MustNewConstMetric(bytesLimit, prometheus.GaugeValue, float64(t.MaxBytes), io.Volume, operation)
 			}
 		}
 	}
