@@ -59,7 +59,7 @@ func TestAnEndpointFollowsItsName(t *testing.T) {
 	w, ctx := world.Open(t, "e2e-endpoint"), t.Context()
 	// The agent's file may be a mount, so it is rewritten in place.
 	answer := func(line string) {
-		w.On(world.Storage, `hosts=/proc/$(pgrep -xo distort-agent)/root/etc/hosts; others=$(grep -v `+name+` $hosts); printf '%s\n' "$others" `+line+` >$hosts`)
+		w.On(world.Storage, `hosts=/proc/$(pgrep -xo distort-agent)/root/etc/hosts; others=$(grep -v `+name+` $hosts || true); printf '%s\n' "$others" `+line+` >$hosts`)
 	}
 	awaitCondition := func(reason string) {
 		_, err := w.WaitStorageNodeCondition(ctx, world.Storage, v1alpha1.ConditionEndpointsResolved, reason)
@@ -69,6 +69,9 @@ func TestAnEndpointFollowsItsName(t *testing.T) {
 		w.Until("the pod's node is connected to "+address, world.NodeA, `grep -h traddr /sys/class/nvme/*/address | cut -d, -f1 | sort -u`, "traddr="+address)
 	}
 	w.Provide(suite.Partition)
+	// The fast lab gives a container no file of its own.
+	w.On(world.Storage, `pid=$(pgrep -xo distort-agent); touch /proc/$pid/root/etc/hosts 2>/dev/null ||
+{ nsenter -t $pid -m mount -o remount,bind,rw /; touch /proc/$pid/root/etc/hosts; }`)
 	w.On(world.Storage, "ip addr add "+before+"/24 dev eth0; ip addr add "+after+"/24 dev eth0")
 	answer("'" + before + " " + name + "'")
 	w.Must(w.DeclarePools(ctx, world.Storage, v1alpha1.DefaultNetworkDomain))

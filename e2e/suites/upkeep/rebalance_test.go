@@ -32,8 +32,8 @@ func TestRebalanceFillsNewNodes(t *testing.T) {
 		t.Errorf("the preview has created %s", mirrors)
 	}
 	out := w.Distort("rebalance", "--threshold=1", "--parallel=1", "--apply")
-	if t.Log(out); strings.Index(out, ": moved") > strings.LastIndex(out, ": begun") {
-		t.Error("the second move began before the first had ended")
+	if t.Log(out); strings.Count(out, ": moved") != 2 || strings.Index(out, ": moved") > strings.LastIndex(out, ": begun") {
+		t.Error("want two moves, one after the other")
 	}
 	nodes := map[string]bool{}
 	for _, v := range all[1:] {

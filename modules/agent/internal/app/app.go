@@ -144,6 +144,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	exporter := export.NewExporter(mgr.GetClient(), node.Exports, node.Portals, node.Hardware)
 	exporter.History = host.History
 	exporter.UseKey(host.Key)
+	exporter.Replaced = node.Endpoints.Replaced
 	exporter.UseCaches(host.Caches)
 	check, err := addVolumes(ctx, mgr, o, host, node, exporter, tracer, gate, uevents.Poke)
 	if err != nil {

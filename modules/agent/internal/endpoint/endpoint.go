@@ -41,6 +41,8 @@ type Selector struct {
 	worked map[v1alpha1.EndpointHost][]netip.Addr
 	// chosen is the last choice, for each protocol of the spec.
 	chosen map[v1alpha1.EndpointProtocol][]inventory.Portal
+	// scan is the one that it was made from.
+	scan inventory.PortalScan
 }
 
 // New returns a Selector that reads the StorageNode of this name from the cache.
@@ -76,6 +78,20 @@ func (c Choice) Endpoint(spec []v1alpha1.EndpointHost, protocol v1alpha1.Endpoin
 // Portals are those of NVMe/TCP and NVMe/RDMA.
 func (s *Selector) Portals(ctx context.Context) inventory.PortalScan {
 	return s.Choose(ctx).with(v1alpha1.ProtocolNVMeRDMA, v1alpha1.ProtocolNVMeTCP)
+}
+
+// Replaced reports whether the node could serve on an address, and spec.endpoints has chosen others. It is false for one
+// that is only down.
+func (s *Selector) Replaced(p v1alpha1.Portal) bool {
+	address, _ := netip.ParseAddr(p.Address)
+	s.mu.Lock()
+	chosen, scan := s.chosen[p.Transport.Protocol()], s.scan
+	s.mu.Unlock()
+	if len(chosen) == 0 || slices.ContainsFunc(chosen, func(p inventory.Portal) bool { return p.Address == address }) {
+		return false
+	}
+	usable, _ := s.portalsAt(scan, p.Transport.Protocol(), []netip.Addr{address})
+	return len(usable) > 0
 }
 
 // NFS is a view of a Selector whose TCP portals have the addresses for NFS.
@@ -162,7 +178,7 @@ func (s *Selector) record(c Choice) {
 	for protocol, portals := range c.portals {
 		changed = changed || !slices.Equal(portals, s.chosen[protocol])
 	}
-	if s.worked, s.chosen = c.hosts, c.portals; changed && s.Changed != nil {
+	if s.worked, s.chosen, s.scan = c.hosts, c.portals, c.scan; changed && s.Changed != nil {
 		s.Changed()
 	}
 }

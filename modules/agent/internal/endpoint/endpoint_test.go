@@ -74,6 +74,20 @@ func served(t *testing.T, s *Selector) string {
 	return fmt.Sprint(on(s.Portals(t.Context()), rdma), on(s.Portals(t.Context()), tcp), on(NFS{s}.Portals(t.Context()), nfs))
 }
 
+func TestOnlyAnAddressThatWorksAndIsNotChosenIsReplaced(t *testing.T) {
+	n := &node{}
+	s := n.agent()
+	for _, spec := range [][]v1alpha1.EndpointHost{nil, {{Protocol: tcp, Host: "10.0.0.2"}}} {
+		n.owner.Spec.Endpoints = spec
+		s.Choose(t.Context())
+		for address, want := range map[string]bool{"10.0.0.1": spec != nil, "10.0.0.2": false, "10.0.1.1": false} {
+			if got := s.Replaced(v1alpha1.Portal{Transport: v1alpha1.TransportTCP, Address: address}); got != want {
+				t.Errorf("with %v, %s: %t", spec, address, got)
+			}
+		}
+	}
+}
+
 func TestHostsChooseAddresses(t *testing.T) {
 	type hosts = []v1alpha1.EndpointHost
 	host := func(protocol v1alpha1.EndpointProtocol, host string) v1alpha1.EndpointHost {

@@ -53,6 +53,8 @@ type Portals interface {
 
 // Exporter changes the exports of this node. It is safe for concurrent use.
 type Exporter struct {
+	// Replaced reports whether an administrator has chosen another address than this one. It may be nil.
+	Replaced func(v1alpha1.Portal) bool
 	// History keeps attachments that have ended out of the exports. It may be nil, and is set before anything is exported.
 	History *history.History
 
@@ -242,12 +244,12 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 
 // former are the addresses that the export had and that the node does not have
 // any more. A port that is down for a moment must not cost the sessions on it, so
-// they stay as long as there are hosts.
+// they stay as long as there are hosts. One that was replaced ends at once, so that its hosts move.
 func (e *Exporter) former(s v1alpha1.Slice, wanted []v1alpha1.Portal) []v1alpha1.Portal {
 	var out []v1alpha1.Portal
 	last, _ := e.last(v1alpha1.OriginalUID(s))
 	for _, old := range slices.Concat(s.GetPortals(), last.Portals, last.Former) {
-		if !slices.Contains(wanted, old) && !slices.Contains(out, old) {
+		if !slices.Contains(wanted, old) && !slices.Contains(out, old) && (e.Replaced == nil || !e.Replaced(old)) {
 			out = append(out, old)
 		}
 	}

@@ -3,6 +3,7 @@ package inventory
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -37,24 +38,50 @@ func (i *Inventory) Domains(ctx context.Context, volume v1alpha1.Slice) (eligibi
 }
 
 // Promise returns the domains for the PersistentVolume of a new volume. If that began with too few replicas, it
-// leaves out those that would keep the others off the nodes that are down.
+// leaves out those that would keep the others off the nodes that are down. It also leaves out those that were not
+// requested, if no node could otherwise replace a replica.
 func (i *Inventory) Promise(ctx context.Context, volume v1alpha1.Slice, want *v1alpha1.TopologyRequirement) (eligibility.Domains, error) {
 	promised, err := i.Domains(ctx, volume)
-	if m := model.Of(volume).Mirror; err != nil || m == nil || m.Spec.InitialReplicas == 0 {
+	m := model.Of(volume).Mirror
+	if err != nil || m == nil || m.Spec.InitialReplicas == 0 && len(promised) < 2 {
 		return promised, err
 	}
 	var nodes v1alpha1.RDMAStorageNodeList
 	if err := i.cached.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("list RDMAStorageNodes: %w", err)
 	}
+	var all []eligibility.Domains
 	for _, node := range nodes.Items {
 		domains, err := i.NodeDomains(ctx, node.Name)
 		if err != nil {
 			return nil, err
 		}
-		if fewer := promised.Within(domains); isDown(node) && len(fewer) > 0 && fewer.Meet(want) {
+		if fewer := promised.Within(domains); m.Spec.InitialReplicas > 0 && isDown(node) && len(fewer) > 0 && fewer.Meet(want) {
 			promised = fewer
 		}
+		all = append(all, domains)
 	}
-	return promised, nil
+	if m.Spec.Replicas < 2 || want == nil || len(want.Requisite) == 0 {
+		return promised, nil
+	}
+	return withSpare(promised, want.Requisite, all, int(m.Spec.Replicas)), nil
+}
+
+// withSpare returns the most of the domains that reach more nodes than the volume has replicas, or all if no choice
+// does. It keeps the requested ones.
+func withSpare(promised, requested eligibility.Domains, nodes []eligibility.Domains, replicas int) eligibility.Domains {
+	var best eligibility.Domains
+	for _, spare := range nodes {
+		fewer := promised.Within(spare)
+		if len(fewer) <= len(best) || len(promised.Within(requested).Without(fewer)) > 0 {
+			continue
+		}
+		if reached := slices.DeleteFunc(slices.Clone(nodes), func(d eligibility.Domains) bool { return len(fewer.Without(d)) > 0 }); len(reached) > replicas {
+			best = fewer
+		}
+	}
+	if len(best) == 0 {
+		return promised
+	}
+	return best
 }

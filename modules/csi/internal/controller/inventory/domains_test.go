@@ -43,3 +43,22 @@ func TestAReplicatedVolumeIsPromisedWhatReachesAllReplicas(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnrequestedDomainDoesNotCostTheOnlySpareNode(t *testing.T) {
+	type domains = eligibility.Domains
+	both, one := domains{"default", "rack"}, domains{"default"}
+	for name, c := range map[string]struct {
+		requested domains
+		nodes     []domains
+		want      domains
+	}{
+		"the spare is not reached": {one, []domains{both, both, one}, one},
+		"it was requested":         {domains{"rack"}, []domains{both, both, one}, both},
+		"another spare is reached": {one, []domains{one, both, both, both}, both},
+		"there is no spare":        {one, []domains{both, both}, both},
+	} {
+		if got := withSpare(both, c.requested, c.nodes, 2); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}

@@ -93,4 +93,4 @@ func (p *plan) reaches(r *v1alpha1.Replica, others []*v1alpha1.Replica) bool {
 }
 
 // isolatedAdvice is for a volume without a pod, none of whose storage nodes can copy it.
-const isolatedAdvice = "a pod to use the volume, or for the networkDomain of one of its storage nodes to be in spec.reachableFrom of the others"
+const isolatedAdvice = "the networkDomain of one of its storage nodes to be in spec.reachableFrom of the others, or, once its claim is bound, for a pod to use it"

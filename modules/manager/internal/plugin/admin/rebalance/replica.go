@@ -45,6 +45,8 @@ func (v *view) obstacle(s v1alpha1.Slice, from ledger.Store) string {
 		return "its volume is being migrated"
 	case m != nil && !settled(m):
 		return "not all replicas of its volume are current, or it is being copied"
+	case m != nil && meta.IsStatusConditionFalse(m.Status.Conditions, v1alpha1.ConditionVerified):
+		return "its replicas differ; see kubectl distort repair"
 	case m != nil && m.Status.NeedsRestart:
 		return "its pod must restart once, because an earlier version has staged it"
 	case user != "" && !v.mirrorsOn(user, s):

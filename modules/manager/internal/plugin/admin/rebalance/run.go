@@ -46,6 +46,9 @@ func (r *Run) Step(ctx context.Context) (over bool, err error) {
 		if m := &v.Mirrors[i]; migrating(m) {
 			c := conditionOf(m)
 			busy[m.Name] = c.ObservedGeneration != m.Generation || !slices.Contains(stuck, c.Reason)
+			if c.Reason == v1alpha1.ReasonMigrationWaiting && meta.IsStatusConditionFalse(m.Status.Conditions, v1alpha1.ConditionVerified) {
+				busy[m.Name] = false // it waits for a repair
+			}
 			progress = progress || busy[m.Name]
 		}
 	}
