@@ -30,7 +30,7 @@ func FindDrive(node layout.Node, serial string) (Drive, error) {
 }
 
 // DriveFormat is that of the file behind a drive. qcow2 gives the drive a write cache that is really volatile: the
-// emulator has the places of newly written blocks in its memory until the guest flushes. Tests read SPDK's drive by offset.
+// emulator has the places of newly written blocks in its memory until the guest flushes. Tests read SPDK's first drive by offset.
 func DriveFormat(serial string) string {
 	if serial == layout.SPDKDrive() {
 		return "raw"

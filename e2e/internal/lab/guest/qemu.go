@@ -95,7 +95,7 @@ func (m Machine) Arguments() []string {
 		if err != nil {
 			panic(err) // serial is one of the node's
 		}
-		args = append(args, drive.arguments(i, m.DriveFile(serial), m.SPDK && serial == layout.SPDKDrive())...)
+		args = append(args, drive.arguments(i, m.DriveFile(serial), m.SPDK && serial == m.Node.SPDKDrive())...)
 	}
 	for _, serial := range m.Node.Disks {
 		args = append(args, "-drive", "if=none,cache=unsafe,format=raw,id="+serial+",file="+escape(m.DriveFile(serial)),

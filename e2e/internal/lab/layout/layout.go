@@ -168,9 +168,12 @@ func Drives() []string {
 	return serials
 }
 
-// SPDKDrive returns the serial of the drive that is fit for SPDK, in a lab that has SPDK. It cannot
-// be pulled out and put back there.
-func SPDKDrive() string { return Drives()[drivesPerNode-1] }
+// SPDKDrive returns the serial of a storage node's drive that is fit for SPDK, in a lab that has SPDK.
+// It cannot be pulled out and put back there.
+func (n Node) SPDKDrive() string { return n.Drives[drivesPerNode-1] }
+
+// SPDKDrive returns that of the first storage node.
+func SPDKDrive() string { return Nodes()[0].SPDKDrive() }
 
 // Consumers returns the names of the two consumers.
 func Consumers() [2]string { return [2]string{"consumer-1", "consumer-2"} }

@@ -31,8 +31,8 @@ func unsupported(what string) error {
 func (c *process) describe(ctx context.Context, image layers.Image) (container.Spec, error) {
 	pod := c.pod.object
 	spec := container.Spec{Hostname: pod.Name[:min(len(pod.Name), 63)]}
-	if len(pod.Spec.InitContainers) > 0 {
-		return spec, unsupported("init containers")
+	if c.spec.RestartPolicy != nil {
+		return spec, unsupported("sidecar containers")
 	}
 	if pod.Spec.HostNetwork {
 		spec.Hostname = pod.Spec.NodeName
@@ -132,10 +132,24 @@ func (c *process) addVolume(ctx context.Context, spec *container.Spec, m corev1.
 		mount.Source, mount.Create = path.Join(c.pod.dir(), "volumes/kubernetes.io~empty-dir", m.Name), 0o777
 	case source.Projected != nil && strings.HasPrefix(m.Name, "kube-api-access-"):
 		return c.addToken(ctx, spec, m.MountPath)
+	case source.ConfigMap != nil && len(source.ConfigMap.Items) == 0:
+		return c.addConfigMap(ctx, spec, source.ConfigMap.Name, m.MountPath)
 	default:
 		return unsupported("volumes of this kind")
 	}
 	spec.Mounts = append(spec.Mounts, mount)
+	return nil
+}
+
+// addConfigMap gives the container a file for each key, which later changes do not reach.
+func (c *process) addConfigMap(ctx context.Context, spec *container.Spec, name, dir string) error {
+	config, err := c.pod.node.Client.CoreV1().ConfigMaps(c.pod.object.Namespace).Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return err
+	}
+	for key, content := range config.Data {
+		spec.Files = append(spec.Files, guestspec.File{Path: path.Join(dir, key), Mode: 0o644, Content: content})
+	}
 	return nil
 }
 

@@ -149,6 +149,7 @@ func (n *node) register(boot context.Context) error {
 	// Nothing enforces requests here, so none keeps a pod off a node.
 	s, now := &object.Status, metav1.Now()
 	s.Capacity = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("1000"), corev1.ResourceMemory: resource.MustParse("1Ti"), corev1.ResourcePods: resource.MustParse("1000")}
+	s.Capacity[corev1.ResourceHugePagesPrefix+"2Mi"] = resource.MustParse("64Gi")
 	s.Allocatable = s.Capacity
 	s.Conditions = []corev1.NodeCondition{{Type: corev1.NodeReady, Status: corev1.ConditionTrue, Reason: "KubeletReady", LastHeartbeatTime: now, LastTransitionTime: now}}
 	s.Addresses = []corev1.NodeAddress{{Type: corev1.NodeInternalIP, Address: n.Address}, {Type: corev1.NodeInternalDNS, Address: layout.HostAddress}}

@@ -96,7 +96,8 @@ func (p *pod) live(boot, wanted context.Context) (ended bool) {
 	var helpers, containers sync.WaitGroup
 	defer helpers.Wait()
 	defer cancel()
-	if !retry(ctx, "set up "+p.String(), func() error { return p.setUp(boot, ctx) }) {
+	if !retry(ctx, "set up "+p.String(), func() error { return p.setUp(boot, ctx) }) ||
+		!retry(ctx, "initialize "+p.String(), func() error { return p.initialize(boot, ctx) }) {
 		return false
 	}
 	for _, m := range p.mounts {
@@ -132,6 +133,20 @@ func (p *pod) setUp(boot, ctx context.Context) error {
 		}
 	}
 	return p.createNetwork(boot)
+}
+
+// initialize runs the init containers in their order. The pod's status does not list them.
+func (p *pod) initialize(boot, ctx context.Context) error {
+	for i := range p.object.Spec.InitContainers {
+		c := newProcess(p, &p.object.Spec.InitContainers[i])
+		if err := c.runOnce(boot, ctx); err != nil {
+			return err
+		}
+		if code := c.status.State.Terminated.ExitCode; code != 0 {
+			return p.warn("BackOff", fmt.Errorf("init container %s has exit code %d", c.spec.Name, code))
+		}
+	}
+	return nil
 }
 
 func (p *pod) cleanUp(boot context.Context) error {

@@ -99,7 +99,11 @@ func (w *World) Provide(b suite.Backend) {
 	w.T.Helper()
 	switch {
 	case b.Is(suite.SPDK):
-		w.Claim(layout.SPDKDrive())
+		var drives []string
+		for _, node := range w.stores {
+			drives = append(drives, node.SPDKDrive())
+		}
+		w.Claim(drives...)
 	case !b.OnPool:
 		var drives []string
 		for _, node := range w.stores {

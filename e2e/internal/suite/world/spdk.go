@@ -32,21 +32,23 @@ func (w *World) NeedSPDK() {
 	}
 }
 
-// StartSPDK installs the chart with these values, and waits for the target.
+// StartSPDK installs the chart with these values, and waits for the target of each storage node in use.
 func (w *World) StartSPDK(values ...string) {
 	w.T.Helper()
 	suite.Upgrade(w.T, w.Lab, install.Chart{Values: values})
-	w.Must(w.Eventually(w.T.Context(), "SPDK is ready", func(ctx context.Context) (string, error) {
-		node := &v1alpha1.RDMAStorageNode{}
-		if err := w.Client().Get(ctx, client.ObjectKey{Name: Storage}, node); err != nil {
-			return "", err
-		}
-		if !meta.IsStatusConditionTrue(node.Status.Conditions, v1alpha1.ConditionSPDKReady) {
-			return flow.Conditions(node.Status.Conditions), nil
-		}
-		w.T.Log(meta.FindStatusCondition(node.Status.Conditions, v1alpha1.ConditionSPDKReady).Message)
-		return "", nil
-	}))
+	for _, store := range w.stores {
+		w.Must(w.Eventually(w.T.Context(), "SPDK is ready on "+store.Name, func(ctx context.Context) (string, error) {
+			node := &v1alpha1.RDMAStorageNode{}
+			if err := w.Client().Get(ctx, client.ObjectKey{Name: store.Name}, node); err != nil {
+				return "", err
+			}
+			if !meta.IsStatusConditionTrue(node.Status.Conditions, v1alpha1.ConditionSPDKReady) {
+				return flow.Conditions(node.Status.Conditions), nil
+			}
+			w.T.Log(meta.FindStatusCondition(node.Status.Conditions, v1alpha1.ConditionSPDKReady).Message)
+			return "", nil
+		}))
+	}
 }
 
 // StopSPDK goes back to the lab's own installation, in which no target runs. After a failure
@@ -57,5 +59,7 @@ func (w *World) StopSPDK() {
 		return
 	}
 	suite.Upgrade(w.T, w.Lab, install.Chart{})
-	w.Until("the target has ended", Storage, "pgrep -x "+SPDKProcess+" || true", "")
+	for _, store := range w.stores {
+		w.Until("the target has ended", store.Name, "pgrep -x "+SPDKProcess+" || true", "")
+	}
 }
