@@ -162,6 +162,10 @@ spdk:
   queues: 117
   # Wait for interrupts instead of polling.
   interruptMode: false
+  # Its port of NVMe/TCP; 0 means `agent.tcpPort`. A node needs another one to export volumes of SPDK and of the kernel at once.
+  tcpPort: 0
+  # Its port of NVMe/RDMA; 0 means `agent.rdmaPort`.
+  rdmaPort: 0
   # How a new version replaces external targets.
   updateStrategy:
     # RollingUpdate or OnDelete.

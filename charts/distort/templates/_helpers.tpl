@@ -47,12 +47,14 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 {{- if ne (int (.Values.agent.tlsPort | default 4422)) 4422 -}}
 {{- $_ := set $used (toString (int .Values.agent.tlsPort)) "agent.tlsPort" -}}
 {{- end -}}
-{{- range $name, $port := dict "agent.tcpPort" .Values.agent.tcpPort "agent.rdmaPort" .Values.agent.rdmaPort "agent.healthPort" .Values.agent.healthPort "agent.metricsPort" .Values.agent.metricsPort "csiNode.healthPort" .Values.csiNode.healthPort "csiNode.metricsPort" .Values.csiNode.metricsPort -}}
+{{- range $name, $port := dict "spdk.tcpPort" .Values.spdk.tcpPort "spdk.rdmaPort" .Values.spdk.rdmaPort "agent.tcpPort" .Values.agent.tcpPort "agent.rdmaPort" .Values.agent.rdmaPort "agent.healthPort" .Values.agent.healthPort "agent.metricsPort" .Values.agent.metricsPort "csiNode.healthPort" .Values.csiNode.healthPort "csiNode.metricsPort" .Values.csiNode.metricsPort -}}
 {{- $port = toString (int $port) -}}
 {{- with get $used $port -}}
 {{- fail (printf "%s and %s are both %s: they are ports of one node and must differ" . $name $port) -}}
 {{- end -}}
+{{- if ne $port "0" -}}
 {{- $_ := set $used $port $name -}}
+{{- end -}}
 {{- end -}}
 {{- end -}}
 

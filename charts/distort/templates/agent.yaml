@@ -77,6 +77,12 @@ spec:
             - --spdk-socket={{ include "distort.spdkSocket" . }}
             - --spdk-memory={{ .Values.spdk.memoryMiB }}
             - --spdk-queues={{ .Values.spdk.queues }}
+            {{- with .Values.spdk.tcpPort }}
+            - --spdk-tcp-port={{ . }}
+            {{- end }}
+            {{- with .Values.spdk.rdmaPort }}
+            - --spdk-rdma-port={{ . }}
+            {{- end }}
             {{- end }}
             {{- if eq .Values.spdk.mode "managed" }}
             - --spdk-target={{ .Values.spdk.target }}

@@ -143,6 +143,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	}
 	exporter := export.NewExporter(mgr.GetClient(), node.Exports, node.Portals, node.Hardware)
 	exporter.History = host.History
+	exporter.SPDKPorts = map[v1alpha1.Transport]int32{v1alpha1.TransportTCP: o.SPDK.TCPPort, v1alpha1.TransportRDMA: o.SPDK.RDMAPort}
 	exporter.UseKey(host.Key)
 	exporter.Replaced = node.Endpoints.Replaced
 	exporter.UseCaches(host.Caches)

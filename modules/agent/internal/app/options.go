@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -91,6 +92,8 @@ type SPDKOptions struct {
 	Plan spdkdrive.Plan
 	// InterruptMode has that target wait for events instead of polling.
 	InterruptMode bool
+	// TCPPort and RDMAPort are those of the target; zero: the same as the kernel's.
+	TCPPort, RDMAPort int32
 }
 
 // modules are the kernel modules of the targets.
@@ -173,6 +176,8 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.IntVar(&o.SPDK.Plan.SmallBuffers, "spdk-small-buffers", o.SPDK.Plan.SmallBuffers, "its small I/O buffers, of 8 KiB")
 	flags.IntVar(&o.SPDK.Plan.LargeBuffers, "spdk-large-buffers", o.SPDK.Plan.LargeBuffers, "its large I/O buffers, of 132 KiB")
 	flags.IntVar(&o.SPDK.Plan.Queues, "spdk-queues", o.SPDK.Plan.Queues, "queues of all hosts that are expected, the admin queues included; a target whose memory or I/O buffers would not do gets no new volumes")
+	flags.Int32Var(&o.SPDK.TCPPort, "spdk-tcp-port", 0, "its port of NVMe/TCP, so that the kernel can export beside it; --tcp-port unless given")
+	flags.Int32Var(&o.SPDK.RDMAPort, "spdk-rdma-port", 0, "its port of NVMe/RDMA, so that the kernel can export beside it; --rdma-port unless given")
 	flags.BoolVar(&o.SPDK.InterruptMode, "spdk-interrupt-mode", false, "have it wait for events instead of polling")
 	flags.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress, "address of /healthz and /readyz, 0 for none")
 	flags.StringVar(&o.MetricsBindAddress, "metrics-bind-address", o.MetricsBindAddress, "address of /metrics, 0 for none")
@@ -254,6 +259,12 @@ func (o Options) Validate() error {
 	}
 	if o.TLSPort == o.TCPPort || o.TLSPort == o.RDMAPort {
 		refuse("--tls-port %d: must differ from --tcp-port and --rdma-port", o.TLSPort)
+	}
+	if port := o.SPDK.TCPPort; port < 0 || port > 65535 || port != 0 && slices.Contains([]int32{o.TCPPort, o.RDMAPort, o.TLSPort}, port) {
+		refuse("--spdk-tcp-port %d: must be from 1 to 65535, and no other target's port", port)
+	}
+	if port := o.SPDK.RDMAPort; port < 0 || port > 65535 || port != 0 && slices.Contains([]int32{o.TCPPort, o.RDMAPort, o.TLSPort, o.SPDK.TCPPort}, port) {
+		refuse("--spdk-rdma-port %d: must be from 1 to 65535, and no other target's port", port)
 	}
 	if o.StateDir != "" && !filepath.IsAbs(o.StateDir) {
 		refuse("--state-dir %q: must be an absolute path", o.StateDir)

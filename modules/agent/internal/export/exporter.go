@@ -57,6 +57,8 @@ type Exporter struct {
 	Replaced func(v1alpha1.Portal) bool
 	// History keeps attachments that have ended out of the exports. It may be nil, and is set before anything is exported.
 	History *history.History
+	// SPDKPorts replace the ports of SPDK's portals, unless they are zero. They are set before anything is exported.
+	SPDKPorts map[v1alpha1.Transport]int32
 
 	cache           client.Reader
 	backends        Backends
@@ -217,7 +219,7 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 	if now == nil || now.GetUID() != s.GetUID() || v1alpha1.Deleting(now) || v1alpha1.Moving(now) {
 		return Volume{}, fmt.Errorf("%w: %s", ErrGone, objects.Name(s))
 	}
-	portals, err := at.On(ctx, transportOf(s))
+	portals, err := e.portalsOf(ctx, s, at)
 	if err != nil {
 		return Volume{}, err
 	}

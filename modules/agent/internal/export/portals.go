@@ -87,6 +87,18 @@ func transportOf(s v1alpha1.Slice) v1alpha1.Transport {
 	return s.GetTransport()
 }
 
+// portalsOf returns where a volume is exported. SPDK and the kernel cannot listen on the same port.
+func (e *Exporter) portalsOf(ctx context.Context, s v1alpha1.Slice, at Portals) ([]v1alpha1.Portal, error) {
+	portals, err := at.On(ctx, transportOf(s))
+	if port := e.SPDKPorts[transportOf(s)]; port != 0 && s.GetTargetBackend() == v1alpha1.BackendSPDK {
+		portals = slices.Clone(portals)
+		for i := range portals {
+			portals[i].Port = port
+		}
+	}
+	return portals, err
+}
+
 // WithTLS adds the portals for TLS, which are those of TCP with another port.
 func WithTLS(others Portals, port int32) Portals { return tlsPortals{others, port} }
 

@@ -98,7 +98,7 @@ func (r *Restore) prepare(ctx context.Context, s v1alpha1.Slice, at Portals) err
 	if err != nil {
 		return err
 	}
-	portals, err := at.On(ctx, transportOf(s))
+	portals, err := r.exporter.portalsOf(ctx, s, at)
 	if err != nil {
 		return err
 	}
