@@ -12,7 +12,6 @@ import (
 	jsonpatch "github.com/evanphx/json-patch/v5"
 	"sigs.k8s.io/yaml"
 
-	"github.com/distort-io/distort/e2e/internal/command"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 	"github.com/distort-io/distort/e2e/internal/repo/pages"
@@ -46,10 +45,10 @@ func TestTheStepsOfTheREADME(t *testing.T) {
 	if len(steps) != 5 {
 		t.Fatalf("the README has %d steps", len(steps))
 	}
-	path := strings.Join([]string{made[prepare.StepKubernetes], made[prepare.StepHelm], made[prepare.StepProduct], os.Getenv("PATH")}, ":")
+	terminal := w.Terminal().In(dir)
 	var out string
 	for _, step := range steps[1:] {
-		out, err = command.Runner{}.In(dir).With("PATH="+path, "KUBECONFIG="+w.Lab.Kubeconfig()).Output(ctx, "sh", "-ec", strings.ReplaceAll(step.Text, "NODE", world.Storage))
+		out, err = terminal.Output(ctx, "sh", "-ec", strings.ReplaceAll(step.Text, "NODE", world.Storage))
 		t.Log(step.Text, out)
 		w.Must(err)
 		if strings.Contains(step.Text, "discover") { // a reader looks at the list before going on

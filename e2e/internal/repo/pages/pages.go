@@ -3,6 +3,7 @@
 package pages
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"os"
@@ -22,13 +23,17 @@ type Page struct {
 	// Headings are its headings without their level, in order.
 	Headings []string
 	Blocks   []Block
+	// Spans are the pieces of code within its sentences and tables.
+	Spans []Block
 }
 
-// Block is a fenced block of code.
+// Block is a fenced block of code, or a part of a line.
 type Block struct {
 	// File and Line are where its first line is.
 	File string
 	Line int
+	// Section is the last heading before it.
+	Section string
 	// Language is the word behind the fence; empty when there is none.
 	Language string
 	Text     string
@@ -43,18 +48,29 @@ func Read(root, file string) (Page, error) {
 	if err != nil {
 		return Page{}, err
 	}
-	p := Page{File: file}
+	p, section := Page{File: file}, ""
+	lineOf := func(s text.Segment) int { return strings.Count(string(source[:s.Start]), "\n") + 1 }
 	err = ast.Walk(goldmark.New().Parser().Parse(text.NewReader(source)), func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		switch n := n.(type) {
 		case *ast.Heading:
-			p.Headings = append(p.Headings, string(n.Lines().Value(source)))
+			section = string(n.Lines().Value(source))
+			p.Headings = append(p.Headings, section)
+		case *ast.CodeSpan:
+			span := Block{File: file, Section: section}
+			for child := n.FirstChild(); child != nil; child = child.NextSibling() {
+				if part, ok := child.(*ast.Text); ok {
+					span.Line = cmp.Or(span.Line, lineOf(part.Segment))
+					span.Text += strings.ReplaceAll(string(part.Value(source)), "\n", " ")
+				}
+			}
+			p.Spans = append(p.Spans, span)
 		case *ast.FencedCodeBlock:
-			b := Block{File: file, Language: string(n.Language(source)), Text: string(n.Lines().Value(source))}
+			b := Block{File: file, Section: section, Language: string(n.Language(source)), Text: string(n.Lines().Value(source))}
 			if n.Lines().Len() > 0 {
-				b.Line = strings.Count(string(source[:n.Lines().At(0).Start]), "\n") + 1
+				b.Line = lineOf(n.Lines().At(0))
 			}
 			p.Blocks = append(p.Blocks, b)
 		}

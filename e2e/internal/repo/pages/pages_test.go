@@ -46,6 +46,18 @@ func TestCommandsOfABlock(t *testing.T) {
 	}
 }
 
+func TestStepsOfASection(t *testing.T) {
+	p := read(t, "# A\n\n`kubectl a`\n\n## B\n\n1. See `Ready` in `kubectl\n   b`:\n\n   ```sh\n   c 'd'  # e\n\n   f\n   ```\n\n"+
+		"```yaml\ng: h\n```\n\nThen `kubectl i`.\n\n## C\n\n```sh\nj\n```\n")
+	var got []string
+	for _, step := range p.Steps("B") {
+		got = append(got, step.Position()+" "+step.Text)
+	}
+	if want := []string{"a.md:7 kubectl b", "a.md:11 c 'd'  # e", "a.md:13 f", "a.md:20 kubectl i"}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestBlocksThatAreNoShell(t *testing.T) {
 	for text, want := range map[string]string{"a 'b": "a.md:1: a quotation", "a <<END\nb": "a.md:1: no END"} {
 		_, err := Block{File: "a.md", Line: 1, Text: text}.Commands()
