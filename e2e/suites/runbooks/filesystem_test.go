@@ -15,7 +15,7 @@ const (
 	corrected = 1
 )
 
-// damage destroys the inode of the directory, which no automatic check repairs.
+// damage runs a script on the device of a partition that is not in use.
 func damage(w *world.World, partition, script string) {
 	w.T.Helper()
 	where := w.Kubectl("get", "nvmepartition", "-n", v1alpha1.DefaultNamespace, partition, "-o", "jsonpath={.spec.nodeName} {.status.backend.partitionUUID}")
@@ -23,7 +23,7 @@ func damage(w *world.World, partition, script string) {
 	w.On(node, "device=/dev/disk/by-partuuid/"+uuid+"; blockdev --flushbufs $device; "+script+"; blockdev --flushbufs $device")
 }
 
-// The single volume has xfs, and the replicated one has ext4.
+// The single volume has an xfs that no longer mounts. The replicated one has an ext4 that does.
 func TestADamagedFilesystem(t *testing.T) {
 	w, ctx := open(t, "e2e-damaged"), t.Context()
 	single := w.Bound(w.Request(flow.Claim{Name: "single", Size: "320Mi"}, class(map[string]string{"csi.storage.k8s.io/fstype": "xfs"})))
@@ -40,11 +40,12 @@ func TestADamagedFilesystem(t *testing.T) {
 	for _, r := range replicated.Mirror.Status.Replicas {
 		damage(w, r.Name, "debugfs -w -R 'clri directory' $device")
 	}
-	w.Start(world.NodeA, both...)
-	for _, v := range both {
-		if out, err := w.Exec(ctx, v.Name, "cat", directory+"/file"); err == nil {
-			t.Fatalf("%s is not damaged: %s", v.Claim, out)
-		}
+	w.Must(w.CreatePod(ctx, single.Pod(single.Name, world.NodeA)))
+	w.Start(world.NodeA, replicated)
+	_, err := w.WaitEvent(ctx, "Pod", single.Name, "FailedMount", single.Volume, "structure needs cleaning")
+	w.Must(err)
+	if out, err := w.Exec(ctx, replicated.Name, "cat", directory+"/file"); err == nil {
+		t.Fatalf("%s is not damaged: %s", replicated.Claim, out)
 	}
 	var refusal strings.Builder
 	if err := w.Lab.Plugin(ctx, &refusal, "use-replica", replicated.Volume, "--apply", replicated.Mirror.Status.Replicas[0].Name); err == nil {
@@ -68,10 +69,10 @@ func TestADamagedFilesystem(t *testing.T) {
 		w.Start(world.NodeA, both...)
 	})
 
-	for _, v := range both {
+	for v, file := range map[*world.Volume]string{single: directory + "/file", replicated: flow.DataDir + "/lost+found/*"} {
 		w.MustHave(v, sums[v])
-		if got := w.In(v.Name, "cat "+flow.DataDir+"/lost+found/*"); got != "rescued" {
-			t.Errorf("lost+found of %s has %q", v.Claim, got)
+		if got := w.In(v.Name, "cat "+file); got != "rescued" {
+			t.Errorf("%s of %s has %q", file, v.Claim, got)
 		}
 	}
 	w.MustHeal(replicated)
