@@ -41,7 +41,10 @@ func (h *harness) plugin(node string, holds func(volume string) bool) {
 	host := frozenHost(holds)
 	answering := &quiesce.Server{Freezer: quiesce.Freezer{Kernel: host, Dir: h.t.TempDir()}, Stacks: host, Answers: attachment.Client{Client: server.Client()}}
 	var running sync.WaitGroup
-	running.Go(func() { answering.Run(ctx, attachments) })
+	running.Go(func() {
+		attachment.Watch(ctx, attachments, answering)
+		answering.Wait()
+	})
 	h.t.Cleanup(running.Wait)
 }
 
