@@ -33,6 +33,7 @@ func TestAHolderWritesOnlyWhatItKnows(t *testing.T) {
 		"replaces":                  func(s *status) { s.Replicas[1].Replaces = "a" },
 		"no longer replaces":        func(s *status) { s.Replicas[2].Replaces = "" },
 		"granted":                   func(s *status) { s.Replicas[2].Granted = true },
+		"damaged":                   func(s *status) { s.Replicas[2].Damaged = true },
 		"intact":                    func(s *status) { s.Replicas[2].Intact = true },
 		"leaving":                   func(s *status) { s.Replicas[0].Leaving = true },
 		"another node":              func(s *status) { s.Replicas[0].Node = "node-c" },
@@ -55,8 +56,9 @@ func TestAHolderWritesOnlyWhatItKnows(t *testing.T) {
 	} {
 		own(t, name, write(change)(t.Context()))
 	}
-	m.Status.Replicas[2].Intact = true
+	m.Status.Replicas[2].Intact, m.Status.Replicas[2].Damaged, m.Status.NoDiscards = true, true, true
 	own(t, "an intact replica", here.admin.Status().Update(t.Context(), m))
 	own(t, "it is still intact", write(func(s *status) { s.Open = true })(t.Context()))
+	own(t, "an earlier plugin drops what it does not know", write(func(s *status) { s.Replicas[2].Damaged, s.NoDiscards = false, false })(t.Context()))
 	own(t, "it is intact no more", write(func(s *status) { s.Replicas[2].Intact = false })(t.Context()))
 }

@@ -103,7 +103,10 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	status := reflect.TypeFor[v1alpha1.NVMeVolumeAttachmentStatus]()
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
-		if slices.Contains([]string{"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze"}, name) {
+		if slices.Contains([]string{
+			"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze",
+			"trim", "ioLimitsError",
+		}, name) {
 			continue
 		}
 		value, known := values[name]
