@@ -43,11 +43,13 @@ type Selector struct {
 	chosen map[v1alpha1.EndpointProtocol][]inventory.Portal
 	// scan is the one that it was made from.
 	scan inventory.PortalScan
+	// everChosen are the addresses that the spec has stood for since the agent started.
+	everChosen map[netip.Addr]bool
 }
 
 // New returns a Selector that reads the StorageNode of this name from the cache.
 func New(cache client.Reader, node string, addresses Addresses, resolver Resolver) *Selector {
-	return &Selector{cache: cache, node: node, addresses: addresses, names: &names{resolver: resolver}}
+	return &Selector{cache: cache, node: node, addresses: addresses, names: &names{resolver: resolver}, everChosen: map[netip.Addr]bool{}}
 }
 
 // Choice is what spec.endpoints come to.
@@ -80,12 +82,15 @@ func (s *Selector) Portals(ctx context.Context) inventory.PortalScan {
 	return s.Choose(ctx).with(v1alpha1.ProtocolNVMeRDMA, v1alpha1.ProtocolNVMeTCP)
 }
 
-// Replaced reports whether the node could serve on an address, and spec.endpoints has chosen others. It is false for one
-// that is only down.
+// Replaced reports whether the node could serve on an address, and spec.endpoints has chosen others or has given it up.
+// It is false for one that is only down.
 func (s *Selector) Replaced(p v1alpha1.Portal) bool {
 	address, _ := netip.ParseAddr(p.Address)
 	s.mu.Lock()
 	chosen, scan := s.chosen[p.Transport.Protocol()], s.scan
+	if len(chosen) == 0 && s.everChosen[address] {
+		chosen = slices.DeleteFunc(slices.Clone(scan.Portals), func(other inventory.Portal) bool { return !carries(other, p.Transport.Protocol()) })
+	}
 	s.mu.Unlock()
 	if len(chosen) == 0 || slices.ContainsFunc(chosen, func(p inventory.Portal) bool { return p.Address == address }) {
 		return false
@@ -177,6 +182,9 @@ func (s *Selector) record(c Choice) {
 	changed := len(c.portals) != len(s.chosen)
 	for protocol, portals := range c.portals {
 		changed = changed || !slices.Equal(portals, s.chosen[protocol])
+		for _, p := range portals {
+			s.everChosen[p.Address] = true
+		}
 	}
 	if s.worked, s.chosen, s.scan = c.hosts, c.portals, c.scan; changed && s.Changed != nil {
 		s.Changed()

@@ -77,10 +77,10 @@ func served(t *testing.T, s *Selector) string {
 func TestOnlyAnAddressThatWorksAndIsNotChosenIsReplaced(t *testing.T) {
 	n := &node{}
 	s := n.agent()
-	for _, spec := range [][]v1alpha1.EndpointHost{nil, {{Protocol: tcp, Host: "10.0.0.2"}}} {
+	for step, spec := range [][]v1alpha1.EndpointHost{nil, {{Protocol: tcp, Host: "10.0.0.2"}}, nil} {
 		n.owner.Spec.Endpoints = spec
 		s.Choose(t.Context())
-		for address, want := range map[string]bool{"10.0.0.1": spec != nil, "10.0.0.2": false, "10.0.1.1": false} {
+		for address, want := range map[string]bool{"10.0.0.1": step == 1, "10.0.0.2": step == 2, "10.0.1.1": false} {
 			if got := s.Replaced(v1alpha1.Portal{Transport: v1alpha1.TransportTCP, Address: address}); got != want {
 				t.Errorf("with %v, %s: %t", spec, address, got)
 			}
