@@ -2,6 +2,7 @@
 package extents
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,31 +23,29 @@ type Extent struct {
 }
 
 // Walk visits the extents of all regular files below a directory, and with ext4 those of the directories. It follows no symbolic link, enters no other
-// mount, and leaves out what is removed meanwhile.
+// mount, and leaves out what is removed meanwhile. It goes on after a file that cannot be read, and returns the first such error.
 func Walk(ctx context.Context, dir *os.File, visit func(Extent)) error {
 	return walk(ctx, dir, "", visit)
 }
 
-func walk(ctx context.Context, dir *os.File, prefix string, visit func(Extent)) error {
+func walk(ctx context.Context, dir *os.File, prefix string, visit func(Extent)) (first error) {
 	const batch = 256
-	if err := visitFile(dir, prefix+"/", visit); err != nil && !errors.Is(err, unix.EOPNOTSUPP) {
-		return err
+	if err := visitFile(dir, prefix+"/", visit); !errors.Is(err, unix.EOPNOTSUPP) {
+		first = err
 	}
 	for {
 		names, err := dir.Readdirnames(batch)
 		if errors.Is(err, io.EOF) || errors.Is(err, fs.ErrNotExist) {
-			return nil
+			return first
 		}
 		for _, name := range names {
-			if err = ctx.Err(); err == nil {
-				err = enter(ctx, dir, name, path.Join(prefix, name), visit)
+			if ctx.Err() != nil {
+				return ctx.Err()
 			}
-			if err != nil {
-				break
-			}
+			first = cmp.Or(first, enter(ctx, dir, name, path.Join(prefix, name), visit))
 		}
 		if err != nil {
-			return err
+			return cmp.Or(first, err)
 		}
 	}
 }

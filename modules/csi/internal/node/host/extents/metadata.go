@@ -28,8 +28,9 @@ type fsmap struct {
 
 const fsmapRequest = 0xc0c0583b
 
-// WalkMetadata visits the parts of an ext4 that have a fixed place, and so are never discarded: superblocks, bitmaps, inode tables
-// and the journal. xfs allocates its metadata like data, and writes it much later, so nothing of it is visited.
+// WalkMetadata visits the parts of an ext4 that have a fixed place, and so are never discarded: superblocks, bitmaps and inode tables.
+// The kernel does not tell its journal and its extent trees from blocks that are allocated and not yet written. xfs allocates all
+// its metadata like data, and writes it much later, so nothing of it is visited.
 func WalkMetadata(dir *os.File, visit func(Extent)) error {
 	var st unix.Statfs_t
 	if err := unix.Fstatfs(int(dir.Fd()), &st); err != nil || st.Type != unix.EXT4_SUPER_MAGIC {
