@@ -65,6 +65,11 @@ type Verification struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Outlier string `json:"outlier,omitempty"`
+	// Fingerprints let a rebuild recognize the first of the different blocks, so that it overwrites none that may be the
+	// right one. Only distort-csi reads them.
+	// +kubebuilder:validation:MaxLength=10924
+	// +optional
+	Fingerprints []byte `json:"fingerprints,omitempty"`
 	// Error says why the comparison was not completed.
 	// +kubebuilder:validation:MaxLength=512
 	// +optional

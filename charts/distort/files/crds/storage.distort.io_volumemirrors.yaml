@@ -1674,6 +1674,13 @@ spec:
                     maxItems: 16
                     type: array
                     x-kubernetes-list-type: atomic
+                  fingerprints:
+                    description: |-
+                      Fingerprints let a rebuild recognize the first of the different blocks, so that it overwrites none that may be the
+                      right one. Only distort-csi reads them.
+                    format: byte
+                    maxLength: 10924
+                    type: string
                   outlier:
                     description: Outlier is the replica that cannot read those blocks,
                       or that differs from two others which agree.

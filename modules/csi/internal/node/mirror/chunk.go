@@ -9,7 +9,7 @@ import (
 // comparison is a chunk as the members and the target have it.
 type comparison struct {
 	want, have []byte
-	// kept are the blocks that must not be written, because want lacks them.
+	// kept are the blocks that must not be written, because want lacks them or may be wrong there.
 	kept map[int]bool
 	// failure is why have could not be read.
 	failure error
@@ -30,6 +30,9 @@ func (c *copier) compare(offset int64, want, have []byte) (comparison, error) {
 		k.failure = c.readTarget(offset, have)
 		return nil
 	})
+	if err == nil && k.failure == nil {
+		c.dispute.keep(offset, k, c.block)
+	}
 	return k, err
 }
 
@@ -39,7 +42,7 @@ const blankRun = 64 * chunkSize
 // compareUnlessBlank spares the filling of a new replica a third of its transfers. Where the target is expected to be
 // empty, a chunk that has data in all its pieces counts as different unseen. A wrong guess only costs a write.
 func (c *copier) compareUnlessBlank(offset int64, want, have []byte) (k comparison, err error) {
-	if offset >= c.blankUntil.Load() {
+	if offset >= c.blankUntil.Load() || len(c.dispute.versions) > 0 {
 		k, err = c.compare(offset, want, have)
 		if err == nil && k.failure == nil && c.missed.Area == 0 && len(zeroRuns(want)) == 0 && slices.Equal(zeroRuns(have), []run{{0, len(have)}}) {
 			c.blankUntil.Store(offset + blankRun)

@@ -24,6 +24,9 @@ var zeros [pieceSize]byte
 type copier struct {
 	*volume
 	s       *state
+	dispute dispute
+	// members and sources are in the order in which they are read.
+	members []Leg
 	sources []Disk
 	target  Disk
 	// block is the volume's logical block size.
@@ -44,15 +47,19 @@ type copier struct {
 }
 
 // copy first tries again what was unreadable, and then goes on from the saved offset.
-func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.ByteRange) error {
+func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.ByteRange, d dispute) error {
 	saved := s.Joining.Progress
 	j.offset.Store(saved.Offset)
-	disks, err := v.openLegs(j, append(slices.Clone(s.Members), s.Joining.Leg), true)
+	members := d.sources(s.Members)
+	disks, err := v.openLegs(j, append(slices.Clone(members), s.Joining.Leg), true)
 	if err != nil {
 		return err
 	}
 	defer closeAll(disks)
-	c := &copier{volume: v, s: s, sources: disks[:len(s.Members)], target: disks[len(s.Members)], skipped: skipped, unreadable: map[int64][]v1alpha1.ByteRange{}}
+	c := &copier{
+		volume: v, s: s, dispute: d, members: members, sources: disks[:len(members)], target: disks[len(members)],
+		skipped: skipped, unreadable: map[int64][]v1alpha1.ByteRange{},
+	}
 	if c.block, err = blockSizeOf(c.sources); err != nil {
 		return err
 	}
@@ -81,9 +88,9 @@ func (v *volume) copy(ctx context.Context, j *job, s *state, skipped []v1alpha1.
 	if top, err := v.device(s.top()); err == nil && top.Name == "" && slices.Contains(s.Intact, s.Joining.UID) {
 		j.offset.Store(s.Size)
 	}
-	member := max(0, slices.IndexFunc(s.Members, func(leg Leg) bool { return base != nil && leg.Name == base.Member }))
+	member := max(0, slices.IndexFunc(members, func(leg Leg) bool { return base != nil && leg.Name == base.Member }))
 	err = v.scan(ctx, j, scan{
-		legs: []Leg{s.Members[member], s.Joining.Leg}, size: s.Size, baseline: base, visit: c.copyChunk, stepped: endBatch,
+		legs: []Leg{members[member], s.Joining.Leg}, size: s.Size, baseline: base, visit: c.copyChunk, stepped: endBatch,
 		buffers: v.rebuilding, urgent: s.Published && !s.serves(),
 		skips: func(offset int64) bool { return c.unchanged(offset, devmapper.Healthy) },
 	})

@@ -2,8 +2,9 @@ package mirror
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
-	"hash/maphash"
 	"maps"
 	"slices"
 	"sort"
@@ -38,7 +39,8 @@ func versionOf(block []byte) version {
 	case block[0] == 0xff && bytes.Equal(block[1:], block[:len(block)-1]):
 		return allOnes
 	}
-	return max(allOnes+1, version(maphash.Bytes(hashSeed, block)))
+	sum := sha256.Sum256(block)
+	return max(allOnes+1, version(binary.BigEndian.Uint64(sum[:])))
 }
 
 // versions has one for each member.
@@ -67,9 +69,10 @@ func (all versions) outlier() int {
 type differences struct {
 	s     *state
 	disks []Disk
-	// discarded: pods may have discarded blocks. known are those that the last verification has found different.
+	// discarded: pods may have discarded blocks.
 	discarded bool
-	known     []v1alpha1.ByteRange
+	// last is the result of the verification before this one.
+	last v1alpha1.Verification
 	// files has the name of each block in which the filesystem has data.
 	files map[int64]string
 
@@ -83,8 +86,8 @@ type differences struct {
 	followed int64
 }
 
-func newDifferences(s *state, discarded bool, known []v1alpha1.ByteRange) *differences {
-	return &differences{s: s, discarded: discarded, known: known, files: map[int64]string{}, blocks: map[int64]versions{}, seen: map[bool]int64{}}
+func newDifferences(s *state, discarded bool, last v1alpha1.Verification) *differences {
+	return &differences{s: s, discarded: discarded, last: last, files: map[int64]string{}, blocks: map[int64]versions{}, seen: map[bool]int64{}}
 }
 
 // compare notes those of a chunk.
@@ -119,8 +122,9 @@ func (d *differences) compare(offset int64, a, b []byte) error {
 	return err
 }
 
+// isKnown reports whether the last verification has found a block different.
 func (d *differences) isKnown(offset int64) bool {
-	return slices.ContainsFunc(d.known, func(r v1alpha1.ByteRange) bool { return r.Offset <= offset && offset < r.Offset+r.Length })
+	return slices.ContainsFunc(d.last.Ranges, func(r v1alpha1.ByteRange) bool { return r.Offset <= offset && offset < r.Offset+r.Length })
 }
 
 // follow takes those of the further blocks up that have data of a file. The next read finds their versions.
@@ -131,8 +135,10 @@ func (d *differences) follow(e extents.Extent) {
 			return
 		}
 		end := min(r.Offset+r.Length, e.Offset+e.Length)
-		for at := max(r.Offset, (e.Offset+blockSize-1)/blockSize*blockSize); at+blockSize <= end && d.followed < maxBlocks; at += blockSize {
-			d.blocks[at], d.followed = nil, d.followed+1
+		for at := max(r.Offset, e.Offset/blockSize*blockSize); at < end && d.followed < maxBlocks; at += blockSize {
+			if _, followed := d.blocks[at]; !followed {
+				d.blocks[at], d.followed = nil, d.followed+1
+			}
 		}
 	}
 }
@@ -181,6 +187,17 @@ func (d *differences) confirm(offset int64, buffer []byte) error {
 	return err
 }
 
+// outlier is that of a block. A replica that was added or rebuilt since the block first differed may be a copy of the wrong one,
+// so a later majority names nobody new.
+func (d *differences) outlier(offset int64) int {
+	block := d.blocks[offset]
+	i := block.outlier()
+	if i >= 0 && block[i] != unreadable && d.isKnown(offset) && d.s.Members[i].Name != d.last.Outlier {
+		return -1
+	}
+	return i
+}
+
 // result judges what is left.
 func (d *differences) result() (found v1alpha1.Verification) {
 	var ranges []v1alpha1.ByteRange
@@ -192,7 +209,8 @@ func (d *differences) result() (found v1alpha1.Verification) {
 			continue
 		}
 		found.DifferentBytes += blockSize
-		ranges, outliers[block.outlier()] = append(ranges, v1alpha1.ByteRange{Offset: offset, Length: blockSize}), true
+		ranges, outliers[d.outlier(offset)] = append(ranges, v1alpha1.ByteRange{Offset: offset, Length: blockSize}), true
+		found.Fingerprints = appendFingerprints(found.Fingerprints, offset, block)
 		if file != "" && len(found.Files) < maxListed && !slices.Contains(found.Files, file) {
 			found.Files = append(found.Files, file)
 		}

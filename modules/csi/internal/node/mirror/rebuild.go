@@ -134,7 +134,8 @@ func (v *volume) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, s *s
 		v.Log.Info("a replica is current again", "volume", v.Name, "replica", s.Joining.Name)
 		return errAgain
 	case j == nil, finished && (skipped != nil || time.Since(j.end) > unreadablePause):
-		v.startJob(ctx, "copy", func(ctx context.Context, j *job) error { return v.copy(ctx, j, s, skipped) })
+		d := disputeOf(o.Status.Verification, r)
+		v.startJob(ctx, "copy", func(ctx context.Context, j *job) error { return v.copy(ctx, j, s, skipped, d) })
 		return nil
 	}
 	percent, end := max(r.Progress, percentOf(j.offset.Load(), s.Size)), j.workload.Load().estimate(r.EstimatedEnd, time.Now())

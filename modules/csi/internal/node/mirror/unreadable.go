@@ -52,7 +52,7 @@ func (c *copier) readAround(offset int64, p []byte) (bad []int64, err error) {
 	if len(p) <= c.block {
 		for i, source := range c.sources {
 			if _, err := findReadable(source, c.s.Size); err != nil {
-				return nil, fmt.Errorf("the current replica %s cannot be read: %w", c.s.Members[i].Name, err)
+				return nil, fmt.Errorf("the current replica %s cannot be read: %w", c.members[i].Name, err)
 			}
 		}
 		return []int64{offset}, nil

@@ -41,7 +41,7 @@ func (v *volume) verify(ctx context.Context, o *v1alpha1.VolumeMirror, s *state)
 		if err := v.stopJob(ctx); err != nil {
 			return err
 		}
-		d := newDifferences(s, !o.Status.NoDiscards || o.Status.Open && !s.Published, last.Ranges)
+		d := newDifferences(s, !o.Status.NoDiscards || o.Status.Open && !s.Published, *last.DeepCopy())
 		v.startJob(ctx, purpose, func(ctx context.Context, j *job) error { return v.findDifferences(ctx, j, d) })
 		return nil
 	}
@@ -120,7 +120,8 @@ func (v *volume) watchChanges(ctx context.Context, d *differences) error {
 		}
 	}
 	v.visitFiles(ctx, func(e extents.Extent) {
-		for i, _ := slices.BinarySearch(blocks, e.Offset); i < len(blocks) && blocks[i]+blockSize <= e.Offset+e.Length; i++ {
+		// A filesystem may have smaller blocks.
+		for i, _ := slices.BinarySearch(blocks, e.Offset/blockSize*blockSize); i < len(blocks) && blocks[i] < e.Offset+e.Length; i++ {
 			d.files[blocks[i]] = e.File
 		}
 	})

@@ -129,7 +129,7 @@ func (d filled) ReadAt(p []byte, _ int64) (int, error) {
 
 func TestAFileIsFoundBehindManyDiscardedBlocks(t *testing.T) {
 	const size = 2 * maxBlocks * blockSize
-	d, a, b := newDifferences(&state{Size: size}, true, nil), newBuffer(chunkSize), newBuffer(chunkSize)
+	d, a, b := newDifferences(&state{Size: size}, true, v1alpha1.Verification{}), newBuffer(chunkSize), newBuffer(chunkSize)
 	d.disks = []Disk{filled{with: 0}, filled{with: 7}}
 	var err error
 	for offset := int64(0); offset < size; offset += chunkSize {
