@@ -42,7 +42,7 @@ func awaitVerified(w *world.World, v *world.Volume, reason string) *v1alpha1.Ver
 func TestTheScheduleTrimsThinVolumes(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-trim")
 	w.Provide(suite.Thin)
-	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "5Gi"}, classOn(suite.Thin, "xfs", []string{"storage-3"}, nil)))
+	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "2Gi"}, classOn(suite.Thin, "xfs", []string{"storage-3"}, nil)))
 	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "96Mi"}, w.Encrypted(classOn(suite.Thin, "ext4", twoNodes, nil))))
 	w.Start(world.NodeA, plain, mirrored)
 	sums := map[*world.Volume]string{}

@@ -19,7 +19,7 @@ import (
 
 const (
 	// stepSize is how much of a filesystem one call trims. It can be neither interrupted nor unmounted meanwhile.
-	stepSize = 4 << 30
+	stepSize = 1 << 30
 	// pause is how long a trim waits for a volume that is not mounted or does not answer, or for the API server.
 	pause = 5 * time.Second
 )
