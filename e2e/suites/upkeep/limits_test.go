@@ -83,7 +83,9 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	w.EnableSnapshots()
 	limits := map[string]string{"r-ios-per-sec": "20", "w-mbytes-per-sec": "1"}
 	const limited, reads, writes = "rbps=max wbps=1048576 riops=20 wiops=max", "--rw=randread --bs=4k", "--rw=randwrite --bs=64k"
-	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "96Mi"}, classOn(suite.Thin, "ext4", oneNode, limits)))
+	single := classOn(suite.Thin, "ext4", twoNodes, limits)
+	delete(single, "replicas")
+	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "96Mi"}, single))
 	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "32Mi", Block: true}, w.Encrypted(classOn(suite.Thin, "", twoNodes, limits))))
 	both := []*world.Volume{plain, mirrored}
 	w.Start(world.NodeA, both...)
@@ -122,9 +124,10 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	awaitLimits(w, "rbps=2097152 wbps=max riops=max wiops=10", 2)
 	w.Stop(mirrored)
 	w.Start(world.NodeA, mirrored)
-	w.Distort("migrate", "-n", w.Namespace, plain.Claim, "--to", "storage-3", "--apply")
+	from := plain.Partition.Spec.NodeName
+	w.Distort("migrate", "-n", w.Namespace, plain.Claim, "--from", from, "--apply")
 	w.Await(plain, "has migrated", func(m *v1alpha1.VolumeMirror) bool {
-		return len(m.Status.Replicas) == 1 && m.Status.Replicas[0].Node == "storage-3"
+		return len(m.Status.Replicas) == 1 && m.Status.Replicas[0].Node != from
 	})
 	for _, v := range both {
 		wantRate(w, v, writes, 10)
