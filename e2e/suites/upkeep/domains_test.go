@@ -71,7 +71,7 @@ func TestAnEndpointFollowsItsName(t *testing.T) {
 	w.Provide(suite.Partition)
 	// The fast lab gives a container no file of its own.
 	w.On(world.Storage, `pid=$(pgrep -xo distort-agent); touch /proc/$pid/root/etc/hosts 2>/dev/null ||
-{ nsenter -t $pid -m mount -o remount,bind,rw /; touch /proc/$pid/root/etc/hosts; }`)
+{ mount --namespace $pid -o remount,bind,rw /; touch /proc/$pid/root/etc/hosts; }`)
 	w.On(world.Storage, "ip addr add "+before+"/24 dev eth0; ip addr add "+after+"/24 dev eth0")
 	answer("'" + before + " " + name + "'")
 	w.Must(w.DeclarePools(ctx, world.Storage, v1alpha1.DefaultNetworkDomain))
