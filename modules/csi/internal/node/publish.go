@@ -19,7 +19,7 @@ func (s *Server) NodePublishVolume(ctx context.Context, req *csi.NodePublishVolu
 		if err := volume.Publish(ctx, r.stage, r.target); err != nil {
 			return err
 		}
-		defer s.limits.Apply(ctx, r.Volume.Handle())
+		defer s.limits.Apply(ctx, r.Handle())
 		return s.applyGroup(ctx, r)
 	})
 	if err != nil {

@@ -42,7 +42,7 @@ func (s *Server) NodeUnstageVolume(ctx context.Context, req *csi.NodeUnstageVolu
 		return nil, toStatus(err)
 	}
 	err = s.change(ctx, r.Volume, func(ctx context.Context, volume *stack.Stack) error {
-		defer s.limits.Lift(ctx, r.Volume.Handle())()
+		defer s.limits.Lift(ctx, r.Handle())()
 		return volume.Unstage(ctx, r.path)
 	})
 	if err != nil {

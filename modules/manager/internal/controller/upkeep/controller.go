@@ -28,6 +28,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/attached"
+	"github.com/distort-io/distort/modules/manager/internal/kube/scheduled"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
 
@@ -101,7 +102,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 		failures = errors.Join(failures, write.IgnoreLost(write.Patch(ctx, r.Client, j.ask(""), j.object)))
 	}
 	for _, j := range start {
-		failures = errors.Join(failures, write.IgnoreLost(write.Patch(ctx, r.Client, j.ask(requestAt(now)), j.object)))
+		failures = errors.Join(failures, write.IgnoreLost(write.Patch(ctx, r.Client, j.ask(scheduled.Request(now)), j.object)))
 	}
 	if failures != nil { // the back-off after an error could grow beyond the next job
 		log.FromContext(ctx).Error(failures, "some volumes are not trimmed or verified yet")
@@ -172,11 +173,11 @@ func (r *Reconciler) trims(ctx context.Context) (jobs []job, failures error) {
 // record notes a new answer of an attachment on its volume.
 func (r *Reconciler) record(ctx context.Context, base v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) error {
 	answer := answeredTrim(a)
-	if !timeOf(answer.Request).After(trimmed(base)) {
+	if !scheduled.TimeOf(answer.Request).After(trimmed(base)) {
 		return nil
 	}
 	volume := base.DeepCopyObject().(v1alpha1.Slice)
-	v1alpha1.SetTimeIn(volume, TrimmedAnnotation, timeOf(answer.Request))
+	v1alpha1.SetTimeIn(volume, TrimmedAnnotation, scheduled.TimeOf(answer.Request))
 	if err := write.Patch(ctx, r.Client, volume, base); err != nil || answer.Error == "" {
 		return write.IgnoreLost(err)
 	}

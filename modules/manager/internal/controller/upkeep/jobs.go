@@ -3,7 +3,6 @@ package upkeep
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -13,13 +12,11 @@ import (
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/scheduled"
 )
 
 // TrimmedAnnotation on a volume is when its last trim was requested. Its attachments come and go.
 const TrimmedAnnotation = "storage.distort.io/trimmed"
-
-// ScheduledPrefix begins a request of the schedule. The time of the request follows.
-const ScheduledPrefix = "scheduled-"
 
 const (
 	// A job that takes longer goes on, but holds up no other. Its node may be dead, or its plugin too old.
@@ -28,14 +25,6 @@ const (
 	// retryPause follows a verification that was not completed.
 	retryPause = 6 * time.Hour
 )
-
-func requestAt(now time.Time) string { return ScheduledPrefix + now.UTC().Format(time.RFC3339) }
-
-// timeOf is zero for a request that is not the schedule's.
-func timeOf(request string) time.Time {
-	t, _ := time.Parse(time.RFC3339, strings.TrimPrefix(request, ScheduledPrefix))
-	return t
-}
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
 
@@ -112,10 +101,10 @@ func verification(m *v1alpha1.VolumeMirror) job {
 			return changed
 		},
 	}
-	if j.last = latest(last.Time.Time, timeOf(last.Request)); last.Error != "" { // the node's clock may be behind
+	if j.last = latest(last.Time.Time, scheduled.TimeOf(last.Request)); last.Error != "" { // the node's clock may be behind
 		j.due = j.last.Add(retryPause)
 	}
-	if j.asked = timeOf(m.Spec.Verify); !j.asked.IsZero() {
+	if j.asked = scheduled.TimeOf(m.Spec.Verify); !j.asked.IsZero() {
 		j.expiry = j.asked.Add(verifyPatience)
 	}
 	return j
@@ -138,16 +127,16 @@ func answeredTrim(a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Trim {
 func trim(volume v1alpha1.Slice, attachments []*v1alpha1.NVMeVolumeAttachment) job {
 	last := trimmed(volume)
 	for _, a := range attachments {
-		last = latest(last, timeOf(answeredTrim(a).Request))
+		last = latest(last, scheduled.TimeOf(answeredTrim(a).Request))
 	}
 	a := slices.MaxFunc(attachments, func(a, b *v1alpha1.NVMeVolumeAttachment) int {
 		return cmp.Or(cmp.Compare(a.Annotations[v1alpha1.TrimRequestAnnotation], b.Annotations[v1alpha1.TrimRequestAnnotation]), cmp.Compare(a.Name, b.Name))
 	})
 	v, request := model.Of(volume), a.Annotations[v1alpha1.TrimRequestAnnotation]
 	return job{
-		volume: volume, object: a, nodes: nodesOf(v, a.Spec.NodeID), last: last, asked: latest(last, timeOf(request)),
+		volume: volume, object: a, nodes: nodesOf(v, a.Spec.NodeID), last: last, asked: latest(last, scheduled.TimeOf(request)),
 		fit:     whole(v) && meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionAccessReady),
-		running: request != "" && request != answeredTrim(a).Request, expiry: timeOf(request).Add(trimPatience),
+		running: request != "" && request != answeredTrim(a).Request, expiry: scheduled.TimeOf(request).Add(trimPatience),
 		ask: func(request string) client.Object {
 			changed := a.DeepCopy()
 			if metav1.SetMetaDataAnnotation(&changed.ObjectMeta, v1alpha1.TrimRequestAnnotation, request); request == "" {

@@ -4,7 +4,6 @@ package replicas
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/controller/upkeep"
+	"github.com/distort-io/distort/modules/manager/internal/kube/scheduled"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
@@ -41,7 +40,7 @@ func Verify(ctx context.Context, c client.Client, m *v1alpha1.VolumeMirror) (*v1
 		return nil, fmt.Errorf("%s has %s current replicas, and a comparison needs two", admin.Name(m), m.Status.Current)
 	}
 	err := admin.Change(ctx, c, m, func() {
-		if !m.AwaitsVerification() || strings.HasPrefix(m.Spec.Verify, upkeep.ScheduledPrefix) { // that one could be withdrawn
+		if !m.AwaitsVerification() || !scheduled.TimeOf(m.Spec.Verify).IsZero() { // that one could be withdrawn
 			m.Spec.Verify = string(uuid.NewUUID())
 		}
 	})
