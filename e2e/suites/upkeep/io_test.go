@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 
@@ -93,11 +94,11 @@ func agreesWithFio(w *world.World, v *world.Volume) {
 type load struct {
 	Claim, Node, State string
 	Write              struct{ OperationsPerSecond float64 }
-	Waiting            bool
+	Waiting, Limited   bool
 	Replicas           []load
 }
 
-// awaitTop waits until the first entry is that of a volume, and is as wanted.
+// awaitTop waits until the entry of a volume is as wanted. Unless it waits for a limit, it must be the first.
 func awaitTop(w *world.World, v *world.Volume, what string, is func(load) bool) {
 	w.T.Helper()
 	w.Must(w.Eventually(w.T.Context(), "top shows that "+v.Claim+" "+what, func(context.Context) (string, error) {
@@ -106,7 +107,8 @@ func awaitTop(w *world.World, v *world.Volume, what string, is func(load) bool) 
 		if err := json.Unmarshal([]byte(text), &all); err != nil {
 			return "", fmt.Errorf("%w: %s", err, text)
 		}
-		if len(all) > 0 && all[0].Claim == w.Namespace+"/"+v.Claim && all[0].Node == v.Node && is(all[0]) {
+		i := slices.IndexFunc(all, func(l load) bool { return l.Claim == w.Namespace+"/"+v.Claim && l.Node == v.Node })
+		if i >= 0 && is(all[i]) && (i == 0 || all[i].Limited) {
 			return "", nil
 		}
 		return fmt.Sprintf("%+v", all), nil

@@ -83,9 +83,9 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	w.EnableSnapshots()
 	limits := map[string]string{"r-ios-per-sec": "20", "w-mbytes-per-sec": "1"}
 	const limited, reads, writes = "rbps=max wbps=1048576 riops=20 wiops=max", "--rw=randread --bs=4k", "--rw=randwrite --bs=64k"
-	single := classOn(suite.Thin, "ext4", twoNodes, limits)
+	single := classOn(suite.Thin, "xfs", twoNodes, limits)
 	delete(single, "replicas")
-	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "96Mi"}, single))
+	plain := w.Bound(w.Request(flow.Claim{Name: "plain", Size: "320Mi"}, single))
 	mirrored := w.Bound(w.Request(flow.Claim{Name: "mirrored", Size: "32Mi", Block: true}, w.Encrypted(classOn(suite.Thin, "", twoNodes, limits))))
 	both := []*world.Volume{plain, mirrored}
 	w.Start(world.NodeA, both...)
@@ -112,6 +112,10 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	}
 	w.Kubectl("delete", "volumesnapshot", "-n", w.Namespace, "flushed")
 	awaitLimits(w, limited, 2)
+
+	// xfs sends this as one request, which no counter of the device has while it waits.
+	w.In(plain.Name, "dd if=/dev/zero of="+flow.DataDir+"/large bs=4M count=10 conv=fsync >/tmp/dd 2>&1 &")
+	awaitTop(w, plain, "waits for its limit", func(l load) bool { return l.Limited && l.Write.OperationsPerSecond == 0 })
 
 	before := counted(w, mirrored)
 	w.ReplaceReplica(mirrored, mirrored.Mirror.Status.Replicas[1])

@@ -90,7 +90,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Mapper:      mapper,
 		Quiesce:     quiesce.Linux{Mapper: mapper},
 		Trim:        trim.Linux{},
-		Limits:      cgroup.Root("/sys/fs/cgroup"),
+		Limits:      cgroup.Sys("/sys"),
 		Disks:       mirror.LinuxDisks{},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 

@@ -24,6 +24,7 @@ var systemMounts = []struct{ kind, target, data string }{
 	{"hugetlbfs", "/dev/hugepages", ""},
 	{"tmpfs", "/tmp", ""},
 	{"cgroup2", "/sys/fs/cgroup", ""},
+	{"debugfs", "/sys/kernel/debug", ""},
 }
 
 // node is stage three: it turns the guest into what the spec says. The command

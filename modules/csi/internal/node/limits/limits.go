@@ -35,9 +35,11 @@ type Stacks interface {
 	WithDevice(ctx context.Context, volume handle.Handle, do func(blockdev.Number) error) error
 }
 
-// Kernel enforces limits; cgroup.Root is one.
+// Kernel enforces limits; cgroup.Sys is one.
 type Kernel interface {
 	Limit(blockdev.Number, v1alpha1.IOLimits) error
+	// Writeback is the size of the cached data that is being written to a device, with what waits for a limit.
+	Writeback(blockdev.Number) int64
 }
 
 // Answers writes the status of attachments; attachment.Client is one.
@@ -63,8 +65,9 @@ type volume struct {
 	// attachments are those with limits; a replicated volume has several.
 	attachments map[types.UID]*v1alpha1.NVMeVolumeAttachment
 	wanted      v1alpha1.IOLimits
-	// enforced: the kernel has taken the last limits that were set.
+	// enforced: the kernel has taken the last limits that were set, for this device.
 	enforced bool
+	device   blockdev.Number
 	// lifted counts the callers of Lift that have not restored the limits yet.
 	lifted int
 	// due wakes its goroutine, which stop ends.
@@ -124,11 +127,11 @@ func (k *Keeper) Annotate(all []metrics.IO) []metrics.IO {
 	if k == nil {
 		return all
 	}
-	byName := map[string]v1alpha1.IOLimits{}
+	byName, devices := map[string]v1alpha1.IOLimits{}, map[string]blockdev.Number{}
 	k.mu.Lock()
 	for h, v := range k.volumes {
 		if v.enforced {
-			byName[h.Name] = v.wanted
+			byName[h.Name], devices[h.Name] = v.wanted, v.device
 		}
 	}
 	k.mu.Unlock()
@@ -136,6 +139,9 @@ func (k *Keeper) Annotate(all []metrics.IO) []metrics.IO {
 		if io, l := &all[i], byName[all[i].Volume]; io.Replica == "" {
 			const mebi = 1 << 20
 			io.Read.MaxOperations, io.Read.MaxBytes, io.Write.MaxOperations, io.Write.MaxBytes = l.ReadIOPS, l.ReadMiBps*mebi, l.WriteIOPS, l.WriteMiBps*mebi
+			if l.WriteIOPS+l.WriteMiBps > 0 {
+				io.Writeback = k.Kernel.Writeback(devices[io.Volume])
+			}
 		}
 	}
 	return all
@@ -203,7 +209,7 @@ func (k *Keeper) set(ctx context.Context, v *volume) error {
 		err := k.Kernel.Limit(device, limits)
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		v.enforced = err == nil
+		v.enforced, v.device = err == nil, device
 		return err
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
 var some = v1alpha1.IOLimits{WriteIOPS: 20}
@@ -48,6 +49,8 @@ func (n *node) Limit(_ blockdev.Number, l v1alpha1.IOLimits) error {
 	}
 	return n.refusal
 }
+
+func (*node) Writeback(blockdev.Number) int64 { return 4096 }
 
 func (n *node) AnswerLimits(_ context.Context, _ *v1alpha1.NVMeVolumeAttachment, failure string) error {
 	n.reported = failure
@@ -97,6 +100,16 @@ func TestLimitsFollowThePublishAndEachChange(t *testing.T) {
 		n.Forget(a)
 		n.attach("b", some, v1alpha1.IOLimits{})
 		n.want("after their removal", v1alpha1.IOLimits{}, "")
+	})
+}
+
+func TestTheStatisticsHaveTheLimitAndWhatWaitsForIt(t *testing.T) {
+	run(t, func(n *node) {
+		name := attachment.VolumeOf(n.attach("a", some)).Name
+		got := n.Annotate([]metrics.IO{{Volume: name}, {Volume: "other"}})
+		if got[0].Write.MaxOperations != some.WriteIOPS || got[0].Writeback != 4096 || got[1] != (metrics.IO{Volume: "other"}) {
+			n.t.Errorf("%+v", got)
+		}
 	})
 }
 

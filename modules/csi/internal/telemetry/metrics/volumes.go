@@ -24,6 +24,8 @@ type IO struct {
 	InFlight        int64
 	// Blocked: the device has no path. The requests that wait in it may be missing from InFlight.
 	Blocked bool
+	// Writeback is known only for a volume with a limit of writes.
+	Writeback int64
 }
 
 var (
@@ -36,6 +38,8 @@ var (
 	operationsLimit = prometheus.NewDesc("distort_csi_volume_limit_operations_per_second",
 		"The limit that the node sets for a volume. The wait for it is not part of the latency.", []string{"volume", "operation"}, nil)
 	bytesLimit = prometheus.NewDesc("distort_csi_volume_limit_bytes_per_second", "The limit that the node sets for the bandwidth of a volume.", []string{"volume", "operation"}, nil)
+	writeback  = prometheus.NewDesc("distort_csi_volume_writeback_bytes",
+		"Cached data that is being written to a volume with a limit of writes, including what waits for the limit. 0 on a node without debugfs.", []string{"volume"}, nil)
 
 	replicaOperations = prometheus.NewDesc("distort_csi_replica_operations_total",
 		"Reads and writes that a volume's mirror has sent to a replica, without those of rebuilds.", []string{"volume", "replica", "operation"}, nil)
@@ -57,7 +61,8 @@ func (c *VolumeCollector) SetSource(read func() []IO) { c.read.Store(&read) }
 // Describe implements prometheus.Collector.
 func (c *VolumeCollector) Describe(to chan<- *prometheus.Desc) {
 	for _, desc := range []*prometheus.Desc{
-		volumeOperations, volumeBytes, volumeTime, volumeQueue, volumeBlock, operationsLimit, bytesLimit, replicaOperations, replicaBytes, replicaTime, replicaQueue,
+		volumeOperations, volumeBytes, volumeTime, volumeQueue, volumeBlock, operationsLimit, bytesLimit, writeback,
+		replicaOperations, replicaBytes, replicaTime, replicaQueue,
 	} {
 		to <- desc
 	}
@@ -81,6 +86,9 @@ func (c *VolumeCollector) Collect(to chan<- prometheus.Metric) {
 			}
 			to <- prometheus.MustNewConstMetric(volumeQueue, prometheus.GaugeValue, float64(io.InFlight), labels...)
 			to <- prometheus.MustNewConstMetric(volumeBlock, prometheus.GaugeValue, blocked, labels...)
+		}
+		if io.Write.MaxOperations+io.Write.MaxBytes > 0 {
+			to <- prometheus.MustNewConstMetric(writeback, prometheus.GaugeValue, float64(io.Writeback), io.Volume)
 		}
 		for operation, t := range map[string]Transfers{"read": io.Read, "write": io.Write} {
 			for counter, value := range map[*prometheus.Desc]float64{operations: float64(t.Operations), bytes: float64(t.Bytes), seconds: t.Time.Seconds()} {

@@ -21,7 +21,7 @@ type Load struct {
 	InFlight int64 `json:"inFlight"`
 	// Waiting: the device has no path, or it has had requests all the time and has ended none.
 	Waiting bool `json:"waiting"`
-	// Limited: it runs near a limit of its node. The requests that wait for that are in neither InFlight nor the latencies.
+	// Limited: it runs near a limit of its node, or waits for one. The requests that wait for that are in neither InFlight nor the latencies.
 	Limited bool `json:"limited,omitempty"`
 }
 
@@ -67,7 +67,9 @@ func Between(node string, before, now Sample) (all []Volume) {
 func (c *counters) since(was *counters, elapsed time.Duration) Load {
 	l := Load{Read: c.read.since(was.read, elapsed), Write: c.write.since(was.write, elapsed), InFlight: int64(c.inFlight)}
 	l.Waiting = c.blocked > 0 || c.inFlight > 0 && was.inFlight > 0 && l.operations() == 0
-	l.Limited = c.read.limits(l.Read) || c.write.limits(l.Write)
+	// The kernel holds a request until the limit admits all of it, and the page cache sends requests of many MiB.
+	held := c.writeback > 0 && was.writeback > 0 && !l.Waiting && c.inFlight == 0
+	l.Limited = held || c.read.limits(l.Read) || c.write.limits(l.Write)
 	return l
 }
 

@@ -22,8 +22,8 @@ type Sample struct {
 type device struct{ volume, replica string }
 
 type counters struct {
-	read, write       transfers
-	inFlight, blocked float64
+	read, write                  transfers
+	inFlight, blocked, writeback float64
 }
 
 type transfers struct{ operations, bytes, seconds, maxOperations, maxBytes float64 }
@@ -64,6 +64,8 @@ func (s Sample) add(quantity string, m *dto.Metric) {
 		c.inFlight = m.GetGauge().GetValue()
 	case quantity == "blocked":
 		c.blocked = m.GetGauge().GetValue()
+	case quantity == "writeback_bytes":
+		c.writeback = m.GetGauge().GetValue()
 	case t == nil:
 	case quantity == "operations_total":
 		t.operations = m.GetCounter().GetValue()

@@ -66,6 +66,16 @@ func TestAVolumeAtItsLimitSaysSo(t *testing.T) {
 	}
 }
 
+func TestALargeWriteThatWaitsForItsLimitShows(t *testing.T) {
+	for blocked, want := range []Load{{Limited: true}, {Waiting: true}} {
+		before, now := sample(t, 0, 500, 0, blocked), sample(t, 2, 500, 0, blocked)
+		before.devices[device{volume: "v"}].writeback, now.devices[device{volume: "v"}].writeback = 40<<20, 40<<20
+		if got := Between("n", before, now); got[0].Load != want {
+			t.Errorf("got %+v, want %+v", got[0].Load, want)
+		}
+	}
+}
+
 func TestAReplicaWithoutIOIsListedToo(t *testing.T) {
 	names := Names{claims: map[string]string{"v": "app/data"}, replicas: map[string][]v1alpha1.Replica{
 		"v": {{Name: "r", Node: "b", State: v1alpha1.ReplicaCurrent}, {Name: "lost", Node: "a", State: v1alpha1.ReplicaStale}},
