@@ -32,6 +32,9 @@ func (p *plan) setVerified() {
 			Type: v1alpha1.ConditionVerified, Status: metav1.ConditionUnknown, Reason: v1alpha1.ReasonVerificationFailed,
 			Message: "the replicas were not compared: " + v.Error, ObservedGeneration: p.Generation, LastTransitionTime: metav1.NewTime(p.now),
 		})
+	case v.DiscardedBytes > 0:
+		p.set(v1alpha1.ConditionVerified, true, v1alpha1.ReasonReplicasEqual,
+			fmt.Sprintf("the replicas are equal, except for %s that only some have blank, as a discard can leave it", capacity.Text(v.DiscardedBytes)))
 	default:
 		p.set(v1alpha1.ConditionVerified, true, v1alpha1.ReasonReplicasEqual, "the replicas are equal")
 	}
