@@ -14,6 +14,7 @@ func securityRefusals() []refusal {
 		refuse("TLS over RDMA", "spec", "security.tls needs transport nvme-tcp", blockVolume,
 			func(v *v1alpha1.Volume) { v.Spec.Security, v.Spec.Transport = tls, "nvme-rdma" }),
 		refuse("LUKS on a dataset", "spec", "security needs type block", nfsVolume, func(v *v1alpha1.Volume) { v.Spec.Security.Encrypted = true }),
+		refuse("limits on a dataset", "spec", "ioLimits needs type block", nfsVolume, func(v *v1alpha1.Volume) { v.Spec.IOLimits.ReadIOPS = 10 }),
 		keep("spec", "security is immutable", partition, func(p *v1alpha1.NVMePartition) { p.Spec.Security.Encrypted = true }),
 		keep("spec", "security is immutable", blockVolume, func(v *v1alpha1.Volume) { v.Spec.Security.Encrypted = true }),
 	}
