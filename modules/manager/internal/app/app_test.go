@@ -24,6 +24,7 @@ func TestParse(t *testing.T) {
 		Namespace: "distort-system", DefaultNetworkDomain: "default", TopologyKey: "topology.storage.distort.io/network-domain", LeaderElect: true,
 		LeaseDuration:          15 * time.Second,
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2, PodFailoverDelay: 10 * time.Second,
+		MaxUpkeepPerNode: 2,
 	}
 	with := func(change func(*app.Options)) app.Options { o := defaults; change(&o); return o }
 	cases := map[string]struct {

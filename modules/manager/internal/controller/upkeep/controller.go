@@ -6,7 +6,6 @@ package upkeep
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -53,10 +52,10 @@ type Reconciler struct {
 	started time.Time
 }
 
-// progress changes when a job has ended, and when a rebuild begins or ends.
+// progress changes when a job has ended, when a rebuild begins or ends, and when a volume has all its replicas again.
 func progress(o client.Object) string {
 	if m, is := o.(*v1alpha1.VolumeMirror); is {
-		return fmt.Sprint(m.AwaitsVerification(), rebuilding(m))
+		return fmt.Sprint(m.AwaitsVerification(), rebuilding(m), whole(model.Of(m)))
 	}
 	return answeredTrim(o.(*v1alpha1.NVMeVolumeAttachment)).Request
 }
@@ -99,13 +98,17 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 	now := r.Clock()
 	start, withdraw, next := choose(append(r.plan(r.Trim, jobs), r.plan(r.Verify, verifications)...), busy, r.MaxPerNode, now)
 	for _, j := range withdraw {
-		failures = errors.Join(failures, write.IgnoreLost(write.Patch(ctx, r.Client, j.ask(""), j.object)))
+		failures = append(failures, write.Patch(ctx, r.Client, j.ask(""), j.object))
 	}
 	for _, j := range start {
-		failures = errors.Join(failures, write.IgnoreLost(write.Patch(ctx, r.Client, j.ask(scheduled.Request(now)), j.object)))
+		failures = append(failures, write.Patch(ctx, r.Client, j.ask(scheduled.Request(now)), j.object))
 	}
-	if failures != nil { // the back-off after an error could grow beyond the next job
-		log.FromContext(ctx).Error(failures, "some volumes are not trimmed or verified yet")
+	for _, err := range failures {
+		if write.IgnoreLost(err) != nil { // the back-off after an error could grow beyond the next job
+			log.FromContext(ctx).Error(err, "a volume is not trimmed or verified yet")
+		} else if err != nil { // the change that has won need not wake this controller
+			next = now.Add(time.Second)
+		}
 	}
 	return ctrl.Result{RequeueAfter: next.Sub(now)}, nil
 }
@@ -147,12 +150,12 @@ func choose(jobs []job, busy sets.Set[string], maxPerNode int, now time.Time) (s
 }
 
 // trims returns the jobs of the attached volumes, and records those that have ended.
-func (r *Reconciler) trims(ctx context.Context) (jobs []job, failures error) {
+func (r *Reconciler) trims(ctx context.Context) (jobs []job, failures []error) {
 	if r.Trim.Never() {
 		return nil, nil
 	}
 	var list v1alpha1.NVMeVolumeAttachmentList
-	failures = r.Client.List(ctx, &list, client.UnsafeDisableDeepCopy)
+	failures = []error{r.Client.List(ctx, &list, client.UnsafeDisableDeepCopy)}
 	byVolume := map[string][]*v1alpha1.NVMeVolumeAttachment{}
 	for i := range list.Items {
 		if a := &list.Items[i]; !v1alpha1.Deleting(a) {
@@ -165,7 +168,7 @@ func (r *Reconciler) trims(ctx context.Context) (jobs []job, failures error) {
 			j := trim(volume, attachments)
 			jobs, err = append(jobs, j), r.record(ctx, volume, j.object.(*v1alpha1.NVMeVolumeAttachment))
 		}
-		failures = errors.Join(failures, err)
+		failures = append(failures, err)
 	}
 	return jobs, failures
 }
@@ -179,7 +182,7 @@ func (r *Reconciler) record(ctx context.Context, base v1alpha1.Slice, a *v1alpha
 	volume := base.DeepCopyObject().(v1alpha1.Slice)
 	v1alpha1.SetTimeIn(volume, TrimmedAnnotation, scheduled.TimeOf(answer.Request))
 	if err := write.Patch(ctx, r.Client, volume, base); err != nil || answer.Error == "" {
-		return write.IgnoreLost(err)
+		return err
 	}
 	claims, err := r.Bindings.Claims(ctx, volume)
 	for _, claim := range claims {
