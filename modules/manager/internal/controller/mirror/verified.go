@@ -18,7 +18,7 @@ import (
 // the new one may be a copy of the wrong data.
 func (p *plan) setVerified() {
 	switch v := p.Status.Verification; {
-	case v == nil:
+	case v == nil, v.Error != "" && v.DifferentBytes == 0 && p.Spec.Replicas < 2: // no later comparison would end that state
 		meta.RemoveStatusCondition(&p.Status.Conditions, v1alpha1.ConditionVerified)
 	case v.DifferentBytes > 0:
 		message := fmt.Sprintf("the replicas differ in %s; see kubectl distort repair %s", capacity.Text(v.DifferentBytes), p.Name)
