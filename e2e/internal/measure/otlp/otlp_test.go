@@ -111,6 +111,16 @@ func TestTheSummaryHasALineForEachKindOfOperation(t *testing.T) {
 	}
 }
 
+func TestATraceIsNamedAfterItsCallWhenANodesClockIsBehind(t *testing.T) {
+	traces := Traces([]Span{
+		{TraceID: "t", ID: "a", Name: "revoke", Start: time.Unix(1, 0)},
+		{TraceID: "t", ID: "b", Name: "csi.v1.Controller/ControllerUnpublishVolume", Start: time.Unix(2, 0)},
+	})
+	if got := traces[0].Title(); got != "ControllerUnpublishVolume" {
+		t.Errorf("the title is %q", got)
+	}
+}
+
 func TestOrphansAreKept(t *testing.T) {
 	spans := read(recorded(t).GetResourceSpans())
 	spans = spans[1:] // without the first call

@@ -27,11 +27,13 @@ func (t Trace) extent() (begin time.Time, length time.Duration) {
 	return begin, end.Sub(begin)
 }
 
-// subject is the name of the first span of a trace, and that one's volume or object.
+// subject is the name of the span that began a trace, and that one's volume or object. A CSI call comes before the
+// other roots, whatever the clocks of their nodes say.
 func (t Trace) subject() (operation, of string) {
-	t.Walk(func(s *Span, _ int) {
-		if operation == "" {
-			operation, of = path.Base(s.Name), cmp.Or(s.Attribute("distort.volume"), s.Attribute("distort.object"))
+	named := false
+	t.Walk(func(s *Span, depth int) {
+		if call := depth == 0 && strings.HasPrefix(s.Name, "csi.v1."); operation == "" || call && !named {
+			operation, of, named = path.Base(s.Name), cmp.Or(s.Attribute("distort.volume"), s.Attribute("distort.object")), call
 		}
 	})
 	return operation, of
