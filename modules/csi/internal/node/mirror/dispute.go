@@ -10,7 +10,8 @@ import (
 
 // Until an administrator has repaired a difference, each of the compared replicas may be the only one with the right data.
 // So when one of them returns from an outage, its rebuild leaves the different blocks alone, unless a pod has written them since.
-// The result of the verification has a fingerprint of each version of those blocks. A block that was written matches none.
+// The result of the verification has a fingerprint of each version of those blocks. A block that was written matches none,
+// unless the pod wrote the same data again. The replicas then go on differing there, and the alarm stays.
 
 // fingerprint stands for one version of the block at one offset. It is stored, so its computation must not change.
 type fingerprint [8]byte

@@ -1,6 +1,11 @@
 package mirror
 
-import "testing"
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/hex"
+	"testing"
+)
 
 // failWrites makes a replica stale in a way after which all its chunks are compared.
 func (m *model) failWrites(r *replica, region int) {
@@ -49,4 +54,19 @@ func TestACopyOfOneSideNamesNoOutlier(t *testing.T) {
 		got := m.verified()
 		m.expect(got.DifferentBytes == blockSize && got.Outlier == "", "%+v", got)
 	})
+}
+
+func TestFingerprintsKeepTheirFormatAndFitTheStatus(t *testing.T) {
+	block := versions{versionOf(bytes.Repeat([]byte{7}, blockSize)), versionOf(zeros[:blockSize])}
+	if got, want := hex.EncodeToString(appendFingerprints(nil, 2*blockSize, block)), "0000000000002001c9ac7b0624826f84"; got != want {
+		t.Errorf("got %s, and stored results have %s", got, want)
+	}
+	var list []byte
+	for i := range int64(maxFingerprints) {
+		list = appendFingerprints(list, i*blockSize, block)
+	}
+	const maxLength = 10924 // of the field in the CRD
+	if got := base64.StdEncoding.EncodedLen(len(list)); got != maxLength {
+		t.Errorf("a full list has %d characters, want %d", got, maxLength)
+	}
 }

@@ -18,7 +18,9 @@ const rotten = 1 << 40
 // above has a file in the regions that it lists. flush is what the page cache does when it is flushed.
 type above struct {
 	regions []int64
-	flush   func()
+	// small has further files.
+	small []extents.Extent
+	flush func()
 }
 
 func (a above) Flush(context.Context, handle.Handle) error {
@@ -31,6 +33,9 @@ func (a above) Flush(context.Context, handle.Handle) error {
 func (a above) Files(_ context.Context, _ handle.Handle, visit func(extents.Extent)) error {
 	for _, region := range a.regions {
 		visit(extents.Extent{File: "file", Offset: region * chunkSize, Length: chunkSize})
+	}
+	for _, e := range a.small {
+		visit(e)
 	}
 	return nil
 }
@@ -79,6 +84,16 @@ func TestWhichDifferencesRaiseAnAlarm(t *testing.T) {
 				slices.Contains(got.Files, "file") == c.hasFile && slices.Contains(got.Ranges, v1alpha1.ByteRange{Offset: chunkSize, Length: blockSize}) == c.alarm, "%s: %+v", name, got)
 		})
 	}
+}
+
+func TestALostFileCountsThatIsSmallerThanABlock(t *testing.T) {
+	scenario(t, 2, 1, func(m *model, _, b *replica) {
+		m.rot(b, 1, 0)
+		m.object.Status.NoDiscards = false
+		m.plugin.mirrors.Contents = above{small: []extents.Extent{{File: "small", Offset: chunkSize + 1024, Length: 1024}}}
+		got := m.verified()
+		m.expect(got.DifferentBytes == blockSize && slices.Equal(got.Files, []string{"small"}), "%+v", got)
+	})
 }
 
 func TestAPageThatChangedInFlightRaisesNoAlarm(t *testing.T) {
