@@ -1,8 +1,8 @@
 # The version that each module is being developed towards. A consumer's go.mod
 # names exactly these; `make verify` compares them.
-modules/api: v0.2.0
-modules/nvmeof: v0.2.0
-modules/manager: v0.2.0
-modules/agent: v0.2.0
-modules/csi: v0.2.0
-charts/distort: v0.2.0
+modules/api: v0.3.0
+modules/nvmeof: v0.3.0
+modules/manager: v0.3.0
+modules/agent: v0.3.0
+modules/csi: v0.3.0
+charts/distort: v0.3.0

@@ -2,11 +2,11 @@
 # For spdk.mode external add `spdk`, an image with nvmf_tgt, in the same form: `make images SPDK_DIR=…` builds one.
 images:
   # distort-manager.
-  manager: {repository: ghcr.io/distort-io/distort-manager, tag: v0.2.0, digest: ""}
+  manager: {repository: ghcr.io/distort-io/distort-manager, tag: v0.3.0, digest: ""}
   # distort-agent.
-  agent: {repository: ghcr.io/distort-io/distort-agent, tag: v0.2.0, digest: ""}
+  agent: {repository: ghcr.io/distort-io/distort-agent, tag: v0.3.0, digest: ""}
   # distort-csi, as controller and as node plugin.
-  csi: {repository: ghcr.io/distort-io/distort-csi, tag: v0.2.0, digest: ""}
+  csi: {repository: ghcr.io/distort-io/distort-csi, tag: v0.3.0, digest: ""}
   # The sidecar that creates and deletes volumes.
   provisioner: {repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.4.1, digest: ""}
   # The sidecar that attaches and detaches them.
