@@ -10,3 +10,6 @@
 - version: v0.1.0
   commit: b761cd96838d63f3845a90d97ff20456bc495e76
   format: 1
+- version: v0.2.0
+  commit: 1d1e7952822e3fd99de14e333de7d6968ddaf046
+  format: 1

@@ -15,6 +15,7 @@ jobs:
           - {cache: lab, make: e2e LAB=full}
           - {cache: lab, make: e2e SUITES=upgrade FROM=0.0.1}
           - {cache: lab, make: "e2e SUITES=upgrade,maintenance FROM=0.0.2"}
+          - {cache: lab, make: e2e SUITES=upgrade FROM=0.1.0}
           - {cache: lab, make: soak FAULTS=100}
           - {cache: lab, make: soak FAULTS=100 REPLICAS=2}
           - {cache: lab, make: soak FAULTS=40 REPLICAS=3}
