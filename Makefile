@@ -42,7 +42,7 @@ ifdef KUBERNETES
 export DISTORT_KUBERNETES := $(KUBERNETES)
 endif
 
-# The guests' version of Linux, and further parameters of their kernel.
+# The guests' version of Linux (6.1, 6.12, 6.18 or newest), and further parameters of their kernel.
 ifdef KERNEL
 export DISTORT_KERNEL := $(KERNEL)
 endif

@@ -86,8 +86,8 @@ func (e *e2e) run(flags []string) error {
 			return err
 		}
 	}
-	results, err := suite.OpenResults(file, fmt.Sprintf("suites=%s lab=%s backends=%s kubernetes=%s spdk=%s release=%s", strings.Join(e.suites, ","), e.lab,
-		os.Getenv(suite.EnvBackends), os.Getenv(prepare.EnvKubernetes), os.Getenv(prepare.EnvSPDK), os.Getenv(repo.EnvRelease)))
+	results, err := suite.OpenResults(file, fmt.Sprintf("suites=%s lab=%s backends=%s kubernetes=%s spdk=%s release=%s kernel=%s", strings.Join(e.suites, ","), e.lab,
+		os.Getenv(suite.EnvBackends), os.Getenv(prepare.EnvKubernetes), os.Getenv(prepare.EnvSPDK), os.Getenv(repo.EnvRelease), os.Getenv(prepare.EnvKernel)))
 	if err != nil {
 		return err
 	}

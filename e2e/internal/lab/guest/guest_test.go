@@ -48,10 +48,6 @@ func TestOnlyStorageNodesLoadTheTargetAndCarryTheLabel(t *testing.T) {
 		if want := node.Role == layout.Storage; target != want || labelled != want {
 			t.Errorf("%s: loads nvmet %t, labelled %t; want %t", node.Name, target, labelled, want)
 		}
-		crc, rxe := slices.Index(spec.Modules, "crc32_generic"), slices.Index(spec.Modules, "rdma_rxe")
-		if crc < 0 || crc > rxe {
-			t.Errorf("%s: crc32_generic must be loaded before rdma_rxe: %v", node.Name, spec.Modules)
-		}
 	}
 }
 

@@ -30,9 +30,8 @@ const (
 	containerdSocket = "/run/containerd/containerd.sock"
 )
 
-// Modules every node loads: initiator, soft-RoCE (crc32_generic first, or the
-// RDMA link is refused), file systems.
-var nodeModules = []string{"overlay", "crc32_generic", "rdma_rxe", "nvme-tcp", "nvme-rdma", "configfs", "ext4", "xfs", "loop"}
+// Modules every node loads: initiator, soft-RoCE, file systems.
+var nodeModules = []string{"overlay", "rdma_rxe", "nvme-tcp", "nvme-rdma", "configfs", "ext4", "xfs", "loop"}
 
 // Modules of pod networks.
 var networkModules = []string{
@@ -70,6 +69,8 @@ func base(node layout.Node, all []layout.Node) guestspec.Spec {
 			{Path: "/etc/nvme/hostnqn", Mode: 0o644, Content: "nqn.2014-08.org.nvmexpress:uuid:" + node.HostID() + "\n"},
 			// nfs-common has udev start nfsrahead for each new block device, which is slow on an emulated node with many mounts.
 			{Path: "/etc/udev/rules.d/99-nfs.rules", Mode: 0o644, Content: "# the lab leaves NFS its default readahead\n"},
+			// A kernel that has this checksum as a module refuses the RDMA link without it.
+			{Path: "/etc/modprobe.d/lab.conf", Mode: 0o644, Content: "softdep rdma_rxe pre: crc32_generic\n"},
 			{Path: tlshdConfig, Mode: 0o644, Content: "[authenticate]\nkeyrings=.nvme\n"},
 			{Path: ipBatch, Mode: 0o644, Content: ipCommands(node, all)},
 		},

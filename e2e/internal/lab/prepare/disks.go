@@ -31,15 +31,18 @@ const (
 var guestModules = []string{
 	"nfsd", "nfsv4",
 	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
-	"crc32_generic", "crc32c_generic", "rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
+	"rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
 	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "dm-multipath", "dm-round-robin", "dm-mirror", "brd", "raid1",
 	"sd_mod", "scsi_debug",
-	"dm-crypt", "xts", "tls", "gcm", "ghash-generic", "ccm", "chacha20poly1305", "chacha_generic", "poly1305_generic",
+	"dm-crypt", "xts", "tls", "gcm", "ccm", "chacha20poly1305",
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",
 	"nf_tables", "nft_compat", "nft_chain_nat", "nft_ct", "nft_masq", "xt_MASQUERADE", "xt_conntrack", "xt_comment", "xt_mark",
 	"xt_addrtype", "xt_nat", "xt_tcpudp", "xt_multiport", "xt_REDIRECT", "xt_statistic", "nf_conntrack", "nf_nat",
 	"ip_tables", "iptable_nat", "iptable_filter", "iptable_mangle", "virtio_rng", "9p", "9pnet_virtio",
 }
+
+// guestAlgorithms are modules that others ask for by name. Newer kernels have these algorithms as libraries instead.
+var guestAlgorithms = []string{"crc32_generic", "crc32c_generic", "ghash-generic", "chacha_generic", "poly1305_generic", "chacha"}
 
 // rootDiskStep makes the disk that every guest boots from.
 func rootDiskStep() Step {
@@ -69,7 +72,7 @@ func labDiskStep() Step {
 	return Step{
 		Name: "lab-disk", Summary: "disk with containerd, kubelet, tlshd and kernel modules", Needs: []string{"containerd", "kubernetes", "kernel", "tlshd", "packages"},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("lab-disk 1").String("size", labDiskSize).Strings("modules", guestModules)
+			key := cache.NewKey("lab-disk 1").String("size", labDiskSize).Strings("modules", guestModules).Strings("algorithms", guestAlgorithms)
 			if err := w.AddArtifacts(key, "containerd", "kubernetes", "kernel", "tlshd"); err != nil {
 				return "", err
 			}
@@ -120,7 +123,7 @@ func copyModules(ctx context.Context, w *Workshop, target string) error {
 	if err != nil {
 		return err
 	}
-	modules, err := index.Closure(guestModules)
+	modules, err := index.Closure(append(index.Existing(guestAlgorithms), guestModules...))
 	if err != nil {
 		return err
 	}

@@ -13,10 +13,12 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/prepare/kmod"
 )
 
-// bootModules are what the guest needs to mount its root; the rest is loaded
-// from there. ext4 asks for the checksum by name when it mounts, which no list
-// of dependencies tells.
-var bootModules = []string{"virtio_pci", "virtio_blk", "virtio_net", "crc32c_generic", "ext4"}
+// bootModules are what the guest needs to mount its root; the rest is loaded from there.
+var bootModules = []string{"virtio_pci", "virtio_blk", "virtio_net", "ext4"}
+
+// bootAlgorithms are asked for by name when ext4 mounts, which no list of dependencies tells.
+// Newer kernels have no such modules.
+var bootAlgorithms = []string{"crc32c_generic"}
 
 // initrdFile is the archive in the artifact of initrdStep. One with the
 // guest's spec is appended for each guest.
@@ -58,7 +60,7 @@ func buildInitrd(ctx context.Context, w *Workshop, dir string) error {
 	if err != nil {
 		return err
 	}
-	modules, err := index.Closure(bootModules)
+	modules, err := index.Closure(append(index.Existing(bootAlgorithms), bootModules...))
 	if err != nil {
 		return err
 	}

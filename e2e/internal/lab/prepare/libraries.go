@@ -13,15 +13,20 @@ import (
 // libraryDir is where Debian's packages have their shared libraries.
 const libraryDir = "usr/lib/x86_64-linux-gnu"
 
-// unpackWithDepends unpacks a package of a Debian suite into root, with all that it depends on.
-func unpackWithDepends(ctx context.Context, w *Workshop, root, suite, name string) error {
+// aptOfSuite returns a package manager in dir that knows one suite of the host's mirror, and no other.
+func aptOfSuite(ctx context.Context, w *Workshop, dir, suite string) (*debian.Apt, error) {
 	sources, err := releaseSources()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	mirror := sources[slices.IndexFunc(sources, func(s debian.Source) bool { return slices.Contains(s.Suites, release) })]
 	mirror.Suites = []string{suite}
-	apt, err := debian.NewApt(ctx, w.Run, root, []debian.Source{mirror})
+	return debian.NewApt(ctx, w.Run, dir, []debian.Source{mirror})
+}
+
+// unpackWithDepends unpacks a package of a Debian suite into root, with all that it depends on.
+func unpackWithDepends(ctx context.Context, w *Workshop, root, suite, name string) error {
+	apt, err := aptOfSuite(ctx, w, root, suite)
 	if err != nil {
 		return err
 	}

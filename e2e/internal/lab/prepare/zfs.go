@@ -39,6 +39,13 @@ func zfsStep() Step {
 }
 
 func buildZFS(ctx context.Context, w *Workshop, dir string) error {
+	kernel, err := chosenKernel()
+	if err != nil {
+		return err
+	}
+	if kernel.suite != kernelSuite {
+		return fmt.Errorf("KERNEL %q: the lab builds ZFS only for %s; choose backends on drives, such as BACKENDS=partition,lvm-thin", os.Getenv(EnvKernel), defaultKernel)
+	}
 	_, version, err := kernelModules(w)
 	if err != nil {
 		return err

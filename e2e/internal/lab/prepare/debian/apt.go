@@ -48,6 +48,12 @@ func NewApt(ctx context.Context, run command.Runner, dir string, sources []Sourc
 	return apt, nil
 }
 
+// Names returns the packages of all sources whose name has this prefix.
+func (a *Apt) Names(ctx context.Context, prefix string) ([]string, error) {
+	out, err := a.run.Output(ctx, "apt-cache", append(slices.Clone(a.options), "pkgnames", prefix)...)
+	return strings.Fields(out), err
+}
+
 // Depends returns the packages that a package of a suite depends on directly.
 func (a *Apt) Depends(ctx context.Context, name, suite string) ([]string, error) {
 	out, err := a.run.Output(ctx, "apt-cache", append(slices.Clone(a.options), "--no-all-versions", "-t", suite, "show", name)...)

@@ -57,6 +57,11 @@ func Parse(dep, builtin io.Reader) (*Index, error) {
 	return index, scanner.Err()
 }
 
+// Existing returns those of the names that the kernel has as a module's file.
+func (i *Index) Existing(names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return i.paths[canonical(name)] == "" })
+}
+
 // Closure returns the files of the named modules and of all they depend on,
 // relative to the modules' directory, each after what it depends on. Modules
 // that are built into the kernel have no file; unknown ones are an error.
