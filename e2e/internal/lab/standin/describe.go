@@ -53,7 +53,7 @@ func (c *process) describe(ctx context.Context, image layers.Image) (container.S
 		spec.Mounts = append(spec.Mounts, container.Mount{Source: c.messageFile(), Target: c.spec.TerminationMessagePath})
 	}
 	for _, d := range c.spec.VolumeDevices {
-		spec.Devices = append(spec.Devices, container.Mount{Source: c.pod.mounts[d.Name].target(), Target: d.DevicePath})
+		spec.Devices = append(spec.Devices, container.Mount{Source: c.pod.mounts[d.Name].deviceLink(), Target: d.DevicePath})
 	}
 	for _, m := range c.spec.VolumeMounts {
 		if err := c.addVolume(ctx, &spec, m); err != nil {
@@ -119,11 +119,12 @@ func (c *process) addVolume(ctx context.Context, spec *container.Spec, m corev1.
 	volumes := c.pod.object.Spec.Volumes
 	source := volumes[slices.IndexFunc(volumes, func(v corev1.Volume) bool { return v.Name == m.Name })]
 	mount := container.Mount{Target: m.MountPath, ReadOnly: m.ReadOnly, Shared: ptr.Deref(m.MountPropagation, "") == corev1.MountPropagationBidirectional}
+	claim := c.pod.claimOf(source)
 	switch {
 	case m.SubPath != "":
 		return unsupported("subPath")
-	case source.PersistentVolumeClaim != nil:
-		mount.Source, mount.ReadOnly = c.pod.mounts[m.Name].target(), m.ReadOnly || source.PersistentVolumeClaim.ReadOnly
+	case claim != nil:
+		mount.Source, mount.ReadOnly = c.pod.mounts[m.Name].target(), m.ReadOnly || claim.ReadOnly
 	case source.HostPath != nil:
 		if mount.Source = source.HostPath.Path; ptr.Deref(source.HostPath.Type, "") == corev1.HostPathDirectoryOrCreate {
 			mount.Create = 0o755

@@ -24,12 +24,23 @@ type mount struct {
 	mayBePublished bool
 }
 
-// newMount finds the volume of a claim, and counts the pod as its user until release.
-func newMount(ctx context.Context, p *pod, source *corev1.PersistentVolumeClaimVolumeSource) (*mount, error) {
-	n := p.node
+// claimOf returns the claim that a volume of the pod uses, or nil if it uses none.
+func (p *pod) claimOf(v corev1.Volume) *corev1.PersistentVolumeClaimVolumeSource {
+	if v.Ephemeral != nil {
+		return &corev1.PersistentVolumeClaimVolumeSource{ClaimName: p.object.Name + "-" + v.Name}
+	}
+	return v.PersistentVolumeClaim
+}
+
+// newMount finds the PersistentVolume behind a volume of the pod, and counts the pod as its user until release.
+func newMount(ctx context.Context, p *pod, v corev1.Volume) (*mount, error) {
+	n, source := p.node, p.claimOf(v)
 	claim, err := n.Client.CoreV1().PersistentVolumeClaims(p.object.Namespace).Get(ctx, source.ClaimName, metav1.GetOptions{})
 	if err != nil {
 		return nil, err
+	}
+	if v.Ephemeral != nil && !metav1.IsControlledBy(claim, p.object) {
+		return nil, fmt.Errorf("PVC %s/%s was not created for %s (pod is not owner)", claim.Namespace, claim.Name, p)
 	}
 	pv, err := n.Client.CoreV1().PersistentVolumes().Get(ctx, claim.Spec.VolumeName, metav1.GetOptions{})
 	if err != nil {
@@ -51,12 +62,12 @@ func newMount(ctx context.Context, p *pod, source *corev1.PersistentVolumeClaimV
 
 func (m *mount) target() string {
 	if m.block() {
-		return path.Join(csiDir, "volumeDevices/publish", m.pv.Name, string(m.pod.object.UID))
+		return path.Join(m.publishDir(), string(m.pod.object.UID))
 	}
 	return path.Join(m.pod.dir(), "volumes/kubernetes.io~csi", m.pv.Name, "mount")
 }
 
-// setUp waits for the attachment, stages and publishes.
+// setUp waits for the attachment, stages, publishes, and maps a raw volume.
 func (m *mount) setUp(boot, ctx context.Context) error {
 	if m.publishedIn == boot {
 		return nil
@@ -96,6 +107,9 @@ func (m *mount) setUp(boot, ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("MountVolume.SetUp failed for volume %q : %w", m.pv.Name, err)
 	}
+	if err := m.mapDevice(boot); err != nil {
+		return fmt.Errorf("MapVolume.MapBlockVolume failed for volume %q : %w", m.pv.Name, err)
+	}
 	m.publishedIn = boot
 	return nil
 }
@@ -103,6 +117,9 @@ func (m *mount) setUp(boot, ctx context.Context) error {
 func (m *mount) unpublish(boot context.Context) error {
 	if !m.mayBePublished {
 		return nil
+	}
+	if err := m.unmapDevice(boot); err != nil {
+		return fmt.Errorf("UnmapVolume.UnmapBlockVolume failed for volume %q : %w", m.pv.Name, err)
 	}
 	p, err := m.node.awaitPlugin(boot)
 	if err != nil {

@@ -115,11 +115,11 @@ func (p *pod) live(boot, wanted context.Context) (ended bool) {
 // begun goes on when the pod is deleted.
 func (p *pod) setUp(boot, ctx context.Context) error {
 	for _, v := range p.object.Spec.Volumes {
-		if v.PersistentVolumeClaim == nil {
+		if p.claimOf(v) == nil {
 			continue
 		}
 		if p.mounts[v.Name] == nil {
-			m, err := newMount(ctx, p, v.PersistentVolumeClaim)
+			m, err := newMount(ctx, p, v)
 			if err != nil {
 				return p.warn("FailedMount", err)
 			}

@@ -194,8 +194,8 @@ func (v *volume) unstage(boot context.Context) error {
 	if _, err := p.NodeUnstageVolume(boot, &csi.NodeUnstageVolumeRequest{VolumeId: v.handle(), StagingTargetPath: v.stagingPath()}); err != nil {
 		return err
 	}
-	// This fails if the plugin has left a mount there.
-	_, err = v.node.Guest.Output(boot, "rm", "-df", "--", v.stagingPath())
+	// This fails if the plugin has left a mount or a file there.
+	_, err = v.node.Guest.Output(boot, append([]string{"rm", "-df", "--"}, v.directories()...)...)
 	v.mayBeStaged = err != nil
 	return err
 }
