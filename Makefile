@@ -155,12 +155,13 @@ plugin-cross: ## Build kubectl-distort for macOS and Windows into bin/
 	GOOS=windows GOARCH=amd64 go build -o $(BIN)/windows/ ./modules/manager/cmd/kubectl-distort
 
 .PHONY: generate
-generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copy of them, and docs/reference
+generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copies of them and of its values, and docs/reference
 	cd modules/api && $(BIN)/controller-gen object paths=./v1alpha1/... && \
 	  $(BIN)/controller-gen crd:allowDangerousTypes=true paths=./v1alpha1/... output:crd:dir=config/crd
 	mkdir -p $(CHART)/files/crds
 	rm -f $(CHART)/files/crds/*.yaml
 	cp modules/api/config/crd/*.yaml $(CHART)/files/crds/
+	cp $(CHART)/values.yaml $(CHART)/files/defaults.yaml
 	rm -rf docs/reference
 	go run ./hack/tools/cmd/reference
 	go build -ldflags=-s -o $(BIN)/ $(foreach m,manager agent csi,./modules/$(m)/cmd/distort-$(m))
@@ -187,9 +188,9 @@ verify: fetch verify-generated verify-format verify-modules verify-mains verify-
 .PHONY: verify-generated
 verify-generated: $(BIN)/controller-gen
 	@scratch=$$(mktemp -d); trap 'rm -rf "$$scratch"' EXIT; \
-	cp -r modules/api "$$scratch/before"; cp -r $(CHART)/files/crds "$$scratch/crds"; cp -r docs/reference "$$scratch/reference"; \
+	cp -r modules/api "$$scratch/before"; cp -r $(CHART)/files "$$scratch/files"; cp -r docs/reference "$$scratch/reference"; \
 	$(MAKE) --no-print-directory generate >/dev/null; \
-	diff -r "$$scratch/before" modules/api && diff -r "$$scratch/crds" $(CHART)/files/crds && \
+	diff -r "$$scratch/before" modules/api && diff -r "$$scratch/files" $(CHART)/files && \
 	  diff -r "$$scratch/reference" docs/reference || \
 	  { echo "generated files were stale; they are regenerated now: commit them" >&2; exit 1; }
 
@@ -407,7 +408,7 @@ release-apidiff: fetch ## Fail on a break of the Go API since the last tags (BAS
 	go run ./hack/tools/cmd/release apidiff$(if $(BASE), --base=$(BASE))
 
 .PHONY: release-record
-release-record: ## Record what the new commits of releases.yaml offer, for make compat-test
+release-record: ## Record what the new commits of releases.yaml offer, for make compat-test, and the values of their charts
 	go run ./hack/tools/cmd/release record
 
 # RELEASE_TOOLS= takes them from the PATH instead of compiling them.

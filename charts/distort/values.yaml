@@ -409,3 +409,6 @@ snapshots:
     - name: distort
       default: false
       deletionPolicy: Delete
+
+# Do not set this. It names the chart that the defaults come from, which is an older one after `helm upgrade --reuse-values`.
+defaultsVersion: v0.3.0

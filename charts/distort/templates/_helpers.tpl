@@ -101,7 +101,7 @@ tolerations:
   valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
 {{- end -}}
 
-{{/* Not empty if pods fail over. The value is absent after `helm upgrade --reuse-values` from an older chart. */}}
+{{/* Not empty if pods fail over. */}}
 {{- define "distort.podFailover" -}}
 {{- if (.Values.podFailover).enabled }}true{{ end -}}
 {{- end -}}

@@ -1,6 +1,7 @@
+{{- include "distort.defaults" . -}}
 {{- include "distort.checkPorts" . }}
 {{- $args := dict "root" . "component" "agent" "values" .Values.agent }}
-{{- /* Absent after `helm upgrade --reuse-values` from a chart that did not have it. */}}
+{{- /* Only an empty stateDir takes the node's key away; null does not. */}}
 {{- $state := dig "stateDir" "/var/lib/distort/state" .Values.agent }}
 apiVersion: apps/v1
 kind: DaemonSet

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- $args := dict "root" . "component" "csi-controller" "values" .Values.csiController }}
 apiVersion: apps/v1
 kind: Deployment

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- $args := dict "root" . "component" "csi-node" "values" .Values.csiNode }}
 {{- $plugin := printf "%s/plugins/storage.distort.io" .Values.kubeletDir }}
 apiVersion: apps/v1

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
 metadata:

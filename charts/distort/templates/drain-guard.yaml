@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- if .Values.drainGuard }}
 {{- /* The manager creates two pods from this on each node that stores a replica. The template owns those
        pods and their budgets, so Kubernetes deletes them with it. */}}

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- $args := dict "root" . "component" "manager" "values" .Values.manager }}
 apiVersion: apps/v1
 kind: Deployment
@@ -24,7 +25,10 @@ spec:
           imagePullPolicy: {{ .Values.images.pullPolicy }}
           args:
             - --namespace={{ .Release.Namespace }}
+            {{- if ne .Values.topologyKey "topology.storage.distort.io/network-domain" }}
+            {{- /* A manager before 0.2.0 refuses the flag. */}}
             - --topology-key={{ .Values.topologyKey }}
+            {{- end }}
             - --default-network-domain={{ .Values.defaultNetworkDomain }}
             - --leader-elect=true
             - --leader-elect-lease-duration={{ .Values.leaderElection.leaseSeconds }}s

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- if .Values.metrics.enabled }}
 {{- range $component, $ports := dict
   "manager" (dict "metrics" 8080)

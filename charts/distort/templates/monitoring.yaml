@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- $args := dict "root" . "component" "monitoring" }}
 {{- if .Values.metrics.prometheusRule }}
 ---

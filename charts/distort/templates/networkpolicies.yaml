@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- if .Values.networkPolicy.enabled }}
 {{- range $component, $ports := dict "manager" (list "metrics") "csi-controller" (concat (list "metrics" "provisioner" "attacher" "resizer") (ternary (list "snapshotter") list .Values.snapshots.enabled)) }}
 ---

@@ -1,4 +1,4 @@
-{{- /* Absent after `helm upgrade --reuse-values` from a chart that did not have it. */ -}}
+{{- include "distort.defaults" . -}}
 {{- $platform := .Values.platform | default dict }}
 {{- $labels := include "distort.labels" (dict "root" . "component" "platform") }}
 {{- if $platform.openShift }}

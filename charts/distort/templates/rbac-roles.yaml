@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- /* What each program may do, and no more. Reads are cluster-wide where RBAC
        knows nothing narrower; node-policies.yaml narrows what agents and nodes
        write. No component lists secrets. */ -}}

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- if eq .Values.spdk.mode "external" }}
 {{- $args := dict "root" . "component" "spdk" "values" .Values.agent }}
 apiVersion: v1

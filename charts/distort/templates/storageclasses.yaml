@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- range .Values.storageClasses }}
 {{- /* Kubernetes refuses these changes, and Helm would stop with half of the upgrade applied. */}}
 {{- $wanted := dict "parameters" dict "reclaimPolicy" (.reclaimPolicy | default "Delete") "volumeBindingMode" (.volumeBindingMode | default "WaitForFirstConsumer") }}

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- /*
 Once the programs are gone nobody removes the finalizers of what is left: PVCs and
 namespaces would hang. So `helm uninstall` begins with a hook that deletes a

@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- /* Each class is made in the kinds that the cluster has: for volumes, and for groups of them. */ -}}
 {{- range $api := list (list "snapshot" "VolumeSnapshotClass") (list "groupsnapshot" "VolumeGroupSnapshotClass") }}
 {{- $version := printf "%s.storage.k8s.io/v1" (first $api) }}

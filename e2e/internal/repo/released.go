@@ -22,16 +22,27 @@ type Release struct {
 // HasMirrors reports whether the release can replicate and migrate volumes.
 func (r Release) HasMirrors() bool { return !strings.HasPrefix(r.Version, "v0.0.") }
 
-// Released returns the release that EnvRelease names, or the last one.
-func Released(root string) (Release, error) {
-	path := filepath.Join(root, "releases.yaml")
+const releasesFile = "releases.yaml"
+
+// Releases returns the released commits, oldest first.
+func Releases(root string) ([]Release, error) {
+	path := filepath.Join(root, releasesFile)
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return Release{}, fmt.Errorf("find the released commit: %w", err)
+		return nil, fmt.Errorf("find the released commit: %w", err)
 	}
 	var releases []Release
 	if err := yaml.Unmarshal(text, &releases); err != nil {
-		return Release{}, fmt.Errorf("read %s: %w", path, err)
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return releases, nil
+}
+
+// Released returns the release that EnvRelease names, or the last one.
+func Released(root string) (Release, error) {
+	releases, err := Releases(root)
+	if err != nil {
+		return Release{}, err
 	}
 	wanted := strings.ToLower(strings.TrimSpace(os.Getenv(EnvRelease)))
 	for _, r := range slices.Backward(releases) {
@@ -39,5 +50,5 @@ func Released(root string) (Release, error) {
 			return r, nil
 		}
 	}
-	return Release{}, fmt.Errorf("FROM %q: must be the version or the commit of a release in %s: %v", wanted, path, releases)
+	return Release{}, fmt.Errorf("FROM %q: must be the version or the commit of a release in %s: %v", wanted, filepath.Join(root, releasesFile), releases)
 }

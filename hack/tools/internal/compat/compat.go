@@ -7,8 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/distort-io/distort/hack/tools/internal/apigate"
@@ -59,48 +57,4 @@ func (r release) checkGoAPI(ctx context.Context, tree *repo.Tree, g git.Repo, ou
 		problems = append(problems, gate.Check(ctx, m))
 	}
 	return errors.Join(problems...)
-}
-
-// Record writes the recording of each release that has none, from an export of its commit.
-func Record(ctx context.Context, tree *repo.Tree, g git.Repo, out io.Writer) error {
-	all, err := releases(tree)
-	if err != nil {
-		return err
-	}
-	for _, r := range all {
-		if _, err := os.Stat(r.recording(tree)); err == nil {
-			continue
-		}
-		if err := r.record(ctx, g, r.recording(tree)); err != nil {
-			return fmt.Errorf("record %s: %w", r.short(), err)
-		}
-		fmt.Fprintln(out, "wrote", r.recording(tree))
-	}
-	return nil
-}
-
-func (r release) record(ctx context.Context, g git.Repo, file string) error {
-	if err := g.NeedHistory(ctx); err != nil {
-		return err
-	}
-	scratch, err := os.MkdirTemp("", "distort-release-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(scratch)
-	if err := g.Export(ctx, r.Commit, scratch); err != nil {
-		return err
-	}
-	exported, err := repo.Open(scratch)
-	if err != nil {
-		return err
-	}
-	found, err := surface.Read(ctx, exported)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return err
-	}
-	return found.WriteFile(file)
 }

@@ -143,6 +143,10 @@ func TestAdditionsPass(t *testing.T) {
 	if err := Check(t.Context(), tree, g, io.Discard); err != nil {
 		t.Error(err)
 	}
+	recorded, err := os.ReadFile(filepath.Join(tree.Root, releasedValuesDir, "v0.1.0.yaml"))
+	if err != nil || !strings.Contains(string(recorded), "port: 4420") {
+		t.Errorf("the recorded values are not those of the released commit: %v\n%s", err, recorded)
+	}
 }
 
 func TestAnArchiveIsComparedWithTheRecording(t *testing.T) {

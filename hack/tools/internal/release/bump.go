@@ -34,7 +34,7 @@ func Bump(tree *repo.Tree, t Train, part string) (*Edits, error) {
 	if isModule {
 		err = e.bumpModule(tree, m, to)
 	} else {
-		err = e.replace(chartDir+"/Chart.yaml", "version: "+t.Version[1:], "version: "+to[1:])
+		err = e.bumpChart(t.Version, to)
 	}
 	if err != nil {
 		return nil, err
@@ -64,6 +64,14 @@ func (e *Edits) changelog(dir string, change func(string) (string, heading, stri
 		e.set(name, changed, had.line, now)
 	}
 	return nil
+}
+
+// bumpChart raises the version of the chart, and the value that says which version its defaults are from.
+func (e *Edits) bumpChart(from, to string) error {
+	if err := e.replace(chartDir+"/Chart.yaml", "version: "+from[1:], "version: "+to[1:]); err != nil {
+		return err
+	}
+	return e.replace(chartDir+"/values.yaml", "defaultsVersion: "+from, "defaultsVersion: "+to)
 }
 
 // bumpModule follows a module's version to the chart, for its program. The go.mod files

@@ -60,6 +60,7 @@ func TestBumpChangesEveryPlace(t *testing.T) {
 		"chart": {"charts/distort", "patch", []string{
 			"versions.yaml: charts/distort: v0.1.1",
 			"charts/distort/Chart.yaml: version: 0.1.1",
+			"charts/distort/values.yaml: defaultsVersion: v0.1.1",
 			"charts/distort/CHANGELOG.md: ## [Unreleased] 0.1.1",
 		}},
 	} {
@@ -133,6 +134,7 @@ func atFirstVersion(t *testing.T) string {
 	for _, train := range trains {
 		first := strings.NewReplacer(
 			train.Dir+": "+train.Version, train.Dir+": v0.1.0",
+			"defaultsVersion: "+train.Version, "defaultsVersion: v0.1.0",
 			"distort-"+filepath.Base(train.Dir)+", tag: "+train.Version, "distort-"+filepath.Base(train.Dir)+", tag: v0.1.0",
 		)
 		for _, name := range []string{versionsFile, chartDir + "/values.yaml"} {

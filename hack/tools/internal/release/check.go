@@ -136,6 +136,9 @@ func (f facts) checkChart(say func(string, ...any)) {
 	if want := strings.TrimPrefix(f.versions[chartDir], "v"); f.chart.Version != want {
 		say("%s/Chart.yaml: version is %q, %s says %q", chartDir, f.chart.Version, versionsFile, want)
 	}
+	if want := f.versions[chartDir]; f.chart.DefaultsVersion != want {
+		say("%s/values.yaml: defaultsVersion is %q, %s says %q", chartDir, f.chart.DefaultsVersion, versionsFile, want)
+	}
 	if want := strings.TrimPrefix(f.versions[appVersionDir], "v"); f.chart.AppVersion != want {
 		say("%s/Chart.yaml: appVersion is %q, the manager's version is %q", chartDir, f.chart.AppVersion, want)
 	}

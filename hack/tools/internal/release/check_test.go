@@ -28,6 +28,7 @@ func TestCheckNames(t *testing.T) {
 	for name, c := range map[string]struct{ file, from, to, says string }{
 		"version of the chart":     {"charts/distort/Chart.yaml", "version: 0.1.0\n", "version: 0.2.0\n", `Chart.yaml: version is "0.2.0"`},
 		"version of the programs":  {"charts/distort/Chart.yaml", "appVersion: 0.1.0", "appVersion: 0.2.0", `appVersion is "0.2.0"`},
+		"version of the defaults":  {"charts/distort/values.yaml", "defaultsVersion: v0.1.0", "defaultsVersion: v0.0.2", `defaultsVersion is "v0.0.2"`},
 		"tag of an image":          {"charts/distort/values.yaml", "distort-csi, tag: v0.1.0", "distort-csi, tag: v0.2.0", `images.csi.tag is "v0.2.0"`},
 		"name of an image":         {"charts/distort/values.yaml", "distort-io/distort-agent,", "distort-io/agent,", "nothing makes ghcr.io/distort-io/agent"},
 		"version of a module":      {"versions.yaml", "modules/csi: v0.1.0", "modules/csi: v0.2.0", `images.csi.tag is "v0.1.0"`},

@@ -43,7 +43,9 @@ type build struct {
 type chart struct {
 	Version    string `json:"version"`
 	AppVersion string `json:"appVersion"`
-	Images     struct {
+	// DefaultsVersion is the value by which the templates notice the defaults of an older chart.
+	DefaultsVersion string `json:"defaultsVersion"`
+	Images          struct {
 		Manager chartImage `json:"manager"`
 		Agent   chartImage `json:"agent"`
 		CSI     chartImage `json:"csi"`

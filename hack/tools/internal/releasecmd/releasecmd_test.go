@@ -23,7 +23,7 @@ func checkout(t *testing.T) string {
 		"modules/api/CHANGELOG.md":    changes,
 		"charts/distort/CHANGELOG.md": changes,
 		"charts/distort/Chart.yaml":   "version: 0.1.0\nappVersion: 0.1.0\n",
-		"charts/distort/values.yaml":  "{}\n",
+		"charts/distort/values.yaml":  "defaultsVersion: v0.1.0\n",
 		".goreleaser.yaml":            "builds: []\n",
 	} {
 		gittest.Write(t, dir, name, content)

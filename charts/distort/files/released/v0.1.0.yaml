@@ -1,0 +1,379 @@
+# Images are named by an exact tag or by a digest, which wins; `latest` is refused.
+# For spdk.mode external add `spdk`, an image with nvmf_tgt, in the same form: `make images SPDK_DIR=…` builds one.
+images:
+  # distort-manager.
+  manager: {repository: ghcr.io/distort-io/distort-manager, tag: v0.1.0, digest: ""}
+  # distort-agent.
+  agent: {repository: ghcr.io/distort-io/distort-agent, tag: v0.1.0, digest: ""}
+  # distort-csi, as controller and as node plugin.
+  csi: {repository: ghcr.io/distort-io/distort-csi, tag: v0.1.0, digest: ""}
+  # The sidecar that creates and deletes volumes.
+  provisioner: {repository: registry.k8s.io/sig-storage/csi-provisioner, tag: v6.4.1, digest: ""}
+  # The sidecar that attaches and detaches them.
+  attacher: {repository: registry.k8s.io/sig-storage/csi-attacher, tag: v4.13.0, digest: ""}
+  # The sidecar that expands and modifies them.
+  resizer: {repository: registry.k8s.io/sig-storage/csi-resizer, tag: v2.3.1, digest: ""}
+  # The sidecar for snapshots, with snapshots.enabled.
+  snapshotter: {repository: registry.k8s.io/sig-storage/csi-snapshotter, tag: v8.7.0, digest: ""}
+  # The imagePullPolicy of every container.
+  pullPolicy: IfNotPresent
+  # Secrets for pulling, each as {name: NAME}.
+  pullSecrets: []
+
+# The key of the node label, and of the CSI topology segment, that holds a
+# node's network domain.
+topologyKey: topology.storage.distort.io/network-domain
+# The network domain of storage nodes that no StorageNode object describes.
+defaultNetworkDomain: default
+# The network domain of nodes that run pods. When empty, each node's label
+# topologyKey says it, and a node without the label cannot start the driver.
+networkDomain: default
+# What exports a volume whose StorageClass does not say: kernel.
+defaultBackend: kernel
+# Whether node and target prove themselves to each other, for volumes whose StorageClass does not say:
+# required; preferred, wherever both can; or off. It applies to attachments that are made from then on.
+authentication: preferred
+# The folder of the kubelet on every node.
+kubeletDir: /var/lib/kubelet
+
+# OpenTelemetry's standard variables, for every program of DISTORT. Without an
+# endpoint no spans are recorded, and that costs nothing. For example:
+#   OTEL_EXPORTER_OTLP_ENDPOINT: http://collector.observability:4317
+#   OTEL_EXPORTER_OTLP_PROTOCOL: grpc
+#   OTEL_TRACES_SAMPLER: parentbased_traceidratio
+#   OTEL_TRACES_SAMPLER_ARG: "0.1"
+# With networkPolicy.apiServerPorts set, the collector's port must be among them.
+otel: {}
+
+# How long another replica waits for a silent leader before it takes over, for the
+# manager and the sidecars.
+leaderElection:
+  # The duration of the Lease.
+  leaseSeconds: 15
+
+manager:
+  # How many pods run; one leads.
+  replicas: 1
+  # The pods' priority class.
+  priorityClassName: system-cluster-critical
+  resources:
+    # What the container requests.
+    requests: {cpu: 20m, memory: 64Mi}
+    # What the container may use at most.
+    limits: {memory: 256Mi}
+  # The nodes on which the pods may run.
+  nodeSelector: {}
+  # The taints that the pods tolerate.
+  tolerations: []
+  # Further flags of the program.
+  extraArgs: []
+
+agent:
+  # Where agents run: the nodes whose drives may be used.
+  nodeSelector:
+    # The label of storage nodes; set it to null to select them by another.
+    storage.distort.io/storage-node: "true"
+  # The taints that the pods tolerate.
+  tolerations:
+    - operator: Exists
+  # The pods' priority class.
+  priorityClassName: system-node-critical
+  # How a new version replaces the pods. Exports go on without the agent; with type
+  # OnDelete an administrator says, node by node, when its agent is replaced.
+  updateStrategy:
+    # RollingUpdate or OnDelete.
+    type: RollingUpdate
+    # How many nodes are updated at a time.
+    rollingUpdate: {maxUnavailable: 1}
+  # The network interface whose addresses NVMe/TCP targets listen on; when empty,
+  # the node's internal address.
+  tcpInterface: ""
+  # Networks, such as 10.0.0.0/24, outside which NVMe/TCP targets do not listen; when empty, any.
+  tcpCIDRs: []
+  # The network interfaces whose addresses NVMe/RDMA targets listen on; when empty, those of
+  # every active RDMA port.
+  rdmaInterfaces: []
+  # Networks outside which NVMe/RDMA targets do not listen; when empty, any. It keeps virtual
+  # addresses out. A host connects to at most 16 addresses of a volume.
+  rdmaCIDRs: []
+  # The port of NVMe/TCP targets.
+  tcpPort: 4420
+  # The port of NVMe/RDMA targets.
+  rdmaPort: 4421
+  # The port of NVMe/TCP targets with TLS.
+  tlsPort: 4422
+  # The node's folder for its key, which must survive a reboot. Empty: the node does not authenticate.
+  stateDir: /var/lib/distort/state
+  # The node's port for probes, on the loopback address only.
+  healthPort: 9811
+  # The node's port for metrics, when they are enabled.
+  metricsPort: 9813
+  # Further devices for the inventory: /dev/loopN, or stable paths below /dev of virtio and
+  # SATA/SCSI disks or of partitions, such as /dev/disk/by-id/NAME. Every storage node gets the same list and
+  # skips the paths that it does not have.
+  blockDevices: []
+  # Serial numbers that several NVMe drives have, with * for any text. Such drives get serial numbers that are
+  # derived from node, PCI address and namespace. Never add or remove one whose drives have volumes.
+  sharedSerials: []
+  # Serial numbers of drives that are never inventory.
+  denySerials: []
+  # Export datasets of pools through the NFS server that runs on the node. The agent then
+  # runs the node's exportfs and mount, and writes to its /etc/exports.d.
+  nfs: false
+  # The Secrets of the release's namespace that hold keys of encrypted volumes. Agents may
+  # read these, and no others.
+  encryptionSecrets: []
+  # The node's directory for udev rules. The agent installs one there that keeps the node from
+  # activating LVM or md devices inside volumes. Empty installs none, for a read-only /etc.
+  udevRulesDir: /etc/udev/rules.d
+  # Leave the volatile write caches of drives and zvols on. That is faster, and their pods must be
+  # restarted after a storage node has lost power.
+  keepWriteCaches: false
+  # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
+  loadModules: true
+  resources:
+    # What the container requests.
+    requests: {cpu: 20m, memory: 48Mi}
+    # What the container may use at most.
+    limits: {memory: 256Mi}
+  # Further flags of the program.
+  extraArgs: []
+
+# Volumes of backend spdk, on drives that SPDK's nvmf_tgt drives from user space.
+#   none:     there are none.
+#   external: a DaemonSet of images.spdk runs nvmf_tgt wherever there is an agent.
+#   managed:  the agent starts nvmf_tgt, which its image then must have, and ends it with
+#             itself: hosts wait while an agent is replaced.
+# The nodes need free huge pages of 2 MiB, and vfio-pci with an IOMMU, or else
+# uio_pci_generic.
+spdk:
+  # none, external or managed.
+  mode: none
+  # The path of nvmf_tgt in its image.
+  target: /usr/local/bin/nvmf_tgt
+  # The CPUs that it runs on, all of the time unless in interrupt mode.
+  coreMask: "0x1"
+  # MiB of huge pages.
+  memoryMiB: 512
+  # Queues that hosts are expected to have at a node in all: up to 9 for each volume in
+  # use. 512 MiB hold 124, and 1024 MiB hold 764. A target whose memory or buffers would
+  # not do gets no new volumes.
+  queues: 117
+  # Wait for interrupts instead of polling.
+  interruptMode: false
+  # How a new version replaces external targets.
+  updateStrategy:
+    # RollingUpdate or OnDelete.
+    type: OnDelete
+
+csiController:
+  # How many pods run; one leads.
+  replicas: 1
+  # Let a VolumeAttributesClass change compression and rate limits: true, false or auto. It
+  # needs Kubernetes 1.34, csi-provisioner 6 and csi-resizer 2; auto goes by the sidecars' tags,
+  # and is false where a digest names them.
+  volumeAttributesClasses: auto
+  # Names of Secrets that the sidecars may read in any namespace; ["*"] for all. Only a class
+  # with provisioner-secret-name or controller-*-secret-name needs that.
+  secrets: []
+  # The pods' priority class.
+  priorityClassName: system-cluster-critical
+  # Calls that each sidecar makes at a time. The sidecars' own defaults for this and the
+  # rates below cap a cluster at a few volumes a second.
+  workerThreads: 100
+  # Requests a second that each sidecar may send to the API server.
+  kubeAPIQPS: 100
+  # The burst above that rate.
+  kubeAPIBurst: 200
+  # How long a sidecar waits for one call before it retries.
+  timeout: 60s
+  storageCapacity:
+    # Publish the free capacity of each network domain (CSIStorageCapacity), so that
+    # the scheduler sends no pod to where its new volume does not fit. A pod whose
+    # volume binds late then waits until capacity is published.
+    publish: true
+    # How old it may be. It is also renewed after each volume that is created or
+    # refused; nothing is written while it is the same.
+    pollInterval: 15s
+  resources:
+    # What the container requests.
+    requests: {cpu: 20m, memory: 64Mi}
+    # What the container may use at most.
+    limits: {memory: 256Mi}
+  # Resources of each sidecar.
+  sidecarResources:
+    # What the container requests.
+    requests: {cpu: 10m, memory: 32Mi}
+    # What the container may use at most.
+    limits: {memory: 256Mi}
+  # The nodes on which the pods may run.
+  nodeSelector: {}
+  # The taints that the pods tolerate.
+  tolerations: []
+  # Further flags of the program.
+  extraArgs: []
+
+csiNode:
+  # The nodes on which the pods may run.
+  nodeSelector: {}
+  # The taints that the pods tolerate.
+  tolerations:
+    - operator: Exists
+  # A graceful shutdown of the node ends pods of this class last, after those whose
+  # volumes the driver has mounted.
+  priorityClassName: system-node-critical
+  # How a new version replaces the pods. Mounted volumes do not notice.
+  updateStrategy:
+    # RollingUpdate or OnDelete.
+    type: RollingUpdate
+    # How many nodes are updated at a time.
+    rollingUpdate: {maxUnavailable: 1}
+  # The node's port for probes, on the loopback address only.
+  healthPort: 9812
+  # The node's port for metrics, when they are enabled.
+  metricsPort: 9814
+  # How many volumes a node takes; 0 for no limit. Each has an NVMe controller of its
+  # own, with up to 9 queues. The scheduler counts by it, and the driver keeps to it.
+  maxVolumes: 128
+  # Who gives the files of a volume to a pod's fsGroup: Kubelet, by each pod's
+  # fsGroupChangePolicy; or the driver, Always or OnRootMismatch for all pods. kubelet fails on
+  # NFS that squashes root, so empty means Always with agent.nfs, and Kubelet without.
+  fsGroup: ""
+  # A file of the host that exists while it goes down; its folder is mounted
+  # read-only. The driver then has connections to lost targets give up within
+  # seconds, so that the node can unmount and go, and the agent flushes volatile write
+  # caches. When empty, only kubelet's graceful shutdown is noticed.
+  shutdownMarker: /run/nologin
+  # The node's /run. The driver marks its mounts as _netdev in mount/utab, and installs a rule in
+  # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Empty does neither.
+  runDir: /run
+  # Load nvme-tcp, nvme-rdma, dm-crypt, dm-multipath and dm-round-robin at start.
+  loadModules: true
+  resources:
+    # What the container requests.
+    requests: {cpu: 20m, memory: 48Mi}
+    # What the container may use at most.
+    limits: {memory: 256Mi}
+  # Further flags of the program.
+  extraArgs: []
+
+# Prometheus metrics of every component, over plain HTTP. Those of agents and nodes
+# are then served on the node's own addresses.
+metrics:
+  # Serve /metrics.
+  enabled: false
+  # A ServiceMonitor of the Prometheus operator for each component.
+  serviceMonitor:
+    # Create them.
+    enabled: false
+    # How often Prometheus scrapes.
+    interval: 30s
+    # Labels by which a Prometheus finds it.
+    labels: {}
+  # A PrometheusRule of the Prometheus operator with the alerts of files/alerts.yaml.
+  prometheusRule: false
+  # A ConfigMap with the Grafana dashboard of files/dashboard.json, with the label by
+  # which Grafana's sidecar finds it.
+  dashboard: false
+
+# Who may connect to the pods that have a network of their own, manager and CSI
+# controller. Nobody needs to, but Prometheus and the kubelet's probes.
+networkPolicy:
+  # Create the NetworkPolicies.
+  enabled: true
+  # NetworkPolicyPeers that may read metrics; empty: every pod, when metrics are
+  # enabled.
+  metricsFrom: []
+  # When not empty, these pods may connect to nothing but DNS and these TCP ports,
+  # which must be those of the API server's endpoints.
+  apiServerPorts: []
+
+# Rules by which blank drives are claimed as they appear. A rule may have nodeSelector, model (with * for any text),
+# minSize and maxSize, and for the claim layout and labels. The rule {} matches every blank drive.
+autoClaim: []
+
+# Let kubelet mount a volume with its pod's SELinux label, instead of relabelling each file.
+seLinuxMount: false
+
+# Make `kubectl drain` wait while a node has the last current replica of a replicated volume.
+# Each node with such replicas gets an idle pod and a PodDisruptionBudget for that.
+drainGuard: true
+
+# Annotate the nodes that store volumes, so that cluster-autoscaler and Karpenter do not remove them.
+autoscalerGuard: true
+
+# Refuse `helm uninstall` while the release's namespace has volumes or claims on
+# drives, which nobody could delete any more afterwards. Output of `helm template` has no guard.
+uninstallGuard: true
+
+platform:
+  # Let the pods use OpenShift's SecurityContextConstraints privileged and nonroot-v2.
+  openShift: false
+  # Add the ResourceQuota without which GKE refuses pods of the system's priority classes.
+  criticalPodsQuota: false
+
+# StorageClasses to create. Their parameters are in docs/reference/parameters.md.
+storageClasses:
+  - name: distort-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      transport: tcp
+  - name: distort-rdma
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      transport: rdma
+  # Logical volumes of LVM, which can always expand.
+  - name: distort-lvm-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm
+      transport: tcp
+  # Thin ones, with snapshots and clones.
+  - name: distort-lvm-thin-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm-thin
+      transport: tcp
+  # Needs a StorageNode that declares pools.
+  - name: distort-zfs-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      target-backend: zfs
+      transport: tcp
+  # Two replicas on LVM. Needs two storage nodes.
+  - name: distort-replicated-tcp
+    default: false
+    reclaimPolicy: Delete
+    volumeBindingMode: WaitForFirstConsumer
+    mountOptions: []
+    parameters:
+      volume-manager: lvm
+      transport: tcp
+      replicas: "2"
+
+# VolumeSnapshots of volumes of lvm-thin, ZFS and SPDK. The cluster needs the CRDs and the
+# snapshot-controller of external-snapshotter, which are not part of this chart.
+snapshots:
+  # Run csi-snapshotter beside the CSI controller.
+  enabled: false
+  # VolumeSnapshotClasses and VolumeGroupSnapshotClasses to create, if the cluster has
+  # that kind when the chart is installed or upgraded.
+  classes:
+    - name: distort
+      default: false
+      deletionPolicy: Delete
