@@ -95,6 +95,13 @@ tolerations:
 {{- end }}
 {{- end -}}
 
+{{/* client-go gives up its connection to a silent API server after the sum of these times.
+     Its default of 45 s would hold up failovers and fences for that long. */}}
+{{- define "distort.apiServerPings" -}}
+- {name: HTTP2_READ_IDLE_TIMEOUT_SECONDS, value: "5"}
+- {name: HTTP2_PING_TIMEOUT_SECONDS, value: "10"}
+{{- end -}}
+
 {{/* Go collects garbage harder as it nears the container's limit, instead of being killed at it. */}}
 {{- define "distort.memoryLimit" -}}
 - name: GOMEMLIMIT

@@ -111,6 +111,7 @@ spec:
             {{- if .Values.agent.keepWriteCaches }}
             - {name: DISTORT_KEEP_WRITE_CACHES, value: "true"}
             {{- end }}
+            {{- include "distort.apiServerPings" . | nindent 12 }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}

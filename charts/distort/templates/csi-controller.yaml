@@ -48,6 +48,7 @@ spec:
             - {name: SPDK_CORE_MASK, value: {{ .Values.spdk.coreMask | quote }}}
             {{- /* YAML reads a bare off as false. */}}
             - {name: DISTORT_AUTHENTICATION, value: {{ eq (toString .Values.authentication) "false" | ternary "off" (.Values.authentication | default "preferred") | quote }}}
+            {{- include "distort.apiServerPings" . | nindent 12 }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}
@@ -89,6 +90,7 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            {{- include "distort.apiServerPings" . | nindent 12 }}
           {{- include "distort.sidecar" (dict "root" . "port" "provisioner" "number" 8082) | nindent 10 }}
         - name: csi-attacher
           image: {{ include "distort.image" (dict "root" . "name" "attacher") }}
@@ -101,6 +103,8 @@ spec:
             - --worker-threads={{ .Values.csiController.workerThreads }}
             - --kube-api-qps={{ .Values.csiController.kubeAPIQPS }}
             - --kube-api-burst={{ .Values.csiController.kubeAPIBurst }}
+          env:
+            {{- include "distort.apiServerPings" . | nindent 12 }}
           {{- include "distort.sidecar" (dict "root" . "port" "attacher" "number" 8083) | nindent 10 }}
         - name: csi-resizer
           image: {{ include "distort.image" (dict "root" . "name" "resizer") }}
@@ -116,6 +120,8 @@ spec:
             - --feature-gates=VolumeAttributesClass={{ include "distort.attributesClasses" . }}
             # The driver expands volumes in use; no pods need be watched.
             - --handle-volume-inuse-error=false
+          env:
+            {{- include "distort.apiServerPings" . | nindent 12 }}
           {{- include "distort.sidecar" (dict "root" . "port" "resizer" "number" 8084) | nindent 10 }}
         {{- if .Values.snapshots.enabled }}
         - name: csi-snapshotter
@@ -133,6 +139,8 @@ spec:
             - --worker-threads={{ .Values.csiController.workerThreads }}
             - --kube-api-qps={{ .Values.csiController.kubeAPIQPS }}
             - --kube-api-burst={{ .Values.csiController.kubeAPIBurst }}
+          env:
+            {{- include "distort.apiServerPings" . | nindent 12 }}
           {{- include "distort.sidecar" (dict "root" . "port" "snapshotter" "number" 8085) | nindent 10 }}
         {{- end }}
       volumes:

@@ -60,6 +60,7 @@ spec:
             {{- if .Values.csiNode.runDir }}
             - {name: RUN_DIR, value: /host-run}
             {{- end }}
+            {{- include "distort.apiServerPings" . | nindent 12 }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}

@@ -59,6 +59,7 @@ spec:
             {{- if .Values.autoscalerGuard }}
             - {name: DISTORT_ANNOTATE_NODES, value: "true"}
             {{- end }}
+            {{- include "distort.apiServerPings" . | nindent 12 }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}
             {{- end }}

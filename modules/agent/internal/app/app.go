@@ -266,9 +266,13 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 	if err := reporter.SetupWithManager(mgr, uevents.Changed()); err != nil {
 		return fmt.Errorf("set up the reporter: %w", err)
 	}
+	leases, err := report.NewLeaseClient(mgr.GetConfig(), client.Options{Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
+	if err != nil {
+		return err
+	}
 	for _, runnable := range []manager.Runnable{
 		uevents,
-		&report.Heartbeat{Client: mgr.GetClient(), NodeName: o.NodeName, Namespace: o.Namespace},
+		&report.Heartbeat{Client: leases, NodeName: o.NodeName, Namespace: o.Namespace},
 		// The node becomes Ready when the gate opens, not with the next scan.
 		manager.RunnableFunc(func(ctx context.Context) error {
 			select {

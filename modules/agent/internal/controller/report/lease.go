@@ -19,6 +19,7 @@ import (
 // Heartbeat renews the node's Lease. It runs beside the reporter,
 // so that a slow drive does not make the node look dead.
 type Heartbeat struct {
+	// Client should come from NewLeaseClient.
 	Client    client.Client
 	NodeName  string
 	Namespace string // of the Lease: the driver's
@@ -28,8 +29,12 @@ type Heartbeat struct {
 	Now func() time.Time
 }
 
-// retryPeriod is the pause after a renewal that failed.
-const retryPeriod = 3 * time.Second
+const (
+	// renewTimeout bounds one renewal. Two may time out, and the third still begins before the Lease expires.
+	renewTimeout = 10 * time.Second
+	// retryPeriod is the pause after a renewal that failed.
+	retryPeriod = 3 * time.Second
+)
 
 // Start implements manager.Runnable.
 func (h *Heartbeat) Start(ctx context.Context) error {
@@ -55,7 +60,7 @@ func (h *Heartbeat) Start(ctx context.Context) error {
 
 // Renew writes the Lease once: one PATCH, and a POST the first time.
 func (h *Heartbeat) Renew(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, v1alpha1.LeaseRenewSeconds*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, renewTimeout)
 	defer cancel()
 	now := time.Now
 	if h.Now != nil {
