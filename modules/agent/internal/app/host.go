@@ -2,9 +2,7 @@ package app
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -79,11 +77,8 @@ type Host struct {
 // OpenHost returns this machine.
 func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) {
 	run := command.NewExec()
-	if o.LoadModules {
-		loadModules(ctx, run, logger, o.modules())
-	}
 	nvmet := filepath.Join(o.ConfigfsRoot, "nvmet")
-	if err := checkTarget(nvmet); err != nil {
+	if err := prepareTarget(ctx, o, run, logger, nvmet); err != nil {
 		return Host{}, err
 	}
 	namer := &naming.Namer{Node: o.NodeName, Read: naming.ReadLayout}
@@ -169,27 +164,4 @@ func openCaches(o Options, run command.Runner) (*writecache.Caches, error) {
 	}
 	epoch, err := writecache.OpenEpoch(o.StateDir, strings.TrimSpace(string(boot)))
 	return &writecache.Caches{Host: writecache.Linux{Sys: o.SysfsRoot, Dev: o.DevRoot, Zvols: writecache.NewZvols(run)}, Epoch: epoch, Keep: o.KeepWriteCaches}, err
-}
-
-// loadModules loads the target's modules. One that cannot be loaded is no end: a
-// node without RDMA serves TCP, and what is built into the kernel needs none.
-func loadModules(ctx context.Context, run command.Runner, logger logr.Logger, modules []string) {
-	for _, module := range modules {
-		if _, err := run.Run(ctx, command.New("modprobe", "--", module)); err != nil {
-			logger.Info("kernel module was not loaded", "module", module, "reason", err.Error())
-		}
-	}
-}
-
-// checkTarget says what to do when the kernel's target is not there.
-func checkTarget(nvmet string) error {
-	_, err := os.Stat(nvmet)
-	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s does not exist: load the kernel module nvmet (and nvmet-tcp, nvmet-rdma) on the node, or start with --load-modules; configfs must be mounted at %s",
-			nvmet, filepath.Dir(nvmet))
-	}
-	if err != nil {
-		return fmt.Errorf("look for the kernel's target: %w", err)
-	}
-	return nil
 }

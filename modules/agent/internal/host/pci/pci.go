@@ -113,7 +113,7 @@ func bridge(class string) bool { return strings.HasPrefix(strings.TrimSpace(clas
 
 func (b *Bus) loaded(driver string) error {
 	if _, err := b.sys.ReadDir(path.Join("bus/pci/drivers", driver)); err != nil {
-		return fmt.Errorf("%w: %s: load the kernel module %s on the node, or start with --load-modules", ErrNoDriver, driver, driver)
+		return fmt.Errorf("%w: %s: install and load the kernel module %s on the node", ErrNoDriver, driver, driver)
 	}
 	return nil
 }

@@ -60,9 +60,14 @@ func (c *Cluster) checkNodesHave(s subject, what string, has func(*storagev1.CSI
 			lacking = append(lacking, n.Name)
 		}
 	}
-	if len(lacking) > 0 {
-		s.add(Warning, "modules", fmt.Sprintf("its volumes need %s missing on %s", what, strings.Join(lacking, ", ")), installModules)
+	if len(lacking) == 0 {
+		return
 	}
+	fix := "on " + lacking[0] + ", " + installModules(named(c.Nodes, lacking[0]))
+	if len(lacking) > 1 {
+		fix += "; do likewise on the other nodes"
+	}
+	s.add(Warning, "modules", fmt.Sprintf("its volumes need %s missing on %s", what, strings.Join(lacking, ", ")), fix)
 }
 
 func (c *Cluster) serves(target *v1alpha1.RDMAStorageNode, check v1alpha1.ClassCheck) bool {

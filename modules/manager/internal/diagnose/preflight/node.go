@@ -56,7 +56,8 @@ func (c *Cluster) checkPlugin(s subject, node *corev1.Node) {
 		s.add(Failed, folder, "kubelet has not registered the plugin from "+dir, setDir)
 	default:
 		s.pass(folder, "kubelet has registered the plugin from "+dir)
-		checkModules(s, registered)
+		checkModules(s, node, registered)
+		checkHostLVM(s, node)
 		if slices.Contains(features(registered), v1alpha1.FeatureModules) && registered.Annotations[v1alpha1.PublicKeyAnnotation] == "" {
 			s.add(Warning, "authentication", "the kernel lacks CONFIG_NVME_HOST_AUTH, so pods here connect without authentication", withoutAuthentication)
 		}
@@ -90,9 +91,7 @@ func lacksModule(n *storagev1.CSINode, t v1alpha1.Transport) bool {
 
 const withoutAuthentication = "keep the storage network isolated, and use no class that requires authentication; or use another kernel"
 
-const installModules = "install the kernel's modules (on Ubuntu linux-modules-extra), then restart the node's plugin"
-
-func checkModules(s subject, n *storagev1.CSINode) {
+func checkModules(s subject, node *corev1.Node, n *storagev1.CSINode) {
 	var has []string
 	for _, t := range []v1alpha1.Transport{v1alpha1.TransportTCP, v1alpha1.TransportRDMA, v1alpha1.TransportNFS} {
 		if !lacksModule(n, t) {
@@ -103,7 +102,7 @@ func checkModules(s subject, n *storagev1.CSINode) {
 	case !slices.Contains(features(n), v1alpha1.FeatureModules):
 		s.add(Warning, "modules", "the plugin does not report them", "upgrade the node's plugin")
 	case lacksModule(n, v1alpha1.TransportTCP) && lacksModule(n, v1alpha1.TransportRDMA):
-		s.add(Failed, "modules", "the kernel has neither nvme-tcp nor nvme-rdma", installModules)
+		s.add(Failed, "modules", "the kernel has neither nvme-tcp nor nvme-rdma", installModules(node))
 	default:
 		s.pass("modules", strings.Join(has, ", "))
 	}
@@ -123,7 +122,7 @@ func (c *Cluster) checkStorageNode(s subject, node *corev1.Node) {
 	}
 	if n := c.registered(node.Name); n != nil && slices.Contains(features(n), v1alpha1.FeatureNoTarget) && named(c.Targets, node.Name) == nil {
 		s.add(Failed, "target", "the kernel has no module nvmet, so this node can run pods with volumes but cannot store any",
-			installModules+"; if the distribution has none, remove the label storage.distort.io/storage-node")
+			installModules(node)+"; if the distribution has none, remove the label storage.distort.io/storage-node")
 		return
 	}
 	if !c.checkPod(s, "agent", agent) && named(c.Targets, node.Name) == nil {

@@ -86,7 +86,7 @@ func TestEachFaultIsNamedOnceWithWhatToDo(t *testing.T) {
 			}}
 		}, "failed node/a kubelet folder: /var/lib/kubelet does not exist", "kubeletDir"},
 		"an older plugin": {func(c *cluster) { announce(c, "") }, "warning node/a modules", "upgrade"},
-		"no modules":      {func(c *cluster) { announce(c, "modules,nfsv4"); c.Classes = nil }, "failed node/a modules", "linux-modules-extra"},
+		"no modules":      {func(c *cluster) { announce(c, "modules,nfsv4"); c.Classes = nil }, "failed node/a modules", "install the kernel's modules"},
 		"no address":      {func(c *cluster) { c.Targets[0].Spec.Portals, c.Classes = nil, nil }, "failed node/a addresses", "agent.tcpInterface"},
 		"no target": {func(c *cluster) {
 			announce(c, "modules,nvme-tcp,"+v1alpha1.FeatureNoTarget)
