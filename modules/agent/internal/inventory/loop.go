@@ -29,13 +29,13 @@ func (r *Reader) backingFile(dir string) (string, error) {
 	if offset != 0 {
 		return "", refusedError(fmt.Sprintf("starts at offset %d of %s; must start at offset 0", offset, file))
 	}
-	m, err := r.mountOf(file)
+	mounts, err := r.hostMounts()
 	switch {
 	case err != nil:
 		return "", err
 	case strings.HasPrefix(file, "/dev/") && !strings.HasPrefix(file, "/dev/shm/"):
 		return "", refusedError(fmt.Sprintf("is backed by the device %s; must be backed by a regular file", file))
-	case r.isVolume(m):
+	case r.isVolume(mountOf(file, mounts)):
 		return "", refusedError(fmt.Sprintf("is backed by %s, which is on a DISTORT volume; must be backed by a file of the node", file))
 	}
 	return file, nil
@@ -43,15 +43,14 @@ func (r *Reader) backingFile(dir string) (string, error) {
 
 // mountOf returns the mount that holds a file. It goes by the path alone, because a
 // stat hangs on a filesystem whose device does.
-func (r *Reader) mountOf(file string) (mount, error) {
-	all, err := r.hostMounts()
+func mountOf(file string, all []mount) mount {
 	var found mount
 	for _, m := range all {
 		if strings.HasPrefix(file, strings.TrimSuffix(m.point, "/")+"/") && len(m.point) >= len(found.point) {
 			found = m
 		}
 	}
-	return found, err
+	return found
 }
 
 // isVolume reports whether a mount is of a DISTORT volume: a dataset, here or over NFS,

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/moby/sys/mountinfo"
@@ -20,6 +21,12 @@ const (
 	UsedByMount  UseKind = "mount"
 	UsedByHolder UseKind = "holder" // device mapper, md
 	UsedBySwap   UseKind = "swap"
+	// UsedByMultipathd is a holder that multipathd has created. kubectl distort preflight looks for this word.
+	UsedByMultipathd UseKind = "multipathd"
+	// UsedByBindMount and UsedByLoop are how a pod's raw volume shows: kubelet bind mounts the
+	// device node, and attaches a loop device to that mount. Neither opens the device exclusively.
+	UsedByBindMount UseKind = "bind mount"
+	UsedByLoop      UseKind = "loop device"
 	// UsedExclusively: the kernel refuses an exclusive open. It is how a member of a
 	// ZFS pool shows, or a mount in another mount namespace: neither has a holder.
 	UsedExclusively UseKind = "exclusive"
@@ -37,14 +44,18 @@ func (u Use) String() string {
 }
 
 // Uses says what the host does with the block device of this kernel name and
-// with its partitions, by mounts, swap areas and holders. An export through
+// with its partitions, by mounts, swap areas, holders and loop devices. An export through
 // nvmet is not a use in this sense, and neither are DISTORT's logical volumes on a drive.
 func (r *Reader) Uses(device string) ([]Use, error) {
 	names, err := r.family(device)
 	if err != nil {
 		return nil, err
 	}
-	mounts, err := r.mounts(names)
+	mounts, err := r.hostMounts()
+	if err != nil {
+		return nil, err
+	}
+	raw, err := r.rawUses(names, mounts)
 	if err != nil {
 		return nil, err
 	}
@@ -56,14 +67,18 @@ func (r *Reader) Uses(device string) ([]Use, error) {
 	if err != nil {
 		return nil, err
 	}
-	return append(append(mounts, swaps...), holders...), nil
+	return slices.Concat(filesystemMounts(names, mounts), swaps, holders, raw), nil
 }
 
 // UsesNow is Uses and an exclusive open of the device's node, which sees every
-// user that claims the device or a part of it. It opens the device, so it is for
-// the moment before a destructive step and not for a periodic scan.
+// user that claims the device or a part of it. It also asks each loop device what it is attached to.
+// It opens devices, so it is for the moment before a destructive step and not for a periodic scan.
 func (r *Reader) UsesNow(device string) ([]Use, error) {
 	uses, err := r.Uses(device)
+	if err != nil || len(uses) > 0 {
+		return uses, err
+	}
+	uses, err = r.loopsByNumber(device)
 	if err != nil || len(uses) > 0 {
 		return uses, err
 	}
@@ -108,10 +123,9 @@ func (r *Reader) family(device string) ([]member, error) {
 	return out, nil
 }
 
-// mounts looks devices up by number, and by source for filesystems whose number
+// filesystemMounts looks devices up by number, and by source for filesystems whose number
 // is not the device's (btrfs).
-func (r *Reader) mounts(of []member) ([]Use, error) {
-	all, err := r.hostMounts()
+func filesystemMounts(of []member, all []mount) []Use {
 	var out []Use
 	for _, m := range all {
 		for _, d := range of {
@@ -120,7 +134,7 @@ func (r *Reader) mounts(of []member) ([]Use, error) {
 			}
 		}
 	}
-	return out, err
+	return out
 }
 
 func (r *Reader) hostMounts() ([]mount, error) {
@@ -137,15 +151,19 @@ func (r *Reader) hostMounts() ([]mount, error) {
 	}
 	var out []mount
 	for _, m := range all {
-		out = append(out, mount{dev: DevNum{Major: uint32(m.Major), Minor: uint32(m.Minor)}, point: m.Mountpoint, source: m.Source})
+		dev := DevNum{Major: uint32(m.Major), Minor: uint32(m.Minor)}
+		out = append(out, mount{dev: dev, root: m.Root, point: m.Mountpoint, source: m.Source, filesystem: m.FSType})
 	}
 	return out, nil
 }
 
 type mount struct {
-	dev    DevNum
-	point  string
-	source string
+	dev DevNum
+	// root is the path, within its filesystem, of what is mounted.
+	root       string
+	point      string
+	source     string
+	filesystem string
 }
 
 func (r *Reader) swaps(of []member) ([]Use, error) {

@@ -82,6 +82,11 @@ func (m *Manager) allocateAll(ctx context.Context, d inventory.Drive, calls []*l
 	if err != nil {
 		return err
 	}
+	if len(t.entries) == 0 {
+		if err := m.checkUnused(d); err != nil {
+			return err
+		}
+	}
 	parts, err := m.kernel.Partitions(d.Name)
 	if err != nil {
 		return fmt.Errorf("drive %q: %w", d.Serial, err)

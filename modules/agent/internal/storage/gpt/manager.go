@@ -173,12 +173,8 @@ func (w *work) init(ctx context.Context) error {
 	default:
 		return refusal(d, found)
 	}
-	uses, err := m.kernel.UsesNow(d.Name)
-	if err != nil {
-		return fmt.Errorf("drive %q: %w", d.Serial, err)
-	}
-	if len(uses) > 0 {
-		return fmt.Errorf("drive %q: %w: %s", d.Serial, storage.ErrBusy, uses[0])
+	if err := m.checkUnused(d); err != nil {
+		return err
 	}
 	// A map may be left from before the drive was wiped and used by somebody else.
 	stale, err := m.readMap(d, table{})
@@ -196,6 +192,18 @@ func (w *work) init(ctx context.Context) error {
 	}
 	if found := m.prober.Probe(ctx, d); found.Verdict != media.Distort {
 		return fmt.Errorf("after the table was written: %w", refusal(d, found))
+	}
+	return nil
+}
+
+// checkUnused comes before each write to a drive without volumes, which somebody else may have begun to use.
+func (m *Manager) checkUnused(d inventory.Drive) error {
+	uses, err := m.kernel.UsesNow(d.Name)
+	if err != nil {
+		return fmt.Errorf("drive %q: %w", d.Serial, err)
+	}
+	if len(uses) > 0 {
+		return fmt.Errorf("drive %q: %w: %s", d.Serial, storage.ErrBusy, uses[0])
 	}
 	return nil
 }

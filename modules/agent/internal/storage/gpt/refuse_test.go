@@ -83,6 +83,22 @@ func TestDriveInUseIsNotInitialised(t *testing.T) {
 	}
 }
 
+func TestADriveInUseGetsNoFirstVolumeInItsEmptyTable(t *testing.T) {
+	d := gpttest.NewDrive("FAKE0001", 1<<30)
+	m := d.Manager(t)
+	if err := m.Init(t.Context(), d.Inventory()); err != nil {
+		t.Fatal(err)
+	}
+	d.Hold(7)
+	d.Write(1<<20, 4096)
+	if _, err := m.Create(t.Context(), d.Inventory(), gpttest.SpecOf("a", 2)); !errors.Is(err, storage.ErrBusy) {
+		t.Errorf("Create = %v, want ErrBusy", err)
+	}
+	if left := d.Dirty(1<<20, 4096); left != 4096 {
+		t.Errorf("%d of the user's 4096 bytes are left", left)
+	}
+}
+
 func TestRefusalNamesTheDriveAndTheSignature(t *testing.T) {
 	d := gpttest.NewDrive("FAKE0001", 1<<30)
 	d.SetSignatures(gpttest.Signature{Type: "ext4", Offset: 0x438, UUID: "da79f20b-f0c1-465d-b362-ec96a1d509cb", Usage: "filesystem"})

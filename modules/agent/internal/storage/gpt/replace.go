@@ -21,11 +21,8 @@ func (m *Manager) Replace(ctx context.Context, d inventory.Drive, format func() 
 	}
 	return m.onVolume(ctx, d, "", func(ctx context.Context, w *work) error {
 		return w.locked(ctx, func() error {
-			switch uses, err := m.kernel.UsesNow(d.Name); {
-			case err != nil:
-				return fmt.Errorf("drive %q: %w", d.Serial, err)
-			case len(uses) > 0:
-				return fmt.Errorf("drive %q: %w: %s", d.Serial, storage.ErrBusy, uses[0])
+			if err := m.checkUnused(d); err != nil {
+				return err
 			}
 			found := m.prober.Probe(ctx, d)
 			if found.Verdict == media.Distort || lacksOnlyBackup(d, found) {
