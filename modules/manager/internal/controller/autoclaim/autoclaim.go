@@ -24,13 +24,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/cloud"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 )
 
 // Rule selects drives. A drive must match each field that is set.
 type Rule struct {
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// Model is a pattern, in which * stands for any text.
+	// Model is a pattern, in which * stands for any text. A network disk of a cloud matches only its whole model name.
 	Model string `json:"model,omitempty"`
 	// MinSize and MaxSize limit spec.totalCapacity.
 	MinSize resource.Quantity `json:"minSize,omitzero"`
@@ -52,6 +53,9 @@ func Parse(text string) (rules []Rule, _ error) {
 
 // Matches reports whether the rule selects a drive of a node with these labels.
 func (r Rule) Matches(d v1alpha1.NVMeDeviceSpec, node labels.Set) bool {
+	if cloud.IsNetworkDisk(d.Model) && !strings.EqualFold(r.Model, d.Model) {
+		return false
+	}
 	model := regexp.MustCompile("(?i)^" + strings.ReplaceAll(regexp.QuoteMeta(cmp.Or(r.Model, "*")), `\*`, ".*") + "$")
 	return model.MatchString(d.Model) && labels.SelectorFromValidatedSet(r.NodeSelector).Matches(node) &&
 		d.TotalCapacity >= r.MinSize.Value() && (r.MaxSize.IsZero() || d.TotalCapacity <= r.MaxSize.Value())

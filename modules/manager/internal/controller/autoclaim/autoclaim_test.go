@@ -25,3 +25,23 @@ func TestRules(t *testing.T) {
 		t.Errorf("a misspelt field: %v", err)
 	}
 }
+
+func TestANetworkDiskOfACloudMatchesOnlyItsWholeModelName(t *testing.T) {
+	const network, local = "Amazon Elastic Block Store", "Amazon EC2 NVMe Instance Storage"
+	for _, tc := range []struct {
+		pattern, model string
+		want           bool
+	}{
+		{"", network, false},
+		{"*", network, false},
+		{"Amazon*", network, false},
+		{"amazon elastic block store", network, true},
+		{"", local, true},
+		{"Amazon*", local, true},
+	} {
+		rule := autoclaim.Rule{Model: tc.pattern}
+		if got := rule.Matches(v1alpha1.NVMeDeviceSpec{Model: tc.model}, nil); got != tc.want {
+			t.Errorf("model %q matches %q: %v, want %v", tc.pattern, tc.model, got, tc.want)
+		}
+	}
+}

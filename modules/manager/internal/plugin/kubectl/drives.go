@@ -57,10 +57,11 @@ func newClaimDrives(o *options) *cobra.Command {
 		Use:   "claim SERIAL...|--all [--apply]",
 		Short: "Give drives to DISTORT",
 		Long: `Give the named drives to DISTORT, or all that discover lists as Available.
+--all leaves out the network disks of clouds, which may be volumes of another driver.
 With --apply, each gets an NVMeDeviceClaim. Nothing is written to a drive before its first volume.`,
 	}
 	flags, nodes := command.Flags(), nodeFlag(command)
-	every, apply := flags.Bool("all", false, "all available drives"), flags.Bool("apply", false, "create the claims")
+	every, apply := flags.Bool("all", false, "all available drives, except the network disks of clouds"), flags.Bool("apply", false, "create the claims")
 	layout := flags.String("layout", "", "keep the drives for one kind of volume: partition, lvm, lvm-thin or lvol")
 	command.RunE = func(command *cobra.Command, serials []string) error {
 		if *every == (len(serials) > 0) {
@@ -70,9 +71,7 @@ With --apply, each gets an NVMeDeviceClaim. Nothing is written to a drive before
 		for i := 0; i < len(serials) && err == nil; i++ {
 			_, err = drives.Named(all, serials[i], drives.Available, drives.Claimed)
 		}
-		chosen := slices.DeleteFunc(all, func(d drives.Drive) bool {
-			return d.State != drives.Available || !*every && !slices.Contains(serials, d.Serial)
-		})
+		chosen := drives.ToClaim(all, serials)
 		p := newPrinter(command.OutOrStdout())
 		switch {
 		case err != nil:

@@ -16,6 +16,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/cloud"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -38,6 +39,8 @@ type Drive struct {
 	State    string `json:"state"`
 	// Note says why it has that state.
 	Note string `json:"note,omitempty"`
+	// NetworkDisk is set for a network disk of a cloud, which is claimed only when it is named.
+	NetworkDisk bool `json:"networkDisk,omitempty"`
 
 	device *v1alpha1.NVMeDevice
 }
@@ -75,7 +78,7 @@ func describe(device *v1alpha1.NVMeDevice, claim string, duplicate bool) Drive {
 	spec := device.Spec
 	d := Drive{
 		Node: spec.NodeName, Serial: spec.SerialNumber, Location: cmp.Or(spec.BlockDevicePath, spec.PCIAddress), Model: spec.Model, Bytes: spec.TotalCapacity,
-		State: Unusable, device: device,
+		State: Unusable, NetworkDisk: cloud.IsNetworkDisk(spec.Model), device: device,
 	}
 	if spec.NamespaceID != 0 {
 		d.Location += fmt.Sprint("/n", spec.NamespaceID)
@@ -99,7 +102,27 @@ func describe(device *v1alpha1.NVMeDevice, claim string, duplicate bool) Drive {
 	default:
 		d.State = Available
 	}
+	if d.State == Available && d.NetworkDisk {
+		d.Note = strings.TrimSuffix(networkDiskNote+"; "+d.Note, "; ")
+	}
 	return d
+}
+
+const networkDiskNote = "it is a network disk of the cloud and may be another driver's volume, so claim --all and autoClaim leave it out unless it is named"
+
+// ToClaim returns the available drives with these serial numbers. Without any, it returns all available drives but network disks.
+func ToClaim(all []Drive, serials []string) []Drive {
+	var chosen []Drive
+	for _, d := range all {
+		wanted := !d.NetworkDisk
+		if len(serials) > 0 {
+			wanted = slices.Contains(serials, d.Serial)
+		}
+		if wanted && d.State == Available {
+			chosen = append(chosen, d)
+		}
+	}
+	return chosen
 }
 
 // Named returns the drive with a serial number, which must be in one of the states.
