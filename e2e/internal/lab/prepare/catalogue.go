@@ -51,7 +51,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		kernelStep(), tlshdStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
 		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
-		onDemand(releasedStep()),
+		onDemand(releasedStep()), onDemand(multipathStep()),
 		onDemand(imageDiskStep(StepUpgradeDisk, "disk with the released images too", StepBaseImages, StepProduct, StepReleased)),
 		onDemand(packagesStep("compiler", "compiler of kernel modules", compilerPackages)), onDemand(zfsStep()), onDemand(counterStep()),
 		onDemand(helm4.asStep()), onDemand(golangci.asStep()), onDemand(unpackedStep("promtool", "prometheus", "promtool")),

@@ -37,7 +37,7 @@ func (r *Reader) holders(of []member) ([]Use, error) {
 		}
 		for _, e := range entries {
 			if r.foreignHolder(d, e.Name()) {
-				out = append(out, Use{d.name, UsedByHolder, "by " + e.Name()})
+				out = append(out, r.useByHolder(d, e.Name()))
 			}
 		}
 	}

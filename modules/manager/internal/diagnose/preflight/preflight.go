@@ -87,6 +87,7 @@ func Check(c *Cluster) Report {
 		if installed {
 			c.checkPlugin(s, node)
 			c.checkStorageNode(s, node)
+			c.checkMultipathd(s, node.Name)
 		}
 	}
 	for i := range c.Classes {
