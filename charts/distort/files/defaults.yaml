@@ -297,7 +297,8 @@ networkPolicy:
   apiServerPorts: []
 
 # Rules by which blank drives are claimed as they appear. A rule may have nodeSelector, model (with * for any text),
-# minSize and maxSize, and for the claim layout and labels. The rule {} matches every blank drive.
+# minSize and maxSize, and for the claim layout and labels. The rule {} matches every blank drive,
+# except the network disks of clouds, which match only their whole model name.
 autoClaim: []
 
 # Let kubelet mount a volume with its pod's SELinux label, instead of relabelling each file.
