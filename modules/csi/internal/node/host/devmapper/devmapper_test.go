@@ -75,10 +75,17 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	}
 	d = load(devmapper.Table{Target: devmapper.Multipath, Backing: second, Size: size})
 	released()
-	failPath(d)
 	must(t, m.Suspend(name))
 	if was, err := m.Resume(name); !was || err != nil {
 		t.Errorf("it was not suspended: %v", err)
+	}
+	failPath(d)
+	must(t, m.Suspend(name))
+	if !want(d.Table, true, devmapper.Paths).Parked {
+		t.Error("a device without a path was suspended, and is not parked")
+	}
+	if was, err := m.Resume(name); was || err != nil {
+		t.Errorf("a parked device counts as suspended: %v", err)
 	}
 	want(d.Table, true, devmapper.Paths)
 	park(d)

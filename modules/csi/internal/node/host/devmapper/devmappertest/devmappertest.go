@@ -165,7 +165,10 @@ func (*Mapper) Activity(blockdev.Number) (devmapper.Activity, error) {
 
 // Suspend implements devmapper.Mapper.
 func (m *Mapper) Suspend(name string) error {
-	return m.change("suspend", name, func(d *devmapper.Device) { d.Suspended = true })
+	return m.change("suspend", name, func(d *devmapper.Device) {
+		d.Parked = d.FailedPaths == devmapper.Paths
+		d.Suspended = !d.Parked
+	})
 }
 
 // Park implements devmapper.Mapper.
