@@ -72,12 +72,14 @@ type mounted struct {
 	options        []string
 }
 
-// stagedAt finds the staging mount of a subsystem's only namespace.
+// stagedAt finds the staging mount of a subsystem's only namespace, on whichever device above that.
 func stagedAt(t *testing.T, host *guestexec.Client, nqn string) mounted {
 	t.Helper()
 	const script = `for s in /sys/class/nvme-subsystem/*; do
 	[ "$(cat $s/subsysnqn)" = "$0" ] || continue
-	for n in $s/nvme*n*/holders/*; do findmnt --noheadings --output TARGET,OPTIONS --source /dev/$(basename $n) | grep globalmount | sed "s,^,$(basename $n) ,"; done
+	for n in $(lsblk --noheadings --list --output KNAME /dev/$(basename $s/nvme*n*) | sort -u); do
+		findmnt --noheadings --output TARGET,OPTIONS --source /dev/$n | grep globalmount | sed "s,^,$n ,"
+	done
 done; true`
 	out, err := host.Output(t.Context(), "sh", "-c", script, nqn)
 	suite.Must(t, err)
@@ -118,7 +120,11 @@ func health(t *testing.T, l *lab.Lab, f *flow.Flow) {
 	says()
 	_, err := host.Pipe(t.Context(), strings.NewReader("lab"), "tee", filepath.Join("/sys/fs/ext4", stagedAt(t, host, nqn).device, "trigger_fs_error"))
 	suite.Must(t, err)
-	says(csi.VolumeHealthErrorType_DEGRADED.String() + " FilesystemErrors")
+	want := []string{csi.VolumeHealthErrorType_DEGRADED.String() + " FilesystemErrors"}
+	if slices.Contains(stagedAt(t, host, nqn).options, "emergency_ro") { // Linux 6.12 does not show that it refuses writes
+		want = slices.Insert(want, 0, csi.VolumeHealthErrorType_DEGRADED.String()+" ReadOnlyFilesystem")
+	}
+	says(want...)
 	_, err = host.Pipe(t.Context(), strings.NewReader("1"), "tee", controllerOf(t, host, nqn)+"/delete_controller")
 	suite.Must(t, err)
 	says(csi.VolumeHealthErrorType_INACCESSIBLE.String() + " NotConnected")
