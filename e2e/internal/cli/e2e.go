@@ -72,6 +72,10 @@ func (e *e2e) run(flags []string) error {
 		return err
 	}
 	tests = slices.DeleteFunc(tests, func(t suite.Test) bool { return e.lab != "" && e.labOf(t) != e.lab })
+	if len(e.suites) == 0 && !prepare.HasZFS() {
+		fmt.Fprintln(e.cmd.OutOrStdout(), "e2e           leaving out the suites that need ZFS, which the lab does not build for this kernel")
+		tests = slices.DeleteFunc(tests, suite.Test.NeedsZFS)
+	}
 
 	labDir, err := cache.LabDir()
 	if err != nil {

@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
-// EnvBackends names the backends that scenarios run for; all of them when it is empty.
+// EnvBackends names the backends that scenarios run for; all that the guests' kernel can have when it is empty.
 const EnvBackends = "DISTORT_BACKENDS"
 
 // Backend is one way in which DISTORT stores a volume.
@@ -62,5 +64,8 @@ func Backends() ([]Backend, error) {
 			return nil, fmt.Errorf("BACKENDS has %q: each must be one of %s", name, strings.Join(names, ", "))
 		}
 	}
-	return slices.DeleteFunc(all, func(b Backend) bool { return len(wanted) > 0 && !slices.Contains(wanted, b.Name) }), nil
+	if len(wanted) == 0 {
+		return slices.DeleteFunc(all, func(b Backend) bool { return b.OnPool && !prepare.HasZFS() }), nil
+	}
+	return slices.DeleteFunc(all, func(b Backend) bool { return !slices.Contains(wanted, b.Name) }), nil
 }

@@ -22,13 +22,18 @@ var steps = map[string][]string{
 	"walk":    {prepare.StepZFS},
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
 	"deadnode/TestPostgreSQLKeepsEveryCommit":                        {prepare.StepPostgres},
-	withSystemd.String():         {prepare.StepPostgres, prepare.StepSystemd},
-	"speed/TestReplicatedAtRest": {prepare.StepReleased},
-	"replication/TestPostgreSQL": {prepare.StepPostgres},
+	withSystemd.String():                                             {prepare.StepPostgres, prepare.StepSystemd},
+	"speed/TestReplicatedAtRest":                                     {prepare.StepReleased},
+	"alignment/TestQEMUWritesToAReplicatedVolume":                    {prepare.StepQEMU},
+	"alignment/TestAVolumeThatWasStagedWithoutAGuardAsksForARestart": {prepare.StepReleased},
+	"replication/TestPostgreSQL":                                     {prepare.StepPostgres},
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
 var ofScenarios = []string{"deadnode", "outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication", "maintenance"}
+
+// NeedsZFS reports whether the test needs a pool, whichever backends are chosen.
+func (t Test) NeedsZFS() bool { return slices.Contains(steps[t.Suite], prepare.StepZFS) }
 
 // Prepare makes what the tests need. It is done before the lab runs, whose guests it would starve.
 func Prepare(ctx context.Context, progress io.Writer, tests []Test) error {

@@ -2,8 +2,6 @@ package prepare
 
 import (
 	"context"
-	"path/filepath"
-	"strings"
 
 	"github.com/distort-io/distort/e2e/internal/lab/prepare/oci"
 )
@@ -14,15 +12,13 @@ var applications = []string{"fio", "sqlite3"}
 // applicationEntries are those programs and their libraries.
 func applicationEntries(ctx context.Context, w *Workshop) (entries []oci.Entry, err error) {
 	for _, name := range applications {
-		libraries, err := w.Run.Output(ctx, "ldd", "/usr/bin/"+name)
+		libraries, err := hostLibraries(ctx, w, "/usr/bin/"+name)
 		if err != nil {
 			return nil, err
 		}
 		entries = append(entries, oci.Entry{Path: "/bin/" + name, Source: "/usr/bin/" + name})
-		for _, word := range strings.Fields(libraries) {
-			if filepath.IsAbs(word) {
-				entries = append(entries, oci.Entry{Path: word, Source: word})
-			}
+		for _, library := range libraries {
+			entries = append(entries, oci.Entry{Path: library, Source: library})
 		}
 	}
 	return entries, nil

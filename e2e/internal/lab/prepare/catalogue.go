@@ -34,6 +34,7 @@ const (
 	StepCounter        = "counter"
 	StepApplications   = "applications"
 	StepPostgres       = "postgres"
+	StepQEMU           = "qemu"
 	StepVelero         = "velero"
 	StepVeleroImage    = "velero-image"
 	StepS3             = "s3"
@@ -60,7 +61,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		packagesStep(StepApplications, "fio and SQLite", applications),
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
-		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()),
+		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()), onDemand(qemuStep()),
 		onDemand(systemdStep()), onDemand(postgresStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }

@@ -39,6 +39,12 @@ func unpackWithDepends(ctx context.Context, w *Workshop, root, suite, name strin
 	return err
 }
 
+// hostLibraries lists the libraries of a program of the host, and their loader.
+func hostLibraries(ctx context.Context, w *Workshop, program string) ([]string, error) {
+	list, err := w.Run.Output(ctx, "ldd", program)
+	return slices.DeleteFunc(strings.Fields(list), func(word string) bool { return !filepath.IsAbs(word) }), err
+}
+
 // librariesOf lists the libraries below root that a loader takes for a program.
 func librariesOf(ctx context.Context, w *Workshop, root, loader, program string) ([]string, error) {
 	libraries := filepath.Join(root, libraryDir)

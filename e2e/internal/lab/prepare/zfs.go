@@ -38,13 +38,15 @@ func zfsStep() Step {
 	}
 }
 
-func buildZFS(ctx context.Context, w *Workshop, dir string) error {
+// HasZFS reports whether the lab can build ZFS for the chosen kernel.
+func HasZFS() bool {
 	kernel, err := chosenKernel()
-	if err != nil {
-		return err
-	}
-	if kernel.suite != kernelSuite {
-		return fmt.Errorf("KERNEL %q: the lab builds ZFS only for %s; choose backends on drives, such as BACKENDS=partition,lvm-thin", os.Getenv(EnvKernel), defaultKernel)
+	return err == nil && kernel.suite == kernelSuite
+}
+
+func buildZFS(ctx context.Context, w *Workshop, dir string) error {
+	if !HasZFS() {
+		return fmt.Errorf("KERNEL %q: the lab builds ZFS only for %s; choose suites and backends that need no pool", os.Getenv(EnvKernel), defaultKernel)
 	}
 	_, version, err := kernelModules(w)
 	if err != nil {
