@@ -133,6 +133,9 @@ type StageFailure struct {
 	Message string `json:"message"`
 	// Time is when the node noticed it.
 	Time metav1.Time `json:"time"`
+	// StillWorks is set if the pods have not lost the volume, but are at risk until they are restarted.
+	// +optional
+	StillWorks bool `json:"stillWorks,omitempty"`
 }
 
 // NVMeVolumeAttachmentStatus is written by distort-agent, but for the fields that name another

@@ -441,6 +441,10 @@ spec:
                     description: Message is the cause.
                     maxLength: 512
                     type: string
+                  stillWorks:
+                    description: StillWorks is set if the pods have not lost the volume,
+                      but are at risk until they are restarted.
+                    type: boolean
                   time:
                     description: Time is when the node noticed it.
                     format: date-time

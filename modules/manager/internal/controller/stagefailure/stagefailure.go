@@ -1,5 +1,5 @@
-// Package stagefailure tells the owner of a claim that its pods have lost the volume. The node that
-// notices it may write only to its own attachment, or to a mirror that it holds.
+// Package stagefailure tells the owner of a claim that its pods have lost the volume, or need a restart.
+// The node that notices it may write only to its own attachment, or to a mirror that it holds.
 package stagefailure
 
 import (
@@ -21,8 +21,12 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
 
-// Reason is that of the event.
-const Reason = "VolumeFailedOnNode"
+// The reasons of the events.
+const (
+	Reason = "VolumeFailedOnNode"
+	// ReasonRestartNeeded is for a volume that still works.
+	ReasonRestartNeeded = "PodRestartNeeded"
+)
 
 // Reconciler records an event on the claim for each status.lastStageFailure.
 type Reconciler struct {
@@ -77,10 +81,16 @@ func (r *Reconciler) report(ctx context.Context, key client.ObjectKey, o client.
 		return client.IgnoreNotFound(err)
 	}
 	claims, err := r.Bindings.Claims(ctx, volume)
+	noticed := failure.Time.UTC().Format("2006-01-02 15:04:05 MST")
 	for _, claim := range claims {
+		if failure.StillWorks {
+			r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, ReasonRestartNeeded, "Monitor",
+				"The pods on node %s that started before %s need a restart: %s", node, noticed, failure.Message)
+			continue
+		}
 		r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, Reason, "Monitor",
 			"The volume stopped working on node %s at %s: %s. Delete the pods there that started before then; their replacements get a working volume",
-			node, failure.Time.UTC().Format("2006-01-02 15:04:05 MST"), failure.Message)
+			node, noticed, failure.Message)
 	}
 	return err
 }
