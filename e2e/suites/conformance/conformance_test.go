@@ -86,6 +86,15 @@ func TestDeviceMapper(t *testing.T) {
 	})
 }
 
+// TestGuard builds the guard against buffers that are not aligned, also on a kernel that needs none.
+func TestGuard(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--all", "--", "loop", "dm-multipath", "dm-round-robin", "raid0")
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "csi", Package: "./internal/node/stack/guard", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_DEVMAPPER=1"},
+	})
+}
+
 // TestKeyring adds and removes keys for TLS.
 func TestKeyring(t *testing.T) {
 	const name = "TestKeyringsHoldExactlyWhatIsWanted"

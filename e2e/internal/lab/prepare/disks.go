@@ -32,7 +32,7 @@ var guestModules = []string{
 	"nfsd", "nfsv4",
 	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
 	"rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
-	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "dm-multipath", "dm-round-robin", "dm-mirror", "brd", "raid1",
+	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "dm-multipath", "dm-round-robin", "dm-mirror", "brd", "raid0", "raid1",
 	"sd_mod", "scsi_debug",
 	"dm-crypt", "xts", "tls", "gcm", "ccm", "chacha20poly1305",
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",

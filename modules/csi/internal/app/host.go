@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsstat"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
@@ -25,6 +26,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
@@ -39,6 +41,9 @@ type Host struct {
 	Records     stack.Records
 	Crypt       luks.Host
 	Mapper      devmapper.Mapper
+	// NeedsGuard is guard.Needed, and Arrays are what a guard is made of. Both may be nil.
+	NeedsGuard func() (bool, error)
+	Arrays     mdarray.Arrays
 	// Disks may be nil. The node then uses no replicated volumes.
 	Disks mirror.Disks
 	// Quiesce may be nil. The node then flushes nothing for snapshots.
@@ -88,6 +93,8 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Crypt:       luks.Linux{Sys: "/sys", Dev: "/dev", Mapper: mapper},
 		Keyring:     nodekey.KernelKeyring{},
 		Mapper:      mapper,
+		NeedsGuard:  func() (bool, error) { return guard.Needed(mapper) },
+		Arrays:      mdarray.Linux{Sys: "/sys", Dev: "/dev"},
 		Quiesce:     quiesce.Linux{Mapper: mapper},
 		Trim:        trim.Linux{},
 		Limits:      cgroup.Sys("/sys"),

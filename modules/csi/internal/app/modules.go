@@ -26,12 +26,15 @@ const moduleTimeout = 30 * time.Second
 // missing says so.
 func loadModules(ctx context.Context, runner command.Runner, log logr.Logger) {
 	for _, module := range fabricModules {
-		ctx, cancel := context.WithTimeout(ctx, moduleTimeout)
-		_, err := runner.Run(ctx, "modprobe", "--", module)
-		cancel()
-		if err != nil {
-			log.Error(err, "kernel module is not loaded", "module", module)
-		}
+		loadModule(ctx, runner, module, log)
+	}
+}
+
+func loadModule(ctx context.Context, runner command.Runner, module string, log logr.Logger) {
+	ctx, cancel := context.WithTimeout(ctx, moduleTimeout)
+	defer cancel()
+	if _, err := runner.Run(ctx, "modprobe", "--", module); err != nil {
+		log.Error(err, "kernel module is not loaded", "module", module)
 	}
 }
 

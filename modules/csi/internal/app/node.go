@@ -75,6 +75,10 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH")
 	}
 	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)
+	var guards guarding
+	if mapper {
+		guards = prepareGuards(ctx, o, host, log)
+	}
 	var mirrors mirror.Options
 	alarm := monitor.NewAlarm()
 	if mapper && host.Disks != nil && host.HasModule(ctx, devmapper.MirrorModule) {
@@ -99,7 +103,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
 		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
-		Quiesce: host.Quiesce, StableWrites: host.StableWrites,
+		Quiesce: host.Quiesce, StableWrites: host.StableWrites, NeedsGuard: guards.needed, Arrays: guards.arrays,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
 	if err != nil {

@@ -1,8 +1,10 @@
 package node_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/netip"
 	"os"
@@ -19,12 +21,14 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node"
 	attachmentapi "github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce/formatoncetest"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper/devmappertest"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem/filesystemtest"
@@ -33,6 +37,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop/looptest"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks/lukstest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray/mdarraytest"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
@@ -64,14 +70,17 @@ type host struct {
 	crypt   lukstest.Host
 	mapper  devmappertest.Mapper
 	// noQueue stages as earlier releases do, and as a kernel without dm-multipath does.
-	noQueue  bool
-	api      api
-	marked   marked
-	keys     link.Keys
-	recorder *formatoncetest.Recorder
-	records  *records
-	dir      string
-	fsGroup  fsgroup.Policy
+	noQueue bool
+	arrays  mdarraytest.Arrays
+	// needsGuard is set for a kernel that does not check the alignment of buffers, and noArrays for one without md.
+	needsGuard, noArrays bool
+	api                  api
+	marked               marked
+	keys                 link.Keys
+	recorder             *formatoncetest.Recorder
+	records              *records
+	dir                  string
+	fsGroup              fsgroup.Policy
 
 	mu sync.Mutex
 	// ops are the effects so far. When killOp has come killAt times, it and all
@@ -125,7 +134,7 @@ func newHost(t *testing.T) *host {
 	})
 	h.records = &records{Store: staging.New(filepath.Join(h.dir, "staged")), fault: h.effect}
 	h.kernel.Fault, h.fs.Fault, h.loops.Fault, h.recorder.Fault = h.effect, h.effect, h.effect, h.effect
-	h.mapper.Fault = h.effect
+	h.mapper.Fault, h.arrays.Fault = h.effect, h.effect
 	h.mapper.InUse = func(n blockdev.Number) bool {
 		mappings, _ := h.crypt.List("")
 		return slices.ContainsFunc(h.fs.Mounts(), func(m filesystem.Mount) bool { return m.Number == n }) ||
@@ -139,13 +148,26 @@ func newHost(t *testing.T) *host {
 	return h
 }
 
-// mediumOf names what a namespace holds, or the one below a queue.
+// mediumOf names what a namespace holds, or the one below a device of the device mapper.
 func (h *host) mediumOf(path string) string {
-	if d, found := h.mapper.Resolve(path); found {
-		path = h.kernel.PathOf(d.Backing)
+	d, found := h.mapper.Resolve(path)
+	if !found {
+		nqn, _, _ := h.kernel.Resolve(path)
+		return nqn
 	}
-	nqn, _, _ := h.kernel.Resolve(path)
-	return nqn
+	below := cmp.Or(d.AlsoFlushes, d.Backing) // the fork of a guard leads to the same data by both ways
+	if next, found := h.deviceOf(below); found {
+		return h.mediumOf(next.Path)
+	}
+	if _, medium, found := h.crypt.Resolve(fmt.Sprint("/dev/dm-", below.Minor)); found && below.Major == d.Number.Major {
+		return plainOf(medium)
+	}
+	return h.mediumOf(h.kernel.PathOf(below))
+}
+
+func (h *host) deviceOf(n blockdev.Number) (devmapper.Device, bool) {
+	d, found := h.mapper.Resolve(fmt.Sprint("/dev/dm-", n.Minor))
+	return d, found && d.Number == n
 }
 
 // api is what the control plane says of the attachment, and has been told.
@@ -165,8 +187,8 @@ func (a *api) AcceptLoss(_ context.Context, _ formatonce.AttachmentRef, cache st
 	return a.err
 }
 
-func (a *api) ReportFailure(_ context.Context, _ formatonce.AttachmentRef, message string) error {
-	a.failures = append(a.failures, message)
+func (a *api) ReportFailure(_ context.Context, _ formatonce.AttachmentRef, failure v1alpha1.StageFailure) error {
+	a.failures = append(a.failures, failure.Message)
 	return a.err
 }
 
@@ -257,7 +279,12 @@ func (h *host) device() initiator.Device {
 // stacks are those of a new process of the driver on this host.
 func (h *host) stacks() *stack.Host {
 	h.t.Helper()
+	var arrays mdarray.Arrays
+	if !h.noArrays {
+		arrays = &h.arrays
+	}
 	s, err := stack.NewHost(stack.Options{
+		NeedsGuard: h.needsGuard, Arrays: arrays,
 		NodeID: nodeID, Initiator: h.initiator(), Mapper: &h.mapper, Crypt: &h.crypt, Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops,
 		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, Keys: h.keys, Queue: !h.noQueue,
 		Patience: time.Minute, Now: func() time.Time { return noon.Add(h.elapsed) },
@@ -413,6 +440,9 @@ func (h *host) wantNothing() {
 	}
 	if d, err := h.mapper.List(""); len(d) != 0 || err != nil {
 		h.t.Errorf("devices left: %v, %v", d, err)
+	}
+	if arrays := h.arrays.All(); len(arrays) != 0 {
+		h.t.Errorf("arrays left: %v", arrays)
 	}
 	if _, found, err := h.records.Load(volumeID(uid)); found || err != nil {
 		h.t.Errorf("staging record left: %t, %v", found, err)

@@ -73,8 +73,7 @@ func (c Client) AcceptLoss(ctx context.Context, ref formatonce.AttachmentRef, ca
 }
 
 // ReportFailure implements link.Attachments.
-func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, message string) error {
-	failure := v1alpha1.StageFailure{Message: clip(message), Time: metav1.Now()}
+func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, failure v1alpha1.StageFailure) error {
 	return patchStatus(ctx, c.Client, ref, map[string]any{"lastStageFailure": failure})
 }
 

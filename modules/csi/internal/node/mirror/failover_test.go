@@ -235,7 +235,7 @@ func TestAVolumeThatWasClosedInOrderReportsNoFailure(t *testing.T) {
 			if m.mu.Unlock(); closed {
 				err = m.plugin.mirrors.Close(m.t.Context(), volumeHandle)
 			}
-			err = errors.Join(err, m.plugin.mirrors.ReportFailure(m.t.Context(), volumeHandle, m.plugin.holder, "it was disconnected"))
+			err = errors.Join(err, m.plugin.mirrors.ReportFailure(m.t.Context(), volumeHandle, m.plugin.holder, v1alpha1.StageFailure{Message: "it was disconnected"}))
 			m.mu.Lock()
 			got := m.object.Status.LastStageFailure
 			m.expect(err == nil && (got == nil) == closed, "closed is %t, and the failure is %+v, %v", closed, got, err)

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
@@ -76,13 +74,13 @@ func (m *Mirrors) Idle() bool {
 
 // ReportFailure has an event on the claim say why a stack has failed. A former holder reports nothing,
 // nor does one that has closed the volume in order.
-func (m *Mirrors) ReportFailure(ctx context.Context, h handle.Handle, holder, message string) error {
+func (m *Mirrors) ReportFailure(ctx context.Context, h handle.Handle, holder string, failure v1alpha1.StageFailure) error {
 	return retryConflicts(func() error {
 		o, err := m.Objects.Get(ctx, h)
 		if err != nil || !m.heldBy(o, holder) || !o.Status.Open {
 			return err
 		}
-		o.Status.LastStageFailure = &v1alpha1.StageFailure{Message: clip(message, v1alpha1.MaxStageFailure), Time: metav1.Now()}
+		o.Status.LastStageFailure = &failure
 		return m.Objects.Update(ctx, o)
 	})
 }

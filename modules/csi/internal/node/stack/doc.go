@@ -1,7 +1,7 @@
 // Package stack keeps a staged volume as layers, each on top of the one before:
 //
-//	link → crypt → files or raw
-//	mirrored, over a link for each replica → crypt → files or raw
+//	link → crypt → guard → files or raw
+//	mirrored, over a link for each replica → crypt → guard → files or raw
 //	files, for NFS
 //
 // Each layer is a package below this one. It observes itself, comes up, expands and goes down. Stage, publish,

@@ -13,6 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
@@ -65,6 +66,10 @@ type Options struct {
 	Mirrors mirror.Options
 	// Queue gives volumes that are staged from now on a queue.
 	Queue bool
+	// NeedsGuard is what guard.Needed has found.
+	NeedsGuard bool
+	// Arrays may be nil. Volumes then get no guard.
+	Arrays mdarray.Arrays
 
 	// Patience is how long storage may take to answer before it counts as away; 0 means 10 s.
 	Patience time.Duration
@@ -91,6 +96,8 @@ type Host struct {
 	recent mounts.Shared
 	// marking keeps an older list of mounts from being written over a newer one.
 	marking sync.Mutex
+	// reportedUnguarded has, by volume ID, the attachment whose missing guard was reported.
+	reportedUnguarded sync.Map
 }
 
 // NewHost returns a host, or what is missing in the options.

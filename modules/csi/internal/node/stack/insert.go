@@ -21,7 +21,11 @@ func (s *Stack) insertMirror(ctx context.Context, st *layer.State) error {
 	if s.replicated || s.dataset || !s.staged() || st.Away != nil || st.Failure != "" {
 		return nil //nolint:nilerr // a connection that is away is repaired first
 	}
-	err := s.mirrors.Insert(ctx, s.Handle(), s.record.AttachmentID, patient(s.record.Params), st.Queue.Name)
+	front := st.Queue.Name
+	if s.lacksGuard(st) && s.Arrays != nil {
+		front = "" // with a mirror, a pod could crash the node; so the mirror waits for a restart, which brings the guard
+	}
+	err := s.mirrors.Insert(ctx, s.Handle(), s.record.AttachmentID, patient(s.record.Params), front)
 	if s.underMirror(s.record).Mirrored {
 		err = errors.Join(err, s.save(s.record))
 	}

@@ -44,6 +44,9 @@ func (s *Stack) Expand(ctx context.Context, path string, atLeast, limit int64) (
 		err = s.crypt().Expand(ctx, st, atLeast)
 	}
 	if err == nil {
+		err = s.guard().Expand(ctx, st, atLeast)
+	}
+	if err == nil {
 		err = s.mounts().CheckShows(st, m)
 	}
 	if err != nil {
@@ -105,5 +108,8 @@ func (s *Stack) Health(ctx context.Context, stagingPath, targetPath string) ([]l
 		}
 	}
 	s.ask(ctx, st, false)
+	if s.lacksGuard(st) {
+		st.Find(false, "Unguarded", "%s", s.unguardedAdvice())
+	}
 	return st.Findings, nil
 }

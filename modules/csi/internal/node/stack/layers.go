@@ -5,6 +5,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/crypt"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/mirrored"
@@ -35,7 +36,7 @@ func (s *Stack) upper() []layer.Layer {
 	if s.dataset {
 		return []layer.Layer{s.top()}
 	}
-	return []layer.Layer{s.crypt(), s.top()}
+	return []layer.Layer{s.crypt(), s.guard(), s.top()}
 }
 
 func (s *Stack) top() layer.Top {
@@ -75,11 +76,18 @@ func (s *Stack) mirrored() mirrored.Layer {
 
 func (s *Stack) crypt() crypt.Layer {
 	return crypt.Layer{
-		Volume: s.Volume, Request: s.request, LUKS: s.luks, Prober: s.Filesystems, Recorder: s.Recorder, Link: s.link(), Log: s.Log,
-		Job: func(ctx context.Context, work func(context.Context) error) error {
-			return s.jobs.Join(ctx, s.job(), work)
-		},
+		Volume: s.Volume, Request: s.request, LUKS: s.luks, Prober: s.Filesystems, Recorder: s.Recorder, Link: s.link(), Log: s.Log, Job: s.joinJob,
 	}
+}
+
+func (s *Stack) guard() guard.Layer {
+	return guard.Layer{Host: s.guards(), Volume: s.Volume, Wanted: s.wantsGuard, Job: s.joinJob}
+}
+
+func (h *Host) guards() guard.Host { return guard.Host{Mapper: h.Mapper, Arrays: h.Arrays} }
+
+func (s *Stack) joinJob(ctx context.Context, work func(context.Context) error) error {
+	return s.jobs.Join(ctx, s.job(), work)
 }
 
 func (s *Stack) raw() raw.Layer { return raw.Layer{Node: s.raws, Volume: s.Volume, Link: s.link()} }

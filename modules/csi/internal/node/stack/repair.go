@@ -2,8 +2,13 @@ package stack
 
 import (
 	"context"
+	"errors"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
@@ -33,10 +38,22 @@ func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err 
 		s.ask(ctx, st, false)
 	}
 	if s.block && st.Away == nil {
-		// kubelet expands no volume on a node where pods only read it.
-		err = s.raw().Expand(ctx, st, 0)
+		err = s.expandForReaders(ctx, st)
 	}
-	return st.Failure, err
+	return st.Failure, errors.Join(err, s.reportIfUnguarded(ctx, st))
+}
+
+// expandForReaders has the upper layers of a raw volume follow its link. kubelet expands no volume on a node where pods only read it.
+func (s *Stack) expandForReaders(ctx context.Context, st *layer.State) error {
+	if st.BelowGuard.Size > st.Device.Size {
+		ctx, cancel := context.WithTimeout(ctx, s.Patience) // the next repair may be a failover
+		defer cancel()
+		st.Device = st.BelowGuard
+		if err := s.guard().Expand(ctx, st, 0); err != nil {
+			return err
+		}
+	}
+	return s.raw().Expand(ctx, st, 0)
 }
 
 // FailOver is the part of Repair that releases the I/O of a mirror which has lost a leg.
@@ -58,14 +75,20 @@ func (h *Host) ReportFailure(ctx context.Context, v layer.Volume, failure string
 	if err != nil || !s.found {
 		return err
 	}
+	return s.report(ctx, v1alpha1.StageFailure{Message: failure})
+}
+
+func (s *Stack) report(ctx context.Context, failure v1alpha1.StageFailure) error {
+	failure.Message = fmt.Sprintf("%.*s", v1alpha1.MaxStageFailure, failure.Message)
+	failure.Time = metav1.Now()
 	if s.replicated {
-		return h.mirrors.ReportFailure(ctx, v.Handle(), s.record.AttachmentID, failure)
+		return s.mirrors.ReportFailure(ctx, s.Handle(), s.record.AttachmentID, failure)
 	}
-	a, err := h.Attachments.Get(ctx, v.UID, s.record.AttachmentID)
+	a, err := s.Attachments.Get(ctx, s.UID, s.record.AttachmentID)
 	if err != nil || a.Ended {
 		return err
 	}
-	return h.Attachments.ReportFailure(ctx, a.Ref, failure)
+	return s.Attachments.ReportFailure(ctx, a.Ref, failure)
 }
 
 // examine repairs the link of a finished stage, and asks its filesystem how it is.

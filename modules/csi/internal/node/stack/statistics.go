@@ -63,7 +63,7 @@ func (h *Host) statisticsOf(volume handle.Handle, r staging.Record, datasets NFS
 	if err != nil || top.Name == "" {
 		return nil, err
 	}
-	own, err := h.count(top)
+	own, err := h.countRequestsOfPods(volume, top)
 	if err != nil {
 		return nil, err
 	}
@@ -89,6 +89,18 @@ func (h *Host) plainDevice(volume handle.Handle, r staging.Record) (devmapper.De
 		return devmapper.Device{}, err
 	}
 	return devmapper.Device{Name: blocks[0].Name, Number: blocks[0].Number}, nil
+}
+
+// countRequestsOfPods counts above the guard, which splits large requests. Only the link's device shows whether I/O is blocked.
+func (h *Host) countRequestsOfPods(volume handle.Handle, linkDevice devmapper.Device) (metrics.IO, error) {
+	top, err := h.guards().Top(volume.UID)
+	if err != nil {
+		return metrics.IO{}, err
+	}
+	if top.Name != "" {
+		linkDevice.Number = top.Number
+	}
+	return h.count(linkDevice)
 }
 
 func (h *Host) count(d devmapper.Device) (metrics.IO, error) {

@@ -148,6 +148,9 @@ func (s *Stack) release(ctx context.Context, keepKey bool) error {
 	if err := s.raw().Release(shown); err != nil {
 		return err
 	}
+	if err := s.guard().Release(shown); err != nil {
+		return err
+	}
 	if err := s.crypt().Release(ctx, st, shown, keepKey); err != nil {
 		return err
 	}

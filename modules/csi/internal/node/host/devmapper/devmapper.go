@@ -48,7 +48,7 @@ func (t Target) inKernel() string {
 // outages, less one, before a program has to reinstate the paths.
 const Paths = 8
 
-// Table is one target for the whole device.
+// Table is one target for the whole device, but see AlsoFlushes.
 type Table struct {
 	Target Target
 	// Backing is zero for the targets Dead and Mirror.
@@ -56,6 +56,9 @@ type Table struct {
 	Mirror  MirrorTable
 	// Size is in bytes.
 	Size int64
+	// AlsoFlushes may name a second device for the target Linear. That device gets every flush too, and its error
+	// fails the flush. For that the table maps a few more sectors after Size, which must get no I/O.
+	AlsoFlushes blockdev.Number
 }
 
 // Device is a device of the device mapper.
@@ -130,6 +133,7 @@ type Mapper interface {
 	// Hold fails all paths of a Multipath or Gate, so that new I/O waits in it.
 	Hold(d Device) error
 	// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
+	// A Multipath without a path is Parked afterwards and not Suspended, since its next change resumes it.
 	Suspend(name string) error
 	// Resume reports whether the device was still Suspended. It resumes a parked one too. Paths that have failed stay so.
 	Resume(name string) (bool, error)

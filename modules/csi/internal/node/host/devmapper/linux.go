@@ -2,7 +2,6 @@ package devmapper
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -121,6 +120,11 @@ func (l *Linux) read(name string) (Device, error) {
 		return d, err
 	}
 	d.Target, d.Size = targetOf(table), int64(specOf(table).Length)*sectorSize
+	if d.Target == Linear && header.Target_count == 2 {
+		if d.AlsoFlushes, err = backingOfSecond(table); err != nil {
+			return d, err
+		}
+	}
 	header, status, err := l.ioctl(unix.DM_TABLE_STATUS, name, unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG}, nil)
 	if err != nil {
 		return d, err
@@ -132,26 +136,11 @@ func (l *Linux) read(name string) (Device, error) {
 	if d.Target == Mirror {
 		d.Events = int(header.Event_nr)
 	}
-	text := func(data []byte) string {
-		return unix.ByteSliceToString(data[min(unix.SizeofDmTargetSpec, len(data)):])
-	}
-	err = d.parse(text(table), text(status))
+	err = d.parse(textOf(table), textOf(status))
 	if d.Suspended && d.FailedPaths == Paths {
 		d.Parked, d.Suspended, d.Queueing = true, false, true
 	}
 	return d, err
-}
-
-// specOf reads the struct dm_target_spec with which an answer begins. It is zero if there is none.
-func specOf(answer []byte) *unix.DmTargetSpec {
-	if len(answer) < unix.SizeofDmTargetSpec {
-		return &unix.DmTargetSpec{}
-	}
-	return (*unix.DmTargetSpec)(unsafe.Pointer(&answer[0]))
-}
-
-func targetOf(answer []byte) Target {
-	return Target(unix.ByteSliceToString(specOf(answer).Target_type[:]))
 }
 
 // Create implements Mapper.
@@ -165,12 +154,10 @@ func (l *Linux) Create(name string) error {
 // Load implements Mapper. A resume with a table loaded suspends, swaps and resumes in one call,
 // so a process that is killed leaves no device suspended.
 func (l *Linux) Load(name string, t Table) error {
-	spec := unix.DmTargetSpec{Length: uint64(t.Size / sectorSize)}
-	copy(spec.Target_type[:], t.Target.inKernel())
-	data, err := binary.Append(nil, binary.NativeEndian, spec)
+	data, targets, err := t.encode()
 	var before unix.DmIoctl
 	if err == nil {
-		before, _, err = l.ioctl(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: 1}, append(data, t.parameters()...))
+		before, _, err = l.ioctl(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: targets}, data)
 	}
 	if err == nil {
 		resume := unix.DmIoctl{Flags: unix.DM_NOFLUSH_FLAG | unix.DM_SKIP_LOCKFS_FLAG}

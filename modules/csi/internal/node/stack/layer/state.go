@@ -34,6 +34,9 @@ type State struct {
 	// Queue is zero without that layer.
 	Queue     devmapper.Device
 	Encrypted bool
+	// Guarded is set if pods reach the volume through a guard. BelowGuard is then the device under it, unless Away is set.
+	Guarded    bool
+	BelowGuard initiator.Device
 	// Mount shows the filesystem: at the staging path, or else wherever it is mounted. It may be zero.
 	Mount filesystem.Mount
 	// AtPath: something is mounted at the staging path.

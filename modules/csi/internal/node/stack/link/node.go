@@ -12,6 +12,7 @@ import (
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
@@ -46,7 +47,7 @@ type Initiator interface {
 type Attachments interface {
 	Get(ctx context.Context, volumeUID, attachmentID string) (attachment.State, error)
 	AcceptLoss(ctx context.Context, ref formatonce.AttachmentRef, cache string) error
-	ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, message string) error
+	ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, failure v1alpha1.StageFailure) error
 }
 
 // Node is what the links of one node share.

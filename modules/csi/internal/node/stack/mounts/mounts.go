@@ -13,10 +13,14 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
 )
+
+// mappedPrefixes begin the names of the devices that have a volume's UID right after the prefix.
+var mappedPrefixes = []string{link.Prefix, mirror.Prefix, guard.Prefix}
 
 // Table is the mount table; filesystem.Host is one.
 type Table interface {
@@ -97,7 +101,7 @@ func (f Finder) CheckOwner(path string, m filesystem.Mount) error {
 			return layer.Errorf(layer.ErrConflict, "%s is a mount of the encrypted volume with UID %s, not of volume %s", path, mapping.Owner, f.ID)
 		}
 	}
-	for _, prefix := range []string{link.Prefix, mirror.Prefix} {
+	for _, prefix := range mappedPrefixes {
 		devices, err := f.Mapper.List(prefix)
 		if err != nil {
 			return err
@@ -117,7 +121,7 @@ func (f Finder) CheckOwner(path string, m filesystem.Mount) error {
 
 // hasMapped reports whether a device is known to be one of the volume's in the device mapper.
 func (f Finder) hasMapped(n blockdev.Number) bool {
-	for _, prefix := range []string{link.Prefix, mirror.Prefix} {
+	for _, prefix := range mappedPrefixes {
 		devices, _ := f.Mapper.List(prefix + f.UID + "-")
 		if slices.ContainsFunc(devices, func(d devmapper.Device) bool { return d.Number == n }) {
 			return true
