@@ -23,6 +23,10 @@ jobs:
           - {cache: lab, make: walk STEPS=150}
           - {cache: lab, make: demo}
           - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL=6.1"}
+          - {cache: lab, make: e2e-fast KERNEL=6.18}
+          - {cache: lab, make: e2e-fast KERNEL=newest}
+          - {cache: lab, make: soak FAULTS=30 REPLICAS=2 KERNEL=6.18}
+          - {cache: lab, make: soak FAULTS=30 REPLICAS=2 KERNEL=newest}
           - {cache: lab, make: "e2e SUITES=volumes,fence,powerloss BACKENDS=partition,lvm-thin KERNEL_ARGS=nvme_core.multipath=N"}
           - {cache: checks, make: verify test-all release-test jaeger-test standalone-test crash-points fence-model}
     name: make ${{ matrix.make }}

@@ -8,6 +8,5 @@ import (
 )
 
 func main() {
-	workload.Main(os.Args[1:], os.Stdout)
-	os.Exit(1)
+	os.Exit(workload.Main(os.Args[1:], os.Stdout))
 }

@@ -46,7 +46,7 @@ func (t Test) StorageNodes() int {
 	if t == withSystemd {
 		return 2
 	}
-	if slices.Contains([]string{"deadnode", "replication", "maintenance", "runbooks", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
+	if slices.Contains([]string{"alignment", "deadnode", "replication", "maintenance", "runbooks", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
 		return ReplicaNodes
 	}
 	return 1

@@ -18,13 +18,21 @@ const (
 )
 
 // offsetsMiB are where the areas are on a raw volume, out of reach of each other's read-ahead.
-var offsetsMiB = map[string]int64{"cold": 0, "changed": 1, "ledger": 2, "discarded": 7, "direct": 8, "buffered": 10}
+var offsetsMiB = map[string]int64{"cold": 0, "changed": 1, "ledger": 2, "misaligned": 6, "discarded": 7, "direct": 8, "buffered": 10}
 
 type volume struct {
 	path string
 	raw  bool
 	pod  int
 	out  io.Writer
+}
+
+func newVolume(path string, pod int, out io.Writer) (*volume, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	return &volume{path: path, raw: !info.IsDir(), pod: pod, out: out}, nil
 }
 
 // locate returns where an area is: in a file of its own, or in a range of a raw volume.

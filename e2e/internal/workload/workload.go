@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -23,29 +22,46 @@ var errCorrupt = errors.New("wrong data")
 // part runs until its first error, and calls done after each step.
 type part func(ctx context.Context, done func()) error
 
-// Main takes a directory or a device, and the number of the pod. It returns when it has printed an error.
-func Main(args []string, out io.Writer) {
+// onlyMisaligned is the argument for one request from each buffer that is not aligned, and no other I/O.
+const onlyMisaligned = "--misaligned"
+
+// Main takes a directory or a device, and the number of the pod. It runs until its first error, prints that, and
+// returns the exit code. With onlyMisaligned before the path it ends by itself, and prints "ok".
+func Main(args []string, out io.Writer) int {
 	word, err := "error", run(args, out)
+	if err == nil {
+		fmt.Fprintln(out, "ok")
+		return 0
+	}
 	if errors.Is(err, errCorrupt) {
 		word = "corrupt"
 	}
 	fmt.Fprintln(out, word, strings.Join(strings.Fields(err.Error()), " "))
+	return 1
 }
 
 func run(args []string, out io.Writer) error {
 	if len(args) != 2 {
-		return errors.New("usage: workload DIRECTORY|DEVICE POD")
+		return errors.New("usage: workload DIRECTORY|DEVICE POD, or workload " + onlyMisaligned + " DIRECTORY|DEVICE")
+	}
+	if args[0] == onlyMisaligned {
+		v, err := newVolume(args[1], 0, out)
+		if err != nil {
+			return err
+		}
+		return v.tryAllBuffers()
 	}
 	pod, err := strconv.Atoi(args[1])
 	if err != nil {
 		return err
 	}
-	info, err := os.Stat(args[0])
+	v, err := newVolume(args[0], pod, out)
 	if err != nil {
 		return err
 	}
-	v := &volume{path: args[0], raw: !info.IsDir(), pod: pod, out: out}
-	parts := map[string]part{"ledger": v.keepLedger, "cold reads": v.readCold, "reads of changed data": v.readChanged, "fio": v.fio}
+	parts := map[string]part{
+		"ledger": v.keepLedger, "cold reads": v.readCold, "reads of changed data": v.readChanged, "fio": v.fio, "misaligned buffers": v.useMisaligned,
+	}
 	if v.raw {
 		parts["discards"] = v.discardBlocks
 	} else {
