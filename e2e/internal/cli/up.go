@@ -85,11 +85,10 @@ func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 	if p.bare {
 		p.disk = prepare.StepBareDisk
 	}
-	images := []string{cmp.Or(p.disk, prepare.StepImageDisk)}
+	steps := prepare.FullLabSteps(cmp.Or(p.disk, prepare.StepImageDisk))
 	if p.fast {
-		images = []string{prepare.StepBaseImages, prepare.StepProduct}
+		steps = prepare.FastLabSteps()
 	}
-	steps := prepare.ClusterSteps(images...)
 	if p.count {
 		steps = append(steps, prepare.StepCounter)
 	}

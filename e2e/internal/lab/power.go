@@ -65,12 +65,20 @@ func (l *Lab) command(name, command string) error {
 }
 
 // Shutdown takes a guest down as an ordinary host goes down, with whatever is
-// mounted, and returns how long that took. A guest that is not off in time is an
-// error that says what it printed last.
+// mounted, and returns how long that took. In the full lab that is `systemctl reboot`.
+// The guest stays off until PowerOn. One that is not off in time is an error.
 func (l *Lab) Shutdown(ctx context.Context, name string, timeout time.Duration) (time.Duration, error) {
 	guest, err := l.Guest(name)
 	if err != nil {
 		return 0, err
+	}
+	state, err := l.State()
+	if err != nil {
+		return 0, err
+	}
+	reboot := []string{"systemctl", "reboot"}
+	if state.Fast {
+		reboot = []string{guestspec.Program, guestspec.Shutdown}
 	}
 	begin := time.Now()
 	// The connection ends with the guest, without a word.
@@ -78,7 +86,7 @@ func (l *Lab) Shutdown(ctx context.Context, name string, timeout time.Duration) 
 	defer stop()
 	refused := make(chan error, 1)
 	go func() {
-		_, err := guest.Output(asking, guestspec.Program, guestspec.Shutdown)
+		_, err := guest.Output(asking, reboot...)
 		refused <- err
 	}()
 	if err := l.waitOff(asking, name); err != nil {

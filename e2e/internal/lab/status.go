@@ -112,7 +112,14 @@ func (l *Lab) Log(ctx context.Context, name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return client.Output(ctx, "cat", "--", guestspec.LogPath(service))
+	state, err := l.State()
+	if err != nil {
+		return "", err
+	}
+	if state.Fast {
+		return client.Output(ctx, "cat", "--", guestspec.LogPath(service))
+	}
+	return client.Output(ctx, "journalctl", "--no-pager", "--unit="+service)
 }
 
 func readLog(path string) (string, error) {

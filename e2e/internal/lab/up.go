@@ -121,8 +121,12 @@ func (l *Lab) startGuest(ctx context.Context, rec *record, node layout.Node, cre
 	if err != nil {
 		return err
 	}
+	proxyKubeconfig, err := credentials.ProxyKubeconfig()
+	if err != nil {
+		return err
+	}
 	spec := guest.Spec(node, l.Nodes(), guest.SpecInput{
-		Kubeconfig: kubeconfig, ClientCA: credentials.CA(), PauseImage: prepare.PauseImage,
+		Kubeconfig: kubeconfig, ProxyKubeconfig: proxyKubeconfig, ClientCA: credentials.CA(), PauseImage: prepare.PauseImage,
 	})
 	if rec.state.Fast {
 		spec = guest.FastSpec(node, l.Nodes())

@@ -12,7 +12,6 @@ import (
 
 // steps are what suites or single tests need that the lab does not boot from.
 var steps = map[string][]string{
-	"outage":  {prepare.StepSystemd},
 	"pools":   {prepare.StepZFS},
 	"restore": {prepare.StepZFS},
 	"speed":   {prepare.StepZFS, prepare.StepApplications},
@@ -22,7 +21,7 @@ var steps = map[string][]string{
 	"walk":    {prepare.StepZFS},
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
 	"deadnode/TestPostgreSQLKeepsEveryCommit":                        {prepare.StepPostgres},
-	withSystemd.String():                                             {prepare.StepPostgres, prepare.StepSystemd},
+	"deadnode/TestWithKubeletAndSystemd":                             {prepare.StepPostgres},
 	"speed/TestReplicatedAtRest":                                     {prepare.StepReleased},
 	"alignment/TestQEMUWritesToAReplicatedVolume":                    {prepare.StepQEMU},
 	"alignment/TestAVolumeThatWasStagedWithoutAGuardAsksForARestart": {prepare.StepReleased},

@@ -72,3 +72,20 @@ func TestGuestsAreWhatTheProductNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestGuestsRunDebiansUnits(t *testing.T) {
+	l := suite.Open(t)
+	units := []string{"networking", "lvm2-monitor", "mdadm-shutdown", "multipathd", "containerd", "kubelet", "kube-proxy", "kubepods.slice"}
+	for _, node := range layout.Nodes() {
+		guest := suite.Guest(t, l, node.Name)
+		for _, unit := range units {
+			if _, err := guest.Output(t.Context(), "systemctl", "is-active", unit); err != nil {
+				t.Errorf("%s: unit %s is not active: %v", node.Name, unit, err)
+			}
+		}
+		failed, err := guest.Output(t.Context(), "systemctl", "list-units", "--failed", "--no-legend")
+		if err != nil || failed != "" {
+			t.Errorf("%s: failed units: %q, %v", node.Name, failed, err)
+		}
+	}
+}

@@ -170,11 +170,7 @@ func TestWithKubeletAndSystemd(t *testing.T) {
 	const on = `.nodeSelector.kubernetes\.io/hostname=`
 	suite.Upgrade(t, w.Lab, install.Chart{Values: []string{podFailover, "manager" + on + world.NodeA, "csiController" + on + world.NodeB}})
 	d := startDatabase(w, second, first)
-	w.Unpack(prepare.StepSystemd, second, "/")
 	w.Part("its node loses its power", func(w *world.World) { d.turn(w, first, cutPower) })
-	if program := w.On(second, "cat /proc/1/comm"); program != "systemd" {
-		t.Fatalf("the first process is %s", program)
-	}
 	d.stop(w)
 
 	stored, held := create(w, suite.Thin, "stored", second), create(w, suite.Thin, "held", first, second)

@@ -23,6 +23,7 @@ const (
 	userAdmin             = "admin"
 	userControllerManager = "system:kube-controller-manager"
 	userScheduler         = "system:kube-scheduler"
+	userProxy             = "system:kube-proxy"
 	// userSnapshotController is the account that upstream's roles are bound to.
 	userSnapshotController = "system:serviceaccount:kube-system:snapshot-controller"
 	userAPIServer          = "kube-apiserver"
@@ -102,13 +103,20 @@ func KubeletTLS(dir string) (*tls.Config, error) {
 
 // NodeKubeconfig is that of a node's kubelet.
 func (c *Credentials) NodeKubeconfig(node string) (string, error) {
-	config, err := c.kubeconfig(layout.APIServer(), nodeUserPrefix+node, groupNodes)
+	return c.kubeconfigText(nodeUserPrefix+node, groupNodes)
+}
+
+// ProxyKubeconfig is that of kube-proxy.
+func (c *Credentials) ProxyKubeconfig() (string, error) { return c.kubeconfigText(userProxy) }
+
+func (c *Credentials) kubeconfigText(user string, groups ...string) (string, error) {
+	config, err := c.kubeconfig(layout.APIServer(), user, groups...)
 	if err != nil {
 		return "", err
 	}
 	data, err := clientcmd.Write(*config)
 	if err != nil {
-		return "", fmt.Errorf("write kubeconfig of %s: %w", node, err)
+		return "", fmt.Errorf("write kubeconfig of %s: %w", user, err)
 	}
 	return string(data), nil
 }

@@ -2,10 +2,7 @@ package guest
 
 // kubeletText is kubelet's configuration. Nothing is evicted and no image is
 // collected, since a lab's disk is small and its images cannot be pulled again.
-// A grown volume's filesystem is expanded at the next sync of its pod.
-//
-// Containers have their limits, but pods have no cgroups: scanning those took a quarter of
-// kubelet's time, and on one CPU all pods together had less weight than one thread outside them.
+// A grown volume's filesystem is expanded at the next sync of its pod. A slow guest can take minutes to start a container.
 const kubeletText = `apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
 authentication:
@@ -13,9 +10,7 @@ authentication:
   webhook: {enabled: true}
   x509: {clientCAFile: ` + clientCAPath + `}
 authorization: {mode: Webhook}
-cgroupDriver: cgroupfs
-cgroupsPerQOS: false
-enforceNodeAllocatable: []
+cgroupDriver: systemd
 containerRuntimeEndpoint: unix://` + containerdSocket + `
 failSwapOn: false
 resolvConf: /etc/resolv.conf
@@ -23,11 +18,27 @@ evictionHard: {memory.available: "0%", nodefs.available: "0%", imagefs.available
 imageGCHighThresholdPercent: 100
 nodeStatusUpdateFrequency: 10s
 syncFrequency: 20s
+runtimeRequestTimeout: 15m
 nodeLeaseDurationSeconds: 40
 volumeStatsAggPeriod: 10m
 localStorageCapacityIsolation: false
 makeIPTablesUtilChains: false
 clusterDomain: cluster.local
+`
+
+// proxyText takes the node's address. kube-proxy applies a change at once; it checks its
+// unchanged rules seldom, to spare an emulated CPU.
+const proxyText = `apiVersion: kubeproxy.config.k8s.io/v1alpha1
+kind: KubeProxyConfiguration
+bindAddress: %s
+clientConnection: {kubeconfig: ` + proxyKubeconfig + `}
+mode: iptables
+iptables: {syncPeriod: 10m}
+`
+
+// sysctlText has the node route the packets of its pods, and apply kube-proxy's rules to those on its bridge.
+const sysctlText = `net.ipv4.ip_forward = 1
+net.bridge.bridge-nf-call-iptables = 1
 `
 
 // containerdText takes the image that holds a pod's namespaces. Statistics of snapshots
@@ -40,6 +51,9 @@ disabled_plugins = ['io.containerd.snapshotter.v1.aufs']
   [plugins.'io.containerd.grpc.v1.cri'.cni]
     bin_dir = '/usr/lib/cni'
     conf_dir = '/etc/cni/net.d'
+  [plugins.'io.containerd.grpc.v1.cri'.containerd.runtimes.runc]
+    runtime_type = 'io.containerd.runc.v2'
+    options = {SystemdCgroup = true}
 `
 
 // cniText takes the network of the node's pods.

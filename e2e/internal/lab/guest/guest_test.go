@@ -42,9 +42,13 @@ func TestEmulatorGetsEachDriveWithItsSerial(t *testing.T) {
 
 func TestOnlyStorageNodesLoadTheTargetAndCarryTheLabel(t *testing.T) {
 	for _, node := range layout.Nodes() {
-		spec := Spec(node, layout.Nodes(), SpecInput{})
-		target := slices.Contains(spec.Modules, "nvmet-rdma")
-		labelled := strings.Contains(strings.Join(spec.Services[1].Args, " "), layout.StorageNodeLabel)
+		files := map[string]string{}
+		for _, file := range Spec(node, layout.Nodes(), SpecInput{}).Files {
+			files[file.Path] = file.Content
+		}
+		modules := strings.Fields(files["/etc/modules-load.d/lab.conf"])
+		target := slices.Contains(modules, "nvmet-rdma")
+		labelled := strings.Contains(files["/etc/systemd/system/kubelet.service"], layout.StorageNodeLabel)
 		if want := node.Role == layout.Storage; target != want || labelled != want {
 			t.Errorf("%s: loads nvmet %t, labelled %t; want %t", node.Name, target, labelled, want)
 		}

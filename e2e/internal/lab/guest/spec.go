@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/labels"
-
 	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
@@ -19,16 +17,19 @@ const (
 	serialImages = "lab-images"
 )
 
-// Paths of a node's configuration.
+// Paths of the daemon for TLS handshakes.
 const (
-	kubeconfigPath   = "/etc/kubernetes/kubelet.kubeconfig"
-	clientCAPath     = "/etc/kubernetes/ca.crt"
-	kubeletConfig    = "/var/lib/kubelet/config.yaml"
-	containerdConfig = "/etc/containerd/config.toml"
-	tlshdConfig      = "/etc/tlshd.conf"
-	tlshdDir         = "/opt/lab/tlshd"
-	containerdSocket = "/run/containerd/containerd.sock"
+	tlshdConfig = "/etc/tlshd.conf"
+	tlshdDir    = "/opt/lab/tlshd"
 )
+
+// tlshd needs a module that a kernel without TLS for NVMe never has.
+var tlshd = guestspec.Service{
+	Name: "tlshd", After: "/sys/module/nvme_keyring",
+	Args: []string{tlshdDir + "/ld-linux-x86-64.so.2", "--library-path", tlshdDir, tlshdDir + "/tlshd", "--stderr", "--config", tlshdConfig},
+}
+
+var addSoftRoCE = []string{"rdma", "link", "add", "rxe0", "type", "rxe", "netdev", "eth0"}
 
 // Modules every node loads: initiator, soft-RoCE, file systems.
 var nodeModules = []string{"overlay", "rdma_rxe", "nvme-tcp", "nvme-rdma", "configfs", "ext4", "xfs", "loop"}
@@ -42,24 +43,21 @@ var networkModules = []string{
 // Modules of a storage node.
 var targetModules = []string{"nvme", "nvmet", "nvmet-tcp", "nvmet-rdma"}
 
-// SpecInput is what a guest's spec depends on beside its place in the lab.
-type SpecInput struct {
-	// Kubeconfig is kubelet's.
-	Kubeconfig string
-	// ClientCA authenticates those who call kubelet.
-	ClientCA string
-	// PauseImage holds a pod's namespaces.
-	PauseImage string
+// modulesOf returns the modules that a guest loads at its boot in both labs.
+func modulesOf(node layout.Node) []string {
+	if node.Role == layout.Storage {
+		return slices.Concat(nodeModules, targetModules)
+	}
+	return slices.Clone(nodeModules)
 }
 
 // base is what the guests of both labs have.
-func base(node layout.Node, all []layout.Node) guestspec.Spec {
-	spec := guestspec.Spec{
-		Name:    node.Name,
-		Root:    serialRoot,
-		Mounts:  []guestspec.Mount{{Serial: serialLab, Target: "/opt/lab", ReadOnly: true}},
-		Binds:   []guestspec.Bind{{Source: "/opt/lab/modules", Target: "/lib/modules"}},
-		Modules: slices.Clone(nodeModules),
+func base(node layout.Node) guestspec.Spec {
+	return guestspec.Spec{
+		Name:   node.Name,
+		Root:   serialRoot,
+		Mounts: []guestspec.Mount{{Serial: serialLab, Target: "/opt/lab", ReadOnly: true}},
+		Binds:  []guestspec.Bind{{Source: "/opt/lab/modules", Target: "/lib/modules"}},
 		Files: []guestspec.File{
 			{Path: "/etc/machine-id", Mode: 0o444, Content: node.MachineID() + "\n"},
 			{Path: "/etc/hostname", Mode: 0o644, Content: node.Name + "\n"},
@@ -72,62 +70,27 @@ func base(node layout.Node, all []layout.Node) guestspec.Spec {
 			// A kernel that has this checksum as a module refuses the RDMA link without it.
 			{Path: "/etc/modprobe.d/lab.conf", Mode: 0o644, Content: "softdep rdma_rxe pre: crc32_generic\n"},
 			{Path: tlshdConfig, Mode: 0o644, Content: "[authenticate]\nkeyrings=.nvme\n"},
-			{Path: ipBatch, Mode: 0o644, Content: ipCommands(node, all)},
-		},
-		Setup: [][]string{
-			{"ip", "-batch", ipBatch},
-			{"rdma", "link", "add", "rxe0", "type", "rxe", "netdev", "eth0"},
-			{"mount", "-t", "configfs", "configfs", "/sys/kernel/config"},
-			{"/lib/systemd/systemd-udevd", "--daemon"},
-			{"udevadm", "trigger", "--action=add", "--subsystem-match=block", "--subsystem-match=nvme"},
-		},
-		Services: []guestspec.Service{
-			// A kernel without TLS for NVMe never has that module.
-			{Name: "tlshd", After: "/sys/module/nvme_keyring", Args: []string{tlshdDir + "/ld-linux-x86-64.so.2", "--library-path", tlshdDir, tlshdDir + "/tlshd", "--stderr", "--config", tlshdConfig}},
 		},
 	}
-	if node.Role == layout.Storage {
-		spec.Modules = append(spec.Modules, targetModules...)
-	}
-	return spec
 }
 
 // FastSpec is a guest of the fast lab. It reads the layers of images from the host, and
 // starts the containers that the host tells it to.
 func FastSpec(node layout.Node, all []layout.Node) guestspec.Spec {
-	spec := base(node, all)
-	spec.Modules = append(spec.Modules, "9pnet_virtio", "9p")
-	spec.Setup = append(spec.Setup,
-		[]string{"mkdir", "-p", guestspec.ImagesDir, "/var/lib/kubelet/plugins_registry"},
+	spec := base(node)
+	spec.Files = append(spec.Files, guestspec.File{Path: ipBatch, Mode: 0o644, Content: ipCommands(node, all)})
+	spec.Modules = append(modulesOf(node), "9pnet_virtio", "9p")
+	spec.Setup = [][]string{
+		{"ip", "-batch", ipBatch},
+		addSoftRoCE,
+		{"mount", "-t", "configfs", "configfs", "/sys/kernel/config"},
+		{"/lib/systemd/systemd-udevd", "--daemon"},
+		{"udevadm", "trigger", "--action=add", "--subsystem-match=block", "--subsystem-match=nvme"},
+		{"mkdir", "-p", guestspec.ImagesDir, "/var/lib/kubelet/plugins_registry"},
 		// A layer never changes, so the guest may cache all of it.
-		[]string{"mount", "-t", "9p", "-o", "ro,trans=virtio,version=9p2000.L,cache=loose,msize=512000", serialImages, guestspec.ImagesDir},
-	)
-	return spec
-}
-
-// Spec is a guest of the full lab: a Kubernetes node with containerd and kubelet.
-func Spec(node layout.Node, all []layout.Node, in SpecInput) guestspec.Spec {
-	spec := base(node, all)
-	spec.Mounts = append(spec.Mounts, guestspec.Mount{Serial: serialImages, Target: "/var/lib/containerd"})
-	spec.Modules = append(spec.Modules, networkModules...)
-	spec.Sysctls = []guestspec.Sysctl{
-		{Name: "net/ipv4/ip_forward", Value: "1"},
-		// Packets between pods of one node are switched, not filtered.
-		{Name: "net/bridge/bridge-nf-call-iptables", Value: "1"},
+		{"mount", "-t", "9p", "-o", "ro,trans=virtio,version=9p2000.L,cache=loose,msize=512000", serialImages, guestspec.ImagesDir},
 	}
-	spec.Files = append(spec.Files, []guestspec.File{
-		{Path: kubeconfigPath, Mode: 0o600, Content: in.Kubeconfig},
-		{Path: clientCAPath, Mode: 0o644, Content: in.ClientCA},
-		{Path: kubeletConfig, Mode: 0o600, Content: kubeletText},
-		{Path: containerdConfig, Mode: 0o644, Content: fmt.Sprintf(containerdText, in.PauseImage)},
-		{Path: "/etc/cni/net.d/10-lab.conflist", Mode: 0o644, Content: fmt.Sprintf(cniText, node.PodCIDR())},
-	}...)
-	// There is no kube-proxy: two rules send the API server's service address where it listens.
-	for _, chain := range []string{"OUTPUT", "PREROUTING"} {
-		spec.Setup = append(spec.Setup, []string{"iptables", "-w", "-t", "nat", "-A", chain, "-d", layout.ServiceVIP, "-p", "tcp", "--dport", "443",
-			"-j", "DNAT", "--to-destination", fmt.Sprintf("%s:%d", layout.HostAddress, layout.APIPort)})
-	}
-	spec.Services = append(services(node), spec.Services...)
+	spec.Services = []guestspec.Service{tlshd}
 	return spec
 }
 
@@ -142,23 +105,16 @@ func ipCommands(node layout.Node, all []layout.Node) string {
 		fmt.Sprintf("addr add %s/%d dev eth0", node.Address(), layout.PrefixLength),
 		"route add default via " + layout.HostAddress,
 	}
+	return strings.Join(append(commands, podRoutes(node, all)...), "\n") + "\n"
+}
+
+// podRoutes returns the commands of ip that add the routes to the other guests' pods.
+func podRoutes(node layout.Node, all []layout.Node) []string {
+	var commands []string
 	for _, other := range all {
 		if other.Name != node.Name {
 			commands = append(commands, "route add "+other.PodCIDR()+" via "+other.Address())
 		}
 	}
-	return strings.Join(commands, "\n") + "\n"
-}
-
-// cheapRuntime spares an emulated CPU what Go's runtime does for latency:
-// preemption by signals, and collection of a heap that is small anyway.
-var cheapRuntime = []string{"GODEBUG=asyncpreemptoff=1", "GOGC=400"}
-
-func services(node layout.Node) []guestspec.Service {
-	return []guestspec.Service{
-		{Name: "containerd", Env: cheapRuntime, Args: []string{"/opt/lab/bin/containerd", "--config", containerdConfig}},
-		{Name: "kubelet", Env: cheapRuntime, After: containerdSocket, Args: []string{"/opt/lab/bin/kubelet",
-			"--config=" + kubeletConfig, "--kubeconfig=" + kubeconfigPath,
-			"--hostname-override=" + node.Name, "--node-ip=" + node.Address(), "--node-labels=" + labels.Set(node.Labels()).String(), "--housekeeping-interval=60s", "--v=2"}},
-	}
+	return commands
 }

@@ -15,8 +15,7 @@ const (
 	HostAddress = "10.77.0.1"
 	// PrefixLength of the network all guests are in.
 	PrefixLength = 24
-	// ServiceCIDR and ServiceVIP are those of Kubernetes services; only the
-	// API server's own service is served (see package guest).
+	// ServiceCIDR is the network of Kubernetes services, and ServiceVIP is the API server's address in it.
 	ServiceCIDR = "10.96.0.0/16"
 	ServiceVIP  = "10.96.0.1"
 	// APIPort is the API server's.

@@ -3,6 +3,7 @@ package prepare
 import (
 	"cmp"
 	"path/filepath"
+	"slices"
 
 	"github.com/distort-io/distort/e2e/internal/lab/guest"
 )
@@ -19,6 +20,7 @@ const (
 	StepInitrd         = "initrd"
 	StepAccelerator    = "accelerator"
 	StepRootDisk       = "root-disk"
+	StepServerDisk     = "server-disk"
 	StepLabDisk        = "lab-disk"
 	StepBaseImages     = "base-images"
 	StepImageDisk      = "image-disk"
@@ -30,7 +32,6 @@ const (
 	StepZFS            = "zfs"
 	StepUpstreamSuite  = "upstream-suite"
 	StepUpstreamImages = "upstream-images"
-	StepSystemd        = "systemd"
 	StepCounter        = "counter"
 	StepApplications   = "applications"
 	StepPostgres       = "postgres"
@@ -49,7 +50,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 	return append(steps,
 		envtestStep(), sidecars.step(), helm3.asStep(),
 		packagesStep(StepPackages, "host packages", hostPackages), unpackedStep(StepContainerd, "containerd", containerdPrograms...),
-		kernelStep(), tlshdStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), labDiskStep(), baseStep(), productStep(),
+		kernelStep(), tlshdStep(), guestTreeStep(), initrdStep(), acceleratorStep(), rootDiskStep(), serverDiskStep(), labDiskStep(), baseStep(), productStep(),
 		imageDiskStep(StepImageDisk, "disk with all container images", StepBaseImages, StepProduct),
 		imageDiskStep(StepBareDisk, "disk with the images of a cluster without DISTORT", StepBaseImages),
 		onDemand(releasedStep()), onDemand(multipathStep()),
@@ -62,7 +63,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
 		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()), onDemand(qemuStep()),
-		onDemand(systemdStep()), onDemand(postgresStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
+		onDemand(postgresStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }
 
@@ -75,10 +76,17 @@ func onDemand(step Step) Step {
 // ImageDisks are the steps of which a cluster has one, for its guests' image store.
 var ImageDisks = []string{StepImageDisk, StepBareDisk, StepUpgradeDisk}
 
-// ClusterSteps are those that a running cluster needs, with the steps that make its images: one
-// of ImageDisks, or for the fast lab those that it unpacks.
-func ClusterSteps(images ...string) []string {
-	return append([]string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepRootDisk, StepLabDisk}, images...)
+// clusterSteps are those that both labs need.
+var clusterSteps = []string{StepPackages, StepEnvtest, StepHelm, StepKernel, StepInitrd, StepAccelerator, StepLabDisk}
+
+// FullLabSteps are those that the full lab needs, with one of ImageDisks.
+func FullLabSteps(imageDisk string) []string {
+	return slices.Concat(clusterSteps, []string{StepServerDisk, imageDisk})
+}
+
+// FastLabSteps are those that the fast lab needs.
+func FastLabSteps() []string {
+	return slices.Concat(clusterSteps, []string{StepRootDisk, StepBaseImages, StepProduct})
 }
 
 // GuestFiles names the files that guests boot from.
@@ -90,7 +98,7 @@ func GuestFiles(made Artifacts) guest.Files {
 	return guest.Files{
 		Kernel:    filepath.Join(made[StepKernel], kernelImage),
 		Initrd:    filepath.Join(made[StepInitrd], initrdFile),
-		RootDisk:  filepath.Join(made[StepRootDisk], rootDisk),
+		RootDisk:  filepath.Join(cmp.Or(made[StepServerDisk], made[StepRootDisk]), rootDisk),
 		LabDisk:   filepath.Join(made[StepLabDisk], labDisk),
 		ImageDisk: filepath.Join(images, imageDisk),
 	}

@@ -27,7 +27,7 @@ const (
 )
 
 // guestModules are put on the lab's disk, with what they depend on: transports
-// and targets of NVMe-oF, NFS, soft-RoCE, drivers for SPDK, file systems, ciphers, and what pod networks need.
+// and targets of NVMe-oF, NFS, soft-RoCE, drivers for SPDK, file systems, ciphers, and what pod networks and kube-proxy need.
 var guestModules = []string{
 	"nfsd", "nfsv4",
 	"nvme", "nvme-tcp", "nvme-rdma", "nvme-fabrics", "nvmet", "nvmet-tcp", "nvmet-rdma", "configfs",
@@ -38,16 +38,17 @@ var guestModules = []string{
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",
 	"nf_tables", "nft_compat", "nft_chain_nat", "nft_ct", "nft_masq", "xt_MASQUERADE", "xt_conntrack", "xt_comment", "xt_mark",
 	"xt_addrtype", "xt_nat", "xt_tcpudp", "xt_multiport", "xt_REDIRECT", "xt_statistic", "nf_conntrack", "nf_nat",
+	"ipt_REJECT", "ip6t_REJECT", "xt_recent", "xt_nfacct", "nf_conntrack_netlink",
 	"ip_tables", "iptable_nat", "iptable_filter", "iptable_mangle", "virtio_rng", "9p", "9pnet_virtio",
 }
 
 // guestAlgorithms are modules that others ask for by name. Newer kernels have these algorithms as libraries instead.
 var guestAlgorithms = []string{"crc32_generic", "crc32c_generic", "ghash-generic", "chacha_generic", "poly1305_generic", "chacha"}
 
-// rootDiskStep makes the disk that every guest boots from.
+// rootDiskStep makes the disk that the fast lab's guests boot from.
 func rootDiskStep() Step {
 	return Step{
-		Name: "root-disk", Summary: "the guests' root disk", Needs: []string{"guest-tree", "packages"},
+		Name: "root-disk", Summary: "the fast lab's root disk", Needs: []string{"guest-tree", "packages"},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
 			key := cache.NewKey("root-disk 2").String("size", rootDiskSize)
 			if err := w.AddArtifacts(key, "guest-tree"); err != nil {
@@ -70,10 +71,10 @@ func rootDiskStep() Step {
 // changes at other times.
 func labDiskStep() Step {
 	return Step{
-		Name: "lab-disk", Summary: "disk with containerd, kubelet, tlshd and kernel modules", Needs: []string{"containerd", "kubernetes", "kernel", "tlshd", "packages"},
+		Name: "lab-disk", Summary: "disk with kubelet, kube-proxy, tlshd and kernel modules", Needs: []string{"kubernetes", "kernel", "tlshd", "packages"},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("lab-disk 1").String("size", labDiskSize).Strings("modules", guestModules).Strings("algorithms", guestAlgorithms)
-			if err := w.AddArtifacts(key, "containerd", "kubernetes", "kernel", "tlshd"); err != nil {
+			key := cache.NewKey("lab-disk 2").String("size", labDiskSize).Strings("modules", guestModules).Strings("algorithms", guestAlgorithms)
+			if err := w.AddArtifacts(key, "kubernetes", "kernel", "tlshd"); err != nil {
 				return "", err
 			}
 			return key.Sum()
@@ -85,18 +86,13 @@ func labDiskStep() Step {
 func buildLabDisk(ctx context.Context, w *Workshop, dir string) error {
 	tree := filepath.Join(dir, "tree")
 	defer os.RemoveAll(tree)
-	for step, programs := range map[string][]string{
-		StepContainerd: containerdPrograms,
-		StepKubernetes: {"kubelet"},
-	} {
-		source, err := w.Artifact(step)
-		if err != nil {
+	kubernetes, err := w.Artifact(StepKubernetes)
+	if err != nil {
+		return err
+	}
+	for _, program := range []string{"kubelet", "kube-proxy"} {
+		if err := copyFile(filepath.Join(kubernetes, program), filepath.Join(tree, "bin", program), 0o755); err != nil {
 			return err
-		}
-		for _, program := range programs {
-			if err := copyFile(filepath.Join(source, program), filepath.Join(tree, "bin", program), 0o755); err != nil {
-				return err
-			}
 		}
 	}
 	tlshd, err := w.Artifact("tlshd")

@@ -41,16 +41,20 @@ func guestTreeStep() Step {
 			return cache.NewKey("guest-tree 2").String("release", release).Strings("packages", guestPackages).Strings("excludes", guestExcludes).Sum()
 		},
 		Build: func(ctx context.Context, w *Workshop, dir string) error {
-			sources, err := releaseSources(zfsComponent)
-			if err != nil {
-				return err
-			}
-			args := []string{"--mode=root", "--variant=minbase", "--include=" + strings.Join(guestPackages, ","), `--aptopt=Apt::Install-Recommends "false"`}
-			for _, path := range guestExcludes {
-				args = append(args, "--dpkgopt=path-exclude="+path)
-			}
-			return w.Run.Pipe(ctx, strings.NewReader(debian.Format(sources)), w.Run.Log, "mmdebstrap",
-				append(args, release, filepath.Join(dir, guestTree), "-")...)
+			return installDebian(ctx, w, filepath.Join(dir, guestTree), guestPackages)
 		},
 	}
+}
+
+// installDebian creates a root file system with these packages in the directory tree.
+func installDebian(ctx context.Context, w *Workshop, tree string, packages []string) error {
+	sources, err := releaseSources(zfsComponent)
+	if err != nil {
+		return err
+	}
+	args := []string{"--mode=root", "--variant=minbase", "--include=" + strings.Join(packages, ","), `--aptopt=Apt::Install-Recommends "false"`}
+	for _, path := range guestExcludes {
+		args = append(args, "--dpkgopt=path-exclude="+path)
+	}
+	return w.Run.Pipe(ctx, strings.NewReader(debian.Format(sources)), w.Run.Log, "mmdebstrap", append(args, release, tree, "-")...)
 }

@@ -85,7 +85,7 @@ func buildKindNode(ctx context.Context, w *Workshop, made Artifacts, dir string)
 	programs := made[StepKubernetes]
 	version, err := w.Run.Output(ctx, filepath.Join(programs, "kubeadm"), "version", "--output=short")
 	if errors.Is(err, fs.ErrNotExist) {
-		return errors.New("the node image needs kubeadm and kube-proxy, which only conda-forge's Kubernetes has: put micromamba in the PATH, or set KIND_IMAGE to a kindest/node image")
+		return errors.New("the node image needs kubeadm, which only conda-forge's Kubernetes has: put micromamba in the PATH, or set KIND_IMAGE to a kindest/node image")
 	}
 	if err != nil {
 		return err

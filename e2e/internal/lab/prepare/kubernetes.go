@@ -28,7 +28,7 @@ const (
 var knownVersions = []string{"1.31.4", "1.32.3", "1.33.4", builtVersion, compiledVersion}
 
 // kubernetesPrograms are in the artifact of StepKubernetes, wherever it comes from.
-var kubernetesPrograms = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kubectl"}
+var kubernetesPrograms = []string{"kube-proxy", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kubectl"}
 
 var versionPattern = regexp.MustCompile(`^1\.(\d+)(\.\d+)?$`)
 
@@ -91,7 +91,7 @@ func compiledKubernetes() component {
 
 // builtKubernetes also has what a node of kind needs beside the lab's programs.
 func builtKubernetes(version string) Step {
-	programs := append([]string{"kubeadm", "kube-proxy"}, kubernetesPrograms...)
+	programs := append([]string{"kubeadm"}, kubernetesPrograms...)
 	return Step{
 		Name: StepKubernetes, Summary: "Kubernetes " + version + " of conda-forge", Lane: LaneConda,
 		Key: func(context.Context, *Workshop) (string, error) {

@@ -68,8 +68,11 @@ func TestCatalogueIsSound(t *testing.T) {
 				t.Errorf("step %q can never run", step.Name)
 			}
 		}
+		if _, err := Plan(steps, FastLabSteps()); err != nil {
+			t.Error(err)
+		}
 		for _, disk := range ImageDisks {
-			if _, err := Plan(steps, ClusterSteps(disk)); err != nil {
+			if _, err := Plan(steps, FullLabSteps(disk)); err != nil {
 				t.Error(err)
 			}
 		}

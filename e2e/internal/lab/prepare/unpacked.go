@@ -9,7 +9,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/prepare/debian"
 )
 
-// containerdPrograms run the guests' containers, and fill their image store on the host.
+// containerdPrograms fill the guests' image store on the host.
 var containerdPrograms = []string{"containerd", "containerd-shim-runc-v2", "ctr"}
 
 // unpackedStep takes programs out of a Debian package. Installing it would start its
@@ -32,22 +32,6 @@ func unpackedStep(name, debianPackage string, programs ...string) Step {
 				}
 			}
 			return nil
-		},
-	}
-}
-
-// systemdStep has the files of systemd and of the libraries that a guest lacks for it.
-func systemdStep() Step {
-	packages := []string{"systemd", "libsystemd-shared", "libapparmor1"}
-	return Step{
-		Name: StepSystemd, Summary: "Debian's systemd", Lane: LaneDebian,
-		Key: func(context.Context, *Workshop) (string, error) {
-			return cache.NewKey("systemd 1").String("release", release).Strings("packages", packages).Sum()
-		},
-		Build: func(ctx context.Context, w *Workshop, dir string) error {
-			work := filepath.Join(dir, "work")
-			defer os.RemoveAll(work)
-			return unpack(ctx, w, work, dir, packages...)
 		},
 	}
 }

@@ -82,7 +82,7 @@ func switchRoot() error {
 	if err := os.Chdir("/"); err != nil {
 		return err
 	}
-	env := []string{"PATH=/opt/lab/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "TERM=linux", "LANG=C.UTF-8"}
+	env := []string{"PATH=" + guestspec.SearchPath, "HOME=/root", "TERM=linux", "LANG=C.UTF-8"}
 	return fmt.Errorf("start %s: %w", guestspec.Program, unix.Exec(guestspec.Program, []string{guestspec.Program, argReap}, env))
 }
 

@@ -7,6 +7,9 @@
 // The child (stage three) makes the guest what its spec says and serves
 // commands of the host. Two of these are the program itself: one takes the guest
 // down as an ordinary host goes down, the other starts a container.
+//
+// In the full lab, stage two starts systemd in its own place, and the program
+// only serves commands, as one of systemd's units.
 package guestinit
 
 import (
@@ -37,6 +40,8 @@ func Main(args []string) error {
 		return reap()
 	case argNode:
 		return node()
+	case guestspec.Serve:
+		return serveUnderSystemd()
 	case guestspec.Shutdown:
 		return shutdown()
 	case guestspec.Container:

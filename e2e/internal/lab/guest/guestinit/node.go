@@ -2,7 +2,6 @@ package guestinit
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -27,11 +26,10 @@ var systemMounts = []struct{ kind, target, data string }{
 	{"debugfs", "/sys/kernel/debug", ""},
 }
 
-// node is stage three: it turns the guest into what the spec says. The command
-// server starts first, so that a guest whose set-up fails can be inspected.
+// node is stage three: it turns the guest into what the spec says.
 func node() error {
 	for _, m := range systemMounts {
-		if err := mount(m.kind, m.target, m.kind, 0, m.data); err != nil && !errors.Is(err, unix.EBUSY) { // systemd has mounted it
+		if err := mount(m.kind, m.target, m.kind, 0, m.data); err != nil {
 			return err
 		}
 	}
@@ -43,20 +41,31 @@ func node() error {
 	if err != nil {
 		return err
 	}
+	return serve(func() error {
+		if err := setUp(spec); err != nil {
+			return err
+		}
+		superviseAll(spec.Services)
+		return nil
+	})
+}
+
+// serve answers the host's commands, and tells the host the outcome of setUp. The command
+// server starts first, so that a guest whose set-up fails can be inspected.
+func serve(setUp func() error) error {
 	// Without keep-alive, a container of the fast lab outlives a long outage of the network.
 	listener, err := (&net.ListenConfig{KeepAlive: -1}).Listen(context.Background(), "tcp", fmt.Sprintf(":%d", guestspec.ExecPort))
 	if err != nil {
 		return err
 	}
 	go func() {
-		if err := setUp(spec); err != nil {
+		if err := setUp(); err != nil {
 			say("FAILED %v", err)
 			_ = writeFile(filepath.Join(guestspec.RunDir, "failed"), []byte(err.Error()), 0o644)
 			return
 		}
 		say("guest is set up")
 		_ = writeFile(filepath.Join(guestspec.RunDir, "ready"), nil, 0o644)
-		superviseAll(spec.Services)
 	}()
 	return guestexec.Serve(listener)
 }
@@ -73,6 +82,17 @@ func setUp(spec guestspec.Spec) error {
 	if err := unix.Sethostname([]byte(spec.Name)); err != nil {
 		return fmt.Errorf("set the host name: %w", err)
 	}
+	if err := install(spec); err != nil {
+		return err
+	}
+	if err := loadModules(spec.Modules); err != nil {
+		return err
+	}
+	return runSetup(spec.Setup)
+}
+
+// install mounts the guest's further disks and writes its files.
+func install(spec guestspec.Spec) error {
 	for _, m := range spec.Mounts {
 		disk, err := waitDisk(m.Serial)
 		if err != nil {
@@ -96,15 +116,7 @@ func setUp(spec guestspec.Spec) error {
 			return err
 		}
 	}
-	if err := loadModules(spec.Modules); err != nil {
-		return err
-	}
-	for _, sysctl := range spec.Sysctls {
-		if err := os.WriteFile(filepath.Join("/proc/sys", sysctl.Name), []byte(sysctl.Value), 0); err != nil {
-			return fmt.Errorf("set %s: %w", sysctl.Name, err)
-		}
-	}
-	return runSetup(spec.Setup)
+	return nil
 }
 
 // loadModules loads all modules by one process: starting thirty takes an

@@ -11,8 +11,12 @@ import (
 // reap is stage two: it starts the next stage and waits for every orphan, for
 // as long as the guest runs.
 func reap() error {
-	if _, err := os.Stat(systemd); err == nil {
-		return startSystemd()
+	spec, err := readSpec()
+	if err != nil {
+		return err
+	}
+	if spec.Systemd {
+		return startSystemd(spec)
 	}
 	console, err := os.OpenFile("/dev/console", os.O_RDWR, 0)
 	if err != nil {

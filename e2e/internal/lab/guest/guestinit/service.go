@@ -25,10 +25,6 @@ func supervise(service guestspec.Service) {
 		}
 		time.Sleep(diskPoll)
 	}
-	if underSystemd() {
-		say("systemd starts service %s: %v", service.Name, systemctl("start", service.Name))
-		return
-	}
 	for {
 		err := runService(service)
 		if _, goingDown := os.Stat(guestspec.NoLogin); goingDown == nil {
@@ -46,7 +42,6 @@ func runService(service guestspec.Service) error {
 	}
 	defer log.Close()
 	cmd := exec.Command(service.Args[0], service.Args[1:]...)
-	cmd.Env = append(os.Environ(), service.Env...)
 	cmd.Stdout, cmd.Stderr = log, log
 	say("service %s starts", service.Name)
 	return cmd.Run()

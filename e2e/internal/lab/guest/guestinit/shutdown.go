@@ -24,13 +24,9 @@ const (
 	stopPoll    = 100 * time.Millisecond
 	// firstProcesses are init and the kernel's parent of its threads.
 	firstProcesses = 2
-	// shim is the parent of a container. systemd does not stop it with its runtime
-	// (containerd.service has KillMode=process), and containerd kills the container
-	// of a shim that ends.
-	shim = "containerd-shim-runc-v2"
 )
 
-// shutdown takes a guest down in the order of systemd: first the file that keeps
+// shutdown takes a guest of the fast lab down: first comes the file that keeps
 // users out, then services and containers are asked to end, those that stay are
 // killed, file systems are unmounted, and the machine stops. It returns only on
 // failure.
@@ -38,18 +34,15 @@ const (
 // Volumes that are still mounted are unmounted here as on any host: whoever
 // waits for a device that does not answer holds up the shutdown.
 func shutdown() error {
-	if underSystemd() {
-		return systemctl("start", "--no-block", "--job-mode=replace-irreversibly", "reboot.target")
-	}
 	if err := writeFile(guestspec.NoLogin, []byte("the system is going down\n"), 0o644); err != nil {
 		return err
 	}
 	say("going down: processes are asked to end")
-	if err := signalOthers("/proc", unix.SIGTERM, shim); err != nil {
+	if err := signalOthers("/proc", unix.SIGTERM); err != nil {
 		return err
 	}
 	for deadline := time.Now().Add(stopTimeout); time.Now().Before(deadline); time.Sleep(stopPoll) {
-		left, err := others("/proc", shim)
+		left, err := others("/proc")
 		if err != nil {
 			return err
 		}
@@ -57,7 +50,7 @@ func shutdown() error {
 			break
 		}
 	}
-	if err := signalOthers("/proc", unix.SIGKILL, ""); err != nil {
+	if err := signalOthers("/proc", unix.SIGKILL); err != nil {
 		return err
 	}
 	say("going down: processes have ended, file systems are unmounted")
@@ -69,10 +62,9 @@ func shutdown() error {
 	return unix.Reboot(unix.LINUX_REBOOT_CMD_RESTART)
 }
 
-// signalOthers signals every process but the guest's own program and the spared
-// one.
-func signalOthers(proc string, signal unix.Signal, spared string) error {
-	pids, err := others(proc, spared)
+// signalOthers signals every process but the guest's own program.
+func signalOthers(proc string, signal unix.Signal) error {
+	pids, err := others(proc)
 	if err != nil {
 		return err
 	}
@@ -84,10 +76,9 @@ func signalOthers(proc string, signal unix.Signal, spared string) error {
 	return nil
 }
 
-// others returns the processes that run neither the guest's own program nor one
-// with the spared name. A kernel thread and a process that has ended have no
-// program.
-func others(proc, spared string) ([]int, error) {
+// others returns the processes that do not run the guest's own program. A kernel
+// thread and a process that has ended have no program.
+func others(proc string) ([]int, error) {
 	entries, err := os.ReadDir(proc)
 	if err != nil {
 		return nil, err
@@ -99,7 +90,7 @@ func others(proc, spared string) ([]int, error) {
 			continue
 		}
 		exe, err := os.Readlink(filepath.Join(proc, entry.Name(), "exe"))
-		if err != nil || exe == guestspec.Program || filepath.Base(exe) == spared {
+		if err != nil || exe == guestspec.Program {
 			continue
 		}
 		pids = append(pids, pid)

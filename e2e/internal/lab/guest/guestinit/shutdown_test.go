@@ -32,7 +32,7 @@ func TestOnlyWhatIsOnDevicesIsUnmounted(t *testing.T) {
 
 func TestWhoIsNotSignalled(t *testing.T) {
 	proc := t.TempDir()
-	for pid, exe := range map[string]string{"1": guestspec.Program, "2": "", "40": "", "41": guestspec.Program, "50": "/usr/bin/sleep", "51": "/opt/lab/bin/" + shim, "self": "/usr/bin/ls"} {
+	for pid, exe := range map[string]string{"1": guestspec.Program, "2": "", "40": "", "41": guestspec.Program, "50": "/usr/bin/sleep", "self": "/usr/bin/ls"} {
 		dir := filepath.Join(proc, pid)
 		if err := os.Mkdir(dir, 0o755); err != nil {
 			t.Fatal(err)
@@ -44,13 +44,11 @@ func TestWhoIsNotSignalled(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for spared, want := range map[string][]int{shim: {50}, "": {50, 51}} {
-		got, err := others(proc, spared)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("with %q spared the processes to signal are %v, want %v", spared, got, want)
-		}
+	got, err := others(proc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := []int{50}; !slices.Equal(got, want) {
+		t.Errorf("the processes to signal are %v, want %v", got, want)
 	}
 }

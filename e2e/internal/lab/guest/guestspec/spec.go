@@ -18,12 +18,15 @@ const (
 	ModuleDir  = "/lab/modules"
 	// RunDir is where the guest keeps its program once the real root is mounted.
 	RunDir = "/run/lab"
-	// Program is that program. By these arguments it takes the guest down, starts
-	// a container, and is the fast lab's node that is not emulated.
+	// Program is that program. By these arguments it serves commands as a unit of systemd, takes a guest
+	// of the fast lab down, starts a container, and is the fast lab's node that is not emulated.
 	Program   = RunDir + "/labguest"
+	Serve     = "serve"
 	Shutdown  = "shutdown"
 	Container = "container"
 	Host      = "host"
+	// SearchPath is the PATH of the commands that a guest runs.
+	SearchPath = "/opt/lab/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 	// ImagesDir is where a node of the fast lab sees the layers of images.
 	ImagesDir = "/opt/images"
 	// NoLogin exists while a host goes down (systemd-user-sessions.service(8)).
@@ -44,10 +47,10 @@ type Spec struct {
 	Binds []Bind `json:"binds,omitempty"`
 	// Files are written before anything is started.
 	Files []File `json:"files,omitempty"`
+	// Systemd makes systemd the first process at this point. Such a guest has no Modules and no Services.
+	Systemd bool `json:"systemd,omitempty"`
 	// Modules are loaded with what they depend on.
 	Modules []string `json:"modules,omitempty"`
-	// Sysctls are set below /proc/sys.
-	Sysctls []Sysctl `json:"sysctls,omitempty"`
 	// Setup are commands run one after the other.
 	Setup [][]string `json:"setup,omitempty"`
 	// Services are kept running from then on.
@@ -74,18 +77,11 @@ type File struct {
 	Content string `json:"content"`
 }
 
-// Sysctl is a kernel parameter; Name is its path below /proc/sys.
-type Sysctl struct {
-	Name  string `json:"name"`
-	Value string `json:"value"`
-}
-
 // Service is a program that is started again when it ends. Its output goes to
 // /var/log/<name>.log.
 type Service struct {
 	Name string   `json:"name"`
 	Args []string `json:"args"`
-	Env  []string `json:"env,omitempty"`
 	// After names a file that must exist before the start.
 	After string `json:"after,omitempty"`
 }
