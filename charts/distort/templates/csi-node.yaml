@@ -86,6 +86,7 @@ spec:
             {{- end }}
             {{- if .Values.csiNode.runDir }}
             - {name: utab, mountPath: /host-run/mount}
+            - {name: systemd, mountPath: /host-run/systemd, readOnly: true}
             - {name: udev-rules, mountPath: /host-run/udev/rules.d}
             {{- end }}
             - {name: tmp, mountPath: /tmp}
@@ -99,6 +100,7 @@ spec:
         {{- end }}
         {{- with .Values.csiNode.runDir }}
         - {name: utab, hostPath: {path: {{ . }}/mount, type: DirectoryOrCreate}}
+        - {name: systemd, hostPath: {path: {{ . }}/systemd, type: DirectoryOrCreate}}
         - {name: udev-rules, hostPath: {path: {{ . }}/udev/rules.d, type: DirectoryOrCreate}}
         {{- end }}
         - {name: tmp, emptyDir: {}}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -17,12 +18,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/host/systemd"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const (
 	// shutdownPatience is how long the marker may come after SIGTERM: systemd ends containers and creates it at the same time.
 	shutdownPatience = 3 * time.Second
+	// systemdTimeout bounds the question to systemd, which is busy when a shutdown begins.
+	systemdTimeout = 15 * time.Second
 	// hostPatience is how long after SIGTERM other nodes may say that they shut down too.
 	hostPatience = 2 * time.Second
 	// listLimit is how long a cache that has not synced yet is waited for.
@@ -77,8 +81,38 @@ func (s *shutdown) dropLeavingHosts(ctx context.Context, volumes map[types.UID][
 	maps.DeleteFunc(volumes, func(_ types.UID, all []v1alpha1.NVMeVolumeAttachment) bool { return !slices.ContainsFunc(all, stays) })
 }
 
-// nodeGoesDown looks for the marker file, and for the condition that kubelet sets before a graceful shutdown.
+// nodeGoesDown reports whether there is a sign of a shutdown. The marker file can come late, because systemd
+// creates it only when all login sessions have ended. So systemd is asked too.
 func (s *shutdown) nodeGoesDown(ctx context.Context) bool {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	answers := make(chan bool, 2)
+	go func() { answers <- s.systemdIsStopping(ctx) }()
+	go func() { answers <- s.markerOrCondition(ctx) }()
+	for range cap(answers) {
+		if <-answers {
+			return true
+		}
+	}
+	return false
+}
+
+// systemdIsStopping finds systemd's folder beside the marker file, in the host's /run.
+func (s *shutdown) systemdIsStopping(ctx context.Context) bool {
+	if s.options.ShutdownMarker == "" {
+		return false
+	}
+	asking, cancel := context.WithTimeout(ctx, systemdTimeout)
+	defer cancel()
+	stopping, err := systemd.Dir(filepath.Join(filepath.Dir(s.options.ShutdownMarker), "systemd")).Stopping(asking)
+	if err != nil && ctx.Err() == nil {
+		log.FromContext(ctx).Error(err, "cannot ask systemd whether the node goes down")
+	}
+	return stopping
+}
+
+// markerOrCondition looks for the marker file, and for the condition that kubelet sets before a graceful shutdown.
+func (s *shutdown) markerOrCondition(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, shutdownPatience)
 	defer cancel()
 	var graceful atomic.Bool

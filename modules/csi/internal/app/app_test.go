@@ -152,6 +152,7 @@ func TestFlagsAreRefusedByName(t *testing.T) {
 		"max volumes":      {func(o *app.Options) { o.MaxVolumes = -1 }, "--max-volumes -1"},
 		"max connects":     {func(o *app.Options) { o.MaxConnects = -1 }, "--max-connects -1"},
 		"shutdown marker":  {func(o *app.Options) { o.ShutdownMarker = "run/nologin" }, "--shutdown-marker \"run/nologin\""},
+		"grace period":     {func(o *app.Options) { o.ShutdownGracePeriod = time.Hour }, "--shutdown-grace-period 1h0m0s"},
 		"patience":         {func(o *app.Options) { o.ShutdownPatience = time.Minute }, "--shutdown-patience 1m0s"},
 		"registration dir": {func(o *app.Options) { o.RegistrationDir = "/" }, "--registration-dir \"/\""},
 	} {

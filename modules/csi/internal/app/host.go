@@ -19,11 +19,13 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsstat"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
 	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
@@ -55,6 +57,8 @@ type Host struct {
 	StableWrites func(blockdev.Number) error
 	// NetworkMounts is nil without --run-dir.
 	NetworkMounts stack.NetworkMounts
+	// Units is nil without --run-dir.
+	Units nodeshutdown.Units
 	// NFSStatistics may be nil.
 	NFSStatistics stack.NFSStatistics
 	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
@@ -110,6 +114,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 	}
 	if o.RunDir != "" {
 		host.NetworkMounts = utab.Dir(filepath.Join(o.RunDir, "mount"))
+		host.Units = systemd.Dir(filepath.Join(o.RunDir, "systemd"))
 	}
 	return host
 }

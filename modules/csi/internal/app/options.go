@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/fsgroup"
+	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
@@ -72,6 +73,7 @@ type Options struct {
 	MaxConnects          int
 	ShutdownMarker       string
 	ShutdownPatience     time.Duration
+	ShutdownGracePeriod  time.Duration
 }
 
 // AddFlags declares the flags; getenv provides the defaults that Kubernetes'
@@ -98,12 +100,13 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.BoolVar(&o.LoadModules, "load-modules", false, "load the kernel's NVMe-oF initiator with modprobe at the start (modes node and all)")
 	f.Int64Var(&o.MaxVolumes, "max-volumes", defaultMaxVolumes, "how many volumes this node takes; 0 for no limit (modes node and all)")
 	f.StringVar(&o.FSGroup, "fs-group", getenv("FS_GROUP"), "who gives files to a pod's fsGroup: Kubelet, or the driver Always or OnRootMismatch; default $FS_GROUP, else Kubelet (modes node and all)")
-	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/mount and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else neither is written (modes node and all)")
+	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/mount, /run/systemd and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else none is used (modes node and all)")
 	f.StringVar(&o.RebuildRate, "rebuild-rate", getenv("REBUILD_RATE"), "bytes per second, such as 100Mi, that the rebuilds, migrations and verifications of this node share; default $REBUILD_RATE, else no limit (modes node and all)")
 	f.BoolVar(&o.QueueIO, "queue-io", true, "stage volumes on a device-mapper device that outlives their connection (modes node and all)")
 	f.IntVar(&o.MaxConnects, "max-connects", 8, "how many connections this node makes at a time (modes node and all)")
 	f.StringVar(&o.ShutdownMarker, "shutdown-marker", "/run/nologin", "file that exists while the host goes down; \"none\" for no such file (modes node and all)")
 	f.DurationVar(&o.ShutdownPatience, "shutdown-patience", 3*time.Second, "how long after SIGTERM the shutdown marker may appear (modes node and all)")
+	f.DurationVar(&o.ShutdownGracePeriod, "shutdown-grace-period", 90*time.Second, "how long pods with volumes may take after SIGTERM when systemd shuts the host down; 0 installs no systemd unit (modes node and all)")
 	f.StringVar(&o.HealthAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz, 0 for none")
 	f.StringVar(&o.MetricsAddress, "metrics-bind-address", "0", "address of /metrics, 0 for none")
 	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "path of a kubeconfig; default the pod's service account")
@@ -200,6 +203,9 @@ func (o Options) validateNode() []error {
 	}
 	if o.ShutdownPatience < 0 || o.ShutdownPatience > maxShutdownPatience {
 		errs = append(errs, fmt.Errorf("--shutdown-patience %s: want 0s to %s", o.ShutdownPatience, maxShutdownPatience))
+	}
+	if o.ShutdownGracePeriod < 0 || o.ShutdownGracePeriod > nodeshutdown.MaxGracePeriod {
+		errs = append(errs, fmt.Errorf("--shutdown-grace-period %s: want 0s to %s", o.ShutdownGracePeriod, nodeshutdown.MaxGracePeriod))
 	}
 	for flag, dir := range map[string]string{
 		"kubelet-dir": o.KubeletDir, "run-dir": o.RunDir, "registration-dir": o.RegistrationDir, "shutdown-marker": o.ShutdownMarker,

@@ -2,17 +2,21 @@ package app
 
 import (
 	"context"
+	"errors"
+	"math"
 	"path/filepath"
 	"time"
 
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 	"github.com/distort-io/distort/modules/csi/internal/node/listwatch"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
@@ -21,6 +25,9 @@ import (
 
 // announceTimeout is longer than storage nodes wait for the news of a shutdown.
 const announceTimeout = 3 * time.Second
+
+// hookTimeout bounds one request to systemd.
+const hookTimeout = 30 * time.Second
 
 // startNode makes the Node service, has it look after what is staged, and
 // prepares the end of the node.
@@ -34,6 +41,13 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		}
 		return nil
 	})
+	if host.Units != nil {
+		hook := nodeshutdown.Hook{Units: host.Units, PluginDir: o.pluginDir(), GracePeriod: o.ShutdownGracePeriod}
+		p.group.Go(func() error {
+			installHook(ctx, hook, log)
+			return nil
+		})
+	}
 	c, err := newNodeClient(config)
 	if err != nil {
 		return err
@@ -65,7 +79,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	p.group.Go(func() error {
 		<-ctx.Done()
 		// When the program fails by itself, its node does not go down.
-		if p.asked.Err() != nil && nodeGoesDown(context.WithoutCancel(p.asked), o, c, log) {
+		if p.asked.Err() != nil && nodeGoesDown(context.WithoutCancel(p.asked), o, c, host.Units, log) {
 			end := context.WithoutCancel(p.asked)
 			p.group.Go(func() error {
 				// Storage nodes that shut down too then go on serving this one. The API server may be gone.
@@ -85,11 +99,30 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	return nil
 }
 
+// installHook tries until it succeeds, since systemd does not answer while it reloads or is upgraded.
+func installHook(ctx context.Context, hook nodeshutdown.Hook, log logr.Logger) {
+	delay := wait.Backoff{Duration: time.Second, Factor: 2, Steps: math.MaxInt, Cap: 10 * time.Minute}.DelayFunc()
+	// The only error is the end of ctx.
+	_ = delay.Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		ctx, cancel := context.WithTimeout(ctx, hookTimeout)
+		defer cancel()
+		err := hook.Install(ctx)
+		if errors.Is(err, systemd.ErrAbsent) {
+			log.Info("the host does not run systemd; it must stop pods before its network at a shutdown")
+			return true, nil
+		}
+		if err != nil {
+			log.Error(err, "a reboot without a drain may lose what pods have not flushed", "unit", nodeshutdown.UnitName)
+		}
+		return err == nil, nil
+	})
+}
+
 // nodeGoesDown reports whether the program was asked to end because its node goes
 // down. Connections are left as they are when only the pod does.
-func nodeGoesDown(ctx context.Context, o Options, c client.Reader, log logr.Logger) bool {
+func nodeGoesDown(ctx context.Context, o Options, c client.Reader, units nodeshutdown.Units, log logr.Logger) bool {
 	d := nodeshutdown.Detector{
-		Marker: o.ShutdownMarker, Patience: o.ShutdownPatience,
+		Marker: o.ShutdownMarker, Patience: o.ShutdownPatience, Units: units,
 		Node: func(ctx context.Context) (*corev1.Node, error) {
 			var n corev1.Node
 			return &n, c.Get(ctx, types.NamespacedName{Name: o.NodeID}, &n)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,6 +16,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/app"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator/initiatortest"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd/systemdtest"
+	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 )
 
 // Connections are made impatient when the node goes down, and left as
@@ -33,15 +36,18 @@ func TestOnlyTheEndOfTheNodeTouchesConnections(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, c := range map[string]struct {
-		node   string
-		marked bool
-		want   string // ctrl_loss_tmo
+		node     string
+		marked   bool
+		stopping bool
+		want     string // ctrl_loss_tmo
 	}{
-		"an upgrade of the pod":       {stays, false, "off"},
-		"the host's shutdown":         {stays, true, "0"},
-		"kubelet's graceful shutdown": {leaves, false, "0"},
+		"an upgrade of the pod":       {stays, false, false, "off"},
+		"the host's shutdown":         {stays, true, false, "0"},
+		"systemd, before the marker":  {stays, false, true, "0"},
+		"kubelet's graceful shutdown": {leaves, false, false, "0"},
 	} {
 		h, marker := newHost(t), filepath.Join(t.TempDir(), "nologin")
+		h.Units = &systemdtest.Manager{ShutsDown: c.stopping}
 		if c.marked {
 			if err := os.WriteFile(marker, nil, 0o600); err != nil {
 				t.Fatal(err)
@@ -108,5 +114,22 @@ func (h *host) connected(t *testing.T, node string) func() string {
 			t.Fatal(err)
 		}
 		return strings.TrimSpace(string(text))
+	}
+}
+
+func TestTheShutdownUnitIsInstalledAfterARefusal(t *testing.T) {
+	const node = "node-with-systemd"
+	labelled(t, node, "rack-1")
+	h, units := newHost(t), &systemdtest.Manager{Refusals: 1}
+	h.Units = units
+	o := options(t, app.ModeNode, node)
+	o.ShutdownGracePeriod = time.Minute
+	_, logged := start(t, o, h)
+	eventually(t, func() bool {
+		_, exists := units.Unit(nodeshutdown.UnitName)
+		return exists
+	})
+	if !strings.Contains(logged.String(), "a reboot without a drain may lose") {
+		t.Errorf("the refusal was not logged:\n%s", logged)
 	}
 }

@@ -1,10 +1,12 @@
 // Package nodeshutdown tells, when the driver is asked to end, whether the
 // whole node goes down or only the driver's pod does, as in an upgrade.
 //
-// A process in a container is not told. Two things know, one of which is there
-// however a node is shut down (docs/explanation/node-shutdown.md):
+// A process in a container is not told. There are three signs, one of which is there
+// however a node is shut down (docs/explanation/node-shutdown.md): the state of systemd,
 // the file that keeps users from logging in to a host that goes down, and the
 // condition that kubelet sets before it ends pods for a graceful shutdown.
+//
+// Hook makes systemd wait for the pods and the driver before it stops the network.
 package nodeshutdown
 
 import (
@@ -18,11 +20,16 @@ import (
 
 	"golang.org/x/sys/unix"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 )
 
 // queryTimeout bounds the question to the API server, which may be unreachable
 // by now.
 const queryTimeout = 3 * time.Second
+
+// systemdTimeout bounds the question to systemd, which is busy when a shutdown begins.
+const systemdTimeout = 15 * time.Second
 
 // kubeletSays is in the message of the Ready condition during a graceful
 // shutdown (Kubernetes, pkg/kubelet/nodeshutdown).
@@ -35,6 +42,8 @@ type Detector struct {
 	// Patience is how long the marker may come after the request to end: systemd
 	// ends containers and makes the file at the same time.
 	Patience time.Duration
+	// Units may be nil.
+	Units Units
 	// Node reads the Node object.
 	Node func(ctx context.Context) (*corev1.Node, error)
 }
@@ -49,8 +58,9 @@ func (d Detector) GoingDown(ctx context.Context) (sign string, down bool, err er
 		sign string
 		err  error
 	}
-	answers := make(chan answer, 2)
-	for _, look := range []func(context.Context) (string, error){d.marker, d.condition} {
+	signs := []func(context.Context) (string, error){d.systemState, d.marker, d.condition}
+	answers := make(chan answer, len(signs))
+	for _, look := range signs {
 		go func() {
 			sign, err := look(ctx)
 			answers <- answer{sign, err}
@@ -65,6 +75,23 @@ func (d Detector) GoingDown(ctx context.Context) (sign string, down bool, err er
 		failures = append(failures, a.err)
 	}
 	return "", false, errors.Join(failures...)
+}
+
+// systemState does not come late, unlike the marker, which systemd creates only when all login sessions have ended.
+func (d Detector) systemState(ctx context.Context) (string, error) {
+	if d.Units == nil {
+		return "", nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, systemdTimeout)
+	defer cancel()
+	stopping, err := d.Units.Stopping(ctx)
+	if errors.Is(err, systemd.ErrAbsent) {
+		return "", nil
+	}
+	if !stopping {
+		return "", err
+	}
+	return "systemd is stopping", nil
 }
 
 func (d Detector) condition(ctx context.Context) (string, error) {
