@@ -26,11 +26,14 @@ func (t Test) String() string { return t.Suite + "/" + t.Name }
 
 // Fast reports whether the test runs in the fast lab.
 func (t Test) Fast() bool {
-	return t != withSystemd && (!slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1)
+	if slices.Contains(withSystemd, t) {
+		return false
+	}
+	return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1
 }
 
-// withSystemd has a full lab of its own, with two storage nodes, one of which keeps systemd.
-var withSystemd = Test{"deadnode", "TestWithKubeletAndSystemd"}
+// withSystemd are the tests that need a full lab with two storage nodes.
+var withSystemd = []Test{{"deadnode", "TestWithKubeletAndSystemd"}, {"deadnode", "TestSystemdRebootsANodeUnderWritingPods"}}
 
 // IsBenchmark reports whether the test measures.
 func (t Test) IsBenchmark() bool { return t.Suite == benchmark }
@@ -43,7 +46,7 @@ const EnvSoakReplicas = "DISTORT_SOAK_REPLICAS"
 
 // StorageNodes is how many the test's lab has.
 func (t Test) StorageNodes() int {
-	if t == withSystemd {
+	if slices.Contains(withSystemd, t) {
 		return 2
 	}
 	if slices.Contains([]string{"alignment", "deadnode", "replication", "maintenance", "runbooks", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {

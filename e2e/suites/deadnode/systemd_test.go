@@ -1,0 +1,125 @@
+package deadnode
+
+import (
+	"fmt"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+)
+
+// The scripts of a pod that never flushes. Each takes the file or the device. /tmp/round names the reboot that comes next.
+const (
+	// writeUntilTerm takes longer to save its state than the five seconds that logind would grant an inhibitor.
+	writeUntilTerm = `put() { dd of=%s bs=4k seek=$1 conv=sync,notrunc 2>/dev/null; }
+trap 'sleep 8; echo saved-$(cat /tmp/round) | put 1; exit' TERM
+while :; do date | put 2; sleep 1; done`
+	writeBefore = `echo before-$(cat /tmp/round) | dd of=%s bs=4k conv=sync,notrunc 2>/dev/null`
+	readState   = `dd if=%s bs=4k count=2 2>/dev/null | tr -d '\000' | xargs`
+)
+
+// countMountsAfterNetwork prints how many mounts of volumes systemd unmounts before it stops the network.
+const countMountsAfterNetwork = `systemctl show --value -p After 'var-lib-kubelet-*globalmount.mount' 'var-lib-kubelet-*csi-*-mount.mount' | grep -cw network.target`
+
+func stateFile(v *world.Volume) string {
+	if v.Block {
+		return flow.DevicePath
+	}
+	return flow.DataDir + "/state"
+}
+
+func startWriters(w *world.World, volumes ...*world.Volume) {
+	w.T.Helper()
+	for _, v := range volumes {
+		pod := v.Pod(v.Name, world.NodeA)
+		pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
+			spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(writeUntilTerm, stateFile(v))}
+		}
+		w.Must(w.CreatePod(w.T.Context(), pod))
+	}
+	for _, v := range volumes {
+		awaitOn(w, v, world.NodeA)
+	}
+}
+
+// beginRound has each pod write something that stays in the page cache, however slow the node is.
+func beginRound(w *world.World, round string, volumes ...*world.Volume) {
+	w.T.Helper()
+	w.On(world.NodeA, "sysctl -q vm.dirty_writeback_centisecs=0")
+	for _, v := range volumes {
+		w.In(v.Name, "echo "+round+" >/tmp/round; "+fmt.Sprintf(writeBefore, stateFile(v)))
+	}
+}
+
+func awaitNewContainer(w *world.World, v *world.Volume) {
+	w.T.Helper()
+	until(w, "pod "+v.Name+" has a new container", func() string {
+		if _, err := w.Exec(w.T.Context(), v.Name, "test", "!", "-e", "/tmp/round"); err != nil {
+			return err.Error()
+		}
+		return ""
+	})
+}
+
+// mustHaveRound waits for the pods' new containers, and compares what they find with what was written in a round.
+func mustHaveRound(w *world.World, round string, volumes ...*world.Volume) {
+	w.T.Helper()
+	for _, v := range volumes {
+		awaitNewContainer(w, v)
+		want := fmt.Sprintf("before-%[1]s saved-%[1]s", round)
+		if got := w.In(v.Name, fmt.Sprintf(readState, stateFile(v))); got != want {
+			w.T.Errorf("%s has %q, want %q", v.Claim, got, want)
+		}
+	}
+}
+
+func TestSystemdRebootsANodeUnderWritingPods(t *testing.T) {
+	w := world.Open(t, "e2e-reboot")
+	w.UseAllStorageNodes()
+	w.Provide(suite.Partition)
+	plain := w.Request(flow.Claim{Name: "plain", Size: "32Mi"}, class(suite.Partition, "ext4", second))
+	raw := w.Request(flow.Claim{Name: "raw", Size: "32Mi", Block: true}, class(suite.Partition, "", first))
+	replicated := w.Request(flow.Claim{Name: "replicated", Size: "32Mi"}, class(suite.Partition, "ext4", first, second))
+	all := []*world.Volume{w.Bound(plain), w.Bound(raw), w.Bound(replicated)}
+	startWriters(w, all...)
+	w.Await(replicated, "has all its replicas", flow.Replicated)
+	w.Until("both filesystems are unmounted before the network stops", world.NodeA, countMountsAfterNetwork+" || true", "4")
+
+	// systemd 252 stops containers at the beginning of a shutdown, without waiting for them before it stops the network.
+	w.Part("after a shutdown that was cancelled", func(w *world.World) {
+		beginRound(w, "1", all...)
+		w.On(world.NodeA, "shutdown --no-wall -r +4; shutdown --no-wall -c")
+		reboot(w, world.NodeA)
+		mustHaveRound(w, "1", all...)
+		w.Await(replicated, "has all its replicas", flow.Replicated)
+	})
+
+	// After a reload it leaves the containers running until it has stopped all units.
+	w.Part("after a reload of systemd, while a storage node is unreachable", func(w *world.World) {
+		away, err := layout.FindIn(w.Lab.Nodes(), second)
+		w.Must(err)
+		w.On(world.NodeA, "systemctl daemon-reload")
+		beginRound(w, "2", all...)
+		w.On(world.NodeA, "iptables -w -I INPUT -s "+away.Address()+" -j DROP")
+		reboot(w, world.NodeA)
+		mustHaveRound(w, "2", raw, replicated)
+		awaitNewContainer(w, plain) // any of its last writes may be lost
+		w.Await(replicated, "has all its replicas", flow.Replicated)
+	})
+
+	w.Part("while the plugin is down, on a host without logind and D-Bus", func(w *world.World) {
+		beginRound(w, "3", all...)
+		w.On(world.NodeA, `systemctl stop kubelet.service
+systemctl mask --runtime --now systemd-logind.service dbus.socket dbus.service
+pkill -KILL -x distort-csi`)
+		reboot(w, world.NodeA)
+		mustHaveRound(w, "3", all...)
+	})
+	w.MustHeal(replicated)
+	w.Finish(all...)
+}
