@@ -11,12 +11,13 @@ import (
 )
 
 // rate returns how many direct requests of a kind the volume's pod completes in a second.
+// An unprivileged pod may not invalidate the cache of a device, and fio would warn of that in its report.
 func rate(w *world.World, v *world.Volume, kind string) float64 {
 	w.T.Helper()
 	var report struct {
 		Jobs []struct{ Read, Write struct{ IOPS float64 } }
 	}
-	out := w.In(v.Name, "fio --name=load --filename="+flow.DevicePath+" --size=8m --direct=1 --thread --output-format=json"+
+	out := w.In(v.Name, "fio --name=load --filename="+flow.DevicePath+" --size=8m --direct=1 --invalidate=0 --thread --output-format=json"+
 		" --bs=4k --ioengine=libaio --iodepth=4 --time_based --ramp_time=2 --runtime=10 --rw="+kind)
 	w.Must(json.Unmarshal([]byte(out), &report))
 	got := report.Jobs[0].Read.IOPS + report.Jobs[0].Write.IOPS
