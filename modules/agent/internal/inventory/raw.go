@@ -135,8 +135,8 @@ func backingDevice(path string) (DevNum, error) {
 	}
 	defer unix.Close(fd)
 	status, err := unix.IoctlLoopGetStatus64(fd)
-	if errors.Is(err, unix.EIO) {
-		return DevNum{}, nil // it is a file of a filesystem that has failed
+	if errors.Is(err, unix.EIO) || errors.Is(err, unix.ESTALE) || errors.Is(err, unix.ENOTCONN) {
+		return DevNum{}, nil // it is a file of a filesystem that has failed: a local one, NFS or FUSE
 	}
 	if err != nil {
 		return DevNum{}, &fs.PathError{Op: "read the status of", Path: path, Err: err}
