@@ -3,6 +3,7 @@ package filesystem
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
@@ -17,6 +18,8 @@ type Format struct {
 	// Zeroed says that unwritten blocks of the device read as zeros, so that
 	// tables need not be written now. Only the backend knows that.
 	Zeroed bool
+	// NoStripes keeps mkfs from taking the device's I/O sizes for the stripes of a RAID. Options can still name stripes.
+	NoStripes bool
 	// Force overwrites what mkfs finds. Only for the remains of an earlier run
 	// of ours that did not finish.
 	Force bool
@@ -24,6 +27,9 @@ type Format struct {
 	// mkfsoptions accepted for the type.
 	Options []string
 }
+
+// xfsStripes matches the value of an option that names stripes.
+var xfsStripes = regexp.MustCompile(`(^|,)s[uw]=`)
 
 // Format makes a filesystem. It never discards: the device is fresh.
 func (h *Host) Format(ctx context.Context, f Format) (err error) {
@@ -56,6 +62,9 @@ func (f Format) command() (string, []string, error) {
 		}
 		// mkfs.ext4 heeds the last -E only.
 		extended := "nodiscard,lazy_itable_init=" + lazy + ",lazy_journal_init=" + lazy
+		if f.NoStripes {
+			extended += ",stride=0,stripe_width=0"
+		}
 		// -F: no question for a whole disk. -m 0: nobody but the pod writes here.
 		args := []string{"-F", "-q", "-m", "0", "-U", f.UUID}
 		for flag := range slices.Chunk(f.Options, 2) {
@@ -70,6 +79,9 @@ func (f Format) command() (string, []string, error) {
 		args := []string{"-q", "-K", "-m", "uuid=" + f.UUID}
 		if f.Force {
 			args = append(args, "-f")
+		}
+		if f.NoStripes && !slices.ContainsFunc(f.Options, xfsStripes.MatchString) {
+			args = append(args, "-d", "noalign")
 		}
 		args = append(args, f.Options...)
 		return "mkfs.xfs", append(args, "--", f.Device), nil
