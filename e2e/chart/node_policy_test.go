@@ -104,7 +104,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 	for i := range status.NumField() {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
 		if slices.Contains([]string{
-			"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze",
+			"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "lastStageWarning", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze",
 			"trim", "ioLimitsError",
 		}, name) {
 			continue

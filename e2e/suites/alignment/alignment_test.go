@@ -131,3 +131,18 @@ func TestAThinVolumeExpandsAndDiscardsBesideMisalignedBuffers(t *testing.T) {
 	mustBeUnnoticed(w)
 	w.Finish(v)
 }
+
+// mkfs.xfs ignores the stripes of a device below 1 GiB.
+func TestNewFilesystemsHaveNoStripes(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-stripes")
+	w.Provide(suite.Partition)
+	xfs := w.Create(suite.Partition, "xfs", "tcp", "xfs", "1Gi")
+	ext4 := w.Create(suite.Partition, "ext4", "tcp", "ext4", "64Mi")
+	start(w, xfs, ext4)
+	for _, v := range []*world.Volume{xfs, ext4} {
+		if mount := w.In(v.Name, "grep ' "+flow.DataDir+" ' /proc/mounts"); strings.Contains(mount, "sunit=") || strings.Contains(mount, "stripe=") {
+			t.Errorf("%s has stripes: %s", v.Claim, mount)
+		}
+	}
+	w.Finish(xfs, ext4)
+}

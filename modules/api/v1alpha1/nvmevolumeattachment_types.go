@@ -49,6 +49,8 @@ const (
 	FeatureModules = "modules"
 	// FeatureNoTarget: the node's kernel has no module nvmet, so it cannot be a storage node.
 	FeatureNoTarget = "no-target"
+	// FeatureNoAlignmentGuard: the node's kernel needs a guard against direct I/O that is not aligned, and lacks the module for it.
+	FeatureNoAlignmentGuard = "no-alignment-guard"
 	// FeatureShuttingDown: the node is shutting down, so its pods cannot wait for a storage node's reboot.
 	FeatureShuttingDown = "shutting-down"
 )
@@ -133,9 +135,15 @@ type StageFailure struct {
 	Message string `json:"message"`
 	// Time is when the node noticed it.
 	Time metav1.Time `json:"time"`
-	// StillWorks is set if the pods have not lost the volume, but are at risk until they are restarted.
-	// +optional
-	StillWorks bool `json:"stillWorks,omitempty"`
+}
+
+// StageWarning says that a volume works on a node, but is at risk until it is staged again.
+type StageWarning struct {
+	// Message names the risk, and says what to do.
+	// +kubebuilder:validation:MaxLength=512
+	Message string `json:"message"`
+	// Time is when the node noticed it.
+	Time metav1.Time `json:"time"`
 }
 
 // NVMeVolumeAttachmentStatus is written by distort-agent, but for the fields that name another
@@ -191,6 +199,9 @@ type NVMeVolumeAttachmentStatus struct {
 	// LastStageFailure is written by distort-csi on the node. distort-manager repeats it as an event on the claim.
 	// +optional
 	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
+	// LastStageWarning is written by distort-csi on the node. distort-manager repeats it as an event on the claim.
+	// +optional
+	LastStageWarning *StageWarning `json:"lastStageWarning,omitempty"`
 	// HolesRequest asks for holes, once for each new value. distort-csi on the node writes it when it compares
 	// replicas, and removes it together with the answer.
 	// +kubebuilder:validation:MaxLength=64

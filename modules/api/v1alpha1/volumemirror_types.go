@@ -299,6 +299,9 @@ type VolumeMirrorStatus struct {
 	// LastStageFailure is written by the holder. distort-manager repeats it as an event on the claim.
 	// +optional
 	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`
+	// LastStageWarning is written by the holder. distort-manager repeats it as an event on the claim.
+	// +optional
+	LastStageWarning *StageWarning `json:"lastStageWarning,omitempty"`
 	// Conditions are Replicated, Migrating and Verified; and Placed, Provisioned, Exported, Resized, Modified and AccessReady as far as
 	// they sum up those of the replicas and their attachments.
 	// +listType=map

@@ -1388,10 +1388,22 @@ spec:
                     description: Message is the cause.
                     maxLength: 512
                     type: string
-                  stillWorks:
-                    description: StillWorks is set if the pods have not lost the volume,
-                      but are at risk until they are restarted.
-                    type: boolean
+                  time:
+                    description: Time is when the node noticed it.
+                    format: date-time
+                    type: string
+                required:
+                - message
+                - time
+                type: object
+              lastStageWarning:
+                description: LastStageWarning is written by the holder. distort-manager
+                  repeats it as an event on the claim.
+                properties:
+                  message:
+                    description: Message names the risk, and says what to do.
+                    maxLength: 512
+                    type: string
                   time:
                     description: Time is when the node noticed it.
                     format: date-time

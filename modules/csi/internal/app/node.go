@@ -25,6 +25,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
@@ -75,9 +76,12 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH")
 	}
 	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)
-	var guards guarding
+	guards := guard.Unnecessary
 	if mapper {
 		guards = prepareGuards(ctx, o, host, log)
+	}
+	if guards == guard.Unavailable {
+		can = append(can, v1alpha1.FeatureNoAlignmentGuard)
 	}
 	var mirrors mirror.Options
 	alarm := monitor.NewAlarm()
@@ -103,7 +107,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
 		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
-		Quiesce: host.Quiesce, StableWrites: host.StableWrites, NeedsGuard: guards.needed, Arrays: guards.arrays,
+		Quiesce: host.Quiesce, StableWrites: host.StableWrites, Guards: guards, Arrays: host.Arrays,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
 	if err != nil {

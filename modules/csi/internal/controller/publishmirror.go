@@ -131,7 +131,7 @@ func (s *Server) annotateFor(ctx context.Context, m *v1alpha1.VolumeMirror, hold
 func (s *Server) setHolder(ctx context.Context, m *v1alpha1.VolumeMirror, h v1alpha1.MirrorHolder) error {
 	base := m.DeepCopy()
 	m.SetHolder(&h, time.Now())
-	m.Status.LastStageFailure = nil
+	m.Status.LastStageFailure, m.Status.LastStageWarning = nil, nil
 	if err := s.client.Status().Patch(ctx, m, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("change the holder of VolumeMirror %s: %w", m.Name, err)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func needGuard(h *host) error {
-	h.needsGuard = true
+	h.guards = guard.Available
 	return nil
 }
 
@@ -29,8 +29,8 @@ func TestAKernelThatChecksAlignmentGetsNoGuard(t *testing.T) {
 	h := newHost(t)
 	h.must(h.stage())
 	h.repair()
-	if devices, err := h.mapper.List(guard.Prefix); err != nil || len(devices)+len(h.arrays.All())+len(h.api.failures) > 0 {
-		t.Errorf("devices %+v, arrays %+v, reports %q: %v", devices, h.arrays.All(), h.api.failures, err)
+	if devices, err := h.mapper.List(guard.Prefix); err != nil || len(devices)+len(h.arrays.All())+len(h.api.warnings) > 0 {
+		t.Errorf("devices %+v, arrays %+v, reports %q: %v", devices, h.arrays.All(), h.api.warnings, err)
 	}
 }
 
@@ -51,7 +51,7 @@ func TestAnUnstageRemovesAGuardThatIsNotComplete(t *testing.T) {
 
 func TestTheNextUnstageRemovesTheRestOfAGuard(t *testing.T) {
 	staged := func(h *host) error {
-		h.needsGuard = true
+		h.guards = guard.Available
 		return h.stage()
 	}
 	eachKill(t, staged, (*host).unstage, func(_ *testing.T, h *host) {
@@ -62,7 +62,7 @@ func TestTheNextUnstageRemovesTheRestOfAGuard(t *testing.T) {
 
 func TestAGuardLiesAboveLUKS(t *testing.T) {
 	h := newHost(t)
-	h.needsGuard = true
+	h.guards = guard.Available
 	h.must(h.stage(encrypted("secret")))
 	h.wantGuarded()
 	mappings, err := h.crypt.List(uid)
@@ -78,7 +78,7 @@ func TestAGuardLiesAboveLUKS(t *testing.T) {
 
 func TestTheNextExpansionFinishesThatOfAGuard(t *testing.T) {
 	grown := func(h *host) error {
-		h.needsGuard = true
+		h.guards = guard.Available
 		defer h.growTarget()
 		return errors.Join(h.stage(), h.publish())
 	}
@@ -95,10 +95,10 @@ func TestTheNextExpansionFinishesThatOfAGuard(t *testing.T) {
 }
 
 func TestAVolumeWithoutItsGuardSaysWhatToDo(t *testing.T) {
-	for advice, noArrays := range map[string]bool{"To protect the volume, stop all pods": false, "install the kernel module raid0": true} {
+	for advice, support := range map[string]guard.Support{"To protect the volume, stop all pods": guard.Available, "load the kernel module raid0": guard.Unavailable} {
 		h := newHost(t)
 		h.must(h.stage())
-		h.needsGuard, h.noArrays = true, noArrays
+		h.guards = support
 		h.must(h.stage())
 		h.wantStaged()
 		stacks := h.stacks()
@@ -107,16 +107,27 @@ func TestAVolumeWithoutItsGuardSaysWhatToDo(t *testing.T) {
 				t.Fatalf("the volume has failed: %s, %v", failure, err)
 			}
 		}
-		if len(h.api.failures) != 1 || !strings.Contains(h.api.failures[0], advice) {
-			t.Errorf("reported %q, want %q once", h.api.failures, advice)
+		if len(h.api.warnings) != 1 || !strings.Contains(h.api.warnings[0], advice) || len(h.api.failures) > 0 {
+			t.Errorf("reported the warnings %q and the failures %q, want one warning with %q", h.api.warnings, h.api.failures, advice)
 		}
-		if got := h.health(); !slices.Equal(got, []string{"DEGRADED Unguarded"}) {
+		if got := h.health(); !slices.Equal(got, []string{"DEGRADED NoAlignmentGuard"}) {
 			t.Errorf("its health is %q", got)
 		}
 
-		h.noArrays = false
+		h.guards = guard.Available
 		h.must(h.unstage())
 		h.must(h.stage())
 		h.wantGuarded()
 	}
+}
+
+func TestAGuardIsRemovedOnANodeThatNeedsNoneAnyMore(t *testing.T) {
+	h := newHost(t)
+	h.guards = guard.Available
+	h.must(h.stage())
+	h.guards = guard.Unnecessary
+	h.must(h.stage())
+	h.wantGuarded()
+	h.must(h.unstage())
+	h.wantNothing()
 }

@@ -37,9 +37,9 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop/looptest"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks/lukstest"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray/mdarraytest"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
@@ -70,17 +70,16 @@ type host struct {
 	crypt   lukstest.Host
 	mapper  devmappertest.Mapper
 	// noQueue stages as earlier releases do, and as a kernel without dm-multipath does.
-	noQueue bool
-	arrays  mdarraytest.Arrays
-	// needsGuard is set for a kernel that does not check the alignment of buffers, and noArrays for one without md.
-	needsGuard, noArrays bool
-	api                  api
-	marked               marked
-	keys                 link.Keys
-	recorder             *formatoncetest.Recorder
-	records              *records
-	dir                  string
-	fsGroup              fsgroup.Policy
+	noQueue  bool
+	arrays   mdarraytest.Arrays
+	guards   guard.Support
+	api      api
+	marked   marked
+	keys     link.Keys
+	recorder *formatoncetest.Recorder
+	records  *records
+	dir      string
+	fsGroup  fsgroup.Policy
 
 	mu sync.Mutex
 	// ops are the effects so far. When killOp has come killAt times, it and all
@@ -176,6 +175,7 @@ type api struct {
 	err      error
 	accepted string
 	failures []string
+	warnings []string
 }
 
 func (a *api) Get(context.Context, string, string) (attachmentapi.State, error) {
@@ -189,6 +189,11 @@ func (a *api) AcceptLoss(_ context.Context, _ formatonce.AttachmentRef, cache st
 
 func (a *api) ReportFailure(_ context.Context, _ formatonce.AttachmentRef, failure v1alpha1.StageFailure) error {
 	a.failures = append(a.failures, failure.Message)
+	return a.err
+}
+
+func (a *api) ReportWarning(_ context.Context, _ formatonce.AttachmentRef, warning v1alpha1.StageWarning) error {
+	a.warnings = append(a.warnings, warning.Message)
 	return a.err
 }
 
@@ -279,12 +284,8 @@ func (h *host) device() initiator.Device {
 // stacks are those of a new process of the driver on this host.
 func (h *host) stacks() *stack.Host {
 	h.t.Helper()
-	var arrays mdarray.Arrays
-	if !h.noArrays {
-		arrays = &h.arrays
-	}
 	s, err := stack.NewHost(stack.Options{
-		NeedsGuard: h.needsGuard, Arrays: arrays,
+		Guards: h.guards, Arrays: &h.arrays,
 		NodeID: nodeID, Initiator: h.initiator(), Mapper: &h.mapper, Crypt: &h.crypt, Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops,
 		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, Keys: h.keys, Queue: !h.noQueue,
 		Patience: time.Minute, Now: func() time.Time { return noon.Add(h.elapsed) },

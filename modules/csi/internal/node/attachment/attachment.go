@@ -77,6 +77,11 @@ func (c Client) ReportFailure(ctx context.Context, ref formatonce.AttachmentRef,
 	return patchStatus(ctx, c.Client, ref, map[string]any{"lastStageFailure": failure})
 }
 
+// ReportWarning implements link.Attachments.
+func (c Client) ReportWarning(ctx context.Context, ref formatonce.AttachmentRef, warning v1alpha1.StageWarning) error {
+	return patchStatus(ctx, c.Client, ref, map[string]any{"lastStageWarning": warning})
+}
+
 // AnswerFlush implements quiesce.Answers.
 func (c Client) AnswerFlush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, f v1alpha1.Flush) error {
 	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"flush": f})

@@ -75,12 +75,21 @@ func (m *Mirrors) Idle() bool {
 // ReportFailure has an event on the claim say why a stack has failed. A former holder reports nothing,
 // nor does one that has closed the volume in order.
 func (m *Mirrors) ReportFailure(ctx context.Context, h handle.Handle, holder string, failure v1alpha1.StageFailure) error {
+	return m.report(ctx, h, holder, func(status *v1alpha1.VolumeMirrorStatus) { status.LastStageFailure = &failure })
+}
+
+// ReportWarning is ReportFailure for a stack that still works.
+func (m *Mirrors) ReportWarning(ctx context.Context, h handle.Handle, holder string, warning v1alpha1.StageWarning) error {
+	return m.report(ctx, h, holder, func(status *v1alpha1.VolumeMirrorStatus) { status.LastStageWarning = &warning })
+}
+
+func (m *Mirrors) report(ctx context.Context, h handle.Handle, holder string, change func(*v1alpha1.VolumeMirrorStatus)) error {
 	return retryConflicts(func() error {
 		o, err := m.Objects.Get(ctx, h)
 		if err != nil || !m.heldBy(o, holder) || !o.Status.Open {
 			return err
 		}
-		o.Status.LastStageFailure = &failure
+		change(&o.Status)
 		return m.Objects.Update(ctx, o)
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/mounts"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
@@ -66,9 +67,9 @@ type Options struct {
 	Mirrors mirror.Options
 	// Queue gives volumes that are staged from now on a queue.
 	Queue bool
-	// NeedsGuard is what guard.Needed has found.
-	NeedsGuard bool
-	// Arrays may be nil. Volumes then get no guard.
+	// Guards says whether volumes that are staged from now on get a guard.
+	Guards guard.Support
+	// Arrays may be nil on a node where no volume ever had a guard.
 	Arrays mdarray.Arrays
 
 	// Patience is how long storage may take to answer before it counts as away; 0 means 10 s.

@@ -22,8 +22,8 @@ func (s *Stack) insertMirror(ctx context.Context, st *layer.State) error {
 		return nil //nolint:nilerr // a connection that is away is repaired first
 	}
 	front := st.Queue.Name
-	if s.lacksGuard(st) && s.Arrays != nil {
-		front = "" // with a mirror, a pod could crash the node; so the mirror waits for a restart, which brings the guard
+	if s.lacksGuard(st) {
+		front = "" // with a mirror, a pod could crash the node; so the mirror waits for a restart
 	}
 	err := s.mirrors.Insert(ctx, s.Handle(), s.record.AttachmentID, patient(s.record.Params), front)
 	if s.underMirror(s.record).Mirrored {

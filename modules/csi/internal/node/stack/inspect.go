@@ -109,7 +109,7 @@ func (s *Stack) Health(ctx context.Context, stagingPath, targetPath string) ([]l
 	}
 	s.ask(ctx, st, false)
 	if s.lacksGuard(st) {
-		st.Find(false, "Unguarded", "%s", s.unguardedAdvice())
+		st.Find(false, "NoAlignmentGuard", "%s", s.unguardedAdvice())
 	}
 	return st.Findings, nil
 }

@@ -34,6 +34,7 @@ func (s *Stack) Publish(ctx context.Context, r layer.Request, t layer.Target) er
 	if err := s.checkOnlyTarget(st, t); err != nil {
 		return err
 	}
+	s.reportedUnguarded.Delete(s.ID) // the pod's owner may believe that this restart has brought the guard
 	defer s.MarkMounts()
 	return s.top().Publish(ctx, st, t)
 }

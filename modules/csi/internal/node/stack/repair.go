@@ -3,12 +3,8 @@ package stack
 import (
 	"context"
 	"errors"
-	"fmt"
-
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
@@ -67,28 +63,6 @@ func (h *Host) FailOver(ctx context.Context, v layer.Volume) (failure string, er
 		h.Log.Error(err, "a mirror is not repaired yet", "volume", v.ID)
 	}
 	return failure, nil
-}
-
-// ReportFailure has an event on the claim say why a stack has failed. An attachment that has ended takes no report.
-func (h *Host) ReportFailure(ctx context.Context, v layer.Volume, failure string) error {
-	s, err := h.Open(v)
-	if err != nil || !s.found {
-		return err
-	}
-	return s.report(ctx, v1alpha1.StageFailure{Message: failure})
-}
-
-func (s *Stack) report(ctx context.Context, failure v1alpha1.StageFailure) error {
-	failure.Message = fmt.Sprintf("%.*s", v1alpha1.MaxStageFailure, failure.Message)
-	failure.Time = metav1.Now()
-	if s.replicated {
-		return s.mirrors.ReportFailure(ctx, s.Handle(), s.record.AttachmentID, failure)
-	}
-	a, err := s.Attachments.Get(ctx, s.UID, s.record.AttachmentID)
-	if err != nil || a.Ended {
-		return err
-	}
-	return s.Attachments.ReportFailure(ctx, a.Ref, failure)
 }
 
 // examine repairs the link of a finished stage, and asks its filesystem how it is.

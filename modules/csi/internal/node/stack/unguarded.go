@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
@@ -16,7 +16,7 @@ import (
 
 // wantsGuard is false for a volume that is in use. It stays so until the volume is unstaged.
 func (s *Stack) wantsGuard(st *layer.State) (bool, error) {
-	if !s.NeedsGuard || s.Arrays == nil || !isMapped(st.Device.Name) {
+	if s.Guards != guard.Available || !isMapped(st.Device.Name) {
 		return false, nil
 	}
 	now, err := s.Observe()
@@ -24,7 +24,17 @@ func (s *Stack) wantsGuard(st *layer.State) (bool, error) {
 		return false, err
 	}
 	users, err := s.mounts().Users(now, "")
-	return len(users) == 0, err
+	if err != nil {
+		return false, err
+	}
+	now.Device = st.Device
+	for _, m := range users {
+		// A pod that still reads a stack that has failed does not use this device.
+		if shows, err := s.mounts().Shows(now, m); err != nil || shows {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // isMapped reports whether a device belongs to the device mapper. A namespace checks the alignment itself.
@@ -32,7 +42,7 @@ func isMapped(node string) bool { return strings.HasPrefix(node, "dm-") }
 
 // lacksGuard reports whether a buffer that is not aligned can harm a staged volume.
 func (s *Stack) lacksGuard(st *layer.State) bool {
-	if !s.NeedsGuard || !s.staged() || st.Guarded || st.Failure != "" {
+	if s.Guards == guard.Unnecessary || !s.staged() || st.Guarded || st.Failure != "" {
 		return false
 	}
 	return slices.ContainsFunc(st.Blocks, func(b initiator.Block) bool { return isMapped(b.Name) })
@@ -41,14 +51,14 @@ func (s *Stack) lacksGuard(st *layer.State) bool {
 // unguardedAdvice says what can happen to a volume without its guard, and what to do.
 func (s *Stack) unguardedAdvice() string {
 	const risk = "with this node's kernel, direct I/O from a buffer that is not aligned can hang the volume or crash the node. "
-	const restart = "stop all pods of the claim on this node, and start them again"
-	if s.Arrays == nil {
-		return risk + "To protect the volume, install the kernel module " + mdarray.Module + ", restart the node's CSI plugin, then " + restart
+	const restart = "stop all pods of the claim on this node at the same time (scale a Deployment to 0), and start them again"
+	if s.Guards == guard.Unavailable {
+		return risk + "To protect the volume, install and load the kernel module " + mdarray.Module + ", restart the node's CSI plugin, then " + restart
 	}
 	return risk + "To protect the volume, " + restart
 }
 
-// reportIfUnguarded has an event on the claim say so, once for each attachment and process.
+// reportIfUnguarded has an event on the claim say so, once for each attachment and process, and again after each publish.
 func (s *Stack) reportIfUnguarded(ctx context.Context, st *layer.State) error {
 	if !s.lacksGuard(st) {
 		s.reportedUnguarded.Delete(s.ID)
@@ -57,7 +67,7 @@ func (s *Stack) reportIfUnguarded(ctx context.Context, st *layer.State) error {
 	if attachment, _ := s.reportedUnguarded.Load(s.ID); attachment == s.record.AttachmentID {
 		return nil
 	}
-	if err := s.report(ctx, v1alpha1.StageFailure{Message: s.unguardedAdvice(), StillWorks: true}); err != nil {
+	if err := s.reportWarning(ctx, s.unguardedAdvice()); err != nil {
 		return err
 	}
 	s.reportedUnguarded.Store(s.ID, s.record.AttachmentID)

@@ -5,9 +5,9 @@ package stagefailure
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -28,7 +28,7 @@ const (
 	ReasonRestartNeeded = "PodRestartNeeded"
 )
 
-// Reconciler records an event on the claim for each status.lastStageFailure.
+// Reconciler records an event on the claim for each status.lastStageFailure and status.lastStageWarning.
 type Reconciler struct {
 	// Client reads from the cache.
 	Client   client.Client
@@ -36,61 +36,90 @@ type Reconciler struct {
 	Recorder events.EventRecorder
 }
 
-// failureOf returns the last failure of an attachment or a mirror, or nil.
-func failureOf(o client.Object) (failure *v1alpha1.StageFailure, volume v1alpha1.VolumeReference, node string) {
+// notice is an event that a node's report asks for. It is zero if there is no report.
+type notice struct {
+	reason, message string
+	volume          v1alpha1.VolumeReference
+}
+
+// reports are those of the node that uses a volume.
+type reports struct {
+	volume  v1alpha1.VolumeReference
+	node    string
+	failure *v1alpha1.StageFailure
+	warning *v1alpha1.StageWarning
+}
+
+// reportsOf reads an attachment or a mirror.
+func reportsOf(o client.Object) reports {
 	switch o := o.(type) {
 	case *v1alpha1.NVMeVolumeAttachment:
-		return o.Status.LastStageFailure, o.Spec.VolumeRef, o.Spec.NodeID
+		return reports{o.Spec.VolumeRef, o.Spec.NodeID, o.Status.LastStageFailure, o.Status.LastStageWarning}
 	case v1alpha1.Slice:
 		if v := model.Of(o); v.Holder != nil {
-			return v.Mirror.Status.LastStageFailure, o.GetReference(), v.Holder.NodeID
+			return reports{o.GetReference(), v.Holder.NodeID, v.Mirror.Status.LastStageFailure, v.Mirror.Status.LastStageWarning}
 		}
 	}
-	return nil, volume, ""
+	return reports{}
 }
 
-// SetupWithManager registers the reconciler. A manager that starts repeats the last failures, since it may have missed them.
-func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) (err error) {
-	changed := func(before, after client.Object) bool {
-		old, _, _ := failureOf(before)
-		now, _, _ := failureOf(after)
-		return !equality.Semantic.DeepEqual(old, now)
+const timeFormat = "2006-01-02 15:04:05 MST"
+
+func failureOf(o client.Object) notice {
+	r := reportsOf(o)
+	if r.failure == nil {
+		return notice{}
 	}
-	for name, kind := range map[string]client.Object{"stage-failure": &v1alpha1.NVMeVolumeAttachment{}, "mirror-stage-failure": &v1alpha1.VolumeMirror{}} {
-		err = errors.Join(err, ctrl.NewControllerManagedBy(mgr).Named(name).For(kind, builder.WithPredicates(predicate.Funcs{
-			CreateFunc: func(e event.CreateEvent) bool { return changed(nil, e.Object) },
-			UpdateFunc: func(e event.UpdateEvent) bool { return changed(e.ObjectOld, e.ObjectNew) },
-			DeleteFunc: func(event.DeleteEvent) bool { return false },
-		})).Complete(reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
-			return ctrl.Result{}, r.report(ctx, request.NamespacedName, kind.DeepCopyObject().(client.Object))
-		})))
-	}
-	return err
+	return notice{reason: Reason, volume: r.volume, message: fmt.Sprintf(
+		"The volume stopped working on node %s at %s: %s. Delete the pods there that started before then; their replacements get a working volume",
+		r.node, r.failure.Time.UTC().Format(timeFormat), r.failure.Message)}
 }
 
-func (r *Reconciler) report(ctx context.Context, key client.ObjectKey, o client.Object) error {
-	if err := r.Client.Get(ctx, key, o); err != nil {
-		return client.IgnoreNotFound(err)
+func warningOf(o client.Object) notice {
+	r := reportsOf(o)
+	if r.warning == nil {
+		return notice{}
 	}
-	failure, ref, node := failureOf(o)
-	volume := v1alpha1.NewSlice(ref.Kind)
-	if failure == nil || volume == nil {
+	return notice{reason: ReasonRestartNeeded, volume: r.volume, message: fmt.Sprintf(
+		"Node %s found at %s that the volume's pods need a restart: %s", r.node, r.warning.Time.UTC().Format(timeFormat), r.warning.Message)}
+}
+
+// SetupWithManager registers the reconciler. A manager that starts repeats the last reports, since it may have missed them.
+func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
+	return errors.Join(
+		r.watch(mgr, "stage-failure", &v1alpha1.NVMeVolumeAttachment{}, failureOf),
+		r.watch(mgr, "mirror-stage-failure", &v1alpha1.VolumeMirror{}, failureOf),
+		r.watch(mgr, "stage-warning", &v1alpha1.NVMeVolumeAttachment{}, warningOf),
+		r.watch(mgr, "mirror-stage-warning", &v1alpha1.VolumeMirror{}, warningOf),
+	)
+}
+
+// watch records an event whenever the notice of an object changes.
+func (r *Reconciler) watch(mgr ctrl.Manager, name string, kind client.Object, noticeOf func(client.Object) notice) error {
+	return ctrl.NewControllerManagedBy(mgr).Named(name).For(kind, builder.WithPredicates(predicate.Funcs{
+		CreateFunc: func(e event.CreateEvent) bool { return noticeOf(e.Object) != notice{} },
+		UpdateFunc: func(e event.UpdateEvent) bool { return noticeOf(e.ObjectOld) != noticeOf(e.ObjectNew) },
+		DeleteFunc: func(event.DeleteEvent) bool { return false },
+	})).Complete(reconcile.Func(func(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+		o := kind.DeepCopyObject().(client.Object)
+		if err := r.Client.Get(ctx, request.NamespacedName, o); err != nil {
+			return ctrl.Result{}, client.IgnoreNotFound(err)
+		}
+		return ctrl.Result{}, r.record(ctx, noticeOf(o))
+	}))
+}
+
+func (r *Reconciler) record(ctx context.Context, n notice) error {
+	volume := v1alpha1.NewSlice(n.volume.Kind)
+	if n.reason == "" || volume == nil {
 		return nil
 	}
-	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, volume); err != nil {
+	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: n.volume.Namespace, Name: n.volume.Name}, volume); err != nil {
 		return client.IgnoreNotFound(err)
 	}
 	claims, err := r.Bindings.Claims(ctx, volume)
-	noticed := failure.Time.UTC().Format("2006-01-02 15:04:05 MST")
 	for _, claim := range claims {
-		if failure.StillWorks {
-			r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, ReasonRestartNeeded, "Monitor",
-				"The pods on node %s that started before %s need a restart: %s", node, noticed, failure.Message)
-			continue
-		}
-		r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, Reason, "Monitor",
-			"The volume stopped working on node %s at %s: %s. Delete the pods there that started before then; their replacements get a working volume",
-			node, noticed, failure.Message)
+		r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, n.reason, "Monitor", "%s", n.message)
 	}
 	return err
 }

@@ -50,3 +50,11 @@ func TestTalosIsToldToFilterLVM(t *testing.T) {
 		t.Errorf("got %+v", found)
 	}
 }
+
+func TestANodeWithoutItsAlignmentGuardIsToldTheModule(t *testing.T) {
+	c := ready()
+	announce(c, "modules,nvme-tcp,"+v1alpha1.FeatureNoAlignmentGuard)
+	if f := problemsOf(c)["node/a direct I/O"]; f.Result != preflight.Failed || !strings.Contains(f.Fix, "raid0") {
+		t.Errorf("got %+v", f)
+	}
+}

@@ -41,6 +41,17 @@ func (l Linux) path(member blockdev.Number, attribute string) string {
 	return filepath.Join(l.Sys, "block", nameOf(member), attribute)
 }
 
+// newArray is the file that takes the name of a new array.
+func (l Linux) newArray() string {
+	return filepath.Join(l.Sys, "module", "md_mod", "parameters", "new_array")
+}
+
+// Check implements Arrays.
+func (l Linux) Check() error {
+	_, err := os.Stat(l.newArray())
+	return err
+}
+
 // Start implements Arrays.
 func (l Linux) Start(ctx context.Context, member blockdev.Number, size int64) (blockdev.Number, error) {
 	if !l.running(member) {
@@ -70,7 +81,7 @@ func (l Linux) create(member blockdev.Number) error {
 	if err != nil {
 		return err
 	}
-	if err := write(filepath.Join(l.Sys, "module", "md_mod", "parameters", "new_array"), nameOf(member)); err != nil {
+	if err := write(l.newArray(), nameOf(member)); err != nil {
 		return err
 	}
 	memberDir := "dev-" + filepath.Base(device)

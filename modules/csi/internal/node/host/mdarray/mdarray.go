@@ -14,6 +14,8 @@ const Module = "raid0"
 // Arrays has the effects; Linux is the real one. An array is known by its member, which it opens exclusively.
 // The member is a device of the device mapper.
 type Arrays interface {
+	// Check reports why no array can be started. The kernel loads Module by itself, but not the md driver.
+	Check() error
 	// Start starts the array of a member and returns the array's number. It finishes a Start that was interrupted.
 	// The size is in bytes.
 	Start(ctx context.Context, member blockdev.Number, size int64) (blockdev.Number, error)

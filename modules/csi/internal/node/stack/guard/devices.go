@@ -24,7 +24,6 @@ const (
 // Host has the effects.
 type Host struct {
 	Mapper devmapper.Mapper
-	// Arrays is nil on a node that cannot start any.
 	Arrays mdarray.Arrays
 }
 
@@ -168,10 +167,8 @@ func (h Host) end(ctx context.Context, g devices) error {
 	if g.base.Name == "" {
 		return nil
 	}
-	if h.Arrays != nil {
-		if err := h.Arrays.Stop(ctx, g.base.Number); err != nil {
-			return err
-		}
+	if err := h.Arrays.Stop(ctx, g.base.Number); err != nil {
+		return err
 	}
 	return h.Mapper.Remove(g.base.Name)
 }

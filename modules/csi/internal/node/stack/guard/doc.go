@@ -10,8 +10,9 @@
 // The three other devices belong to the device mapper:
 //
 //   - The fork sends each flush to the volume directly too, because md reports success for a flush that has failed.
-//     It also completes a flush before the write that came with it, which md does not.
-//   - The top hides the range at the end of the fork by which it does that. Pods have the top open.
+//     It also waits for a flush before it sends the write that came with that flush, which md does not.
+//   - The top has the volume's exact size, and pods have it open. The fork is a little longer, since the device
+//     mapper flushes only the devices that a table maps some sectors to.
 //   - The base lets fork and array share the volume: md and the device mapper each open a device exclusively.
 //
 // A loop device makes the check too, but turns discards into writes of zeros, which would fill a thin volume.

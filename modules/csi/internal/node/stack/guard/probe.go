@@ -9,6 +9,16 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
+// Support says whether a node's volumes need a guard, and can get one.
+type Support int
+
+// The kinds of Support.
+const (
+	Unnecessary Support = iota
+	Available
+	Unavailable
+)
+
 const (
 	probeName = Prefix + "probe"
 	probeSize = 64 << 10

@@ -48,6 +48,7 @@ type Attachments interface {
 	Get(ctx context.Context, volumeUID, attachmentID string) (attachment.State, error)
 	AcceptLoss(ctx context.Context, ref formatonce.AttachmentRef, cache string) error
 	ReportFailure(ctx context.Context, ref formatonce.AttachmentRef, failure v1alpha1.StageFailure) error
+	ReportWarning(ctx context.Context, ref formatonce.AttachmentRef, warning v1alpha1.StageWarning) error
 }
 
 // Node is what the links of one node share.

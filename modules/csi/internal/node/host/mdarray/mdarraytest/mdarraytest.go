@@ -45,6 +45,9 @@ func numberOf(member blockdev.Number) blockdev.Number {
 	return blockdev.Number{Major: major, Minor: member.Minor}
 }
 
+// Check implements mdarray.Arrays.
+func (*Arrays) Check() error { return nil }
+
 // Start implements mdarray.Arrays.
 func (a *Arrays) Start(_ context.Context, member blockdev.Number, size int64) (blockdev.Number, error) {
 	return numberOf(member), a.around("start array", func() error {
