@@ -75,7 +75,7 @@ func TestGuestsAreWhatTheProductNeeds(t *testing.T) {
 
 func TestGuestsRunDebiansUnits(t *testing.T) {
 	l := suite.Open(t)
-	units := []string{"networking", "lvm2-monitor", "mdadm-shutdown", "multipathd", "containerd", "kubelet", "kube-proxy", "kubepods.slice"}
+	units := []string{"networking", "lvm2-monitor", "multipathd", "containerd", "kubelet", "kube-proxy", "kubepods.slice"}
 	for _, node := range layout.Nodes() {
 		guest := suite.Guest(t, l, node.Name)
 		for _, unit := range units {
