@@ -15,9 +15,9 @@ import (
 
 // The scripts of a pod that never flushes. Each takes the file or the device. /tmp/round names the reboot that comes next.
 const (
-	// writeUntilTerm takes longer to save its state than the five seconds that logind would grant an inhibitor.
+	// writeUntilTerm also takes the seconds that it needs to save its state.
 	writeUntilTerm = `put() { dd of=%s bs=4k seek=$1 conv=sync,notrunc 2>/dev/null; }
-trap 'sleep 8; echo saved-$(cat /tmp/round) | put 1; exit' TERM
+trap 'sleep %d; echo saved-$(cat /tmp/round) | put 1; exit' TERM
 while :; do date | put 2; sleep 1; done`
 	writeBefore = `echo before-$(cat /tmp/round) | dd of=%s bs=4k conv=sync,notrunc 2>/dev/null`
 	readState   = `dd if=%s bs=4k count=2 2>/dev/null | tr -d '\000' | xargs`
@@ -36,9 +36,14 @@ func stateFile(v *world.Volume) string {
 func startWriters(w *world.World, volumes ...*world.Volume) {
 	w.T.Helper()
 	for _, v := range volumes {
+		// Most pods take longer than the five seconds that logind would grant an inhibitor, and one ends long before them.
+		seconds := 25
+		if v.Block {
+			seconds = 1
+		}
 		pod := v.Pod(v.Name, world.NodeA)
 		pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
-			spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(writeUntilTerm, stateFile(v))}
+			spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(writeUntilTerm, stateFile(v), seconds)}
 		}
 		w.Must(w.CreatePod(w.T.Context(), pod))
 	}
@@ -96,6 +101,21 @@ func TestSystemdRebootsANodeUnderWritingPods(t *testing.T) {
 		w.On(world.NodeA, "shutdown --no-wall -r +4; shutdown --no-wall -c")
 		reboot(w, world.NodeA)
 		mustHaveRound(w, "1", all...)
+		w.Await(replicated, "has all its replicas", flow.Replicated)
+	})
+
+	// The plugin gets its SIGTERM together with the pods here, too.
+	w.Part("while a link is down until the shutdown has begun", func(w *world.World) {
+		away, err := layout.FindIn(w.Lab.Nodes(), second)
+		w.Must(err)
+		rule := " INPUT -s " + away.Address() + " -j DROP"
+		beginRound(w, "outage", all...)
+		w.On(world.NodeA, "iptables -w -I"+rule)
+		w.Until("the node has noticed the outage", world.NodeA, "grep -hx connecting /sys/class/nvme/*/state | sort -u", "connecting")
+		restoreLink := "until systemctl is-system-running | grep -qx stopping; do sleep 1; done; sleep 12; iptables -w -D" + rule
+		w.On(world.NodeA, "systemd-run --quiet --property=DefaultDependencies=no sh -c '"+restoreLink+"'")
+		reboot(w, world.NodeA)
+		mustHaveRound(w, "outage", all...)
 		w.Await(replicated, "has all its replicas", flow.Replicated)
 	})
 

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"runtime/debug"
 
@@ -114,9 +115,18 @@ func LinuxHost(o Options, log logr.Logger) Host {
 	}
 	if o.RunDir != "" {
 		host.NetworkMounts = utab.Dir(filepath.Join(o.RunDir, "mount"))
-		host.Units = systemd.Dir(filepath.Join(o.RunDir, "systemd"))
+		host.Units = systemdDir(o)
 	}
 	return host
+}
+
+// systemdDir finds the host's /run/systemd. The chart of 0.2.0 mounts it only as a part of the shutdown marker's folder.
+func systemdDir(o Options) systemd.Dir {
+	dir := filepath.Join(o.RunDir, "systemd")
+	if _, err := os.Stat(dir); err != nil && filepath.IsAbs(o.ShutdownMarker) {
+		dir = filepath.Join(filepath.Dir(o.ShutdownMarker), "systemd")
+	}
+	return systemd.Dir(dir)
 }
 
 // prepareLinux logs what it cannot do. Volumes work without it, with less protection.

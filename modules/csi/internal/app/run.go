@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -54,8 +55,15 @@ func Run(ctx context.Context, o Options, config *rest.Config, host Host, log log
 		return err
 	}
 	p := &parts{ready: &readiness{}, asked: ctx, tracer: tracer}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
+	stop := context.AfterFunc(p.asked, func() {
+		if beforeEnd := p.beforeEnd.Load(); beforeEnd != nil {
+			(*beforeEnd)()
+		}
+		cancel()
+	})
+	defer stop()
 	p.group, ctx = errgroup.WithContext(ctx)
 	err = p.assemble(ctx, o, config, host, log)
 	if err == nil {
@@ -80,7 +88,9 @@ func Run(ctx context.Context, o Options, config *rest.Config, host Host, log log
 type parts struct {
 	group *errgroup.Group
 	// asked ends when the program is asked to end.
-	asked      context.Context
+	asked context.Context
+	// beforeEnd may be nil. It runs when the program is asked to end, and all parts go on until it returns.
+	beforeEnd  atomic.Pointer[func()]
 	ready      *readiness
 	tracer     *telemetry.Tracer
 	controller *controller.Server

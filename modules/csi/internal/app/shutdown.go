@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -29,6 +30,9 @@ const announceTimeout = 3 * time.Second
 // hookTimeout bounds one request to systemd.
 const hookTimeout = 30 * time.Second
 
+// stateTimeout bounds the first question whether systemd shuts the host down.
+const stateTimeout = 10 * time.Second
+
 // startNode makes the Node service, has it look after what is staged, and
 // prepares the end of the node.
 func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, host Host, log logr.Logger) error {
@@ -41,10 +45,11 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		}
 		return nil
 	})
+	hook := nodeshutdown.Hook{Units: host.Units, PluginDir: o.pluginDir(), GracePeriod: o.ShutdownGracePeriod}
+	var installed atomic.Bool
 	if host.Units != nil {
-		hook := nodeshutdown.Hook{Units: host.Units, PluginDir: o.pluginDir(), GracePeriod: o.ShutdownGracePeriod}
 		p.group.Go(func() error {
-			installHook(ctx, hook, log)
+			installed.Store(installHook(ctx, hook, log) && hook.GracePeriod > 0)
 			return nil
 		})
 	}
@@ -56,6 +61,12 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	if err != nil {
 		return err
 	}
+	beforeEnd := func() {
+		if installed.Load() {
+			p.outlastPods(ctx, hook, log)
+		}
+	}
+	p.beforeEnd.Store(&beforeEnd)
 	if host.Quiesce != nil {
 		attachments, err := listwatch.Attachments(config, c.Scheme(), o.Namespace, o.NodeID)
 		if err != nil {
@@ -82,10 +93,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		if p.asked.Err() != nil && nodeGoesDown(context.WithoutCancel(p.asked), o, c, host.Units, log) {
 			end := context.WithoutCancel(p.asked)
 			p.group.Go(func() error {
-				// Storage nodes that shut down too then go on serving this one. The API server may be gone.
-				brief, cancel := context.WithTimeout(end, announceTimeout)
-				defer cancel()
-				_ = p.announcer.Write(brief, v1alpha1.FeatureShuttingDown)
+				p.announceShutdown(end)
 				return nil
 			})
 			p.group.Go(func() error {
@@ -99,8 +107,34 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 	return nil
 }
 
+// announceShutdown makes storage nodes that shut down too go on serving this one. The API server may be gone.
+func (p *parts) announceShutdown(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
+	defer cancel()
+	_ = p.announcer.Write(ctx, v1alpha1.FeatureShuttingDown)
+}
+
+// outlastPods returns at once unless systemd shuts the host down. The plugin then goes on working until the pods
+// have saved their data, so that their I/O still waits through an outage, and fails over.
+func (p *parts) outlastPods(ctx context.Context, hook nodeshutdown.Hook, log logr.Logger) {
+	asking, cancel := context.WithTimeout(ctx, stateTimeout)
+	defer cancel()
+	if stopping, _ := hook.Units.Stopping(asking); !stopping {
+		return // nodeGoesDown asks again, and logs the error
+	}
+	p.announceShutdown(ctx)
+	p.group.Go(func() error {
+		p.limits.LiftAll(ctx)
+		return nil
+	})
+	if err := hook.AwaitPods(ctx); err != nil {
+		log.Error(err, "the plugin ends before the pods")
+	}
+}
+
 // installHook tries until it succeeds, since systemd does not answer while it reloads or is upgraded.
-func installHook(ctx context.Context, hook nodeshutdown.Hook, log logr.Logger) {
+// It reports whether the host has the unit.
+func installHook(ctx context.Context, hook nodeshutdown.Hook, log logr.Logger) (installed bool) {
 	delay := wait.Backoff{Duration: time.Second, Factor: 2, Steps: math.MaxInt, Cap: 10 * time.Minute}.DelayFunc()
 	// The only error is the end of ctx.
 	_ = delay.Until(ctx, true, true, func(ctx context.Context) (bool, error) {
@@ -114,8 +148,10 @@ func installHook(ctx context.Context, hook nodeshutdown.Hook, log logr.Logger) {
 		if err != nil {
 			log.Error(err, "a reboot without a drain may lose what pods have not flushed", "unit", nodeshutdown.UnitName)
 		}
-		return err == nil, nil
+		installed = err == nil
+		return installed, nil
 	})
+	return installed
 }
 
 // nodeGoesDown reports whether the program was asked to end because its node goes

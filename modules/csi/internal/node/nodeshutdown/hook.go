@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +25,18 @@ const MaxGracePeriod = 10 * time.Minute
 // unitTimeout is longer than all waits of the script together, and shorter than the
 // 30 minutes after which systemd forces a reboot.
 const unitTimeout = MaxGracePeriod + 10*time.Minute
+
+// podsStopped is the file in the plugin's folder that the script creates when the pods have ended and their volumes are flushed.
+const podsStopped = "pods-stopped"
+
+// longestWait leaves the plugin time for its own work before systemd kills its container, 90 s after SIGTERM.
+const longestWait = 60 * time.Second
+
+// kubelets are the units that run kubelet in several distributions. systemd ignores those that a host does not have.
+var kubelets = []string{
+	"kubelet.service", "k3s.service", "k3s-agent.service", "rke2-server.service", "rke2-agent.service",
+	"k0scontroller.service", "k0sworker.service", "snap.microk8s.daemon-kubelite.service",
+}
 
 // The script runs on the host, because the plugin sees no other pod's processes and may not be running at the time.
 //
@@ -50,7 +63,10 @@ type Hook struct {
 func (h Hook) Install(ctx context.Context) error {
 	path := filepath.Join(h.PluginDir, "shutdown.sh")
 	if h.GracePeriod == 0 {
-		return removeScript(path)
+		return removeFile(path)
+	}
+	if err := removeFile(filepath.Join(h.PluginDir, podsStopped)); err != nil {
+		return err
 	}
 	if err := h.writeScript(path); err != nil {
 		return fmt.Errorf("write the shutdown script: %w", err)
@@ -59,11 +75,19 @@ func (h Hook) Install(ctx context.Context) error {
 		Name: UnitName, Description: "Orderly shutdown of the pods with DISTORT volumes",
 		Command: []string{"/bin/sh", path},
 		Timeout: unitTimeout,
-		// kubelet would start the containers again. The plugin and the agent look for the file that the second unit creates.
-		StopsAfter: []string{"kubelet.service", "systemd-user-sessions.service"},
+		// kubelet would start the containers again. The plugin and the agent look for the file that the last unit creates.
+		StopsAfter: append(slices.Clone(kubelets), "systemd-user-sessions.service"),
 		// The host's mounts of volumes stay as long as remote-fs.target does. LVM's blk-availability.service removes mapped devices.
-		StopsBefore: []string{"network.target", "network-online.target", "remote-fs.target", "blk-availability.service", "containerd.service"},
+		// A pod on a storage node may use a dataset of that node's NFS server.
+		StopsBefore: []string{"network.target", "network-online.target", "remote-fs.target", "blk-availability.service", "containerd.service", "nfs-server.service"},
 	})
+}
+
+// AwaitPods waits until the script has stopped the pods, but not so long that systemd kills the plugin.
+// systemd may send SIGTERM to the plugin and the pods at once, and the pods need the plugin for their last writes.
+func (h Hook) AwaitPods(ctx context.Context) error {
+	_, err := awaitFile(ctx, filepath.Join(h.PluginDir, podsStopped), longestWait)
+	return err
 }
 
 func (h Hook) writeScript(path string) error {
@@ -78,9 +102,9 @@ func (h Hook) writeScript(path string) error {
 	return os.Rename(path+".new", path)
 }
 
-func removeScript(path string) error {
+func removeFile(path string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove the shutdown script: %w", err)
+		return fmt.Errorf("remove a file of the shutdown unit: %w", err)
 	}
 	return nil
 }

@@ -65,10 +65,13 @@ func (h *host) write(name, text string) {
 	h.must(os.WriteFile(h.path(name), []byte(text), 0o700))
 }
 
+func (h *host) hook(grace time.Duration) nodeshutdown.Hook {
+	return nodeshutdown.Hook{Units: &h.units, PluginDir: h.path("kubelet/plugins/" + v1alpha1.DriverName), GracePeriod: grace}
+}
+
 func (h *host) install(grace time.Duration) {
 	h.t.Helper()
-	hook := nodeshutdown.Hook{Units: &h.units, PluginDir: h.path("kubelet/plugins/" + v1alpha1.DriverName), GracePeriod: grace}
-	h.must(hook.Install(h.t.Context()))
+	h.must(h.hook(grace).Install(h.t.Context()))
 }
 
 // recording returns what kubelet or a command has written on a node of the lab.
@@ -156,6 +159,48 @@ func TestPodsEndBeforeThePluginAndThePluginBeforeTheAgent(t *testing.T) {
 	h.startPolite("distort-agent", "agent")
 	h.startPolite("distort-csi", "plugin")
 	h.stopUnit("stopping", "database", unmountA, "sync", "distort-csi", "sync", "distort-agent")
+}
+
+// systemd removes the cgroup of a container that has ended.
+func TestASlowPodIsAwaitedAfterAQuickOneHasEnded(t *testing.T) {
+	h := newHost(t)
+	h.mountVolume(podA, v1alpha1.DriverName)
+	h.mapVolume(podB, v1alpha1.DriverName)
+	h.start("database", systemdCgroupA, "sleep 3; echo database >>$LOG; exit")
+	h.start("web", cgroupfsCgroupB, "rm -r "+h.path("sys/fs/cgroup/"+cgroupfsCgroupB)+"; echo web >>$LOG; exit")
+	h.stopUnit("stopping", "web", "database", unmountA, "sync", "sync")
+}
+
+func TestSubPathsAreUnmountedToo(t *testing.T) {
+	h := newHost(t)
+	h.mountVolume(podA, v1alpha1.DriverName)
+	const subPath = podA + "/volume-subpaths/pv/main/0"
+	h.write("kubelet/pods/"+subPath, "")
+	h.write("kubelet/pods/"+podA+"/volume-subpaths/config/main/1", "")
+	h.stopUnit("stopping", "umount "+subPath, unmountA, "sync", "sync")
+}
+
+func TestThePluginOutlastsThePods(t *testing.T) {
+	h := newHost(t)
+	h.mountVolume(podA, v1alpha1.DriverName)
+	ended := h.start("database", systemdCgroupA, "sleep 2; echo database >>$LOG; exit")
+	waited := make(chan error)
+	go func() {
+		err := h.hook(time.Minute).AwaitPods(t.Context())
+		select {
+		case <-ended:
+		default:
+			err = errors.Join(err, errors.New("the plugin has ended before the pod"))
+		}
+		waited <- err
+	}()
+	h.stopUnit("stopping", "database", unmountA, "sync", "sync")
+	h.must(<-waited)
+
+	h.install(time.Minute)
+	if _, err := os.Stat(h.path("kubelet/plugins/" + v1alpha1.DriverName + "/pods-stopped")); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("the next plugin finds the file of the last shutdown: %v", err)
+	}
 }
 
 func TestThePodOfARawVolumeEndsWithoutAPlugin(t *testing.T) {

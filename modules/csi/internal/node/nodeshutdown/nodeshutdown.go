@@ -13,12 +13,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
@@ -114,37 +111,9 @@ func (d Detector) marker(ctx context.Context) (string, error) {
 	if d.Marker == "" {
 		return "", nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.Patience)
-	defer cancel()
-	changes, err := watch(filepath.Dir(d.Marker))
-	if err != nil {
-		return "", fmt.Errorf("watch for %s: %w", d.Marker, err)
+	exists, err := awaitFile(ctx, d.Marker, d.Patience)
+	if !exists {
+		return "", err
 	}
-	defer changes.Close()
-	stop := context.AfterFunc(ctx, func() { _ = changes.SetReadDeadline(time.Unix(1, 0)) })
-	defer stop()
-	events := make([]byte, 4096)
-	for {
-		if _, err := os.Lstat(d.Marker); err == nil {
-			return "file " + d.Marker, nil
-		}
-		if _, err := changes.Read(events); err != nil {
-			if errors.Is(err, os.ErrDeadlineExceeded) {
-				err = nil
-			}
-			return "", err
-		}
-	}
-}
-
-// watch returns what can be read whenever something appears in the directory.
-func watch(dir string) (*os.File, error) {
-	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := unix.InotifyAddWatch(fd, dir, unix.IN_CREATE|unix.IN_MOVED_TO); err != nil {
-		return nil, errors.Join(&os.PathError{Op: "watch", Path: dir, Err: err}, unix.Close(fd))
-	}
-	return os.NewFile(uintptr(fd), "inotify"), nil
+	return "file " + d.Marker, nil
 }

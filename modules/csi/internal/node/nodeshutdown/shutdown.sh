@@ -52,8 +52,9 @@ name_of() {
 # pod_processes prints the IDs of the pods' processes. It leaves out the pause process,
 # whose end would kill all containers of a pod that shares its process namespace.
 pod_processes() {
+  # The list of a container that has ended is gone. cat goes on without it, where sort would print nothing.
   # shellcheck disable=SC2086 # the names of cgroups have no spaces
-  sort -u /dev/null $process_lists 2>/dev/null | while read -r pid; do
+  cat /dev/null $process_lists 2>/dev/null | sort -u | while read -r pid; do
     if name_of "$pid" && [ "$name" != pause ]; then
       echo "$pid"
     fi
@@ -123,6 +124,12 @@ in_background() {
 # A volume that no pod has mounted any more can be closed by the plugin, so that its replicas stay equal.
 unmount_and_flush() {
   pod_mounts | while read -r mount; do
+    volume=${mount%/mount}
+    for sub_path in "${volume%/volumes/*}/volume-subpaths/${volume##*/}"/*/*; do
+      if [ "${sub_path##*/}" != '*' ]; then
+        umount --no-canonicalize "$sub_path"
+      fi
+    done
     umount --no-canonicalize "$mount"
   done
   sync
@@ -155,6 +162,7 @@ in_background 30 unmount_and_flush
 
 # From now on, I/O to unreachable storage fails, and so the next flush ends.
 echo "Stopping the node plugin"
+touch "${0%/*}/pods-stopped" # a plugin that systemd is stopping already waits for this file
 terminate 60 processes_named distort-csi
 in_background 30 stop_waiting_for_targets
 in_background 300 sync
