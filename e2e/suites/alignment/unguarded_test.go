@@ -2,6 +2,7 @@ package alignment
 
 import (
 	"context"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -65,9 +66,8 @@ func TestANodeWithoutTheModuleKeepsItsPodsAndSaysSo(t *testing.T) {
 
 	_, err = w.WaitEvent(ctx, "PersistentVolumeClaim", v.Claim, "PodRestartNeeded", "raid0")
 	w.Must(err)
-	var checks strings.Builder
-	if err := w.Lab.Plugin(ctx, &checks, "preflight"); err == nil || !strings.Contains(checks.String(), "raid0") {
-		t.Errorf("preflight says %s: %v", checks.String(), err)
+	if checks := w.Distort("preflight"); !regexp.MustCompile(`failed +node/` + world.NodeB + ` .*raid0`).MatchString(checks) {
+		t.Errorf("preflight says:\n%s", checks)
 	}
 
 	warned := w.Attachment(v).Status.LastStageWarning.Time
