@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 )
 
