@@ -253,7 +253,8 @@ csiNode:
   # caches. When empty, only kubelet's graceful shutdown is noticed.
   shutdownMarker: /run/nologin
   # The node's /run. The driver marks its mounts as _netdev in mount/utab, and installs a rule in
-  # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Empty does neither.
+  # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Through the socket in
+  # systemd, it starts a unit that flushes volumes before a shutdown stops the network. Empty does none of this.
   runDir: /run
   # Load nvme-fabrics, nvme-tcp, nvme-rdma, dm-crypt, dm-multipath, dm-round-robin, dm-mirror and loop at start.
   loadModules: true
