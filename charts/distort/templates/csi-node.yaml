@@ -23,6 +23,8 @@ spec:
       # writes to /dev/nvme-fabrics.
       hostNetwork: true
       dnsPolicy: ClusterFirstWithHostNet
+      # At a shutdown the plugin outlasts the pods with volumes. CRI-O has systemd kill it after this time.
+      terminationGracePeriodSeconds: 90
       containers:
         - name: distort-csi
           image: {{ include "distort.image" (dict "root" . "name" "csi") }}

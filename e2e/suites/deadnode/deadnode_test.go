@@ -68,7 +68,7 @@ func until(w *world.World, what string, missing func() string) {
 func reboot(w *world.World, nodes ...string) {
 	w.T.Helper()
 	for _, step := range []func(context.Context, string) error{func(ctx context.Context, node string) error {
-		took, err := w.Lab.Shutdown(ctx, node, 6*time.Minute)
+		took, err := w.Lab.Shutdown(ctx, node, 10*time.Minute)
 		w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
 		return err
 	}, w.Boot} {

@@ -26,6 +26,20 @@ while :; do date | put 2; sleep 1; done`
 // countMountsAfterNetwork prints how many mounts of volumes systemd unmounts before it stops the network.
 const countMountsAfterNetwork = `systemctl show --value -p After 'var-lib-kubelet-*globalmount.mount' 'var-lib-kubelet-*csi-*-mount.mount' | grep -cw network.target`
 
+// killContainersEarly lasts until the node reboots.
+const killContainersEarly = `cd /run/systemd; mkdir -p system.conf.d system/cri-containerd-.scope.d
+printf '[Manager]\nDefaultTimeoutStopSec=45\n' >system.conf.d/zz-early.conf
+printf '[Unit]\nDefaultDependencies=yes\n[Scope]\nTimeoutStopSec=45\n' >system/cri-containerd-.scope.d/early.conf
+systemctl daemon-reload`
+
+// dropFrom returns the end of a rule of iptables that drops all packets from a node.
+func dropFrom(w *world.World, node string) string {
+	w.T.Helper()
+	from, err := layout.FindIn(w.Lab.Nodes(), node)
+	w.Must(err)
+	return " -s " + from.Address() + " -j DROP"
+}
+
 func stateFile(v *world.Volume) string {
 	if v.Block {
 		return flow.DevicePath
@@ -44,6 +58,7 @@ func startWriters(w *world.World, volumes ...*world.Volume) {
 		pod := v.Pod(v.Name, world.NodeA)
 		pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
 			spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(writeUntilTerm, stateFile(v), seconds)}
+			spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}} // a slow reboot must not evict the pod
 		}
 		w.Must(w.CreatePod(w.T.Context(), pod))
 	}
@@ -106,9 +121,7 @@ func TestSystemdRebootsANodeUnderWritingPods(t *testing.T) {
 
 	// The plugin gets its SIGTERM together with the pods here, too.
 	w.Part("while a link is down until the shutdown has begun", func(w *world.World) {
-		away, err := layout.FindIn(w.Lab.Nodes(), second)
-		w.Must(err)
-		rule := " INPUT -s " + away.Address() + " -j DROP"
+		rule := " INPUT" + dropFrom(w, second)
 		beginRound(w, "outage", all...)
 		w.On(world.NodeA, "iptables -w -I"+rule)
 		w.Until("the node has noticed the outage", world.NodeA, "grep -hx connecting /sys/class/nvme/*/state | sort -u", "connecting")
@@ -121,14 +134,24 @@ func TestSystemdRebootsANodeUnderWritingPods(t *testing.T) {
 
 	// After a reload it leaves the containers running until it has stopped all units.
 	w.Part("after a reload of systemd, while a storage node is unreachable", func(w *world.World) {
-		away, err := layout.FindIn(w.Lab.Nodes(), second)
-		w.Must(err)
 		w.On(world.NodeA, "systemctl daemon-reload")
 		beginRound(w, "2", all...)
-		w.On(world.NodeA, "iptables -w -I INPUT -s "+away.Address()+" -j DROP")
+		w.On(world.NodeA, "iptables -w -I INPUT"+dropFrom(w, second))
 		reboot(w, world.NodeA)
 		mustHaveRound(w, "2", raw, replicated)
 		awaitNewContainer(w, plain) // any of its last writes may be lost
+		w.Await(replicated, "has all its replicas", flow.Replicated)
+	})
+
+	// CRI-O has systemd stop all containers at the beginning. Fedora's systemd kills them after 45 s.
+	w.Part("on a host that kills containers early, while all storage is unreachable", func(w *world.World) {
+		beginRound(w, "early", all...)
+		w.On(world.NodeA, killContainersEarly)
+		w.On(world.NodeA, "iptables -w -I INPUT"+dropFrom(w, first)+"; iptables -w -I INPUT"+dropFrom(w, second))
+		reboot(w, world.NodeA)
+		for _, v := range all {
+			awaitNewContainer(w, v)
+		}
 		w.Await(replicated, "has all its replicas", flow.Replicated)
 	})
 

@@ -29,8 +29,12 @@ const unitTimeout = MaxGracePeriod + 10*time.Minute
 // podsStopped is the file in the plugin's folder that the script creates when the pods have ended and their volumes are flushed.
 const podsStopped = "pods-stopped"
 
-// longestWait leaves the plugin time for its own work before systemd kills its container, 90 s after SIGTERM.
-const longestWait = 60 * time.Second
+// podGracePeriod is the terminationGracePeriodSeconds of the plugin's pod in the chart. With CRI-O, systemd kills
+// the plugin that long after SIGTERM. With containerd, it does so after its default timeout.
+const podGracePeriod = 90 * time.Second
+
+// ownWork is the longest time that the plugin needs to prepare the volumes for the shutdown.
+const ownWork = 40 * time.Second
 
 // kubelets are the units that run kubelet in several distributions. systemd ignores those that a host does not have.
 var kubelets = []string{
@@ -47,6 +51,7 @@ var script string
 type Units interface {
 	Ensure(ctx context.Context, unit systemd.ShutdownUnit) error
 	Stopping(ctx context.Context) (bool, error)
+	StopTimeout(ctx context.Context) (time.Duration, error)
 }
 
 // Hook keeps the host's network up until the pods that use volumes, the plugin and the agent have ended, and
@@ -79,15 +84,32 @@ func (h Hook) Install(ctx context.Context) error {
 		StopsAfter: append(slices.Clone(kubelets), "systemd-user-sessions.service"),
 		// The host's mounts of volumes stay as long as remote-fs.target does. LVM's blk-availability.service removes mapped devices.
 		// A pod on a storage node may use a dataset of that node's NFS server.
-		StopsBefore: []string{"network.target", "network-online.target", "remote-fs.target", "blk-availability.service", "containerd.service", "nfs-server.service"},
+		StopsBefore: []string{
+			"network.target", "network-online.target", "remote-fs.target", "blk-availability.service",
+			"containerd.service", "crio.service", "nfs-server.service",
+		},
 	})
 }
 
 // AwaitPods waits until the script has stopped the pods, but not so long that systemd kills the plugin.
 // systemd may send SIGTERM to the plugin and the pods at once, and the pods need the plugin for their last writes.
 func (h Hook) AwaitPods(ctx context.Context) error {
-	_, err := awaitFile(ctx, filepath.Join(h.PluginDir, podsStopped), longestWait)
+	began := time.Now()
+	killedAfter, err := h.killTimeout(ctx)
+	if err != nil {
+		return err
+	}
+	remaining := killedAfter - ownWork - time.Since(began)
+	_, err = awaitFile(ctx, filepath.Join(h.PluginDir, podsStopped), remaining)
 	return err
+}
+
+// killTimeout is the shortest time from SIGTERM to SIGKILL of the plugin, with either container runtime.
+func (h Hook) killTimeout(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, systemdTimeout)
+	defer cancel()
+	timeout, err := h.Units.StopTimeout(ctx)
+	return min(timeout, podGracePeriod), err
 }
 
 func (h Hook) writeScript(path string) error {

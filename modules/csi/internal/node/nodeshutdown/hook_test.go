@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -37,7 +38,7 @@ type host struct {
 }
 
 func newHost(t *testing.T) *host {
-	h := &host{t: t, root: t.TempDir()}
+	h := &host{t: t, root: t.TempDir(), units: systemdtest.Manager{Timeout: 90 * time.Second}}
 	h.write("log", "")
 	h.write("bin/systemctl", "#!/bin/sh\ncat $ROOT/systemctl/$1\n")
 	h.write("systemctl/list-units", "")
@@ -46,6 +47,7 @@ func newHost(t *testing.T) *host {
 	h.write("bin/sync", "#!/bin/sh\necho sync >>$LOG\n")
 	h.write("bin/umount", "#!/bin/sh\necho umount ${2#*/pods/} >>$LOG\n")
 	h.must(os.Mkdir(h.path("proc"), 0o700))
+	h.must(os.Symlink("/proc/uptime", h.path("proc/uptime")))
 	h.install(time.Minute)
 	return h
 }
@@ -267,6 +269,40 @@ func TestAPodIsKilledAfterTheGracePeriodOfTheLatestPlugin(t *testing.T) {
 	ended := h.start("database", systemdCgroupA, "for i in $(seq 30); do sleep 1; done; echo database >>$LOG; exit")
 	h.stopUnit("stopping", unmountA, "sync", "sync")
 	<-ended
+}
+
+// On a busy host, one round of the script's wait takes much longer than the second that it sleeps.
+func TestTheGracePeriodGoesByTheClock(t *testing.T) {
+	h := newHost(t)
+	h.must(os.Remove(h.path("proc/uptime")))
+	h.write("proc/uptime", "100.00 0.00\n")
+	h.write("bin/sleep", "#!/bin/sh\necho 200.00 0.00 >$ROOT/proc/uptime\nexec /bin/sleep $1\n")
+	h.mountVolume(podA, v1alpha1.DriverName)
+	ended := h.start("database", systemdCgroupA, "for i in $(seq 30); do sleep 1; done; echo database >>$LOG; exit")
+	h.stopUnit("stopping", unmountA, "sync", "sync")
+	<-ended
+}
+
+func TestThePluginStopsWaitingForPodsBeforeSystemdKillsIt(t *testing.T) {
+	for name, c := range map[string]struct{ stopTimeout, want time.Duration }{
+		"systemd's default":                 {90 * time.Second, 50 * time.Second},
+		"Fedora's default":                  {45 * time.Second, 5 * time.Second},
+		"too short for any wait":            {10 * time.Second, 0},
+		"longer than CRI-O's, from the pod": {time.Hour, 50 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				hook := nodeshutdown.Hook{Units: &systemdtest.Manager{Timeout: c.stopTimeout}, PluginDir: t.TempDir()}
+				began := time.Now()
+				if err := hook.AwaitPods(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+				if got := time.Since(began); got != c.want {
+					t.Errorf("the plugin has waited %s, want %s", got, c.want)
+				}
+			})
+		})
+	}
 }
 
 func TestAGracePeriodOfZeroRemovesTheScript(t *testing.T) {

@@ -88,7 +88,7 @@ func TestTheMarkerMayComeLater(t *testing.T) {
 	}
 }
 
-func TestAMarkerThatCannotBeWatchedIsSaid(t *testing.T) {
+func TestAMarkerInAMissingFolderIsAnError(t *testing.T) {
 	d := nodeshutdown.Detector{Marker: filepath.Join(t.TempDir(), "missing", "nologin"), Node: ready(corev1.ConditionTrue, "")}
 	if _, down, err := d.GoingDown(t.Context()); down || !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("got %t, %v", down, err)

@@ -77,17 +77,23 @@ still_running() {
   fi
 }
 
+# read_clock sets now to the whole seconds since the host has booted.
+read_clock() {
+  IFS=. read -r now _ <"$proc/uptime"
+}
+
 # await SECONDS COMMAND... waits until the command prints nothing, and fails if that takes longer.
 await() {
-  seconds=$1
+  read_clock
+  deadline=$((now + $1))
   shift
   while left=$("$@") && [ -n "$left" ]; do
-    if [ "$seconds" -le 0 ]; then
+    read_clock
+    if [ "$now" -gt "$deadline" ]; then
       # shellcheck disable=SC2086 # one line for all IDs
       echo "These processes have not ended in time:" $left
       return 1
     fi
-    seconds=$((seconds - 1))
     sleep 1
   done
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -58,17 +59,29 @@ func (d Dir) connect(ctx context.Context) (*dbus.Conn, error) {
 
 // Stopping reports whether systemd is shutting the host down.
 func (d Dir) Stopping(ctx context.Context) (bool, error) {
+	state, err := readProperty[string](ctx, d, "SystemState")
+	return state == "stopping", err
+}
+
+// StopTimeout returns how long after SIGTERM systemd kills a unit that has no timeout of its own.
+func (d Dir) StopTimeout(ctx context.Context) (time.Duration, error) {
+	microseconds, err := readProperty[uint64](ctx, d, "DefaultTimeoutStopUSec")
+	const longest = math.MaxInt64 / uint64(time.Microsecond) // infinity is the largest uint64
+	return time.Duration(min(microseconds, longest)) * time.Microsecond, err
+}
+
+func readProperty[T string | uint64](ctx context.Context, d Dir, name string) (T, error) {
+	var value T
 	conn, err := d.connect(ctx)
 	if err != nil {
-		return false, err
+		return value, err
 	}
 	defer conn.Close()
-	var state string
-	call := conn.Object(managerService, managerPath).CallWithContext(ctx, getProperty, 0, managerInterface, "SystemState")
-	if err := call.Store(&state); err != nil {
-		return false, fmt.Errorf("read the state of systemd: %w", err)
+	call := conn.Object(managerService, managerPath).CallWithContext(ctx, getProperty, 0, managerInterface, name)
+	if err := call.Store(&value); err != nil {
+		return value, fmt.Errorf("read %s of systemd: %w", name, err)
 	}
-	return state == "stopping", nil
+	return value, nil
 }
 
 // Ensure starts the unit, unless systemd has one of that name. The unit lasts until the host shuts down.

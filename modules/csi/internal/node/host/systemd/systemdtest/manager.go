@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 )
@@ -15,6 +16,8 @@ type Manager struct {
 	Refusals int
 	// ShutsDown is set if the host is shutting down.
 	ShutsDown bool
+	// Timeout is the default time from SIGTERM to SIGKILL.
+	Timeout time.Duration
 
 	mu    sync.Mutex
 	units map[string]systemd.ShutdownUnit
@@ -22,6 +25,9 @@ type Manager struct {
 
 // Stopping does what systemd.Dir does.
 func (m *Manager) Stopping(context.Context) (bool, error) { return m.ShutsDown, nil }
+
+// StopTimeout does what systemd.Dir does.
+func (m *Manager) StopTimeout(context.Context) (time.Duration, error) { return m.Timeout, nil }
 
 // Ensure does what systemd.Dir does.
 func (m *Manager) Ensure(_ context.Context, unit systemd.ShutdownUnit) error {
