@@ -2,6 +2,7 @@ package traces
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -113,8 +114,13 @@ func (s *system) failOver(name string) {
 	s.advance(name, func(r *v1alpha1.Replica) bool { return r.State == v1alpha1.ReplicaCurrent }, v1alpha1.ReplicaStale)
 }
 
+// rebuild ends a copy no earlier than a node plugin could, which must first be admitted to source and destination.
 func (s *system) rebuild(name string) {
 	s.t.Helper()
+	programs.Until(s.System, &v1alpha1.VolumeMirrorList{}, "the holder of "+name+" can copy", func(m *v1alpha1.VolumeMirror) bool {
+		waitsForAccess := slices.ContainsFunc(m.Status.Replicas, func(r v1alpha1.Replica) bool { return !r.Granted })
+		return m.Name == name && !waitsForAccess && len(m.Status.In(v1alpha1.ReplicaSyncing)) > 0
+	})
 	s.advance(name, func(r *v1alpha1.Replica) bool { return r.State == v1alpha1.ReplicaSyncing }, v1alpha1.ReplicaCurrent)
 }
 
