@@ -34,7 +34,7 @@ var guestModules = []string{
 	"rdma_rxe", "rdma_ucm", "ib_uverbs", "ib_umad", "vfio-pci", "vfio_iommu_type1", "uio_pci_generic",
 	"ext4", "xfs", "overlay", "loop", "null_blk", "dm-mod", "dm-delay", "dm-flakey", "dm-thin-pool", "dm-multipath", "dm-round-robin", "dm-mirror", "brd", "raid0", "raid1",
 	"sd_mod", "scsi_debug",
-	"dm-crypt", "xts", "tls", "gcm", "ccm", "chacha20poly1305",
+	"dm-crypt", "xts", "crypto_null", "tls", "gcm", "ccm", "chacha20poly1305",
 	"bridge", "br_netfilter", "veth", "dummy", "tun", "af_packet", "sch_netem", "sch_tbf",
 	"nf_tables", "nft_compat", "nft_chain_nat", "nft_ct", "nft_masq", "xt_MASQUERADE", "xt_conntrack", "xt_comment", "xt_mark",
 	"xt_addrtype", "xt_nat", "xt_tcpudp", "xt_multiport", "xt_REDIRECT", "xt_statistic", "nf_conntrack", "nf_nat",
