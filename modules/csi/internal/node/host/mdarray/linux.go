@@ -26,6 +26,8 @@ const (
 	memberKiB = 1 << 42
 	// stopPause is the time between two attempts to stop an array. The kernel has no event for its last close.
 	stopPause = 20 * time.Millisecond
+	// stopArray is the ioctl STOP_ARRAY of linux/raid/md_u.h.
+	stopArray = 0x932
 )
 
 // Linux has the arrays of a host whose sysfs and device nodes are at these paths. It starts no program.
@@ -39,6 +41,10 @@ func nameOf(member blockdev.Number) string {
 
 func (l Linux) path(member blockdev.Number, attribute string) string {
 	return filepath.Join(l.Sys, "block", nameOf(member), attribute)
+}
+
+func (l Linux) node(member blockdev.Number) string {
+	return filepath.Join(l.Dev, nameOf(member))
 }
 
 // newArray is the file that takes the name of a new array.
@@ -63,7 +69,7 @@ func (l Linux) Start(ctx context.Context, member blockdev.Number, size int64) (b
 		}
 	}
 	// The first open makes the kernel look for partitions. The array is still empty then, so it finds none of a tenant's.
-	if err := blockdev.WithFile(filepath.Join(l.Dev, nameOf(member)), func(int) error { return nil }); err != nil {
+	if err := blockdev.WithFile(l.node(member), func(int) error { return nil }); err != nil {
 		return blockdev.Number{}, err
 	}
 	return l.Resize(member, size)
@@ -122,7 +128,7 @@ func (l Linux) Stop(ctx context.Context, member blockdev.Number) error {
 		if _, err := os.Stat(l.path(member, "")); errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}
-		err := write(l.path(member, "md/array_state"), "clear")
+		err := l.requestStop(member)
 		if err != nil && !isOpenOrGoing(err) {
 			return err
 		}
@@ -134,8 +140,15 @@ func (l Linux) Stop(ctx context.Context, member blockdev.Number) error {
 	}
 }
 
+// requestStop uses the ioctl, as mdadm does. On Linux 6.18, a write of "clear" to the attribute array_state
+// can block for ever: the kernel then removes that file while the write still holds it.
+func (l Linux) requestStop(member blockdev.Number) error {
+	return blockdev.WithFile(l.node(member), func(fd int) error { return unix.IoctlSetInt(fd, stopArray, 0) })
+}
+
 func isOpenOrGoing(err error) bool {
-	return errors.Is(err, unix.EBUSY) || errors.Is(err, unix.ENODEV) || errors.Is(err, fs.ErrNotExist)
+	going := errors.Is(err, unix.ENODEV) || errors.Is(err, unix.ENXIO) || errors.Is(err, fs.ErrNotExist)
+	return going || errors.Is(err, unix.EBUSY)
 }
 
 func write(path, value string) error {

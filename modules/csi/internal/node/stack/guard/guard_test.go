@@ -121,10 +121,28 @@ func TestOnTheRunningHost(t *testing.T) {
 	t.Logf("Linux %s needs a guard: %t", run(t, "uname -r"), needed)
 	life(t, guard.Host{Mapper: mapper, Arrays: mdarray.Linux{Sys: "/sys", Dev: "/dev"}}, backing,
 		func(d initiator.Device) { mustServe(t, d, image) }, func(d initiator.Device) { mustFailFlush(t, d) })
+	startAndStopArrays(t, mapper, backing)
 	run(t, "udevadm settle")
 	if left := run(t, "dmsetup ls | grep distort-guard-; ls /sys/block | grep ^md9; true"); left != "" {
 		t.Errorf("left are %s", left)
 	}
+}
+
+// startAndStopArrays repeats the removal of an array, which races with udev and with the kernel's own worker.
+func startAndStopArrays(t *testing.T, mapper devmapper.Mapper, backing blockdev.Number) {
+	const rounds = 100
+	must(t, mapper.Create(queueName))
+	must(t, mapper.Load(queueName, devmapper.Table{Target: devmapper.Linear, Backing: backing, Size: size}))
+	found, err := mapper.List(queueName)
+	must(t, err)
+	arrays, member := mdarray.Linux{Sys: "/sys", Dev: "/dev"}, found[0].Number
+	for range rounds {
+		_, err := arrays.Start(t.Context(), member, size)
+		must(t, err)
+		must(t, arrays.Stop(t.Context(), member))
+	}
+	run(t, "udevadm settle")
+	must(t, mapper.Remove(queueName))
 }
 
 func run(t *testing.T, script string) string {
