@@ -27,7 +27,8 @@ const listDevices = `udevadm settle; dmsetup ls; cat /proc/mdstat; find /dev/dis
 for device in /sys/class/block/*; do grep -sH -e ID_FS_ -e ID_PART_ENTRY_NAME /run/udev/data/b$(cat $device/dev) || true; done`
 
 // signOfTenant matches a line of listDevices that comes from what those scripts have written.
-var signOfTenant = regexp.MustCompile(`(?m)^.*(tenant|LVM2_member|linux_raid_member|md[0-9]+ :).*$`)
+// An array whose number has six digits is the plugin's alignment guard.
+var signOfTenant = regexp.MustCompile(`(?m)^.*(tenant|LVM2_member|linux_raid_member|md[0-9]{1,5} :).*$`)
 
 // deviceOf returns the node's path of the raw volume that a pod has.
 func deviceOf(w *world.World, v *world.Volume) string {
