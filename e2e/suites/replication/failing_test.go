@@ -16,21 +16,49 @@ import (
 // A volume of these tests has so many sectors of 512 bytes.
 const failingSectors = 16 << 11
 
-// damage sends some sectors of a replica's logical volume to another target of the device mapper. In that target,
-// $at is the place that they had. The I/O that it still holds at the repair goes on.
-func damage(w *world.World, v *world.Volume, node string, from, length int, target string) (repair func()) {
+// mappingOf returns the device mapper's name for the logical volume of a replica.
+func mappingOf(w *world.World, v *world.Volume, node string) string {
 	w.T.Helper()
 	stored := *v
 	if v.Mirror != nil {
 		stored.Partition = &v1alpha1.NVMePartition{}
 		w.Must(w.Client().Get(w.T.Context(), client.ObjectKey{Namespace: v1alpha1.DefaultNamespace, Name: on(v.Mirror, node).Name}, stored.Partition))
 	}
-	name := w.On(node, "dmsetup info -c --noheadings -o name "+stored.Device())
-	table, load := w.On(node, "dmsetup table "+name), " | dmsetup load "+name+"; dmsetup resume --noflush --nolockfs --noudevsync "+name
+	return w.On(node, "dmsetup info -c --noheadings -o name "+stored.Device())
+}
+
+// reload is the end of a pipe that gives a mapping a new table.
+func reload(name string) string {
+	return " | dmsetup load " + name + "; dmsetup resume --noflush --nolockfs --noudevsync " + name
+}
+
+// damage sends some sectors of a replica's logical volume to another target of the device mapper. In that target,
+// $at is the place that they had.
+func damage(w *world.World, v *world.Volume, node string, from, length int, target string) (repair func()) {
+	w.T.Helper()
+	name := mappingOf(w, v, node)
+	table := w.On(node, "dmsetup table "+name)
 	w.On(node, fmt.Sprintf(`modprobe -a dm-flakey dm-delay; set -- %s; from=%d; to=%d; at="$4 $(($5 + from))"; {
 [ $from = 0 ] || echo 0 $from linear $4 $5; echo $from $((to - from)) %s; [ $to = $2 ] || echo $to $(($2 - to)) linear $4 $(($5 + to)); }`,
-		table, from, from+length, target)+load)
-	return func() { w.On(node, "echo "+table+load) }
+		table, from, from+length, target)+reload(name))
+	return func() { w.On(node, "echo "+table+reload(name)) }
+}
+
+// hang holds all requests to some sectors of a replica until the repair. They wait in a device below the logical volume,
+// as they would in a drive. A new table for the logical volume could not release them: if the agent creates its write
+// counters meanwhile, the kernel keeps that volume locked until the requests have ended.
+func hang(w *world.World, v *world.Volume, node string, from, length int) (repair func()) {
+	w.T.Helper()
+	const below = "e2e-hanging"
+	at := w.On(node, fmt.Sprintf("set -- $(dmsetup table %s); echo $4 $(($5 + %d))", mappingOf(w, v, node), from))
+	w.On(node, fmt.Sprintf("modprobe dm-delay; dmsetup create --noudevsync %s --table '0 %d delay %s 3600000'", below, length, at))
+	number := w.On(node, "dmsetup info -c --noheadings -o major,minor "+below)
+	restore := damage(w, v, node, from, length, "linear "+number+" 0")
+	return func() {
+		w.On(node, fmt.Sprintf("echo 0 %d linear %s", length, at)+reload(below))
+		restore()
+		w.On(node, "dmsetup remove --retry --noudevsync "+below)
+	}
 }
 
 const (
@@ -69,7 +97,7 @@ func TestDrivesThatFailSlowly(t *testing.T) {
 	w.Part("a drive fails a flush", func(w *world.World) { failFlush(w, two) })
 	w.Part("a drive hangs", func(w *world.World) {
 		w.On(world.NodeA, "echo the drive hangs >/dev/kmsg")
-		repair := damage(w, two, second, 4096, 8, "delay $at 3600000")
+		repair := hang(w, two, second, 4096, 8)
 		w.In(two.Name, writeOne)
 		w.Await(two, "has given up "+second, givenUp(second, "it has completed no request"))
 		if waited := w.On(world.NodeA, "dmesg | sed -n '/the drive hangs/,$p' | grep 'QID.*timeout' | grep -v 'opcode 0xc ' || true"); waited != "" {
