@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -36,6 +37,8 @@ type Reconciler struct {
 	// started has the rebuildingNodes of each mirror, as last read from the API server or written.
 	started map[string][]string
 	waiting map[string]slotRequest
+	// unfinished lets effects that are tried again stay in the trace of their operation.
+	unfinished unfinishedDecisions
 }
 
 // Reconcile implements reconcile.Reconciler. The cache only reports whether there is work. An attachment that
@@ -43,6 +46,7 @@ type Reconciler struct {
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	p, base, err := r.decide(ctx, r.Client, request.Name)
 	if err == nil && p == nil {
+		r.unfinished.finish(request.Name)
 		err = r.evacuate(ctx, request.Name)
 	} else if err == nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
 		if wait, err := r.untilFailoversEnd(ctx, base); wait > 0 || err != nil {
@@ -87,10 +91,20 @@ func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.Volum
 		r.reportVerification(ctx, p, base)
 		r.traceEnded(p, base)
 	}
-	c := r.traced(p, base)
-	failures := []error{r.warnReplaced(ctx, p, base)}
+	return errors.Join(r.warnReplaced(ctx, p, base), r.applyEffects(ctx, p, base))
+}
+
+// applyEffects tries each effect, also after one has failed.
+func (r *Reconciler) applyEffects(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) error {
+	c := r.traced(p, r.unfinished.begin(base))
+	var failures []error
 	for _, do := range p.effects(r.Namespace) {
-		failures = append(failures, write.IgnoreLost(do(ctx, c)))
+		if err := do(ctx, c); err != nil {
+			failures = append(failures, err)
+		}
 	}
-	return errors.Join(failures...)
+	if len(failures) == 0 {
+		r.unfinished.finish(p.Name)
+	}
+	return errors.Join(slices.DeleteFunc(failures, func(err error) bool { return write.IgnoreLost(err) == nil })...)
 }

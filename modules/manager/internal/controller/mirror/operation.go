@@ -25,6 +25,23 @@ type operations struct {
 	base *v1alpha1.VolumeMirror
 }
 
+// unfinishedDecisions has, by name, each mirror as it was before a decision whose effects have not all succeeded.
+// If that decision has ended an operation, the status no longer says to which one the next attempt belongs.
+type unfinishedDecisions map[string]*v1alpha1.VolumeMirror
+
+// begin notes a decision about base. It returns the mirror as it was before the first unfinished decision.
+func (u *unfinishedDecisions) begin(base *v1alpha1.VolumeMirror) *v1alpha1.VolumeMirror {
+	if *u == nil {
+		*u = unfinishedDecisions{}
+	}
+	if (*u)[base.Name] == nil {
+		(*u)[base.Name] = base
+	}
+	return (*u)[base.Name]
+}
+
+func (u *unfinishedDecisions) finish(name string) { delete(*u, name) }
+
 // in is work in a phase of a mirror.
 func in(m *v1alpha1.VolumeMirror, phase tracing.Phase) telemetry.Work {
 	return telemetry.Work{Object: m, Phase: phase, Volume: m.Name}

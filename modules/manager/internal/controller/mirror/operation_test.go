@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/tracing"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
 )
 
@@ -76,5 +77,25 @@ func TestRebuildsThatKeepFailingLeaveTheTrace(t *testing.T) {
 	wantPhase(t, "the last attempt that shares it", o.ofAttach(r), p, phaseOf(degradation(p.VolumeMirror)))
 	if r.FailedRebuilds++; !o.ofAttach(r).Late {
 		t.Error("the trace grows for ever")
+	}
+}
+
+func TestARemovalThatIsTriedAgainStaysInTheTraceOfItsMigration(t *testing.T) {
+	p, next := copying(t, request)
+	phase := phaseOf(migration(p.VolumeMirror))
+	p.Status.Replica(next).Set(current, "", p.now)
+	p.decide()
+	p.Status.Replica("a").Set(stale, "", p.now)
+
+	var unfinished unfinishedDecisions
+	unfinished.begin(p.next().base)
+	p.expectMigrating(t, v1alpha1.ReasonSettled)
+	again := operations{p, unfinished.begin(p.next().base)}
+	wantPhase(t, "the second attempt", again.ofReplica(p.Status.Replica("a")), p, phase)
+
+	unfinished.finish(p.Name)
+	later := operations{p, unfinished.begin(p.next().base)}
+	if got := later.ofReplica(p.Status.Replica(next)); got.Phase == phase {
+		t.Errorf("later work is in phase %q too", phase)
 	}
 }
