@@ -34,7 +34,16 @@ func startOperations(t *testing.T) *operations {
 	return &operations{system: s, traces: map[string]string{}}
 }
 
-// oneTrace waits for at least these spans. All since the last operation must be one new trace, without orphans.
+// fresh returns the spans since the last operation, without those that repeat a step of an earlier one. A controller
+// repeats its steps if its last write has met a conflict, or if its cache was behind, and so after its operation has ended.
+func (o *operations) fresh(all []otlp.Span) []otlp.Span {
+	repeats := func(s otlp.Span) bool {
+		return slices.ContainsFunc(all[:o.checked], func(earlier otlp.Span) bool { return earlier.TraceID == s.TraceID && earlier.Name == s.Name })
+	}
+	return slices.DeleteFunc(slices.Clone(all[o.checked:]), repeats)
+}
+
+// oneTrace waits for at least these spans. All fresh ones must be one new trace, without orphans.
 func (o *operations) oneTrace(name string, want counts) {
 	o.t.Helper()
 	ctx, cancel := context.WithTimeout(o.t.Context(), 30*time.Second)
@@ -43,8 +52,9 @@ func (o *operations) oneTrace(name string, want counts) {
 	var traces []otlp.Trace
 	seen := o.checked
 	_, err := o.receiver.Wait(ctx, func(all []otlp.Span) bool {
-		missing, traces, seen = maps.Clone(want), otlp.Traces(all[o.checked:]), len(all)
-		for _, s := range all[o.checked:] {
+		fresh := o.fresh(all)
+		missing, traces, seen = maps.Clone(want), otlp.Traces(fresh), len(all)
+		for _, s := range fresh {
 			if !s.Failed {
 				missing[path.Base(s.Name)]--
 			}
