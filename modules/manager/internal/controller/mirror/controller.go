@@ -4,21 +4,24 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/objects"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/plan"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/view"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 	"github.com/distort-io/distort/modules/manager/internal/telemetry"
 )
 
-// Reconciler reconciles VolumeMirrors. All fields but Tracer are required.
+// Reconciler reconciles VolumeMirrors. All exported fields but Tracer are required.
 type Reconciler struct {
 	// Client reads from the cache, and Live from the API server.
 	Client   client.Client
@@ -30,81 +33,120 @@ type Reconciler struct {
 	// Namespace has the replicas on drives, and all attachments.
 	Namespace     string
 	DefaultDomain v1alpha1.DomainName
-	// MaxRebuilds is how many may involve one node at a time.
+	// MaxRebuilds is how many rebuilds may involve one node at a time.
 	MaxRebuilds int
 	// WatchNodes is false if the manager may not read Nodes. Each holder then counts as alive.
 	WatchNodes bool
-	// started has the rebuildingNodes of each mirror, as last read from the API server or written.
-	started map[string][]string
-	waiting map[string]slotRequest
+
+	// slots remembers the rebuilds that run or wait.
+	slots slotLedger
 	// unfinished lets effects that are tried again stay in the trace of their operation.
 	unfinished unfinishedDecisions
 }
 
-// Reconcile implements reconcile.Reconciler. The cache only reports whether there is work. An attachment that
-// was created for an outdated status would admit a node that has been fenced.
+// decision is a volume whose status was decided, but not necessarily written.
+type decision struct {
+	volume *view.Volume
+	// before is the mirror as it was read.
+	before *v1alpha1.VolumeMirror
+	result plan.Result
+}
+
+func (d *decision) changesStatus() bool {
+	return !equality.Semantic.DeepEqual(d.volume.Mirror.Status, d.before.Status)
+}
+
+// Reconcile implements reconcile.Reconciler. It decides twice, because the cache is only good for finding out whether
+// there is work. An attachment that was created for an outdated status would admit a node that has been fenced.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
-	p, base, err := r.decide(ctx, r.Client, request.Name)
-	if err == nil && p == nil {
-		r.unfinished.finish(request.Name)
-		err = r.evacuate(ctx, request.Name)
-	} else if err == nil && (changed(p, base) || len(p.effects(r.Namespace)) > 0) {
-		if wait, err := r.untilFailoversEnd(ctx, base); wait > 0 || err != nil {
-			r.noteRebuild(request.Name, &plan{VolumeMirror: base})
-			return ctrl.Result{RequeueAfter: wait}, err
-		}
-		if p, base, err = r.decide(ctx, r.Live, request.Name); err == nil && p != nil {
-			err = r.carryOut(telemetry.Log(ctx, base), p, base)
-		}
-	}
+	name := request.Name
+	cached, err := r.decide(ctx, r.Client, name)
 	if err != nil {
 		return ctrl.Result{}, write.IgnoreLost(err)
 	}
-	if r.noteRebuild(request.Name, p); p == nil || p.due.IsZero() {
+	if cached == nil {
+		return ctrl.Result{}, write.IgnoreLost(r.reconcileWithoutMirror(ctx, name))
+	}
+	hasWork := cached.changesStatus() || len(objects.Changes(cached.volume, r.Namespace)) > 0
+	if !hasWork {
+		return r.finish(cached), nil
+	}
+
+	wait, err := r.untilFailoversEnd(ctx, cached.before)
+	if wait > 0 || err != nil {
+		r.slots.record(cached.before, nil)
+		return ctrl.Result{RequeueAfter: wait}, err
+	}
+
+	live, err := r.decide(ctx, r.Live, name)
+	if err != nil {
+		return ctrl.Result{}, write.IgnoreLost(err)
+	}
+	if live == nil {
+		r.slots.forget(name)
 		return ctrl.Result{}, nil
 	}
-	return ctrl.Result{RequeueAfter: p.due.Sub(p.now)}, nil
-}
-
-// decide returns the decided plan, and the mirror as it was read.
-func (r *Reconciler) decide(ctx context.Context, reader client.Reader, name string) (*plan, *v1alpha1.VolumeMirror, error) {
-	p, err := r.read(ctx, reader, name)
-	if p == nil {
-		return nil, nil, err
+	if err := r.carryOut(telemetry.Log(ctx, live.before), live); err != nil {
+		return ctrl.Result{}, write.IgnoreLost(err)
 	}
-	base := p.DeepCopy()
-	p.decide()
-	return p, base, nil
+	return r.finish(live), nil
 }
 
-func changed(p *plan, base *v1alpha1.VolumeMirror) bool {
-	return !equality.Semantic.DeepEqual(p.Status, base.Status)
+// reconcileWithoutMirror handles a name that no mirror has. A volume of that name may need one for its evacuation.
+func (r *Reconciler) reconcileWithoutMirror(ctx context.Context, name string) error {
+	r.unfinished.finish(name)
+	if err := r.evacuate(ctx, name); err != nil {
+		return err
+	}
+	r.slots.forget(name)
+	return nil
 }
 
-func (r *Reconciler) carryOut(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) error {
-	if changed(p, base) {
-		if err := write.Status(ctx, r.Client, p.VolumeMirror, base); err != nil {
-			return fmt.Errorf("write the status of VolumeMirror %s: %w", p.Name, err)
+// decide reads a mirror from the reader and decides on its status. It returns nil if there is no such mirror.
+func (r *Reconciler) decide(ctx context.Context, reader client.Reader, name string) (*decision, error) {
+	volume, err := r.loader(reader).load(ctx, name)
+	if err != nil || volume == nil {
+		return nil, err
+	}
+	before := volume.Mirror.DeepCopy()
+	result := plan.Decide(volume, plan.Cluster{
+		NewID: newID,
+		Rebuilder: func(node string) (*v1alpha1.MirrorHolder, bool) {
+			return readRebuilder(ctx, r.Live, volume.Mirror, node)
+		},
+		HasSlot: func(request plan.SlotRequest) bool { return r.hasSlot(ctx, name, request) },
+	})
+	return &decision{volume: volume, before: before, result: result}, nil
+}
+
+func newID() string {
+	return string(uuid.NewUUID())
+}
+
+// carryOut writes the decided status, and then makes the objects follow it.
+func (r *Reconciler) carryOut(ctx context.Context, d *decision) error {
+	m := d.volume.Mirror
+	if d.changesStatus() {
+		if err := write.Status(ctx, r.Client, m, d.before); err != nil {
+			return fmt.Errorf("write the status of VolumeMirror %s: %w", m.Name, err)
 		}
-		r.reportReplication(ctx, p, base)
-		r.reportMigration(ctx, p, base)
-		r.reportVerification(ctx, p, base)
-		r.traceEnded(p, base)
+		r.reporter().reportConditions(ctx, m, d.before)
+		traceEnded(r.Tracer, m, d.before)
 	}
-	return errors.Join(r.warnReplaced(ctx, p, base), r.applyEffects(ctx, p, base))
+	warnErr := r.snapshotWarner().warnReplaced(ctx, d.volume, d.before)
+	applyErr := r.applyChanges(ctx, d)
+	return errors.Join(warnErr, applyErr)
 }
 
-// applyEffects tries each effect, also after one has failed.
-func (r *Reconciler) applyEffects(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) error {
-	c := r.traced(p, r.unfinished.begin(base))
-	var failures []error
-	for _, do := range p.effects(r.Namespace) {
-		if err := do(ctx, c); err != nil {
-			failures = append(failures, err)
-		}
+// finish records which slots the volume has or waits for, and returns when to reconcile it again.
+func (r *Reconciler) finish(d *decision) ctrl.Result {
+	waitsFor := d.result.WaitsFor
+	if d.volume.LostHolder != "" {
+		waitsFor = nil // An unreachable holder could not use the slot, so no other volume yields to it.
 	}
-	if len(failures) == 0 {
-		r.unfinished.finish(p.Name)
+	r.slots.record(d.volume.Mirror, waitsFor)
+	if d.result.RequeueAt.IsZero() {
+		return ctrl.Result{}
 	}
-	return errors.Join(slices.DeleteFunc(failures, func(err error) bool { return write.IgnoreLost(err) == nil })...)
+	return ctrl.Result{RequeueAfter: d.result.RequeueAt.Sub(d.volume.Now)}
 }

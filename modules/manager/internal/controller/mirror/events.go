@@ -8,47 +8,92 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
 
 // maxNote is the API server's limit for the message of an event, in bytes.
 const maxNote = 1024
 
-// reportReplication records an event when the condition Replicated has changed.
-func (r *Reconciler) reportReplication(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) {
-	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionReplicated)
-	now := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionReplicated)
-	if now == nil || before == nil && now.Status == metav1.ConditionTrue || before != nil && before.Message == now.Message {
-		return
-	}
-	kind := corev1.EventTypeWarning
-	if now.Reason == v1alpha1.ReasonReplicated || now.Reason == v1alpha1.ReasonRebuilding {
-		kind = corev1.EventTypeNormal
-	}
-	r.record(ctx, p.VolumeMirror, kind, now.Reason, now.Message)
+// reporter records events on volumes and on their claims.
+type reporter struct {
+	recorder events.EventRecorder
+	bindings *binding.Cache
 }
 
-// reportMigration records an event when the reason of the condition Migrating has changed.
-func (r *Reconciler) reportMigration(ctx context.Context, p *plan, base *v1alpha1.VolumeMirror) {
-	before := meta.FindStatusCondition(base.Status.Conditions, v1alpha1.ConditionMigrating)
-	switch now := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionMigrating); {
-	case now == nil, before != nil && before.Reason == now.Reason:
-	case now.Reason == v1alpha1.ReasonNoDestination, now.Reason == v1alpha1.ReasonRestartRequired, now.Reason == v1alpha1.ReasonUnreadable:
-		r.record(ctx, p.VolumeMirror, corev1.EventTypeWarning, now.Reason, now.Message)
-	default:
-		r.record(ctx, p.VolumeMirror, corev1.EventTypeNormal, now.Reason, now.Message)
+func (r *Reconciler) reporter() reporter {
+	return reporter{recorder: r.Recorder, bindings: r.Bindings}
+}
+
+// reportConditions records an event for each change of a condition that deserves one.
+func (r reporter) reportConditions(ctx context.Context, m, before *v1alpha1.VolumeMirror) {
+	rules := []struct {
+		conditionType string
+		event         func(was, is *metav1.Condition) (eventType string, due bool)
+	}{
+		{v1alpha1.ConditionReplicated, replicationEvent},
+		{v1alpha1.ConditionMigrating, migrationEvent},
+		{v1alpha1.ConditionVerified, verificationEvent},
 	}
+	for _, rule := range rules {
+		was := meta.FindStatusCondition(before.Status.Conditions, rule.conditionType)
+		is := meta.FindStatusCondition(m.Status.Conditions, rule.conditionType)
+		if is == nil {
+			continue
+		}
+		if eventType, due := rule.event(was, is); due {
+			r.record(ctx, m, eventType, is.Reason, is.Message)
+		}
+	}
+}
+
+// replicationEvent asks for an event when the message of the condition Replicated has changed, unless the condition
+// begins as True. The earlier condition may be nil.
+func replicationEvent(was, is *metav1.Condition) (eventType string, due bool) {
+	switch {
+	case was == nil && is.Status == metav1.ConditionTrue:
+		return "", false
+	case was != nil && was.Message == is.Message:
+		return "", false
+	case is.Reason == v1alpha1.ReasonReplicated, is.Reason == v1alpha1.ReasonRebuilding:
+		return corev1.EventTypeNormal, true
+	}
+	return corev1.EventTypeWarning, true
+}
+
+// migrationEvent asks for an event when the reason of the condition Migrating has changed. The earlier condition may be nil.
+func migrationEvent(was, is *metav1.Condition) (eventType string, due bool) {
+	if was != nil && was.Reason == is.Reason {
+		return "", false
+	}
+	switch is.Reason {
+	case v1alpha1.ReasonNoDestination, v1alpha1.ReasonRestartRequired, v1alpha1.ReasonUnreadable:
+		return corev1.EventTypeWarning, true
+	}
+	return corev1.EventTypeNormal, true
+}
+
+// verificationEvent asks for an event when the message of the condition Verified has changed, unless all is well.
+// The earlier condition may be nil.
+func verificationEvent(was, is *metav1.Condition) (eventType string, due bool) {
+	unchanged := was != nil && was.Message == is.Message
+	if unchanged || is.Status == metav1.ConditionTrue {
+		return "", false
+	}
+	return corev1.EventTypeWarning, true
 }
 
 // record puts an event on a volume and on its claim.
-func (r *Reconciler) record(ctx context.Context, v v1alpha1.Slice, kind, reason, message string) {
-	regarding := []runtime.Object{v}
-	claims, _ := r.Bindings.Claims(ctx, v) // fails only before the cache has started
+func (r reporter) record(ctx context.Context, volume v1alpha1.Slice, eventType, reason, message string) {
+	regarding := []runtime.Object{volume}
+	claims, _ := r.bindings.Claims(ctx, volume) // Claims fails only before the cache has started.
 	for _, claim := range claims {
 		regarding = append(regarding, claim)
 	}
+	note := strings.ToValidUTF8(message[:min(len(message), maxNote)], "")
 	for _, o := range regarding {
-		r.Recorder.Eventf(o, nil, kind, reason, "Replicate", "%s", strings.ToValidUTF8(message[:min(len(message), maxNote)], ""))
+		r.recorder.Eventf(o, nil, eventType, reason, "Replicate", "%s", note)
 	}
 }

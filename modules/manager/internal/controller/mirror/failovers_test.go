@@ -52,12 +52,13 @@ func TestRebuildsWaitForTheFailoversOfTheirHolder(t *testing.T) {
 		"a migration has ended":         {func(m, _ *v1alpha1.VolumeMirror) { m.Status.Replicas[0].Leaving = true }, 0},
 		"the holder's clock is far off": {func(m, _ *v1alpha1.VolumeMirror) { giveUp(m, -time.Hour) }, 0},
 	} {
-		m, other := mirror("own"), mirror("other")
+		m := mirror("own")
+		other := mirror("other")
 		giveUp(m, 2*time.Second)
 		c.change(m, other)
 		r := &Reconciler{
 			Clock:  func() time.Time { return now },
-			Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(m, other).WithIndex(m, byRelative, relatives).Build(),
+			Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(m, other).WithIndex(m, byRelative, relativeKeys).Build(),
 		}
 		if got, err := r.untilFailoversEnd(t.Context(), m); got != c.want || err != nil {
 			t.Errorf("%s: waits %s, want %s: %v", name, got, c.want, err)

@@ -1,187 +1,255 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
-	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/model"
-	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/view"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
-// read returns the plan of a mirror, or nil if there is none. Mirror, replicas and attachments come from the reader.
-func (r *Reconciler) read(ctx context.Context, reader client.Reader, name string) (*plan, error) {
+// loader reads a mirror with everything that belongs to it.
+type loader struct {
+	// reader supplies mirrors, replicas and attachments. It is the cache or the API server.
+	reader client.Reader
+	// cache supplies everything else, and has the indexes.
+	cache         client.Reader
+	bindings      *binding.Cache
+	holders       holderHealth
+	clock         func() time.Time
+	namespace     string
+	defaultDomain v1alpha1.DomainName
+}
+
+func (r *Reconciler) loader(reader client.Reader) loader {
+	return loader{
+		reader:        reader,
+		cache:         r.Client,
+		bindings:      r.Bindings,
+		holders:       r.holderHealth(),
+		clock:         r.Clock,
+		namespace:     r.Namespace,
+		defaultDomain: r.DefaultDomain,
+	}
+}
+
+// load returns the view of a mirror, or nil if there is no such mirror.
+func (l loader) load(ctx context.Context, name string) (*view.Volume, error) {
 	m := &v1alpha1.VolumeMirror{}
-	if err := reader.Get(ctx, client.ObjectKey{Name: name}, m); err != nil {
+	if err := l.reader.Get(ctx, client.ObjectKey{Name: name}, m); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	names, err := r.replicasOf(ctx, m)
+	replicas, err := l.replicaNames(ctx, m)
 	if err != nil {
 		return nil, err
 	}
-	p := &plan{
-		VolumeMirror: m, facts: map[string]facts{}, now: r.Clock(), newID: func() string { return string(uuid.NewUUID()) },
-		rebuilder: func(node string) *v1alpha1.MirrorHolder { return r.rebuilder(ctx, m, node) },
-		hasSlot:   func(q slotRequest) bool { return r.hasSlot(ctx, name, q) },
+	v := &view.Volume{Mirror: m, Facts: map[string]view.Facts{}, Now: l.clock()}
+	if l.holders.lost(ctx, m) {
+		v.LostHolder = m.Status.Holder.NodeID
 	}
-	if r.holderLost(ctx, m) {
-		p.lostHolder = m.Status.Holder.NodeID
-	}
-	if p.promised, err = r.Bindings.Domains(ctx, m); err != nil {
+	v.PromisedDomains, err = l.bindings.Domains(ctx, m)
+	if err != nil {
 		return nil, err
 	}
-	for _, replica := range names {
-		if p.facts[replica], err = r.readReplica(ctx, reader, m, replica); err != nil {
+	for _, replica := range replicas {
+		v.Facts[replica], err = l.loadFacts(ctx, m, replica)
+		if err != nil {
 			return nil, fmt.Errorf("read replica %s of VolumeMirror %s: %w", replica, name, err)
 		}
 	}
-	if h, awaited := awaitedMirror(m); awaited {
-		p.source, err = r.readSource(ctx, reader, h)
+	if source, awaited := view.AwaitedSource(m); awaited {
+		v.Source, err = l.loadSource(ctx, source)
 	} else {
-		err = r.readGuests(ctx, reader, p)
+		err = l.addCloneTargets(ctx, v)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the source or the clones of VolumeMirror %s: %w", name, err)
 	}
-	return p, nil
+	return v, nil
 }
 
-// readSource returns the plan of the mirror with this handle, or nil.
-func (r *Reconciler) readSource(ctx context.Context, reader client.Reader, h handle.Handle) (*plan, error) {
+// loadSource returns the view of the mirror with this handle. It returns nil unless that mirror exists and may hold data.
+func (l loader) loadSource(ctx context.Context, source handle.Handle) (*view.Volume, error) {
 	m := &v1alpha1.VolumeMirror{}
-	if err := reader.Get(ctx, client.ObjectKey{Name: h.Name}, m); err != nil || m.VolumeHandle() != h || !v1alpha1.MayHoldData(m) {
+	if err := l.reader.Get(ctx, client.ObjectKey{Name: source.Name}, m); err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
-	return r.read(ctx, reader, h.Name)
+	if m.VolumeHandle() != source || !v1alpha1.MayHoldData(m) {
+		return nil, nil
+	}
+	return l.load(ctx, source.Name)
 }
 
-// readGuests adds the facts of the first replica of each clone that waits for the mirror.
-func (r *Reconciler) readGuests(ctx context.Context, reader client.Reader, p *plan) error {
-	for _, request := range r.related(ctx, p.VolumeHandle().String()) {
+// addCloneTargets adds the facts of the first replica of each clone that waits for the volume.
+func (l loader) addCloneTargets(ctx context.Context, v *view.Volume) error {
+	own := v.Mirror.VolumeHandle()
+	for _, request := range relatedMirrors(ctx, l.cache, own.String()) {
 		clone := &v1alpha1.VolumeMirror{}
-		if err := reader.Get(ctx, request.NamespacedName, clone); client.IgnoreNotFound(err) != nil {
+		if err := l.reader.Get(ctx, request.NamespacedName, clone); client.IgnoreNotFound(err) != nil {
 			return err
 		}
-		if h, _ := awaitedMirror(clone); h == p.VolumeHandle() && clone.Status.Replica(guestName(clone)) != nil {
-			f, err := r.readReplica(ctx, reader, clone, guestName(clone))
-			if err != nil {
-				return err
-			}
-			f.clone = clone
-			p.facts[guestName(clone)] = f
+		if source, awaited := view.AwaitedSource(clone); !awaited || source != own {
+			continue
 		}
+		target := view.CloneTargetName(clone)
+		if clone.Status.Replica(target) == nil {
+			continue
+		}
+		f, err := l.loadFacts(ctx, clone, target)
+		if err != nil {
+			return err
+		}
+		f.Clone = clone
+		v.Facts[target] = f
 	}
 	return nil
 }
 
-// replicasOf lists those of the status, and the objects that name the mirror.
-func (r *Reconciler) replicasOf(ctx context.Context, m *v1alpha1.VolumeMirror) (names []string, err error) {
+// replicaNames lists the replicas in the status, the origin, and the objects that name the mirror.
+func (l loader) replicaNames(ctx context.Context, m *v1alpha1.VolumeMirror) ([]string, error) {
+	names := sets.New[string]()
 	for _, replica := range m.Status.Replicas {
-		names = append(names, replica.Name)
+		names.Insert(replica.Name)
 	}
 	if m.Spec.Origin != "" {
-		names = append(names, m.Name)
+		names.Insert(m.Name)
 	}
-	all, err := gather.Replicas(ctx, r.Client, client.MatchingFields{byMirror: m.VolumeHandle().String()})
-	for _, v := range all {
-		names = append(names, v.GetName())
+	owned, err := gather.Replicas(ctx, l.cache, client.MatchingFields{byMirror: m.VolumeHandle().String()})
+	if err != nil {
+		return nil, err
 	}
-	return slices.Compact(slices.Sorted(slices.Values(names))), err
+	for _, object := range owned {
+		names.Insert(object.GetName())
+	}
+	return sets.List(names), nil
 }
 
-// stored returns the NVMePartition or Volume of this name that is wanted, or nil.
-func (r *Reconciler) stored(ctx context.Context, reader client.Reader, name string, wanted func(v1alpha1.Slice) bool) (v1alpha1.Slice, error) {
-	for _, v := range []v1alpha1.Slice{&v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: r.Namespace}}, &v1alpha1.Volume{}} {
-		if err := reader.Get(ctx, client.ObjectKey{Namespace: v.GetNamespace(), Name: name}, v); client.IgnoreNotFound(err) != nil {
+// loadFacts reads the facts of one replica of a mirror.
+func (l loader) loadFacts(ctx context.Context, m *v1alpha1.VolumeMirror, name string) (view.Facts, error) {
+	var uid types.UID
+	if listed := m.Status.Replica(name); listed != nil {
+		uid = listed.UID
+	}
+	object, err := findObject(ctx, l.reader, l.namespace, name, func(o v1alpha1.Slice) bool {
+		sameUID := uid == "" || uid == v1alpha1.OriginalUID(o)
+		return sameUID && model.HandleOf(o) == m.VolumeHandle()
+	})
+	if err != nil {
+		return view.Facts{}, err
+	}
+	f := view.Facts{Object: object}
+	if object != nil {
+		uid = v1alpha1.OriginalUID(object)
+	}
+	if uid == "" {
+		return f, nil
+	}
+	f.Attachment, err = l.loadAttachment(ctx, uid)
+	if err != nil {
+		return view.Facts{}, err
+	}
+	f.BeingCopied, err = l.beingCopied(ctx, uid)
+	if err != nil {
+		return view.Facts{}, err
+	}
+	if object == nil || object.GetTargetNode() == "" {
+		return f, nil
+	}
+	f.Silent, err = l.nodeSilent(ctx, object.GetTargetNode())
+	if err != nil {
+		return view.Facts{}, err
+	}
+	f.Domains, err = l.nodeDomains(ctx, object.GetTargetNode())
+	if err != nil {
+		return view.Facts{}, err
+	}
+	f.Evacuation, err = readEvacuation(ctx, l.cache, object)
+	return f, err
+}
+
+// findObject returns the NVMePartition or Volume that has this name and is wanted, or nil.
+func findObject(ctx context.Context, reader client.Reader, namespace, name string, wanted func(v1alpha1.Slice) bool) (v1alpha1.Slice, error) {
+	partition := &v1alpha1.NVMePartition{ObjectMeta: metav1.ObjectMeta{Namespace: namespace}}
+	for _, object := range []v1alpha1.Slice{partition, &v1alpha1.Volume{}} {
+		err := reader.Get(ctx, client.ObjectKey{Namespace: object.GetNamespace(), Name: name}, object)
+		if apierrors.IsNotFound(err) {
+			continue
+		}
+		if err != nil {
 			return nil, err
-		} else if err == nil && wanted(v) {
-			return v, nil
+		}
+		if wanted(object) {
+			return object, nil
 		}
 	}
 	return nil, nil
 }
 
-func (r *Reconciler) readReplica(ctx context.Context, reader client.Reader, m *v1alpha1.VolumeMirror, name string) (f facts, err error) {
-	uid := cmp.Or(m.Status.Replica(name), &v1alpha1.Replica{}).UID
-	v, err := r.stored(ctx, reader, name, func(v v1alpha1.Slice) bool {
-		return model.HandleOf(v) == m.VolumeHandle() && (uid == "" || uid == v1alpha1.OriginalUID(v))
-	})
-	if err != nil {
-		return f, err
-	} else if v != nil {
-		f.volume, uid = v, v1alpha1.OriginalUID(v)
-	}
-	if uid == "" {
-		return f, nil
-	}
+// loadAttachment returns the attachment of the replica with this UID, or nil.
+func (l loader) loadAttachment(ctx context.Context, uid types.UID) (*v1alpha1.NVMeVolumeAttachment, error) {
 	a := &v1alpha1.NVMeVolumeAttachment{}
-	if err := reader.Get(ctx, client.ObjectKey{Namespace: r.Namespace, Name: identity.AttachmentName(string(uid))}, a); err == nil {
-		f.attachment = a
-	} else if !apierrors.IsNotFound(err) {
-		return f, err
+	key := client.ObjectKey{Namespace: l.namespace, Name: identity.AttachmentName(string(uid))}
+	if err := l.reader.Get(ctx, key, a); err != nil {
+		return nil, client.IgnoreNotFound(err)
 	}
-	if f.beingCopied, err = r.beingCopied(ctx, string(uid)); err != nil || f.volume == nil || v.GetTargetNode() == "" {
-		return f, err
-	}
-	node, owner := &v1alpha1.RDMAStorageNode{}, &v1alpha1.StorageNode{}
-	for _, o := range []client.Object{node, owner} {
-		if err := r.Client.Get(ctx, client.ObjectKey{Name: v.GetTargetNode()}, o, client.UnsafeDisableDeepCopy); client.IgnoreNotFound(err) != nil {
-			return f, err
+	return a, nil
+}
+
+// beingCopied reports whether a snapshot or a clone waits for the replica with this UID.
+func (l loader) beingCopied(ctx context.Context, uid types.UID) (bool, error) {
+	lists := []client.ObjectList{&v1alpha1.SnapshotList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}, &v1alpha1.VolumeMirrorList{}}
+	for _, list := range lists {
+		if err := l.cache.List(ctx, list, client.MatchingFields{byAwaitedSource: string(uid)}, client.UnsafeDisableDeepCopy); err != nil {
+			return false, err
 		}
-	}
-	if owner.Name == "" {
-		owner = nil
-	}
-	f.silent, f.domains = node.Name == "" || silent(node), eligibility.DomainsOf(owner, r.DefaultDomain)
-	f.evacuated, err = r.evacuated(ctx, v)
-	return f, err
-}
-
-func silent(node *v1alpha1.RDMAStorageNode) bool {
-	c := meta.FindStatusCondition(node.Status.Conditions, v1alpha1.ConditionReady)
-	return c != nil && c.Reason == v1alpha1.ReasonHeartbeatExpired
-}
-
-func (r *Reconciler) beingCopied(ctx context.Context, uid string) (bool, error) {
-	for _, list := range []client.ObjectList{&v1alpha1.SnapshotList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.VolumeList{}, &v1alpha1.VolumeMirrorList{}} {
-		if err := r.Client.List(ctx, list, client.MatchingFields{byAwaitedSource: uid}, client.UnsafeDisableDeepCopy); err != nil || meta.LenList(list) > 0 {
-			return true, err
+		if meta.LenList(list) > 0 {
+			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// rebuilder reads what the node's plugin has announced. It returns nil if that cannot be read, too.
-func (r *Reconciler) rebuilder(ctx context.Context, m *v1alpha1.VolumeMirror, node string) *v1alpha1.MirrorHolder {
-	plugin := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "storage.k8s.io/v1", Kind: "CSINode"}}
-	if err := r.Live.Get(ctx, client.ObjectKey{Name: node}, plugin); client.IgnoreNotFound(err) != nil {
-		log.FromContext(ctx).Error(err, "a node is not considered for a rebuild", "node", node)
+// nodeSilent reports whether a storage node has no RDMAStorageNode, or one whose heartbeat has expired.
+func (l loader) nodeSilent(ctx context.Context, name string) (bool, error) {
+	node := &v1alpha1.RDMAStorageNode{}
+	err := l.cache.Get(ctx, client.ObjectKey{Name: name}, node, client.UnsafeDisableDeepCopy)
+	if apierrors.IsNotFound(err) {
+		return true, nil
 	}
-	h := &v1alpha1.MirrorHolder{
-		NodeID: node, ID: string(uuid.NewUUID()),
-		Authentication: cmp.Or(v1alpha1.SecurityOf(m).Authentication, m.Spec.Authentication, v1alpha1.AuthenticationPreferred),
+	if err != nil {
+		return false, err
 	}
-	if key := plugin.Annotations[v1alpha1.PublicKeyAnnotation]; h.Authentication != v1alpha1.AuthenticationOff && nodekey.CheckPublic(key) == nil {
-		h.HostPublicKey = v1alpha1.PublicKey(key)
+	return heartbeatExpired(node), nil
+}
+
+func heartbeatExpired(node *v1alpha1.RDMAStorageNode) bool {
+	ready := meta.FindStatusCondition(node.Status.Conditions, v1alpha1.ConditionReady)
+	return ready != nil && ready.Reason == v1alpha1.ReasonHeartbeatExpired
+}
+
+// nodeDomains returns the network domains that reach a storage node.
+func (l loader) nodeDomains(ctx context.Context, name string) (eligibility.Domains, error) {
+	owner := &v1alpha1.StorageNode{}
+	err := l.cache.Get(ctx, client.ObjectKey{Name: name}, owner, client.UnsafeDisableDeepCopy)
+	if apierrors.IsNotFound(err) {
+		return eligibility.DomainsOf(nil, l.defaultDomain), nil
 	}
-	features := strings.Split(plugin.Annotations[v1alpha1.NodeFeaturesAnnotation], ",")
-	if !slices.Contains(features, v1alpha1.FeatureMirror) || m.Spec.Origin != "" && !slices.Contains(features, v1alpha1.FeatureMigration) ||
-		h.Authentication == v1alpha1.AuthenticationRequired && h.HostPublicKey == "" {
-		return nil
+	if err != nil {
+		return nil, err
 	}
-	return h
+	return eligibility.DomainsOf(owner, l.defaultDomain), nil
 }

@@ -4,109 +4,92 @@ import (
 	"context"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/plan"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/view"
 )
 
-// involved are the nodes of a replica's rebuild: its own, the holder, which copies, and the one that it migrates from.
-func involved(m *v1alpha1.VolumeMirror, r *v1alpha1.Replica) []string {
-	all := []string{r.Node}
-	if h := m.Status.Holder; h != nil {
-		all = append(all, h.NodeID)
-	}
-	if old := m.Status.Replica(r.Replaces); old != nil && old.State == v1alpha1.ReplicaCurrent && old.AwaySince == nil {
-		all = append(all, old.Node)
-	}
-	return all
+// slotLedger remembers, by the name of the mirror, the rebuilds that the cache may not show yet and the rebuilds that
+// wait for a slot. Its zero value is empty.
+type slotLedger struct {
+	// started has the view.RebuildingNodes of each mirror, as last read from the API server or written.
+	started map[string][]string
+	waiting map[string]plan.SlotRequest
 }
 
-// rebuildingNodes are those involved in the rebuild that a mirror has now.
-func rebuildingNodes(m *v1alpha1.VolumeMirror) (all []string) {
-	for _, r := range m.Status.In(v1alpha1.ReplicaSyncing) {
-		if r.Unreadable == nil { // otherwise it only waits
-			all = append(all, involved(m, r)...)
+// record remembers the rebuild that a mirror has, or else the request with which it waits. The request may be nil.
+func (l *slotLedger) record(m *v1alpha1.VolumeMirror, waitsFor *plan.SlotRequest) {
+	if l.started == nil {
+		l.started = map[string][]string{}
+		l.waiting = map[string]plan.SlotRequest{}
+	}
+	l.forget(m.Name)
+	if involved := view.RebuildingNodes(m); len(involved) > 0 {
+		l.started[m.Name] = involved
+		return
+	}
+	if waitsFor != nil {
+		l.waiting[m.Name] = *waitsFor
+	}
+}
+
+func (l *slotLedger) forget(mirror string) {
+	delete(l.started, mirror)
+	delete(l.waiting, mirror)
+}
+
+// ahead returns the mirrors that have a rebuild on a node, and the mirrors that wait for it and go before the request.
+func (l *slotLedger) ahead(node string, request plan.SlotRequest) sets.Set[string] {
+	mirrors := sets.New[string]()
+	for name, involved := range l.started {
+		if slices.Contains(involved, node) {
+			mirrors.Insert(name)
 		}
 	}
-	return all
-}
-
-// slotRequest is that of a mirror whose rebuild waits for a slot.
-type slotRequest struct {
-	nodes []string
-	// current is how many current replicas the mirror has. Fewer go first, and a degraded one before a migration.
-	current  int
-	degraded bool
-}
-
-func (q slotRequest) before(other slotRequest) bool {
-	if q.degraded != other.degraded {
-		return q.degraded
+	for name, other := range l.waiting {
+		if other.Before(request) && slices.Contains(other.Nodes, node) {
+			mirrors.Insert(name)
+		}
 	}
-	return q.current < other.current
+	return mirrors
 }
 
-// hasSlot reports whether each of the nodes has fewer rebuilds than it may, not counting that of this mirror.
-// Those that go first count while they wait. Those whose holder is unreachable probably make no progress, and count only for that node.
-func (r *Reconciler) hasSlot(ctx context.Context, mirror string, q slotRequest) bool {
-	for _, node := range q.nodes {
-		var list v1alpha1.VolumeMirrorList
-		if err := r.Client.List(ctx, &list, client.MatchingFields{byRebuildingNode: node}, client.UnsafeDisableDeepCopy); err != nil {
+// hasSlot reports whether each node of the request has fewer rebuilds than it may have, not counting the rebuild of
+// the mirror that asks.
+func (r *Reconciler) hasSlot(ctx context.Context, mirror string, request plan.SlotRequest) bool {
+	for _, node := range request.Nodes {
+		users, err := r.slotUsers(ctx, node, request)
+		if err != nil {
 			log.FromContext(ctx).Error(err, "the rebuilds of a node are not known", "node", node)
 			return false
 		}
-		taken := sets.New[string]()
-		for name, started := range r.started {
-			if slices.Contains(started, node) {
-				taken.Insert(name)
-			}
-		}
-		for name, other := range r.waiting {
-			if other.before(q) && slices.Contains(other.nodes, node) {
-				taken.Insert(name)
-			}
-		}
-		for i := range list.Items {
-			if m := &list.Items[i]; r.holderLost(ctx, m) && m.Status.Holder.NodeID != node {
-				taken.Delete(m.Name)
-			} else {
-				taken.Insert(m.Name)
-			}
-		}
-		if taken.Delete(mirror).Len() >= r.MaxRebuilds {
+		users.Delete(mirror)
+		if users.Len() >= r.MaxRebuilds {
 			return false
 		}
 	}
 	return true
 }
 
-// holderLost reports whether the mirror's holder is a node that is unreachable or was deleted.
-func (r *Reconciler) holderLost(ctx context.Context, m *v1alpha1.VolumeMirror) bool {
-	if m.Status.Holder == nil || !r.WatchNodes {
-		return false
+// slotUsers returns the mirrors that take a slot of a node. Rebuilds that go before the request count while they wait.
+// A rebuild whose holder is unreachable probably makes no progress, and counts only for the holder's node.
+func (r *Reconciler) slotUsers(ctx context.Context, node string, request plan.SlotRequest) (sets.Set[string], error) {
+	var list v1alpha1.VolumeMirrorList
+	if err := r.Client.List(ctx, &list, client.MatchingFields{byRebuildingNode: node}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, err
 	}
-	node := &corev1.Node{}
-	err := r.Client.Get(ctx, client.ObjectKey{Name: m.Status.Holder.NodeID}, node, client.UnsafeDisableDeepCopy)
-	return apierrors.IsNotFound(err) || nodes.Unreachable(node)
-}
-
-// noteRebuild remembers a mirror's rebuild, which the cache may not show yet, or that it waits for one. The mirror may be nil.
-func (r *Reconciler) noteRebuild(name string, p *plan) {
-	if r.started == nil {
-		r.started, r.waiting = map[string][]string{}, map[string]slotRequest{}
+	users := r.slots.ahead(node, request)
+	for i := range list.Items {
+		m := &list.Items[i]
+		if r.holderHealth().lost(ctx, m) && m.Status.Holder.NodeID != node {
+			users.Delete(m.Name)
+		} else {
+			users.Insert(m.Name)
+		}
 	}
-	delete(r.started, name)
-	delete(r.waiting, name)
-	switch {
-	case p == nil:
-	case len(rebuildingNodes(p.VolumeMirror)) > 0:
-		r.started[name] = rebuildingNodes(p.VolumeMirror)
-	case p.waits != nil && p.lostHolder == "":
-		r.waiting[name] = *p.waits
-	}
+	return users, nil
 }

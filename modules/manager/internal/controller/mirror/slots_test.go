@@ -7,10 +7,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/plan"
 )
 
 func TestWhoGetsASlot(t *testing.T) {
@@ -19,14 +19,16 @@ func TestWhoGetsASlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	on := []string{"free"}
-	last, second, migration := slotRequest{on, 1, true}, slotRequest{on, 2, true}, slotRequest{on, 1, false}
+	last := plan.SlotRequest{Nodes: on, Current: 1, Degraded: true}
+	second := plan.SlotRequest{Nodes: on, Current: 2, Degraded: true}
+	migration := plan.SlotRequest{Nodes: on, Current: 1}
 	for name, c := range map[string]struct {
 		holder      corev1.ConditionStatus
-		waits, asks slotRequest
+		waits, asks plan.SlotRequest
 		want        bool
 	}{
-		"another rebuild runs":          {corev1.ConditionTrue, slotRequest{}, last, false},
-		"its holder is dead":            {corev1.ConditionUnknown, slotRequest{}, last, true},
+		"another rebuild runs":          {corev1.ConditionTrue, plan.SlotRequest{}, last, false},
+		"its holder is dead":            {corev1.ConditionUnknown, plan.SlotRequest{}, last, true},
 		"one with fewer replicas waits": {corev1.ConditionUnknown, last, second, false},
 		"one with more waits":           {corev1.ConditionUnknown, second, last, true},
 		"one with as many waits":        {corev1.ConditionUnknown, last, last, true},
@@ -37,9 +39,9 @@ func TestWhoGetsASlot(t *testing.T) {
 		}}
 		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "holder"}, Status: corev1.NodeStatus{Conditions: []corev1.NodeCondition{{Type: corev1.NodeReady, Status: c.holder}}}}
 		r := &Reconciler{MaxRebuilds: 1, WatchNodes: true, Client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(running, node).
-			WithIndex(running, byRebuildingNode, func(o client.Object) []string { return rebuildingNodes(o.(*v1alpha1.VolumeMirror)) }).Build()}
-		r.noteRebuild("running", &plan{VolumeMirror: running})
-		r.noteRebuild("waiting", &plan{VolumeMirror: &v1alpha1.VolumeMirror{}, waits: &c.waits})
+			WithIndex(running, byRebuildingNode, rebuildingNodeKeys).Build()}
+		r.slots.record(running, nil)
+		r.slots.record(&v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: "waiting"}}, &c.waits)
 		if got := r.hasSlot(t.Context(), "asking", c.asks); got != c.want {
 			t.Errorf("%s: got %t", name, got)
 		}

@@ -1,4 +1,4 @@
-package mirror
+package plan_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/mirrortest"
 )
 
 func TestVerifiedRepeatsTheLastComparison(t *testing.T) {
@@ -21,11 +22,12 @@ func TestVerifiedRepeatsTheLastComparison(t *testing.T) {
 		"failed after a difference":  {1, v1alpha1.Verification{Error: "away", DifferentBytes: 4096}, "False: the replicas differ in 4Ki"},
 		"failed, with only one left": {1, v1alpha1.Verification{Error: "alone"}, "absent"},
 	} {
-		p := given(current, current)
-		p.Spec.Replicas, p.Status.Verification = c.replicas, &c.last
-		p.setVerified()
+		p := mirrortest.New(current, current)
+		p.Mirror.Spec.Replicas = c.replicas
+		p.Mirror.Status.Verification = &c.last
+		p.Decide()
 		got := "absent"
-		if v := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionVerified); v != nil {
+		if v := meta.FindStatusCondition(p.Mirror.Status.Conditions, v1alpha1.ConditionVerified); v != nil {
 			got = string(v.Status) + ": " + v.Message
 		}
 		if !strings.HasPrefix(got, c.want) {
