@@ -25,7 +25,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
 	"github.com/distort-io/distort/modules/csi/internal/node/limits"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
@@ -48,7 +48,7 @@ type Host struct {
 	NeedsGuard func() (bool, error)
 	Arrays     mdarray.Arrays
 	// Disks may be nil. The node then uses no replicated volumes.
-	Disks mirror.Disks
+	Disks disk.Host
 	// Quiesce may be nil. The node then flushes nothing for snapshots.
 	Quiesce quiesce.Kernel
 	// Trim and Limits may be nil. The node then does not answer what attachments ask of them.
@@ -103,7 +103,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Quiesce:     quiesce.Linux{Mapper: mapper},
 		Trim:        trim.Linux{},
 		Limits:      cgroup.Sys("/sys"),
-		Disks:       mirror.LinuxDisks{},
+		Disks:       disk.Linux{},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
 		StableWrites:     mapper.StableWrites,

@@ -23,6 +23,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/kube"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
@@ -86,14 +88,14 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	var mirrors mirror.Options
 	alarm := monitor.NewAlarm()
 	if mapper && host.Disks != nil && host.HasModule(ctx, devmapper.MirrorModule) {
-		objects, err := mirror.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
+		objects, err := kube.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
 		if err != nil {
 			return nil, err
 		}
 		if err := objects.Watch(logr.NewContext(ctx, log), alarm.Ring); err != nil {
 			return nil, err
 		}
-		mirrors = mirror.Options{Dir: filepath.Join(o.pluginDir(), "mirrors"), Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring, Tracer: p.tracer}
+		mirrors = mirror.Options{Store: record.Store{Dir: filepath.Join(o.pluginDir(), "mirrors")}, Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring, Tracer: p.tracer}
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	if host.Quiesce != nil {

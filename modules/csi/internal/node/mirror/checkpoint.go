@@ -10,153 +10,155 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// A checkpoint has three steps. The storage nodes begin new counters. The holder then reads which areas have requests
-// in flight, and records those with the checkpoint. Any other write has reached all members, or is counted by each
-// replica that it reaches. So the holder pauses no I/O. A storage node does for a moment, to create its counters.
+// A checkpoint has three steps. The storage nodes begin new counters. The holder then reads which areas of the gate have
+// requests in flight, and records those areas with the checkpoint. Any other write has reached all members, or is counted
+// by each replica that it reaches. So the holder pauses no I/O. A storage node does for a moment, to create its counters.
 
 const (
-	// samplePause is the least time between two looks at where pods write, and checkpointPause that after a failure.
-	samplePause     = 15 * time.Second
+	// samplePause is the least time between two samples of where pods write.
+	samplePause = 15 * time.Second
+	// checkpointPause follows a checkpoint that has failed.
 	checkpointPause = 2 * time.Minute
-	// A new checkpoint must spare a comparison half of its work, this share of the volume, and so many bytes.
-	leastShare  = 32
-	leastSaving = 4 << 20
 )
 
-// heat is what decides when the next checkpoint is due. The lock of the volume guards it.
-type heat struct {
-	// since are the gate's counts at the last checkpoint, and last those of the last look. Either may be nil.
-	since, last []uint64
-	// requests is the sum of writes and discards at that look, and cold is set if it found nothing new.
+// checkpoints takes the checkpoints of one volume. The volume's lock guards its fields.
+type checkpoints struct {
+	v *volume
+	// atCheckpoint and atSample are the gate's counts at the last checkpoint and at the last sample. Either may be nil.
+	atCheckpoint, atSample []uint64
+	// requests is the number of the gate's writes and discards at the last sample. cold is true if that sample found nothing new.
 	requests int64
 	cold     bool
-	next     time.Time
-	// taking: one is on its way. final: the node goes down, and the last one must stay.
-	taking, final bool
+	// notBefore is the earliest time for the next sample.
+	notBefore time.Time
+	// taking is true while a checkpoint is on its way.
+	taking bool
+	// final is true once the node is going down, and the last checkpoint must stay.
+	final bool
 }
 
-// worthIt notes a look, and reports whether most of what was written since the checkpoint is not being written any more.
-// So neither an idle volume nor one with a steady working set causes requests to the API server.
-func (h *heat) worthIt(w devmapper.Writes) bool {
-	changed := func(from []uint64) (bytes int64) {
-		for i, count := range w.Counts {
-			if i < len(from) && count != from[i] || i >= len(from) && count > 0 {
-				bytes += w.Area
-			}
-		}
-		return bytes
-	}
-	dirty, recent := changed(h.since), changed(h.last)
-	h.last, h.cold = w.Counts, recent == 0
-	return dirty-recent > max(recent, int64(len(w.Counts))*w.Area/leastShare, leastSaving)
-}
-
-// renewCheckpoint begins one in the background if it is due. A replica that is missing needs the old one.
-func (v *volume) renewCheckpoint(ctx context.Context, o *v1alpha1.VolumeMirror, top devmapper.Device) {
-	s, h := v.state.Load(), &v.heat
-	if h.taking || time.Now().Before(h.next) || !s.serves() || !s.Complete || o.Spec.Replicas < 2 || h.final {
+// renewIfDue begins a checkpoint in the background: one in each generation, and then whenever it pays.
+func (c *checkpoints) renewIfDue(ctx context.Context, o *v1alpha1.VolumeMirror, gateDevice devmapper.Device) {
+	s := c.v.file.Load()
+	if c.taking || c.final || time.Now().Before(c.notBefore) {
 		return
 	}
+	if !s.Serves() || !s.Complete || o.Spec.Replicas < 2 {
+		return // a replica that is missing needs the old checkpoint
+	}
 	if s.Checkpointed == s.Generation {
-		h.next = time.Now().Add(samplePause)
-		activity, err := v.Mapper.Activity(top.Number)
-		requests := activity.Writes + activity.Discards
-		if err != nil || requests == h.requests && h.cold {
-			return
-		}
-		if h.requests = requests; !h.worthIt(v.writes(s)) {
+		if pays := c.sample(s, gateDevice); !pays {
 			return
 		}
 	}
-	h.taking = true
-	ctx = context.WithoutCancel(ctx)
-	go func() {
-		limited, cancel := context.WithTimeout(ctx, 4*v.Patience)
-		defer cancel()
-		err := v.checkpoint(limited, s.Holder, s.Members)
-		_ = v.with(ctx, v.Handle, func(*volume) error {
-			if h.taking = false; err != nil && !errors.Is(err, errAgain) {
-				v.Log.Info("no checkpoint was taken, so more is compared after a crash", "volume", v.Name, "reason", err.Error())
-				h.next, h.cold = time.Now().Add(checkpointPause), false
-			}
-			return nil
-		})
-	}()
+	c.taking = true
+	go c.renew(context.WithoutCancel(ctx), s)
 }
 
-// checkpoint takes one of these members. It is called without the volume's lock, which a failover may need meanwhile.
-func (v *volume) checkpoint(ctx context.Context, holder string, legs []Leg) error {
+// sample notes where pods have written since the last sample, and reports whether a new checkpoint pays.
+func (c *checkpoints) sample(s *record.State, gateDevice devmapper.Device) (pays bool) {
+	n := c.v.node
+	c.notBefore = time.Now().Add(samplePause)
+	activity, err := n.Mapper.Activity(gateDevice.Number)
+	requests := activity.Writes + activity.Discards
+	if err != nil || c.cold && requests == c.requests {
+		return false // the counters need not be read
+	}
+	counters := n.devices.Counters(s)
+	pays = policy.CheckpointPays(counters, c.atCheckpoint, c.atSample)
+	c.requests = requests
+	c.cold = policy.ChangedBytes(counters, c.atSample) == 0
+	c.atSample = counters.Counts
+	return pays
+}
+
+func (c *checkpoints) renew(ctx context.Context, s *record.State) {
+	n := c.v.node
+	limited, cancel := context.WithTimeout(ctx, 4*n.Timeout)
+	defer cancel()
+	err := c.take(limited, s.Holder, s.Members)
+	_ = n.volumes.with(ctx, c.v.handle, func(*volume) error {
+		c.taking = false
+		if err != nil && !errors.Is(err, legs.ErrChanged) {
+			c.v.log.Info("no checkpoint was taken, so more is compared after a crash", "reason", err.Error())
+			c.notBefore = time.Now().Add(checkpointPause)
+			c.cold = false
+		}
+		return nil
+	})
+}
+
+// take takes a checkpoint of some members. It is called without the volume's lock, which a failover may need meanwhile.
+func (c *checkpoints) take(ctx context.Context, holder string, members []record.Leg) error {
 	const randomLength = 16
-	request, counting := v1alpha1.CheckpointRequest{ID: holder + "-" + rand.String(randomLength)}, make([]string, len(legs))
-	if o := v.Objects.Watched(v.Handle); o != nil && o.Status.Checkpoint != nil {
+	n := c.v.node
+	request := v1alpha1.CheckpointRequest{ID: holder + "-" + rand.String(randomLength)}
+	if o := n.Objects.Watched(c.v.handle); o != nil && o.Status.Checkpoint != nil {
 		request.Keep = o.Status.Checkpoint.ID
 	}
+	counting := make([]bool, len(members))
 	var questions []func() error
-	for i, leg := range legs {
-		questions = append(questions, func() error {
-			counts, err := v.Objects.Count(ctx, leg, request)
-			if counts {
-				counting[i] = leg.Name
-			}
+	for i, leg := range members {
+		questions = append(questions, func() (err error) {
+			counting[i], err = n.Objects.Count(ctx, leg, request)
 			return err
 		})
 	}
-	if err := together(questions...); err != nil {
+	if err := async.Together(questions...); err != nil {
 		return err
 	}
-	taken := &v1alpha1.Checkpoint{ID: request.ID, Replicas: slices.DeleteFunc(counting, func(name string) bool { return name == "" })}
-	return v.with(ctx, v.Handle, func(v *volume) error { return v.recordCheckpoint(ctx, legs, taken) })
-}
-
-func (v *volume) recordCheckpoint(ctx context.Context, legs []Leg, taken *v1alpha1.Checkpoint) error {
-	s := v.state.Load()
-	if !s.open() || v.heat.final || slices.ContainsFunc(legs, func(leg Leg) bool { return !has(s.Members, leg.Name) }) || !v.steady(s) {
-		return errAgain
-	}
-	w := v.writes(s)
-	if w.Area == 0 {
-		return devmapper.ErrNotCounted
-	}
-	if len(w.Busy) > v1alpha1.MaxBusyRanges { // an area needs to be idle only once
-		if again := v.writes(s); again.Area > 0 {
-			w.Busy = slices.DeleteFunc(w.Busy, func(area int) bool { return !slices.Contains(again.Busy, area) })
+	taken := &v1alpha1.Checkpoint{ID: request.ID}
+	for i, leg := range members {
+		if counting[i] {
+			taken.Replicas = append(taken.Replicas, leg.Name)
 		}
 	}
-	if taken.Busy = busyRanges(w); !v.steady(s) {
-		return errAgain
+	return n.volumes.with(ctx, c.v.handle, func(v *volume) error { return v.checkpoints.record(ctx, members, taken) })
+}
+
+// record adds the busy ranges to a checkpoint for which the members' storage nodes are counting, and writes it to the object.
+func (c *checkpoints) record(ctx context.Context, members []record.Leg, taken *v1alpha1.Checkpoint) error {
+	v := c.v
+	s := v.file.Load()
+	if !s.Open() || c.final {
+		return legs.ErrChanged
 	}
+	givenUp := func(leg record.Leg) bool { return !record.Has(s.Members, leg.Name) }
+	if slices.ContainsFunc(members, givenUp) || !v.layout.Steady(s) {
+		return legs.ErrChanged
+	}
+	counters := c.readBusyAreas(s)
+	if counters.Area == 0 {
+		return devmapper.ErrNotCounted
+	}
+	if !v.layout.Steady(s) {
+		return legs.ErrChanged
+	}
+	taken.Busy = policy.BusyRanges(counters)
 	if len(taken.Replicas) > 0 {
 		if err := v.update(ctx, func(status *v1alpha1.VolumeMirrorStatus) { status.Checkpoint = taken }); err != nil {
 			return err
 		}
 	}
-	v.heat.since, v.heat.last = w.Counts, w.Counts
-	return v.change(func(s *state) { s.Checkpointed = s.Generation })
+	c.atCheckpoint = counters.Counts
+	c.atSample = counters.Counts
+	return v.file.Change(func(s *record.State) { s.Checkpointed = s.Generation })
 }
 
-// steady reports whether each write that is not in flight in the gate has reached all members, or none.
-func (v *volume) steady(s *state) bool {
-	all, err := v.devicesOf(s)
-	top := all[s.top()]
-	return err == nil && v.converged == s.mirror() && !all.contain(troubled) && top.Queueing && !top.Suspended && top.FailedPaths == 0
-}
-
-// busyRanges joins neighbours until they are few enough.
-func busyRanges(w devmapper.Writes) (ranges []v1alpha1.ByteRange) {
-	for gap := int64(0); ; gap = 2*gap + w.Area {
-		ranges = nil
-		for _, area := range w.Busy {
-			offset, last := int64(area)*w.Area, len(ranges)-1
-			if last >= 0 && offset <= ranges[last].Offset+ranges[last].Length+gap {
-				ranges[last].Length = offset + w.Area - ranges[last].Offset
-			} else {
-				ranges = append(ranges, v1alpha1.ByteRange{Offset: offset, Length: w.Area})
-			}
-		}
-		if len(ranges) <= v1alpha1.MaxBusyRanges {
-			return ranges
-		}
+// readBusyAreas reads the gate's counters. It reads them again if many areas are busy, since an area needs to be idle only once.
+func (c *checkpoints) readBusyAreas(s *record.State) devmapper.Writes {
+	counters := c.v.node.devices.Counters(s)
+	if len(counters.Busy) <= v1alpha1.MaxBusyRanges {
+		return counters
 	}
+	if again := c.v.node.devices.Counters(s); again.Area > 0 {
+		counters.Busy = slices.DeleteFunc(counters.Busy, func(area int) bool { return !slices.Contains(again.Busy, area) })
+	}
+	return counters
 }

@@ -1,17 +1,11 @@
 package mirror
 
-import (
-	"slices"
-	"testing"
-
-	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
-)
+import "testing"
 
 func (m *model) beginCheckpoint() {
-	if s := m.state(); s.open() {
-		v := &volume{Mirrors: m.plugin.mirrors, Handle: volumeHandle}
-		go func() { _ = v.checkpoint(m.t.Context(), s.Holder, s.Members) }() // a fault may prevent it
+	if s := m.state(); s.Open() {
+		v := m.plugin.mirrors.node.volumes.list()[0]
+		go func() { _ = v.checkpoints.take(m.t.Context(), s.Holder, s.Members) }() // a fault may prevent it
 	}
 }
 
@@ -79,47 +73,4 @@ func TestAReplicaThatWasGivenUpAtAShutdownNeedsNoCounters(t *testing.T) {
 		m.crashAndHeal(1)
 		m.expect(len(m.object.Status.Checkpoint.Behind) == 0, "b is still recorded as behind")
 	})
-}
-
-func TestOnlyAWorkingSetThatMovesNeedsCheckpoints(t *testing.T) {
-	for name, c := range map[string]struct {
-		// areas are those of 100 that are written between two looks.
-		areas func(look int) (from, to int)
-		want  int
-	}{
-		"idle":               {func(int) (int, int) { return 0, 0 }, 0},
-		"a steady tenth":     {func(int) (int, int) { return 0, 10 }, 0},
-		"always all":         {func(int) (int, int) { return 0, 100 }, 0},
-		"all, then one area": {func(look int) (int, int) { return 0, max(1, 100-100*look) }, 1},
-		"a log":              {func(look int) (int, int) { return look, look + 1 }, 4},
-	} {
-		h, counts, taken := &heat{}, make([]uint64, 100), 0
-		for look := range 20 {
-			counts = slices.Clone(counts)
-			for area, to := c.areas(look); area < to; area++ {
-				counts[area]++
-			}
-			if h.worthIt(devmapper.Writes{Area: 1 << 30, Counts: counts}) {
-				h.since, taken = counts, taken+1
-			}
-		}
-		if taken != c.want {
-			t.Errorf("%s: %d checkpoints, want %d", name, taken, c.want)
-		}
-	}
-}
-
-func TestBusyRangesCoverEachBusyArea(t *testing.T) {
-	w := devmapper.Writes{Area: chunkSize}
-	for i := range 200 {
-		w.Busy = append(w.Busy, i*i)
-	}
-	const size = 1 << 40
-	busy := busyRanges(w)
-	idle := holes{(&baseline{Busy: busy}).idle(size)}
-	for _, area := range w.Busy {
-		if offset := int64(area) * chunkSize; idle.skip(offset, size) != offset || len(busy) > v1alpha1.MaxBusyRanges {
-			t.Fatalf("area %d is skipped, with %d ranges", area, len(busy))
-		}
-	}
 }

@@ -1,19 +1,27 @@
-// Package mirror keeps the mirror of a replicated volume in the kernel of the node that holds it.
+// Package mirror keeps the mirror of a replicated volume in the kernel of the node that holds the volume.
+// docs/explanation/replication.md has the rules that it keeps.
 //
-// Each replica is a leg: a connection under a device that queues I/O while the connection is lost. So the
-// kernel's mirror sees no error when a node or a link fails. It only waits, and acknowledges nothing.
+// This package has only the order of the steps. Each file is one procedure:
 //
-//	several members:        top → mirror(members)
-//	one member:             top → its queue
-//	a replica is rebuilt:   top → mirror(its leg, which is never read; members)
+//	open.go        connects the Current replicas, and records that writes begin
+//	repair.go      is one reconcile of an open volume; it calls the next four
+//	failover.go    gives up replicas: it records them as Stale, and only then lets I/O go on without them
+//	rebuild.go     connects a Stale replica, copies what it lacks, and records it as Current
+//	verify.go      compares the replicas
+//	checkpoint.go  has the storage nodes count writes, so that a crash of this node costs no whole comparison
+//	close.go       stops a volume in order, and takes it down
+//	shutdown.go    prepares all volumes for the end of the node
 //
-// The top device is a gate, and counts the writes to each area. Each change of the legs begins a generation with a
-// new mirror, and only the top device gets a new table. A mirror gets one only to release the writes that it holds.
+// The packages below it own the state and the decisions:
 //
-// A leg is given up in this order: see that another one answers, record the replica as stale, clear the counters,
-// and point the leg's queue at that of a member. That releases all I/O. The next generation's devices come afterwards.
+//	record  what the devices should be, in a file that is written before they are changed
+//	policy  which replicas are members, and what a copy may skip: pure functions
+//	legs    the connections to the replicas
+//	gate    the device-mapper devices above those connections
+//	pace    which drives hang or crawl
+//	resync  the copy and the comparison
+//	kube    the VolumeMirror and the attachments in the API server
 //
-// With fewer members than the volume demands, the queue of the lost leg is left as it is, and writes go on waiting.
-//
-// A file has what the devices should be. It is written first, so the next call finishes one that was killed.
+// The node's monitor calls Symptoms every few seconds and after each event of the kernel. It calls FailOver and Repair
+// for a volume whose symptoms have changed. So no step waits for a job: it returns, and a later Repair goes on.
 package mirror

@@ -9,6 +9,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 )
 
 // scenario begins with a whole volume that has data in each region.
@@ -141,10 +142,10 @@ func TestWhicheverReturnsFirstGoesOn(t *testing.T) {
 func TestANodeThatGoesDownKeepsAReplicaThatAnswers(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
 		a.cut, a.unnoticed = true, true
-		m.plugin.mirrors.closing.Store(true)
+		m.plugin.mirrors.node.goingDown.Store(true)
 		began := time.Now()
 		m.awaitOnly(b)
-		m.expect(time.Since(began) < m.plugin.mirrors.Patience, "it has taken %s", time.Since(began))
+		m.expect(time.Since(began) < m.plugin.mirrors.node.Timeout, "it has taken %s", time.Since(began))
 	})
 }
 
@@ -196,7 +197,7 @@ func TestThePodGetsTheErrorOfTheLastReplica(t *testing.T) {
 // inherit makes the top device a mirror, as version 0.1.0 has staged it.
 func (m *model) inherit() *device {
 	m.plugin.kill()
-	top, below := m.plugin.top(), m.plugin.kernel.named(m.state().mirror())
+	top, below := m.plugin.top(), m.plugin.kernel.named(gate.MirrorName(m.state()))
 	top.resume(&below.Table)
 	top.counts, top.Events, below.removing = nil, 5, true
 	m.start(m.plugin.kernel)
@@ -224,7 +225,7 @@ func TestAnInheritedMirrorThatIsStuckFailsOverAndAsksForARestart(t *testing.T) {
 		m.keepFormer()
 		m.takeOver()
 		m.heal()
-		m.expect(m.former.mirrors.stateOf(volumeHandle) == nil, "the old stack is not taken down")
+		m.expect(m.former.mirrors.node.volumes.stateOf(volumeHandle) == nil, "the old stack is not taken down")
 	})
 }
 

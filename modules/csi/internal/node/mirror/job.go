@@ -1,41 +1,40 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/resync"
 )
 
-// job reads whole replicas in the background.
+// job connects or reads replicas in the background.
 type job struct {
-	// purpose tells it from the other jobs of its volume.
+	// purpose tells the job from other jobs of its volume.
 	purpose string
 	cancel  context.CancelFunc
-	// opened is closed when the job has its devices open, or has ended. From then on it can reach no other
-	// device, so it need not be waited for.
+	// opened is closed when the job has its disks open, or has ended. From then on the job can reach no other device,
+	// so nobody needs to wait for it.
 	opened     chan struct{}
 	markOpened func()
-	done       chan struct{}
-	// err, end and what a verification has found may be read when done is closed.
+	// done is closed when the job has ended. Only then may err, end and found be read.
+	done  chan struct{}
 	err   error
 	end   time.Time
 	found v1alpha1.Verification
-	// reported is when its progress was last recorded. The lock of the volume guards it.
+
+	meter resync.Meter
+	// copied is nil until a copy has made progress.
+	copied atomic.Pointer[record.Progress]
+	// reported is when the job's progress was last recorded. The volume's lock guards it.
 	reported time.Time
-	// progress is nil until a copy has some.
-	progress atomic.Pointer[progress]
-	// offset is how far it has got.
-	offset atomic.Int64
-	// workload is nil until a scan has made a step.
-	workload atomic.Pointer[workload]
-	// holes is nil until the storage nodes have answered.
-	holes atomic.Pointer[[]holes]
 }
 
 func (j *job) ended() bool {
@@ -47,76 +46,121 @@ func (j *job) ended() bool {
 	}
 }
 
-func (j *job) succeeded() bool { return j.ended() && j.err == nil }
+// succeeded is false for a nil job.
+func (j *job) succeeded() bool { return j != nil && j.ended() && j.err == nil }
 
-func (v *volume) startJob(ctx context.Context, purpose string, run func(context.Context, *job) error) {
+// failure returns the error with which the job has ended. It is nil for a nil job, and for one that still runs.
+func (j *job) failure() error {
+	if j == nil || !j.ended() {
+		return nil
+	}
+	return j.err
+}
+
+// jobs runs the jobs of one volume, one at a time. Only current may be called without the volume's lock.
+type jobs struct {
+	volume string
+	// ended is called when a job has ended.
+	ended func()
+	last  atomic.Pointer[job]
+}
+
+// current returns the job that was last started, also after it has ended. It returns nil after stop.
+func (all *jobs) current() *job { return all.last.Load() }
+
+// start runs a job that outlives ctx. The last job must have ended or been stopped.
+func (all *jobs) start(ctx context.Context, purpose string, run func(context.Context, *job) error) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	j := &job{purpose: purpose, cancel: cancel, opened: make(chan struct{}), done: make(chan struct{})}
 	j.markOpened = sync.OnceFunc(func() { close(j.opened) })
-	v.job.Store(j)
+	all.last.Store(j)
 	go func() {
 		defer cancel()
 		j.err = run(ctx, j)
 		j.end = time.Now()
 		close(j.done)
 		j.markOpened()
-		v.Changed()
+		all.ended()
 	}()
 }
 
-func (v *volume) stopJob(ctx context.Context) error {
-	j := v.job.Load()
+// stop cancels the current job and forgets it. The job's I/O may still be in flight afterwards.
+func (all *jobs) stop(ctx context.Context) error {
+	j := all.current()
 	if j == nil {
 		return nil
 	}
 	j.cancel()
 	select {
 	case <-j.opened:
-		v.job.Store(nil)
+		all.last.Store(nil)
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("a replica of volume %s is still being connected: %w", v.Name, ctx.Err())
+		return fmt.Errorf("a replica of volume %s is still being connected: %w", all.volume, ctx.Err())
 	}
 }
 
-// openLegs opens the namespaces. Only the last one can be written, and only with write.
-func (v *volume) openLegs(j *job, legs []Leg, write bool) (disks []Disk, err error) {
-	for i, leg := range legs {
-		disk, err := v.openLeg(leg, write && i == len(legs)-1)
+// forget forgets a job that has ended.
+func (all *jobs) forget() { all.last.Store(nil) }
+
+// jobDisks are the namespaces that a job has open.
+type jobDisks struct {
+	sources []resync.Replica
+	// target is the only disk that can be written. It is nil in a verification.
+	target disk.Disk
+}
+
+// openDisks opens the sources of a job, and its target unless that is nil.
+func (n *node) openDisks(j *job, sources []record.Leg, target *record.Leg) (d jobDisks, err error) {
+	defer func() {
 		if err != nil {
-			closeAll(disks)
-			return nil, fmt.Errorf("open replica %s: %w", leg.Name, err)
+			d.close()
 		}
-		disks = append(disks, disk)
-	}
-	if j.markOpened(); write {
-		// A plugin that was killed may still have a write on its way.
-		if err := disks[len(disks)-1].Lock(); err != nil {
-			closeAll(disks)
-			return nil, err
+	}()
+	for _, leg := range sources {
+		opened, err := legs.Open(n.Links, n.Disks, leg, false)
+		if err != nil {
+			return d, fmt.Errorf("open replica %s: %w", leg.Name, err)
 		}
+		d.sources = append(d.sources, resync.Replica{Name: leg.Name, Disk: opened})
 	}
-	return disks, nil
-}
-
-func (v *volume) openLeg(leg Leg, write bool) (Disk, error) {
-	link, err := v.linkOf(leg)
-	if err := cmp.Or(err, link.Away); err != nil {
-		return nil, err
+	if target == nil {
+		j.markOpened()
+		return d, nil
 	}
-	disk, err := v.Disks.Open(link.Disk, write)
+	d.target, err = legs.Open(n.Links, n.Disks, *target, true)
 	if err != nil {
-		return nil, err
+		return d, fmt.Errorf("open replica %s: %w", target.Name, err)
 	}
-	// The device may have been removed, and its name given to another, before it was opened.
-	if now, err := v.linkOf(leg); err != nil || now.Disk != link.Disk {
-		return nil, errors.Join(errors.New("it has lost its device"), err, disk.Close())
-	}
-	return disk, nil
+	j.markOpened()
+	return d, d.target.Lock() // a plugin that was killed may still have a write on its way
 }
 
-func closeAll(disks []Disk) {
-	for _, disk := range disks {
-		_ = disk.Close() // nothing is cached
+// close reports no error, because nothing is cached that a close could lose.
+func (d jobDisks) close() {
+	for _, source := range d.sources {
+		_ = source.Disk.Close()
 	}
+	if d.target != nil {
+		_ = d.target.Close()
+	}
+}
+
+// holesOf returns the question to the storage nodes of some legs. since is the ID of a checkpoint, or empty.
+func (n *node) holesOf(of []record.Leg, since string) resync.Holes {
+	ask := func(ctx context.Context) ([]v1alpha1.Holes, error) {
+		answers := make([]v1alpha1.Holes, len(of))
+		var questions []func() error
+		for i, leg := range of {
+			questions = append(questions, func() (err error) {
+				answers[i], err = n.Objects.Holes(ctx, leg, since)
+				return err
+			})
+		}
+		return answers, async.Together(questions...)
+	}
+	if since != "" {
+		return resync.Holes{Ask: ask, Wait: 2 * n.Timeout} // the answers are likely to spare nearly all of the job
+	}
+	return resync.Holes{Ask: ask, Wait: time.Second}
 }

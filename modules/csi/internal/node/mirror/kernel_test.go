@@ -246,15 +246,15 @@ func (d *device) failLeg(leg int, how devmapper.Health) {
 }
 
 func (d *device) mirrorRead(b *bio) {
-	legs, leg := d.Mirror.Used(), d.primary
-	for i := 1; i < len(legs) && !d.unequal[b.region] && d.Health[leg] != devmapper.Healthy; i++ {
-		leg = (leg + len(legs) - 1) % len(legs)
+	used, leg := d.Mirror.Used(), d.primary
+	for i := 1; i < len(used) && !d.unequal[b.region] && d.Health[leg] != devmapper.Healthy; i++ {
+		leg = (leg + len(used) - 1) % len(used)
 	}
 	if d.Health[leg] != devmapper.Healthy || b.op == readAhead && d.unequal[b.region] {
 		b.end(ioError)
 		return
 	}
-	d.kernel.submit(legs[leg], b.clone(func(result status) {
+	d.kernel.submit(used[leg], b.clone(func(result status) {
 		if result != done && b.op == read {
 			if d.failLeg(leg, devmapper.FailedRead); d.firstHealthy() >= 0 {
 				d.mirrorRead(b.clone(func(again status) { b.end(min(again, ioError)) }))

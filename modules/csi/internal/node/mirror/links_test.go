@@ -8,6 +8,8 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
 // links are a process as Links, whose Remove is not that of the Mapper.
@@ -15,9 +17,9 @@ type links struct{ *process }
 
 const maxRetries = 3
 
-func queueName(leg Leg) string { return "queue-" + leg.Name + leg.AttachmentID }
+func queueName(leg record.Leg) string { return "queue-" + leg.Name + leg.AttachmentID }
 
-func (l links) Observe(leg Leg) (link Link, err error) {
+func (l links) Observe(leg record.Leg) (link legs.Link, err error) {
 	err = l.look(func() error {
 		queue := l.kernel.named(queueName(leg))
 		if link.Away = errIO; queue == nil || !queue.Works() {
@@ -38,12 +40,12 @@ func (l links) Observe(leg Leg) (link Link, err error) {
 	return link, err
 }
 
-func (l links) Queue(leg Leg) (devmapper.Device, error) {
+func (l links) Queue(leg record.Leg) (devmapper.Device, error) {
 	link, err := l.Observe(leg)
 	return link.Queue, err
 }
 
-func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
+func (l links) Up(_ context.Context, leg *record.Leg, _ legs.Options) (legs.Link, error) {
 	if link, err := l.Observe(*leg); err != nil || link.Away == nil {
 		return link, err
 	}
@@ -57,15 +59,15 @@ func (l links) Up(_ context.Context, leg *Leg) (Link, error) {
 			queue = k.create(queueName(*leg))
 		}
 		k.connections = append(k.connections, c)
-		queue.resume(&devmapper.Table{Target: devmapper.Multipath, Backing: blockdev.Number{Major: namespaceMajor, Minor: uint32(len(k.connections) - 1)}, Size: regions * chunkSize})
+		queue.resume(&devmapper.Table{Target: devmapper.Multipath, Backing: blockdev.Number{Major: namespaceMajor, Minor: uint32(len(k.connections) - 1)}, Size: regions * record.ChunkSize})
 		return nil
 	})
 	link, _ := l.Observe(*leg)
 	return link, err
 }
 
-func (l links) Repair(ctx context.Context, leg *Leg) (lost string, err error) {
-	if link, _ := l.Observe(*leg); link.Disk == "" && leg.Parks {
+func (l links) Repair(ctx context.Context, leg *record.Leg, o legs.Options) (lost string, err error) {
+	if link, _ := l.Observe(*leg); link.Disk == "" && o.MayPark {
 		_ = l.Park(ctx, *leg)
 	}
 	err = l.look(func() error {
@@ -89,7 +91,7 @@ func (l links) Repair(ctx context.Context, leg *Leg) (lost string, err error) {
 	return lost, err
 }
 
-func (l links) Probe(ctx context.Context, leg Leg) error {
+func (l links) Probe(ctx context.Context, leg record.Leg) error {
 	link, err := l.Observe(leg)
 	if err != nil || link.Disk == "" {
 		return cmp.Or(err, link.Away)
@@ -97,12 +99,12 @@ func (l links) Probe(ctx context.Context, leg Leg) error {
 	return l.transfer(ctx, link.Queue.Backing, &bio{op: read, elsewhere: true})
 }
 
-func (links) Grow(context.Context, Leg, int64) error { return nil }
+func (links) Grow(context.Context, record.Leg, int64) error { return nil }
 
-func (l links) Disconnect(_ context.Context, leg Leg) error {
+func (l links) Disconnect(_ context.Context, leg record.Leg, parting legs.Parting) error {
 	<-time.After(2 * effectTime)
 	return l.effect("disconnect "+leg.Name, func() error {
-		if r := l.object.Status.Replica(leg.Name); r != nil && r.Leaving && !leg.Fenced {
+		if r := l.object.Status.Replica(leg.Name); r != nil && r.Leaving && parting != legs.Fenced {
 			return context.DeadlineExceeded // the fence has overtaken the shutdown of the controller
 		}
 		for _, c := range l.kernel.connections {
@@ -113,8 +115,8 @@ func (l links) Disconnect(_ context.Context, leg Leg) error {
 	})
 }
 
-func (l links) ensure(ctx context.Context, leg Leg, t devmapper.Table) error {
-	return l.mirrors.calls.Do(ctx, fmt.Sprint(queueName(leg), t), func() error {
+func (l links) ensure(ctx context.Context, leg record.Leg, t devmapper.Table) error {
+	return l.calls.Do(ctx, fmt.Sprint(queueName(leg), t), func() error {
 		link, err := l.Observe(leg)
 		switch q := link.Queue; {
 		case err != nil, !q.Works(), q.Table == t && q.Queueing && q.FailedPaths == 0:
@@ -126,18 +128,18 @@ func (l links) ensure(ctx context.Context, leg Leg, t devmapper.Table) error {
 	})
 }
 
-func (l links) Redirect(ctx context.Context, leg Leg, to devmapper.Device) error {
+func (l links) Redirect(ctx context.Context, leg record.Leg, to devmapper.Device) error {
 	return l.ensure(ctx, leg, devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size})
 }
 
-func (l links) Remove(ctx context.Context, leg Leg) error {
+func (l links) Remove(ctx context.Context, leg record.Leg) error {
 	if err := l.ensure(ctx, leg, devmapper.Table{Target: devmapper.Dead}); err != nil {
 		return err
 	}
 	return l.process.Remove(queueName(leg))
 }
 
-func (l links) Park(_ context.Context, leg Leg) error {
+func (l links) Park(_ context.Context, leg record.Leg) error {
 	link, err := l.Observe(leg)
 	if !link.Queue.Spins() || link.Queue.Stacked() {
 		return err

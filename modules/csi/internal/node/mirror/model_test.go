@@ -16,6 +16,8 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
@@ -85,7 +87,7 @@ type pod struct {
 func simulate(t *testing.T, replicas, minCurrent int32, s sabotage, run func(*model)) (err error) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &model{t: t, sabotage: s, replicas: map[string]*replica{}, object: &v1alpha1.VolumeMirror{
-			Spec: v1alpha1.VolumeMirrorSpec{Replicas: replicas, MinCurrentReplicas: minCurrent}, Status: v1alpha1.VolumeMirrorStatus{Size: regions * chunkSize},
+			Spec: v1alpha1.VolumeMirrorSpec{Replicas: replicas, MinCurrentReplicas: minCurrent}, Status: v1alpha1.VolumeMirrorStatus{Size: regions * record.ChunkSize},
 		}}
 		for i := range replicas {
 			name := string('a' + i)
@@ -131,7 +133,7 @@ func (m *model) next() string {
 	return strconv.Itoa(m.serial)
 }
 
-func (m *model) state() *state { return m.plugin.mirrors.stateOf(volumeHandle) }
+func (m *model) state() *record.State { return m.plugin.mirrors.node.volumes.stateOf(volumeHandle) }
 
 // pass lets everybody work for some time.
 func (m *model) pass(d time.Duration) {
@@ -157,8 +159,8 @@ func (m *model) until(what string, reached func() bool) {
 
 // top is nil while the volume has no device that works.
 func (p *process) top() *device {
-	if s := p.mirrors.stateOf(volumeHandle); s.open() {
-		if d := p.kernel.named(s.top()); d != nil && d.Works() {
+	if s := p.mirrors.node.volumes.stateOf(volumeHandle); s.Open() {
+		if d := p.kernel.named(s.GateName()); d != nil && d.Works() {
 			return d
 		}
 	}
@@ -268,7 +270,7 @@ func (m *model) mend(r *replica) {
 func (m *model) whole() bool {
 	s, top := m.state(), m.plugin.top()
 	return top != nil && top.counts != nil && len(s.Members) == len(m.replicas) && len(m.current()) == len(m.replicas) &&
-		m.plugin.kernel.named(s.mirror()) != nil && len(m.plugin.kernel.live()) == 2+len(m.replicas)
+		m.plugin.kernel.named(gate.MirrorName(s)) != nil && len(m.plugin.kernel.live()) == 2+len(m.replicas)
 }
 
 // doomed reports whether the last replicas have lost their power, which ends the pod's I/O.

@@ -10,10 +10,12 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
 func (p *process) Get(context.Context, handle.Handle) (o *v1alpha1.VolumeMirror, err error) {
-	opening := !p.mirrors.stateOf(volumeHandle).open()
+	opening := !p.mirrors.node.volumes.stateOf(volumeHandle).Open()
 	err = p.effect("", func() error {
 		if p.apiDown {
 			return errIO
@@ -58,8 +60,8 @@ func (m *model) store(o *v1alpha1.VolumeMirror) error {
 	return nil
 }
 
-func (p *process) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (Leg, error) {
-	leg := Leg{Name: r.Name, UID: string(r.UID), Node: r.Node, AttachmentID: r.AttachmentID}
+func (p *process) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (record.Leg, error) {
+	leg := record.Leg{Name: r.Name, UID: string(r.UID), Node: r.Node, AttachmentID: r.AttachmentID}
 	leg.Traceparent = "00-" + traceOf(r.AttachmentID) + "-b7ad6b7169203331-01"
 	err := p.look(func() error {
 		if p.sabotage != lostCacheHidden {
@@ -70,11 +72,11 @@ func (p *process) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.R
 	return leg, err
 }
 
-func (p *process) Holes(_ context.Context, leg Leg, since string) (found v1alpha1.Holes, err error) {
+func (p *process) Holes(_ context.Context, leg record.Leg, since string) (found v1alpha1.Holes, err error) {
 	err = p.look(func() error {
 		r := p.replicas[leg.Name]
 		for region := range regions {
-			chunk := v1alpha1.ByteRange{Offset: int64(region) * chunkSize, Length: chunkSize}
+			chunk := v1alpha1.ByteRange{Offset: int64(region) * record.ChunkSize, Length: record.ChunkSize}
 			if !r.allocated[region] && r.data[region] == 0 {
 				found.Ranges = append(found.Ranges, chunk)
 			}
@@ -87,11 +89,11 @@ func (p *process) Holes(_ context.Context, leg Leg, since string) (found v1alpha
 	return found, err
 }
 
-func (p *process) Count(_ context.Context, leg Leg, request v1alpha1.CheckpointRequest) (bool, error) {
+func (p *process) Count(_ context.Context, leg record.Leg, request v1alpha1.CheckpointRequest) (bool, error) {
 	return true, p.effect("", func() error {
 		r := p.replicas[leg.Name]
 		if p.apiDown || r.silent || r.admitted != leg.AttachmentID {
-			return errAgain
+			return legs.ErrChanged
 		}
 		r.counters = map[string]*[regions]bool{request.Keep + r.cache: r.counters[request.Keep+r.cache], request.ID + r.cache: {}}
 		return nil

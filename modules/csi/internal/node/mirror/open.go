@@ -5,248 +5,188 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// Up creates the device of a volume that this node holds by that ID. While the volume has too few current
-// replicas for writing it returns ErrAway, and Repair rebuilds them.
+// Up creates the device of a volume that this node holds by that ID. While the volume has too few Current replicas for
+// writing it returns ErrAway, and Repair rebuilds them.
 func (m *Mirrors) Up(ctx context.Context, h handle.Handle, holder string, params initiator.Params) error {
-	return m.with(ctx, h, func(v *volume) error {
-		if s := v.state.Load(); s.open() && s.Holder == holder {
-			if _, err := v.repair(ctx); err != nil {
+	return m.node.volumes.with(ctx, h, func(v *volume) error {
+		if v.isOpenFor(holder) {
+			if _, err := v.repair(ctx, gate.Whole); err != nil {
 				return err
 			}
 		}
-		if s := v.state.Load(); !s.open() || s.Holder != holder {
-			if err := retryConflicts(func() error { return v.open(ctx, holder, params, "") }); err != nil {
-				return err
-			}
-			if err := v.converge(ctx); err != nil {
-				return err
-			}
-			if err := v.countForIntact(); err != nil {
+		if !v.isOpenFor(holder) { // the repair may have taken it down
+			if err := (opening{v: v, holder: holder, params: params}).forPods(ctx); err != nil {
 				return err
 			}
 		}
-		return v.state.Load().tooFew()
+		return checkServes(v.file.Load())
 	})
 }
 
-// countForIntact is called before anything is written to a new top device. Its counters then show all that those replicas lack.
-func (v *volume) countForIntact() error {
-	if s := v.state.Load(); len(s.Intact) == 0 || v.writes(s).Area == 0 {
+func (v *volume) isOpenFor(holder string) bool {
+	s := v.file.Load()
+	return s.Open() && s.Holder == holder
+}
+
+// opening gives a volume its first members.
+type opening struct {
+	v      *volume
+	holder string
+	params initiator.Params
+	// front names a device that pods use already, and that becomes the gate. It is usually empty.
+	front string
+}
+
+// forPods opens the volume, and creates its devices.
+func (op opening) forPods(ctx context.Context) error {
+	if err := retryChanges(func() error { return op.run(ctx) }); err != nil {
+		return err
+	}
+	if err := op.v.converge(ctx); err != nil {
+		return err
+	}
+	return op.countForIntact()
+}
+
+// countForIntact is called before anything is written to a new gate. Its counters then show all that the intact replicas lack.
+func (op opening) countForIntact() error {
+	if s := op.v.file.Load(); len(s.Intact) == 0 || op.v.node.devices.Counters(s).Area == 0 {
 		return nil
 	}
-	return v.change(func(s *state) {
-		s.Absent = map[string]absence{}
+	return op.v.file.Change(func(s *record.State) {
+		s.Absent = map[string]record.Absence{}
 		for _, uid := range s.Intact {
-			s.Absent[uid] = absence{Flushed: true}
+			s.Absent[uid] = record.Absence{Flushed: true}
 		}
 		s.Intact = nil
 	})
 }
 
-// intactBeside returns the UIDs of the other replicas that have the same data as these, all of it durable.
-func intactBeside(o *v1alpha1.VolumeMirror, reached []Leg) (uids []string) {
-	for _, r := range o.Status.Replicas {
-		if !o.Status.Open && (r.Intact || r.State == v1alpha1.ReplicaCurrent && !has(reached, r.Name)) {
-			uids = append(uids, string(r.UID))
-		}
-	}
-	return uids
-}
-
-func (s *state) tooFew() error {
-	if !s.serves() {
-		return fmt.Errorf("%w: %d are current, and the class demands %d for writing", ErrAway, len(s.Members), s.MinCurrent)
-	}
-	return nil
-}
-
-// heldBy reports whether this node is the holder with this ID, and may still record.
-func (m *Mirrors) heldBy(o *v1alpha1.VolumeMirror, holder string) bool {
-	return o != nil && o.Status.Holder != nil && o.Status.Holder.ID == holder && o.Status.Holder.NodeID == m.NodeID && !o.Status.Holder.Releasing
-}
-
-// open connects the current replicas and makes the reachable ones members.
-func (v *volume) open(ctx context.Context, holder string, params initiator.Params, front string) error {
-	o, err := v.get(ctx, holder)
+// run connects the Current replicas, records which of them get the writes, and only then makes those the members.
+func (op opening) run(ctx context.Context) error {
+	v := op.v
+	o, reached, err := op.connect(ctx)
 	if err != nil {
 		return err
 	}
-	if err := v.prepare(ctx, o, params); err != nil {
-		return err
-	}
-	reached, err := v.connect(ctx, v.state.Load().Unused)
-	if len(reached) == 0 {
-		return errors.Join(fmt.Errorf("%w: no current replica can be reached", ErrAway), err)
-	} else if err != nil {
-		v.Log.Error(err, "a replica cannot be reached", "volume", v.Name)
-	}
-	if o, err = v.get(ctx, holder); err != nil {
-		return err
-	}
-	reached = slices.DeleteFunc(reached, func(leg Leg) bool { return !is(o, leg, v1alpha1.ReplicaCurrent) })
-	if len(reached) == 0 {
-		return fmt.Errorf("%w: the current replicas have just changed", ErrAway)
-	}
 	var intact []string
-	if front == "" {
-		intact = intactBeside(o, reached)
-	} else if err := v.checkFront(ctx, front, reached[0], o.Status.Size); err != nil {
+	if op.front == "" {
+		intact = policy.IntactBeside(o, reached)
+	} else if err := op.fitFront(ctx, reached[0], o.Status.Size); err != nil {
 		return err
 	}
+	members := reached
 	if o.Status.Holder.Published {
-		if reached, err = v.recordOpen(ctx, o, reached); err != nil {
+		members = policy.FirstMembers(o, reached)
+		policy.MarkOpen(&o.Status, members, reached, time.Now())
+		if err := v.node.Objects.Update(ctx, o); err != nil {
 			return err
 		}
 	}
-	return v.change(func(s *state) {
-		s.Unused = slices.DeleteFunc(s.Unused, func(leg Leg) bool { return has(reached, leg.Name) })
-		s.Members, s.Size, s.Generation, s.Front = reached, o.Status.Size, 1, front
-		s.Complete, s.Intact = complete(o, reached), intact
+	return v.file.Change(func(s *record.State) {
+		s.Unused = slices.DeleteFunc(s.Unused, func(leg record.Leg) bool { return record.Has(members, leg.Name) })
+		s.Members = members
+		s.Generation = 1
+		s.Size = o.Status.Size
+		s.Front = op.front
+		s.Complete = policy.Complete(o, members)
+		s.Intact = intact
 	})
 }
 
-func (v *volume) get(ctx context.Context, holder string) (*v1alpha1.VolumeMirror, error) {
-	o, err := v.Objects.Get(ctx, v.Handle)
-	if err == nil && !v.heldBy(o, holder) {
-		err = fmt.Errorf("%w: node %s does not hold volume %s by the ID %s any more", ErrNotHolder, v.NodeID, v.Name, holder)
+// connect returns the object as it is after the replicas were connected, and the legs that are up and still Current in it.
+func (op opening) connect(ctx context.Context) (*v1alpha1.VolumeMirror, []record.Leg, error) {
+	v := op.v
+	if err := op.saveLegs(ctx); err != nil {
+		return nil, nil, err
 	}
-	return o, err
+	reached, err := legs.Connect(ctx, v.node.Links, v.file.Load().Unused, v.node.Timeout)
+	if len(reached) == 0 {
+		return nil, nil, errors.Join(fmt.Errorf("%w: no current replica can be reached", ErrAway), err)
+	}
+	if err != nil {
+		v.log.Error(err, "a replica cannot be reached")
+	}
+	o, err := v.get(ctx, op.holder)
+	if err != nil {
+		return nil, nil, err
+	}
+	reached = slices.DeleteFunc(reached, func(leg record.Leg) bool { return !policy.Is(o, leg, v1alpha1.ReplicaCurrent) })
+	if len(reached) == 0 {
+		return nil, nil, fmt.Errorf("%w: the current replicas have just changed", ErrAway)
+	}
+	return o, policy.NearestFirst(reached, v.node.NodeID), nil
 }
 
-// update changes the latest status, as long as this node holds the volume.
-func (v *volume) update(ctx context.Context, change func(*v1alpha1.VolumeMirrorStatus)) error {
-	return retryConflicts(func() error {
-		o, err := v.get(ctx, v.state.Load().Holder)
-		if err != nil {
-			return err
-		}
-		change(&o.Status)
-		return v.Objects.Update(ctx, o)
-	})
-}
-
-// prepare saves a state with the legs to connect. It keeps those of an earlier attempt that are still wanted.
-func (v *volume) prepare(ctx context.Context, o *v1alpha1.VolumeMirror, params initiator.Params) error {
-	h := o.Status.Holder
-	s := &state{Volume: v.String(), Holder: h.ID, Published: h.Published, Params: params, MinCurrent: int(o.Spec.MinCurrentReplicas)}
-	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
-		if other := v.otherUser(r.Name); other != "" {
-			return fmt.Errorf("%w: replica %s is still connected for volume %s", ErrAway, r.Name, other)
-		}
-		if r.Granted {
-			leg, err := v.Objects.Leg(ctx, o, r)
-			if err != nil {
-				return err
-			}
-			leg.Params = params
-			s.Unused = append(s.Unused, leg)
-		}
+// saveLegs saves a state whose unused legs are those to connect. So they are disconnected even if the plugin is killed.
+func (op opening) saveLegs(ctx context.Context) error {
+	v := op.v
+	o, err := v.get(ctx, op.holder)
+	if err != nil {
+		return err
 	}
-	old := v.state.Load()
-	if old == nil || old.Generation > 0 || slices.ContainsFunc(old.Unused, func(leg Leg) bool { return !is(o, leg, v1alpha1.ReplicaCurrent) }) {
+	s := &record.State{
+		Volume: v.handle.String(), Holder: op.holder, Published: o.Status.Holder.Published, Params: op.params,
+		MinCurrent: int(o.Spec.MinCurrentReplicas),
+	}
+	s.Unused, err = op.currentLegs(ctx, o)
+	if err != nil {
+		return err
+	}
+	if !isUnfinishedOpening(v.file.Load(), o) {
 		if err := v.down(ctx); err != nil {
 			return err
 		}
 	}
-	// Pods may still have the devices of an earlier stack, which stay dead.
-	all, err := v.Mapper.List(prefixOf(v.UID))
-	for n := 1; err == nil && s.Top == ""; n++ {
-		name := fmt.Sprintf("%s%s-%d", prefixOf(v.UID), h.ID, n)
-		if !slices.ContainsFunc(all, func(d devmapper.Device) bool { return strings.HasPrefix(d.Name, name) }) {
-			s.Top = name
-		}
-	}
+	s.Top, err = v.node.devices.FreeName(v.handle.UID, op.holder)
 	if err != nil {
 		return err
 	}
-	return v.save(s)
+	return v.file.Save(s)
 }
 
-// otherUser names another volume that has this replica as a leg, and will disconnect it: the source of a clone.
-func (v *volume) otherUser(replica string) string {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	for _, other := range v.volumes {
-		if s := other.state.Load(); other != v && s != nil && has(s.legs(), replica) {
-			return other.Name
+// isUnfinishedOpening reports whether a state, which may be nil, is from an earlier attempt whose connections can all be kept.
+func isUnfinishedOpening(s *record.State, o *v1alpha1.VolumeMirror) bool {
+	unwanted := func(leg record.Leg) bool { return !policy.Is(o, leg, v1alpha1.ReplicaCurrent) }
+	return s != nil && s.Generation == 0 && !slices.ContainsFunc(s.Unused, unwanted)
+}
+
+// currentLegs returns the legs of the Current replicas to which this node is admitted.
+func (op opening) currentLegs(ctx context.Context, o *v1alpha1.VolumeMirror) (all []record.Leg, _ error) {
+	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
+		if other := op.otherUser(r.Name); other != nil {
+			return nil, fmt.Errorf("%w: replica %s is still connected for volume %s", ErrAway, r.Name, other.handle.Name)
+		}
+		if !r.Granted {
+			continue
+		}
+		leg, err := op.v.node.Objects.Leg(ctx, o, r)
+		if err != nil {
+			return nil, err
+		}
+		leg.Params = op.params
+		all = append(all, leg)
+	}
+	return all, nil
+}
+
+// otherUser returns another volume that has a replica as a leg and will disconnect it, or nil. That is the source of a clone.
+func (op opening) otherUser(replica string) *volume {
+	for _, other := range op.v.node.volumes.list() {
+		if s := other.file.Load(); other != op.v && s != nil && record.Has(s.Legs(), replica) {
+			return other
 		}
 	}
-	return ""
-}
-
-// connect returns the legs that are up, in their order. Once one is, the others get Patience.
-func (v *volume) connect(ctx context.Context, legs []Leg) ([]Leg, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	legs = slices.Clone(legs)
-	err := forEach(legs, func(leg *Leg) error {
-		_, err := v.Links.Up(ctx, leg)
-		if leg.Disconnected = err != nil; err == nil {
-			time.AfterFunc(v.Patience, cancel)
-		}
-		return err
-	})
-	return slices.DeleteFunc(v.nearestFirst(legs), func(leg Leg) bool { return leg.Disconnected }), err
-}
-
-// nearestFirst is the order of a mirror. Reads go to the first leg, and cost least on this node.
-func (v *volume) nearestFirst(legs []Leg) []Leg {
-	return slices.SortedStableFunc(slices.Values(legs), func(a, b Leg) int { return v.distance(a) - v.distance(b) })
-}
-
-func (v *volume) distance(leg Leg) int {
-	if leg.Node == v.NodeID {
-		return 0
-	}
-	return 1
-}
-
-// recordOpen records that writes begin, and which replicas get them. It returns those.
-func (v *volume) recordOpen(ctx context.Context, o *v1alpha1.VolumeMirror, reached []Leg) ([]Leg, error) {
-	members := reached
-	if o.Status.Open {
-		// They may differ in writes that were in flight, and reads must not alternate between them. If this node has
-		// crashed itself, its own replica has lost its counters.
-		crashed := o.Status.Checkpoint != nil && strings.HasPrefix(o.Status.Checkpoint.ID, o.Status.Holder.ID)
-		members = reached[max(0, slices.IndexFunc(reached, func(leg Leg) bool { return crashed && leg.Node != v.NodeID })):][:1]
-	}
-	intact := slices.DeleteFunc(o.Status.In(v1alpha1.ReplicaStale), func(r *v1alpha1.Replica) bool { return !r.Intact })
-	for _, r := range slices.Concat(o.Status.In(v1alpha1.ReplicaCurrent), o.Status.In(v1alpha1.ReplicaSyncing), intact) {
-		switch {
-		case has(members, r.Name):
-		case has(reached, r.Name):
-			r.Set(v1alpha1.ReplicaStale, "the volume was not stopped in order", time.Now())
-		default:
-			r.Set(v1alpha1.ReplicaStale, "node "+v.NodeID+" started the volume without it", time.Now())
-		}
-	}
-	o.Status.NoDiscards = o.Status.NoDiscards && !o.Status.Open
-	o.Status.Open, o.Status.NeedsRestart = true, false
-	return members, v.Objects.Update(ctx, o)
-}
-
-func has(legs []Leg, name string) bool {
-	return slices.ContainsFunc(legs, func(leg Leg) bool { return leg.Name == name })
-}
-
-// is reports whether the leg's replica has this state, and the leg's attachment.
-func is(o *v1alpha1.VolumeMirror, leg Leg, state v1alpha1.ReplicaState) bool {
-	r := o.Status.Replica(leg.Name)
-	return r != nil && r.State == state && r.AttachmentID == leg.AttachmentID
-}
-
-// complete reports whether the members are all the replicas that the volume has or should have.
-func complete(o *v1alpha1.VolumeMirror, members []Leg) bool {
-	return len(members) >= int(o.Spec.Replicas) && !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool {
-		return !r.Guest && (r.State == v1alpha1.ReplicaSyncing || r.State == v1alpha1.ReplicaStale && r.Node != "" && !r.Leaving)
-	})
+	return nil
 }

@@ -14,8 +14,12 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
 // effectTime is what each effect of the plugin takes, so that the world can change between any two.
@@ -26,7 +30,7 @@ var (
 	errIO     = errors.New("no answer")
 )
 
-// process is one run of the plugin. It implements Mapper, Disks and Objects.
+// process is one run of the plugin. It implements devmapper.Mapper, disk.Host and Objects.
 type process struct {
 	*model
 	kernel  *kernel
@@ -34,16 +38,18 @@ type process struct {
 	holder  string
 	cancel  context.CancelFunc
 	killed  bool
+	// calls are the changes of queues that have not ended.
+	calls detach.Group
 }
 
 // start runs a plugin with a copy of the last one's file, which that one can so no longer change.
 func (m *model) start(k *kernel) {
 	p, dir := &process{model: m, kernel: k, holder: m.object.Status.Holder.ID}, m.t.TempDir()
 	if m.plugin != nil {
-		m.must(os.CopyFS(dir, os.DirFS(m.plugin.mirrors.Dir)))
+		m.must(os.CopyFS(dir, os.DirFS(m.plugin.mirrors.node.Store.Dir)))
 	}
 	var err error
-	p.mirrors, err = New(Options{NodeID: "node", Dir: dir, Objects: p, Links: links{p}, Mapper: p, Disks: p, Patience: 3 * time.Second, Tracer: m.tracer})
+	p.mirrors, err = New(Options{NodeID: "node", Store: record.Store{Dir: dir}, Objects: p, Links: links{p}, Mapper: p, Disks: p, Timeout: 3 * time.Second, Tracer: m.tracer})
 	m.must(err)
 	ctx, cancel := context.WithCancel(m.t.Context())
 	m.plugin, m.processes, p.cancel = p, append(m.processes, p), cancel
@@ -71,7 +77,7 @@ func (m *model) start(k *kernel) {
 // round is one of the monitor. Its legs do not serve, so that none is found slow.
 func (p *process) round() {
 	all, _ := p.Survey()
-	p.mirrors.Symptoms(all, func(leg Leg) (string, devmapper.Device, bool) {
+	p.mirrors.Symptoms(all, func(leg record.Leg) (string, devmapper.Device, bool) {
 		queue, _ := links{p}.Queue(leg)
 		return "", queue, false
 	})
@@ -114,7 +120,7 @@ func (p *process) await(ctx context.Context, ready func() bool) error {
 }
 
 func (p *process) change(verb, name string, do func(*device) error) error {
-	return p.effect(verb+" "+strings.TrimPrefix(name, prefixOf(volumeHandle.UID)), func() error {
+	return p.effect(verb+" "+strings.TrimPrefix(name, gate.PrefixOf(volumeHandle.UID)), func() error {
 		if d := p.kernel.named(name); d != nil {
 			return do(d)
 		}
@@ -290,7 +296,7 @@ func (p *process) counters(d devmapper.Device, use func([]uint64)) error {
 
 func (p *process) Writes(d devmapper.Device) (w devmapper.Writes, err error) {
 	err = p.counters(d, func(counts []uint64) {
-		w = devmapper.Writes{Area: chunkSize, Counts: slices.Clone(counts)}
+		w = devmapper.Writes{Area: record.ChunkSize, Counts: slices.Clone(counts)}
 		for region, requests := range p.kernel.named(d.Name).busy {
 			if requests > 0 && p.sabotage != busyHidden {
 				w.Busy = append(w.Busy, region)
@@ -333,21 +339,22 @@ func (p *process) transfer(ctx context.Context, to blockdev.Number, b *bio) erro
 	})
 }
 
-type disk struct {
+// openDisk implements disk.Disk.
+type openDisk struct {
 	*process
 	number blockdev.Number
 }
 
-func (p *process) Open(path string, _ bool) (Disk, error) {
+func (p *process) Open(path string, _ bool) (disk.Disk, error) {
 	number, err := blockdev.ParseNumber(path)
-	return disk{p, number}, err
+	return openDisk{p, number}, err
 }
 
-func (d disk) do(op operation, offset int64, value *uint64) error {
-	return d.transfer(context.Background(), d.number, &bio{op: op, region: int(offset / chunkSize), elsewhere: offset%chunkSize != 0, value: value})
+func (d openDisk) do(op operation, offset int64, value *uint64) error {
+	return d.transfer(context.Background(), d.number, &bio{op: op, region: int(offset / record.ChunkSize), elsewhere: offset%record.ChunkSize != 0, value: value})
 }
 
-func (d disk) ReadAt(p []byte, offset int64) (int, error) {
+func (d openDisk) ReadAt(p []byte, offset int64) (int, error) {
 	var value uint64
 	if err := d.do(read, offset, &value); err != nil {
 		return 0, err
@@ -355,24 +362,24 @@ func (d disk) ReadAt(p []byte, offset int64) (int, error) {
 	clear(p)
 	binary.LittleEndian.PutUint64(p, value)
 	return len(p), d.look(func() error {
-		if len(p) == chunkSize {
+		if len(p) == record.ChunkSize {
 			d.kernel.connections[d.number.Minor].compared++
 		}
 		return nil
 	})
 }
 
-func (d disk) WriteAt(p []byte, offset int64) (int, error) {
+func (d openDisk) WriteAt(p []byte, offset int64) (int, error) {
 	return len(p), d.do(write, offset, new(binary.LittleEndian.Uint64(p)))
 }
 
-func (d disk) Lock() error {
+func (d openDisk) Lock() error {
 	return d.look(func() error {
 		return d.await(context.Background(), func() bool { return d.kernel.connections[d.number.Minor].copying == 0 })
 	})
 }
 
-func (d disk) Discard(offset, _ int64) error { return d.do(discard, offset, new(uint64)) }
-func (d disk) Sync() error                   { return d.do(flush, 0, nil) }
-func (disk) Close() error                    { return nil }
-func (disk) BlockSize() (int, error)         { return blockSize, nil }
+func (d openDisk) Discard(offset, _ int64) error { return d.do(discard, offset, new(uint64)) }
+func (d openDisk) Sync() error                   { return d.do(flush, 0, nil) }
+func (openDisk) Close() error                    { return nil }
+func (openDisk) SectorSize() (int, error)        { return disk.BlockSize, nil }

@@ -1,179 +1,234 @@
 package mirror
 
 import (
-	"cmp"
 	"context"
-	"errors"
+	"fmt"
 	"reflect"
 	"slices"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/resync"
 )
 
-// A rebuild has three steps. A job connects the replica, which then becomes a leg that gets the writes of the pods.
-// Another job copies what differs, and flushes it. At last the replica is recorded as current.
+// The manager begins a rebuild by making a Stale replica Syncing. Each repair of the volume then takes one step:
+//
+//  1. The replica becomes the joining leg of the state (begin).
+//  2. A job connects it, and checks that it fits (connect).
+//  3. The state says that it is connected (markConnected). gate.Layout then makes it a leg that gets all writes of the
+//     pods, and is never read.
+//  4. A job copies what differs, and flushes the replica (copy).
+//  5. The object records the replica as Current (promote). The next reconcile makes it a member.
+//
+// failover.go ends a rebuild that cannot go on.
 
 // unreadablePause is how long a rebuild waits before it tries unreadable blocks again. A pod may have written them.
 const unreadablePause = time.Minute
 
-// reportPause is the least time between two records of progress. Each causes work on several nodes.
-const reportPause = 10 * time.Second
+// rebuild has the steps of a volume's rebuild. Its state is record.Joining, and the volume's job.
+type rebuild struct{ v *volume }
 
-// work advances the rebuild or the verification that the object asks for. It reports whether there is one.
-func (v *volume) work(ctx context.Context, o *v1alpha1.VolumeMirror) (busy bool, err error) {
-	syncing := o.Status.In(v1alpha1.ReplicaSyncing)
-	switch s := v.state.Load(); {
-	case v.closing.Load():
-		return false, v.stopJob(ctx)
-	case s.Joining != nil:
-		return true, v.advance(ctx, o, s)
-	case len(syncing) > 0:
-		return true, v.join(ctx, o, syncing[0])
-	case o.AwaitsVerification() && !slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Damaged }):
-		return true, v.verify(ctx, o, s)
-	}
-	return false, v.stopJob(ctx)
-}
-
-func (v *volume) join(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1.Replica) error {
-	if err := v.stopJob(ctx); err != nil {
+func (b rebuild) begin(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1.Replica) error {
+	v := b.v
+	if err := v.jobs.stop(ctx); err != nil {
 		return err
 	}
-	leg, err := v.Objects.Leg(ctx, o, r)
+	leg, err := v.node.Objects.Leg(ctx, o, r)
 	if err != nil {
 		return err
 	}
-	err = v.change(func(s *state) {
-		leg.Params = s.Params
-		s.Joining = &joining{Leg: leg}
-		switch was, known := s.Absent[leg.UID]; {
-		case r.Damaged && was.Rebuilt == nil: // no counter has seen the damage
-			delete(s.Absent, leg.UID)
-		case !r.Damaged && (!known || was.Rebuilt != nil):
-			s.Joining.Baseline = baselineOf(o.Status.Checkpoint, s.Members, leg.Name)
-		}
-	})
-	if err != nil {
+	if err := v.file.Change(func(s *record.State) { policy.BeginJoin(s, leg, r, o.Status.Checkpoint) }); err != nil {
 		return err
 	}
-	s := v.state.Load()
-	v.Log.Info("rebuilding a replica", "volume", v.Name, "replica", leg.Name)
-	return v.advance(ctx, o, s)
+	v.log.Info("rebuilding a replica", "replica", leg.Name)
+	return b.advance(ctx, o)
 }
 
-func (v *volume) advance(ctx context.Context, o *v1alpha1.VolumeMirror, s *state) error {
-	v.traceRebuild(o, s.Joining)
-	switch j := v.job.Load(); {
+// advance takes the next step, if the job of the last one has ended.
+func (b rebuild) advance(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	v := b.v
+	s, j := v.file.Load(), v.jobs.current()
+	v.spans.Rebuild(o, s.Joining)
+	switch {
 	case s.Joining.Connected:
-		return v.advanceCopy(ctx, o, s, j)
+		return b.advanceCopy(ctx, o, j)
 	case j == nil:
-		v.startJob(ctx, "connect "+s.Joining.AttachmentID, func(ctx context.Context, j *job) error { return v.connectJoining(ctx, j, s) })
+		v.jobs.start(ctx, "connect "+s.Joining.AttachmentID, func(ctx context.Context, j *job) error { return b.connect(ctx, j, s) })
 	case j.succeeded():
-		if c := o.Status.Checkpoint; c != nil && c.Behind[s.Joining.Name] != "" {
-			delete(c.Behind, s.Joining.Name) // from now on it may get a write that no member gets
-			if err := v.Objects.Update(ctx, o); err != nil {
-				return err
-			}
-		}
-		v.job.Store(nil)
-		return cmp.Or(v.change(func(s *state) { s.Joining.Connected = true }), errAgain)
+		return b.markConnected(ctx, o)
 	}
 	return nil
 }
 
-// connectJoining also checks that the replica is fit to be a leg.
-func (v *volume) connectJoining(ctx context.Context, j *job, s *state) error {
-	leg := s.Joining.Leg
-	leg.Scanned = true
-	ctx, cancel := context.WithTimeout(ctx, 4*v.Patience)
+// connect is a job.
+func (b rebuild) connect(ctx context.Context, j *job, s *record.State) error {
+	n, leg := b.v.node, s.Joining.Leg
+	ctx, cancel := context.WithTimeout(ctx, 4*n.Timeout)
 	defer cancel()
-	link, err := v.Links.Up(ctx, &leg)
-	if err == nil && link.Queue.Size < s.Size {
-		err = v.Links.Grow(ctx, leg, s.Size)
-	}
+	link, err := n.Links.Up(ctx, &leg, legs.Options{Scanned: true})
 	if err != nil {
 		return err
 	}
-	disks, err := v.openLegs(j, append(slices.Clone(s.Members), leg), true)
+	if link.Queue.Size < s.Size {
+		if err := n.Links.Grow(ctx, leg, s.Size); err != nil {
+			return err
+		}
+	}
+	disks, err := n.openDisks(j, s.Members, &leg)
 	if err != nil {
 		return err
 	}
-	return abandonable(ctx, func() error {
-		defer closeAll(disks)
-		return v.checkFit(s, disks[:len(s.Members)], disks[len(s.Members)])
+	return async.Abandonable(ctx, func() error {
+		defer disks.close()
+		return b.checkFit(s, disks)
 	})
 }
 
-// advanceCopy starts the job, saves its progress, and promotes the replica when it lacks nothing. j may be nil.
-func (v *volume) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, s *state, j *job) error {
-	finished := j != nil && j.succeeded()
-	if j != nil && j.progress.Load() != nil {
-		if err := v.change(func(s *state) { s.Joining.Progress = *j.progress.Load() }); err != nil {
+// checkFit returns why the joining replica cannot become a leg, or nil.
+func (b rebuild) checkFit(s *record.State, disks jobDisks) error {
+	ofVolume, err := resync.LargestSectorSize(disks.sources)
+	if err != nil {
+		return err
+	}
+	ofReplica, err := disks.target.SectorSize()
+	if err != nil {
+		return err
+	}
+	if ofReplica > ofVolume {
+		return fmt.Errorf("its blocks have %d bytes, and those of the volume %d", ofReplica, ofVolume)
+	}
+	if s.PodsWait() {
+		return nil // slow writes are better than none
+	}
+	return b.v.pace.TryJoining(s, disks.sources[0].Disk, disks.target, func() devmapper.Writes { return b.v.node.devices.Counters(s) })
+}
+
+func (b rebuild) markConnected(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	v := b.v
+	name := v.file.Load().Joining.Name
+	if c := o.Status.Checkpoint; c != nil && c.Behind[name] != "" {
+		delete(c.Behind, name) // from now on the replica may get a write that no member gets
+		if err := v.node.Objects.Update(ctx, o); err != nil {
 			return err
 		}
-		s = v.state.Load()
 	}
-	r, unreadable := o.Status.Replica(s.Joining.Name), s.unreadable()
-	var skipped []v1alpha1.ByteRange
+	v.jobs.forget()
+	if err := v.file.Change(func(s *record.State) { s.Joining.Connected = true }); err != nil {
+		return err
+	}
+	return legs.ErrChanged // the next attempt puts the leg into a dm-mirror
+}
+
+// advanceCopy starts the copy, saves its progress, and promotes the replica when it lacks nothing. j may be nil.
+func (b rebuild) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, j *job) error {
+	v := b.v
+	finished := j.succeeded() // this is read first, so that the progress below is the job's last
+	if j != nil && j.copied.Load() != nil {
+		if err := v.file.Change(func(s *record.State) { s.Joining.Progress = *j.copied.Load() }); err != nil {
+			return err
+		}
+	}
+	s := v.file.Load()
+	unreadable := policy.UnreadableData(s)
+	if finished && unreadable == nil {
+		return b.promote(ctx, o, s)
+	}
+	var givenUp []v1alpha1.ByteRange
 	if unreadable != nil && unreadable.ID == o.Spec.SkipUnreadable {
-		skipped = s.Joining.Progress.Unreadable
+		givenUp = s.Joining.Progress.Unreadable
 	}
-	switch {
-	case finished && unreadable == nil:
-		if !v.pace.admit(s) {
-			return nil
-		}
-		r.Set(v1alpha1.ReplicaCurrent, "", time.Now())
-		if err := v.Objects.Update(ctx, o); err != nil {
-			return err
-		}
-		v.traceRebuildEnd(nil)
-		v.Log.Info("a replica is current again", "volume", v.Name, "replica", s.Joining.Name)
-		return errAgain
-	case j == nil, finished && (skipped != nil || time.Since(j.end) > unreadablePause):
-		d := disputeOf(o.Status.Verification, r)
-		v.startJob(ctx, "copy", func(ctx context.Context, j *job) error { return v.copy(ctx, j, s, skipped, d) })
+	triesAgain := finished && (givenUp != nil || time.Since(j.end) > unreadablePause)
+	if j == nil || triesAgain {
+		sources := policy.Sources(s.Members, o.Status.Verification)
+		v.jobs.start(ctx, "copy", func(ctx context.Context, j *job) error { return b.copy(ctx, j, s, sources, givenUp) })
 		return nil
 	}
-	percent, end := max(r.Progress, percentOf(j.offset.Load(), s.Size)), j.workload.Load().estimate(r.EstimatedEnd, time.Now())
-	if (percent == r.Progress && end == r.EstimatedEnd || time.Since(j.reported) < reportPause) && reflect.DeepEqual(r.Unreadable, unreadable) {
+	return b.reportProgress(ctx, o, j, unreadable)
+}
+
+// copy is a job.
+func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []record.Leg, givenUp []v1alpha1.ByteRange) error {
+	v := b.v
+	disks, err := v.node.openDisks(j, sources, &s.Joining.Leg)
+	if err != nil {
+		return err
+	}
+	defer disks.close()
+	counters, err := b.awaitEarlierWrites(ctx, s)
+	if err != nil {
+		return err
+	}
+	gateDevice, err := v.node.devices.Device(s.GateName())
+	task := resync.Copy{
+		Size: s.Size, Sources: disks.sources, Target: disks.target,
+		Evidence: policy.EvidenceOf(s, counters, err != nil || gateDevice.Name != ""), Holes: b.holes(s, sources),
+		Retry: s.Joining.Progress.Unreadable, GivenUp: givenUp, Urgent: s.PodsWait(), Counters: counters,
+		Meter: &j.meter, Save: func(p record.Progress) { j.copied.Store(&p) },
+	}
+	if s.Joined() {
+		task.Drain = func(ctx context.Context) (devmapper.Writes, error) { return b.awaitEarlierWrites(ctx, s) }
+	}
+	return v.node.resync.Copy(ctx, task)
+}
+
+// awaitEarlierWrites lets the writes reach the members that the joining replica may never get, and then returns the gate's counters.
+//
+// With too few members the gate cannot be drained. Its writes then wait for a leg that was given up, and go to all legs
+// later, except those that this leg had already taken.
+func (b rebuild) awaitEarlierWrites(ctx context.Context, s *record.State) (_ devmapper.Writes, err error) {
+	if s.Joined() {
+		err = b.v.gate.Drain(ctx, s)
+	} else {
+		err = b.v.gate.AwaitWritesOfMembers(ctx, s)
+	}
+	return b.v.node.devices.Counters(s), err
+}
+
+// holes asks the storage nodes of one source and of the joining replica. With a baseline, the source is that baseline's member.
+func (b rebuild) holes(s *record.State, sources []record.Leg) resync.Holes {
+	source, since := sources[0], ""
+	if baseline := s.Joining.Baseline; baseline != nil {
+		if i := slices.IndexFunc(sources, func(leg record.Leg) bool { return leg.Name == baseline.Member }); i >= 0 {
+			source, since = sources[i], baseline.ID
+		}
+	}
+	return b.v.node.holesOf([]record.Leg{source, s.Joining.Leg}, since)
+}
+
+// reportProgress writes the object if the unreadable data has changed, or else at most every resync.ReportPause.
+func (b rebuild) reportProgress(ctx context.Context, o *v1alpha1.VolumeMirror, j *job, unreadable *v1alpha1.UnreadableData) error {
+	s := b.v.file.Load()
+	r := o.Status.Replica(s.Joining.Name)
+	percent := max(r.Progress, j.meter.Percent(s.Size))
+	end := j.meter.Estimate(r.EstimatedEnd, time.Now())
+	advanced := percent != r.Progress || end != r.EstimatedEnd
+	due := advanced && time.Since(j.reported) >= resync.ReportPause
+	if !due && reflect.DeepEqual(r.Unreadable, unreadable) {
 		return nil
 	}
-	r.Progress, r.EstimatedEnd, r.Unreadable, j.reported = percent, end, unreadable, time.Now()
-	return v.Objects.Update(ctx, o)
+	r.Progress = percent
+	r.EstimatedEnd = end
+	r.Unreadable = unreadable
+	j.reported = time.Now()
+	return b.v.node.Objects.Update(ctx, o)
 }
 
-// percentOf counts in steps of five, and stays below a hundred.
-func percentOf(offset, size int64) int32 { return int32(min(100*offset/max(1, size), 99) / 5 * 5) }
-
-// joinTrouble reports whether the rebuild must end. With an error the next attempt comes after a pause.
-func (v *volume) joinTrouble(o *v1alpha1.VolumeMirror, s *state, joiner member, newGeneration, diverged bool) (abort bool, why error) {
-	switch j := v.job.Load(); {
-	case s.Joining == nil:
-		return false, nil
-	case diverged:
-		return true, errors.New("a replica has failed a flush")
-	case newGeneration, v.closing.Load(), s.Joining.CopiedByKernel, !is(o, joiner.Leg, v1alpha1.ReplicaSyncing):
-		return true, nil
-	case j != nil && j.ended() && j.err != nil:
-		return true, j.err
-	case s.Joining.Connected && joiner.troubled():
-		return true, cmp.Or(joiner.Away, errors.New("it has failed a request"))
+func (b rebuild) promote(ctx context.Context, o *v1alpha1.VolumeMirror, s *record.State) error {
+	v := b.v
+	if !v.pace.KeepsUp(s) {
+		return nil
 	}
-	return false, nil
-}
-
-// endRebuild makes a replica stale again.
-func endRebuild(r *v1alpha1.Replica, failure error, now time.Time) {
-	if failure == nil {
-		r.Set(v1alpha1.ReplicaStale, "its rebuild was interrupted by a change of the volume", now)
-		return
+	v.pace.Acquit(s.Joining.Leg)
+	o.Status.Replica(s.Joining.Name).Set(v1alpha1.ReplicaCurrent, "", time.Now())
+	if err := v.node.Objects.Update(ctx, o); err != nil {
+		return err
 	}
-	r.Set(v1alpha1.ReplicaStale, "its rebuild has failed: "+failure.Error(), now)
-	if r.FailedRebuilds++; r.AwaySince == nil {
-		r.AwaySince = &metav1.Time{Time: now}
-	}
+	v.spans.EndRebuild(nil)
+	v.log.Info("a replica is current again", "replica", s.Joining.Name)
+	return legs.ErrChanged // the next attempt makes the replica a member
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
 // without runs requests of the pod while a replica is away.
@@ -113,7 +115,7 @@ func TestUnreadableDataWaitsForTheAdministratorOrAWrite(t *testing.T) {
 			m.start(m.plugin.kernel)
 			m.pass(unreadablePause / 2)
 			got := cmp.Or(m.object.Status.Replica("b").Unreadable, &v1alpha1.UnreadableData{})
-			m.expect(slices.Equal(got.Ranges, []v1alpha1.ByteRange{{Offset: chunkSize, Length: blockSize}}) && b.data[1] == old && b.data[2] == a.data[2],
+			m.expect(slices.Equal(got.Ranges, []v1alpha1.ByteRange{{Offset: record.ChunkSize, Length: disk.BlockSize}}) && b.data[1] == old && b.data[2] == a.data[2],
 				"it reports %+v, and has %v", got, b.data)
 			if skips {
 				m.object.Spec.SkipUnreadable, m.object.ResourceVersion, m.unknown[1] = got.ID, m.next(), true
@@ -189,7 +191,7 @@ func TestTheSourceFailsAFlushAtAnyMomentOfARebuild(t *testing.T) {
 	for moment := range time.Duration(30) {
 		scenario(t, 2, 1, func(m *model, a, b *replica) {
 			m.without(b, write, 0, 3)
-			m.until("it is a leg", func() bool { return m.state().joined() })
+			m.until("it is a leg", func() bool { return m.state().Joined() })
 			m.pass(moment * effectTime)
 			a.ailment = badFlush
 			m.request(flush, 0)
@@ -206,7 +208,7 @@ func TestThePluginIsKilledAtAnyMomentOfARebuild(t *testing.T) {
 	for moment := range time.Duration(30) {
 		scenario(t, 2, 1, func(m *model, _, b *replica) {
 			m.without(b, write, 0)
-			m.until("it is a leg", func() bool { return m.state().joined() })
+			m.until("it is a leg", func() bool { return m.state().Joined() })
 			m.pass(moment * effectTime)
 			m.plugin.kill()
 			m.start(m.plugin.kernel)
@@ -215,15 +217,6 @@ func TestThePluginIsKilledAtAnyMomentOfARebuild(t *testing.T) {
 			m.until("the write ends", m.idle)
 			m.heal()
 		})
-	}
-}
-
-func TestProgressCoversOnlyChunksThatWereCopiedWhole(t *testing.T) {
-	p := progress{Offset: 3 * chunkSize, Unreadable: []v1alpha1.ByteRange{{Offset: 2*chunkSize - blockSize, Length: blockSize}}}
-	for chunk, want := range []bool{true, false, true, false, false} {
-		if got := p.covers(int64(chunk) * chunkSize); got != want {
-			t.Errorf("chunk %d is covered: %t, want %t", chunk, got, want)
-		}
 	}
 }
 

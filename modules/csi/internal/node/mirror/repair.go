@@ -3,247 +3,272 @@ package mirror
 import (
 	"context"
 	"errors"
-	"reflect"
 	"slices"
 	"time"
-
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// Repair gives up the legs that have failed, and carries out what the volume's object asks of its holder.
-// If the mirror cannot work again, it takes it down and returns why.
+// Repair gives up the legs that have failed, and carries out what the volume's object asks of its holder. If the mirror
+// cannot work again, Repair takes it down and returns why in failure.
 func (m *Mirrors) Repair(ctx context.Context, h handle.Handle) (failure string, err error) {
-	err = m.with(ctx, h, func(v *volume) error {
-		failure, err = v.repair(ctx)
-		return err
-	})
-	return failure, err
+	return m.repair(ctx, h, gate.Whole)
 }
 
-// FailOver is a Repair that ends once the I/O of a lost leg is released. The next one replaces the old devices.
+// FailOver is a Repair that ends as soon as the I/O of a lost leg is released. The next Repair replaces the old devices.
 func (m *Mirrors) FailOver(ctx context.Context, h handle.Handle) (failure string, err error) {
-	err = m.with(ctx, h, func(v *volume) error {
-		v.hurried = true
-		failure, err = v.repair(ctx)
-		if v.hurried = false; errors.Is(err, errReleased) {
-			return nil
-		}
+	return m.repair(ctx, h, gate.FailoverOnly)
+}
+
+func (m *Mirrors) repair(ctx context.Context, h handle.Handle, scope gate.Scope) (failure string, err error) {
+	err = m.node.volumes.with(ctx, h, func(v *volume) error {
+		failure, err = v.repair(ctx, scope)
 		return err
 	})
 	return failure, err
 }
 
-var errReleased = errors.New("the I/O is released")
+// unusableError says why a mirror cannot work again.
+type unusableError string
 
-// errAgain: the object or a leg has changed, and the next decision needs its new state.
-var errAgain = errors.New("the mirror has changed")
+func (e unusableError) Error() string { return string(e) }
 
-func retryConflicts(do func() error) (err error) {
-	const attempts = 8
-	for range attempts {
-		if err = do(); !apierrors.IsConflict(err) && !errors.Is(err, errAgain) {
-			break
-		}
-	}
-	return err
-}
-
-func (v *volume) repair(ctx context.Context) (failure string, err error) {
-	err = retryConflicts(func() error {
-		if failure, err = v.reconcile(ctx); failure == "" {
+// repair reconciles the volume, and takes it down if it is unusable. That is a failure only for a volume of pods.
+func (v *volume) repair(ctx context.Context, scope gate.Scope) (failure string, err error) {
+	err = retryChanges(func() error {
+		failure = ""
+		err := v.reconcile(ctx, scope)
+		reason, unusable := errors.AsType[unusableError](err)
+		if !unusable {
 			return err
 		}
-		v.Log.Info("disconnecting a replicated volume", "volume", v.Name, "reason", failure)
-		if !v.state.Load().Published {
-			failure = ""
+		v.log.Info("disconnecting a replicated volume", "reason", string(reason))
+		if v.file.Load().Published {
+			failure = string(reason)
 		}
 		return v.down(ctx)
 	})
-	v.hasSettled.Store(err == nil && v.settled != "")
+	v.atRest.Store(err == nil && v.matches != "")
 	return failure, err
 }
 
-func (v *volume) reconcile(ctx context.Context) (failure string, err error) {
-	watched, settled := v.Objects.Watched(v.Handle), v.settled
-	s := v.state.Load()
-	if v.settled = ""; !s.open() {
-		return "", v.reconcileClosed(ctx, watched)
+func (v *volume) reconcile(ctx context.Context, scope gate.Scope) error {
+	r := &reconcile{v: v, scope: scope, state: v.file.Load(), watched: v.node.Objects.Watched(v.handle)}
+	r.watchedMatches = r.watched != nil && r.watched.ResourceVersion == v.matches
+	v.matches = ""
+	if !r.state.Open() {
+		return r.whileClosed(ctx)
 	}
-	if err := v.resumeLeftover(s); err != nil {
-		return "", err
+	if err := r.observe(); err != nil {
+		return err
 	}
-	members, all, err := v.observe(s)
-	if err == nil {
-		err = v.setGate(s, all)
+	return r.whileOpen(ctx)
+}
+
+// reconcile is one attempt to bring a volume and its object in line. It decides by what it has observed at its start.
+type reconcile struct {
+	v     *volume
+	scope gate.Scope
+	state *record.State
+	// watched is the object as the watch has it, or nil. watchedMatches is true if the last reconcile has left nothing
+	// to do for that version.
+	watched        *v1alpha1.VolumeMirror
+	watchedMatches bool
+	devices        gate.Devices
+	members        []policy.Member
+}
+
+// whileClosed opens a volume that this node holds for a rebuild or a verification, and removes what is left of any other.
+func (r *reconcile) whileClosed(ctx context.Context) error {
+	if r.watched != nil && !r.watched.Status.Holder.Published {
+		if !policy.MayOpenForJob(r.watched) {
+			return nil
+		}
+		if err := (opening{v: r.v, holder: r.watched.Status.Holder.ID}).run(ctx); err != nil {
+			return err
+		}
+		return legs.ErrChanged // the next attempt finds the volume open
 	}
-	well := !slices.ContainsFunc(members, member.troubled) && !all.contain(troubled)
+	if r.state == nil {
+		return nil
+	}
+	if r.state.Published && policy.HeldBy(r.watched, r.v.node.NodeID, r.state.Holder) {
+		return nil // kubelet calls Up again
+	}
+	return r.v.down(ctx)
+}
+
+// observe also sets the gate. That needs no API server, and must not wait for one if a dm-mirror has diverged.
+func (r *reconcile) observe() (err error) {
+	v := r.v
+	if v.mayBeSuspended {
+		if err := v.gate.EndLeftoverDrain(r.state); err != nil {
+			return err
+		}
+		v.mayBeSuspended = false
+	}
+	r.members, r.devices, err = v.observe(r.state)
+	if err != nil {
+		return err
+	}
+	return v.gate.Set(r.state, r.devices)
+}
+
+func (r *reconcile) whileOpen(ctx context.Context) error {
+	v := r.v
 	switch {
-	case err != nil:
-		return "", err
-	case !slices.ContainsFunc(members, func(m member) bool { return m.Queue.Name != "" }) && len(all) == 0:
-		return "", v.down(ctx) // the node was rebooted
-	case all[s.Top].Target == devmapper.Dead, s.Front != "" && !all[s.Front].Works():
-		return "it was disconnected", nil
-	case watched != nil && watched.ResourceVersion == settled && well && !v.closing.Load():
-		v.settled = settled
-		v.renewCheckpoint(ctx, watched, all[s.top()])
-		return "", errors.Join(v.parkDropped(ctx), v.repairLinks(ctx, members))
+	case len(r.devices) == 0 && !slices.ContainsFunc(r.members, policy.Member.HasQueue):
+		return v.down(ctx) // the node was rebooted
+	case r.gateHasEnded():
+		return unusableError("it was disconnected")
+	case r.watchedMatches && r.allWell():
+		v.matches = r.watched.ResourceVersion
+		v.checkpoints.renewIfDue(ctx, r.watched, r.devices.Gate(r.state))
+		return errors.Join(v.layout.ParkDropped(ctx), v.repairLinks(ctx, r.members))
 	}
-	o, err := v.latest(ctx, watched, settled)
-	switch {
-	case err != nil:
-		// What was recorded before can be finished, and a leg may come back.
-		return "", errors.Join(err, v.converge(ctx), v.repairLinks(ctx, members))
-	case !v.heldBy(o, s.Holder):
-		return "its attachment has ended", nil
+
+	o, err := r.latest(ctx)
+	if err != nil {
+		// Without the API server, what was recorded before can still be finished, and a leg may come back.
+		return errors.Join(err, r.converge(ctx), v.repairLinks(ctx, r.members))
 	}
-	// Only a new table makes the kernel forget a failed request, and too few members get none. So they must be
-	// the source of a rebuild as they are.
-	waiting := !slices.ContainsFunc(members, func(m member) bool { return m.reachable() && (!m.failed() || !s.serves()) })
-	if waiting {
-		if err := v.revive(ctx, all[s.top()], members); err != nil {
-			v.Log.Error(err, "no replica can be reached", "volume", v.Name)
+	if !policy.HeldBy(o, v.node.NodeID, r.state.Holder) {
+		return unusableError("its attachment has ended")
+	}
+
+	noneWorks := !slices.ContainsFunc(r.members, r.works)
+	if noneWorks {
+		if err := r.revive(ctx); err != nil {
+			v.log.Error(err, "no replica can be reached")
 		}
 	}
-	if failure, err = v.chooseMembers(ctx, o, members, all); errors.Is(err, ErrAway) {
-		return "", errors.Join(err, v.repairLinks(ctx, members), v.converge(ctx))
-	} else if failure != "" || err != nil {
-		return failure, errors.Join(err, v.adjustGate(s)) // it may have been closed for a replica that could not leave
+	err = r.chooseMembers(ctx, o)
+	switch {
+	case errors.Is(err, ErrAway):
+		return errors.Join(err, v.repairLinks(ctx, r.members), r.converge(ctx))
+	case err != nil:
+		return errors.Join(err, v.gate.Adjust(r.state)) // the gate may have been closed for a replica that could not leave
+	case noneWorks:
+		return r.whileUnchanged(ctx, r.converge)
 	}
-	if waiting {
-		return "", v.whileUnchanged(ctx, members, all, v.converge)
-	}
-	return "", v.whileUnchanged(ctx, members, all, func(ctx context.Context) error { return v.carryOut(ctx, o, members) })
+	return r.whileUnchanged(ctx, func(ctx context.Context) error { return r.carryOut(ctx, o) })
 }
 
-// latest spares a failover the read of an object that the devices match. All members are current in it, so none is given
-// up without a write, which fails if the object has changed.
-func (v *volume) latest(ctx context.Context, watched *v1alpha1.VolumeMirror, settled string) (*v1alpha1.VolumeMirror, error) {
-	if v.hurried && watched != nil && watched.ResourceVersion == settled {
-		return watched.DeepCopy(), nil
-	}
-	return v.Objects.Get(ctx, v.Handle)
+func (r *reconcile) gateHasEnded() bool {
+	frontIsGone := r.state.Front != "" && !r.devices[r.state.Front].Works()
+	return frontIsGone || r.devices[r.state.Top].Target == devmapper.Dead
 }
 
-// carryOut gives the chosen members their devices, and then does what the object asks for.
-func (v *volume) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror, members []member) error {
-	err := v.converge(ctx)
-	if err != nil && !errors.Is(err, errStuck) {
-		return err
+func (r *reconcile) allWell() bool {
+	troubled := slices.ContainsFunc(r.members, policy.Member.Troubled) || r.devices.Contain(gate.Troubled)
+	return !troubled && !r.v.node.goingDown.Load()
+}
+
+// works reports whether a member can carry I/O or be the source of a rebuild. Only a new table makes the kernel forget
+// a failed request, and a volume with too few members gets none. So there, a failed request does not count.
+func (r *reconcile) works(m policy.Member) bool {
+	return m.Reachable() && (!m.Failed() || !r.state.Serves())
+}
+
+// latest returns the object. It spares a failover the read of an object that the devices match: all members are Current
+// in that object, so none is given up without a write, and the write fails if the object has changed.
+func (r *reconcile) latest(ctx context.Context) (*v1alpha1.VolumeMirror, error) {
+	if r.scope == gate.FailoverOnly && r.watchedMatches {
+		return r.watched.DeepCopy(), nil
 	}
-	s := v.state.Load()
-	if err := v.repairLinks(ctx, slices.DeleteFunc(members, func(m member) bool { return !has(s.Members, m.Name) })); err != nil {
-		v.Log.Error(err, "a connection is degraded", "volume", v.Name)
-	}
-	if err != nil {
-		return v.askForRestart(ctx, o)
-	}
-	if err := v.grow(ctx, o); err != nil {
-		return err
-	}
-	busy, err := v.work(ctx, o)
-	if err == nil && !busy {
-		v.settled = o.ResourceVersion
-	}
+	return r.v.node.Objects.Get(ctx, r.v.handle)
+}
+
+func (r *reconcile) converge(ctx context.Context) error {
+	_, err := r.v.layout.Converge(ctx, r.scope)
 	return err
 }
 
-// askForRestart is for a top device that is stuck. It can lose legs, but get none.
+// carryOut gives the chosen members their devices, and then does what the object asks for.
+func (r *reconcile) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	v := r.v
+	postponed, err := v.layout.Converge(ctx, r.scope)
+	stuck := errors.Is(err, gate.ErrStuck)
+	if postponed || err != nil && !stuck {
+		return err
+	}
+	s := v.file.Load()
+	kept := slices.DeleteFunc(slices.Clone(r.members), func(m policy.Member) bool { return !record.Has(s.Members, m.Leg.Name) })
+	if err := v.repairLinks(ctx, kept); err != nil {
+		v.log.Error(err, "a connection is degraded")
+	}
+	switch {
+	case stuck:
+		return v.askForRestart(ctx, o)
+	case o.Status.Size > s.Size:
+		return v.expand(ctx, o)
+	}
+	return v.advanceJob(ctx, o)
+}
+
+// advanceJob takes the next step of the rebuild or the verification that the object asks for.
+func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	syncing := o.Status.In(v1alpha1.ReplicaSyncing)
+	awaitsRepair := slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Damaged })
+	switch {
+	case v.node.goingDown.Load():
+	case v.file.Load().Joining != nil:
+		return rebuild{v}.advance(ctx, o)
+	case len(syncing) > 0:
+		return rebuild{v}.begin(ctx, o, syncing[0])
+	case o.AwaitsVerification() && !awaitsRepair:
+		return verification{v}.advance(ctx, o)
+	}
+	if err := v.jobs.stop(ctx); err != nil {
+		return err
+	}
+	v.matches = o.ResourceVersion
+	return nil
+}
+
+// askForRestart is for a gate that is stuck. No replica can be rebuilt below it.
 func (v *volume) askForRestart(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	if o.Status.NeedsRestart {
 		return nil
 	}
 	o.Status.NeedsRestart = true
 	for _, r := range o.Status.In(v1alpha1.ReplicaSyncing) {
-		endRebuild(r, nil, time.Now())
+		policy.Abort{}.Mark(r, time.Now())
 	}
-	return v.Objects.Update(ctx, o)
+	return v.node.Objects.Update(ctx, o)
 }
 
-// reconcileClosed opens a volume that this node is to rebuild or verify, and removes what is left of any other.
-func (v *volume) reconcileClosed(ctx context.Context, watched *v1alpha1.VolumeMirror) error {
-	if watched != nil && !watched.Status.Holder.Published {
-		if !slices.ContainsFunc(watched.Status.In(v1alpha1.ReplicaCurrent), func(r *v1alpha1.Replica) bool { return r.Granted }) ||
-			slices.ContainsFunc(watched.Status.In(v1alpha1.ReplicaCurrent), func(r *v1alpha1.Replica) bool { return !r.Granted && r.AwaySince == nil }) {
-			return nil
-		}
-		if err := v.open(ctx, watched.Status.Holder.ID, initiator.Params{}, ""); err != nil {
-			return err
-		}
-		return errAgain
-	}
-	if s := v.state.Load(); s != nil && (!s.Published || !v.heldBy(watched, s.Holder)) {
-		return v.down(ctx)
-	}
-	return nil
-}
-
-// repairLinks connects members again, and notes which of them are lost.
-func (v *volume) repairLinks(ctx context.Context, members []member) error {
-	ctx, cancel := context.WithTimeout(ctx, v.Patience)
+// expand begins a generation with the object's size. The gate gets new counters, so a replica that is away is compared as a whole.
+func (v *volume) expand(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	ctx, cancel := context.WithTimeout(ctx, v.node.Timeout)
 	defer cancel()
-	var all []func() error
-	parks := v.mayPark(members)
-	for i := range members {
-		all = append(all, func() (err error) {
-			members[i].Scanned = v.job.Load() != nil || v.state.Load().Joining != nil
-			members[i].Alone, members[i].Parks = len(v.state.Load().legs()) == 1, parks
-			members[i].lost, err = v.Links.Repair(ctx, &members[i].Leg)
-			members[i].Scanned, members[i].Alone, members[i].Parks = false, false, false
-			return err
-		})
-	}
-	err, s := together(all...), v.state.Load().clone()
-	for _, m := range members {
-		if i := slices.IndexFunc(s.Members, func(leg Leg) bool { return leg.Name == m.Name }); i >= 0 {
-			s.Members[i] = m.Leg // its portals or its key may be new
-		}
-	}
-	if !reflect.DeepEqual(s.Members, v.state.Load().Members) {
-		err = errors.Join(err, v.save(s))
-	}
-	return err
-}
-
-// revive is for a volume none of whose members works. It marks those that will never serve a request that waits.
-func (v *volume) revive(ctx context.Context, top devmapper.Device, members []member) (err error) {
-	probing, cancel := context.WithTimeout(ctx, v.Patience)
-	defer cancel()
-	for i, m := range members {
-		members[i].hopeless = m.Refuses && v.Links.Probe(probing, m.Leg) == nil
-	}
-	if len(members) == 1 && members[0].hopeless {
-		err = v.failWaiting(top, members[0].Queue)
-	}
-	return errors.Join(err, v.repairLinks(ctx, members))
-}
-
-// grow follows an expansion. The counters begin again, so a replica that is away is compared as a whole.
-func (v *volume) grow(ctx context.Context, o *v1alpha1.VolumeMirror) error {
-	s := v.state.Load().clone()
-	if o.Status.Size <= s.Size {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, v.Patience)
-	defer cancel()
-	if err := forEach(s.Members, func(leg *Leg) error { return v.Links.Grow(ctx, *leg, o.Status.Size) }); err != nil {
+	s := v.file.Load().Clone()
+	if err := async.ForEach(s.Members, func(leg *record.Leg) error { return v.node.Links.Grow(ctx, *leg, o.Status.Size) }); err != nil {
 		return err
 	}
-	if err := v.recordStale(ctx, o, s, decision{keep: s.Members}, s.Joining != nil, nil); err != nil {
+	change := failover{v: v, object: o, next: s, decision: policy.Decision{Keep: s.Members}}
+	if s.Joining != nil {
+		change.abort = &policy.Abort{}
+	}
+	if err := change.recordStale(ctx); err != nil {
 		return err
 	}
-	if err := v.stopJob(ctx); err != nil {
+	if err := v.jobs.stop(ctx); err != nil {
 		return err
 	}
-	s.endJoin()
-	s.Generation, s.Size, s.Absent = s.Generation+1, o.Status.Size, nil
-	if err := v.save(s); err != nil {
+	s.EndJoin()
+	s.Generation++
+	s.Size = o.Status.Size
+	s.Absent = nil
+	if err := v.file.Save(s); err != nil {
 		return err
 	}
-	return errAgain
+	return legs.ErrChanged // the next attempt creates the devices
 }

@@ -42,7 +42,7 @@ func TestAReplicaThatMissedAnOrderlyStartGetsOnlyWhatWasWrittenSince(t *testing.
 					r.Intact = true
 				}
 				m.takeOver()
-				m.until("it is open", func() bool { return m.state().open() && (c.minCurrent > 1 || len(m.state().Absent) > 0) })
+				m.until("it is open", func() bool { return m.state().Open() && (c.minCurrent > 1 || len(m.state().Absent) > 0) })
 				m.expect(!m.object.Status.Replica("b").Intact, "b is still recorded as intact")
 				m.request(write, 2)
 				b.compared = 0
@@ -67,7 +67,7 @@ func TestWritesThatNothingWouldReleaseFailAtAShutdown(t *testing.T) {
 func TestWritesThatWaitForAJoiningReplicaFailAtAShutdown(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, _, b *replica) {
 		m.without(b, write, 0, 3)
-		m.until("it is a leg", func() bool { return m.state().joined() })
+		m.until("it is a leg", func() bool { return m.state().Joined() })
 		m.apiDown, b.cut = true, true
 		m.await("the node is ready to go down", m.plugin.mirrors.FailHeld)
 		m.expect(m.plugin.top() == nil, "the volume has the device %v", m.plugin.top())

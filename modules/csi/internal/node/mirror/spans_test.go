@@ -9,6 +9,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/spans"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
@@ -65,61 +66,61 @@ func (r recorded) await(name string, status codes.Code, steps ...string) (found 
 
 func TestAFailoverAndARebuildAreSpans(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
-		spans := m.record()
+		made := m.record()
 		a.cut = true
 		m.request(write, 0)
 		m.awaitOnly(b)
 		m.expect(m.did("record") == 1, "the failover took %d writes", m.did("record"))
-		failover := spans.await("failover", codes.Unset, stepChoose, stepRecord, stepSwitch)
+		failover := made.await("failover", codes.Unset, spans.StepChoose, spans.StepRecord, spans.StepSwitch)
 		m.expect(!failover.Parent.IsValid() && failover.EndTime.After(failover.StartTime), "the failover is %+v", failover)
 
 		m.heal()
-		rebuild := spans.await("rebuild", codes.Unset, stepConnect, stepCopy)
+		rebuild := made.await("rebuild", codes.Unset, spans.StepConnect, spans.StepCopy)
 		want := traceOf(m.object.Status.Replica("a").AttachmentID)
 		m.expect(rebuild.SpanContext.TraceID().String() == want, "the rebuild is in trace %s, and its attachment in %s", rebuild.SpanContext.TraceID(), want)
-		m.expect(len(spans.GetSpans()) == 7, "there are %d spans", len(spans.GetSpans()))
+		m.expect(len(made.GetSpans()) == 7, "there are %d spans", len(made.GetSpans()))
 	})
 }
 
 func TestAttemptsAtAFailoverAreOneTrace(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, _ *replica) {
-		spans := m.record()
-		m.until("the plugin has nothing to do", m.plugin.mirrors.all()[0].hasSettled.Load)
+		made := m.record()
+		m.until("the plugin has nothing to do", m.plugin.mirrors.node.volumes.list()[0].atRest.Load)
 		a.cut, m.apiDown = true, true
 		m.request(write, 0)
-		first := spans.await("failover", codes.Error, stepChoose, stepRecord)
+		first := made.await("failover", codes.Error, spans.StepChoose, spans.StepRecord)
 		m.apiDown = false
-		last := spans.await("failover", codes.Unset, stepChoose, stepRecord, stepSwitch)
+		last := made.await("failover", codes.Unset, spans.StepChoose, spans.StepRecord, spans.StepSwitch)
 		m.expect(last.Parent.SpanID() == first.SpanContext.SpanID(), "the last attempt is not below the first")
 	})
 }
 
 func TestARebuildThatFailsSaysWhy(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
-		spans := m.record()
+		made := m.record()
 		a.cut = true
 		m.request(write, 0)
 		m.awaitOnly(b)
 		m.mend(a)
-		m.until("it has joined", func() bool { return m.state().joined() })
+		m.until("it has joined", func() bool { return m.state().Joined() })
 		m.pass(2 * effectTime)
 		a.cut = true
-		status := spans.await("rebuild", codes.Error, stepConnect, stepCopy).Status
+		status := made.await("rebuild", codes.Error, spans.StepConnect, spans.StepCopy).Status
 		m.expect(strings.HasPrefix(status.Description, "its rebuild has failed: "), "its status is %+v", status)
-		m.expect(len(spans.named("failover")) == 1, "there are %d failovers", len(spans.named("failover")))
+		m.expect(len(made.named("failover")) == 1, "there are %d failovers", len(made.named("failover")))
 	})
 }
 
 func TestTheNextPluginGoesOnInTheTraceOfARebuild(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
-		spans := m.record()
+		made := m.record()
 		a.cut = true
 		m.request(write, 0)
 		m.awaitOnly(b)
 		m.mend(a)
-		m.until("it has joined", func() bool { return m.state().joined() })
+		m.until("it has joined", func() bool { return m.state().Joined() })
 		m.restart()
-		rebuild := spans.await("rebuild", codes.Unset, stepCopy)
+		rebuild := made.await("rebuild", codes.Unset, spans.StepCopy)
 		want := traceOf(m.object.Status.Replica("a").AttachmentID)
 		m.expect(rebuild.SpanContext.TraceID().String() == want, "the rebuild is in trace %s, and its attachment in %s", rebuild.SpanContext.TraceID(), want)
 	})
@@ -127,10 +128,10 @@ func TestTheNextPluginGoesOnInTheTraceOfARebuild(t *testing.T) {
 
 func TestTheEndOfAMigrationIsInItsTraceAndIsNoFailover(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, _, _ *replica) {
-		spans, status := m.record(), &m.object.Status
+		made, status := m.record(), &m.object.Status
 		m.object.Spec.Replicas, status.Replica("a").Leaving, status.Replica("b").Replaces, m.object.ResourceVersion = 1, true, "a", m.next()
 		want := traceOf(status.Replica("b").AttachmentID)
-		got := spans.await("switchover", codes.Unset, stepChoose, stepRecord, stepSwitch).SpanContext.TraceID().String()
-		m.expect(got == want && len(spans.named("failover")) == 0, "it is in trace %s, want %s; %d failovers", got, want, len(spans.named("failover")))
+		got := made.await("switchover", codes.Unset, spans.StepChoose, spans.StepRecord, spans.StepSwitch).SpanContext.TraceID().String()
+		m.expect(got == want && len(made.named("failover")) == 0, "it is in trace %s, want %s; %d failovers", got, want, len(made.named("failover")))
 	})
 }

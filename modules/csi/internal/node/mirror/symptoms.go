@@ -8,40 +8,40 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// Symptoms are what a round has seen of one mirror.
+// Symptoms are what one round of the monitor has seen of one mirror.
 type Symptoms struct {
 	// Text changes whenever Repair may have work.
 	Text string
-	// Stalled: the I/O of pods may wait. CanFailOver: it waits for a leg that a working member can stand in for.
-	Stalled, CanFailOver bool
-	// Diverged: until a repair closes the gate, writes are acknowledged that only one replica has.
+	// Stalled is true if the I/O of pods may wait.
+	Stalled bool
+	// CanFailOver is true if the I/O waits for a leg that a working member can stand in for.
+	CanFailOver bool
+	// Diverged is true if writes are acknowledged that only one replica has, until a repair closes the gate.
 	Diverged bool
-	// Settled: the last repair has left nothing to do.
+	// Settled is true if the last repair has left nothing to do.
 	Settled bool
-	// Requests grows with those that the legs have ended. It is zero if they are not counted.
+	// Requests grows with the requests that the legs have ended. It is zero if they are not counted.
 	Requests int64
 }
 
 // LegSurvey returns the symptoms of a leg's link, its queue, and whether it has a path that serves.
-type LegSurvey func(Leg) (text string, queue devmapper.Device, serves bool)
+type LegSurvey func(record.Leg) (text string, queue devmapper.Device, serves bool)
 
-// Symptoms returns those of each mirror that this node has or holds. It must be called every few seconds, since it
+// Symptoms returns the symptoms of each mirror that this node has or holds. It must be called every few seconds, since it
 // also measures how fast the legs are, and lets read-ahead into parked queues.
 func (m *Mirrors) Symptoms(all devmapper.Devices, ofLeg LegSurvey) map[handle.Handle]Symptoms {
-	volumes := m.all()
+	volumes := m.node.volumes.list()
 	found := make(map[handle.Handle]Symptoms, len(volumes))
 	for _, v := range volumes {
-		if s := v.state.Load(); s != nil {
-			own := all.With(s.Top)
-			if s.Front != "" {
-				own = append(own, all.With(s.Front)...)
-			}
-			found[v.Handle] = v.symptoms(s, own, ofLeg)
+		if s := v.file.Load(); s != nil {
+			found[v.handle] = (&survey{v: v, state: s}).run(all, ofLeg)
 		}
 	}
-	for h, o := range m.Objects.Held() {
+	for h, o := range m.node.Objects.Held() {
 		symptoms := found[h]
 		symptoms.Text += "version " + o.ResourceVersion
 		found[h] = symptoms
@@ -49,54 +49,102 @@ func (m *Mirrors) Symptoms(all devmapper.Devices, ofLeg LegSurvey) map[handle.Ha
 	return found
 }
 
-func (v *volume) symptoms(s *state, own devmapper.Devices, ofLeg LegSurvey) (found Symptoms) {
-	var text []byte
-	add := func(what string, numbers ...int) {
-		text = append(text, what...)
-		for _, n := range numbers {
-			text = strconv.AppendInt(append(text, ' '), int64(n), 10)
-		}
-		text = append(text, ';')
+// survey collects the symptoms of one volume.
+type survey struct {
+	v     *volume
+	state *record.State
+	text  []byte
+	found Symptoms
+	// hasLostLeg is true if I/O waits for a leg, and hasSpare if a member works. waits is true if I/O waits for another reason.
+	hasLostLeg, hasSpare, waits bool
+	// anyParked is true if a queue is parked. refused is true if a device above a queue holds a request that the queue has refused.
+	anyParked, refused bool
+}
+
+func (u *survey) run(all devmapper.Devices, ofLeg LegSurvey) Symptoms {
+	s := u.state
+	u.hasLostLeg = s.FailingOver()
+	u.waits = !s.Serves()
+	u.add("generation", s.Generation, len(s.Dropped), len(s.Unused))
+	allLegs := s.Legs()
+	u.surveyLegs(allLegs, ofLeg)
+	u.surveyDevices(all.With(s.Top))
+	if s.Front != "" {
+		u.surveyDevices(all.With(s.Front))
 	}
-	add("generation", s.Generation, len(s.Dropped), len(s.Unused))
-	legs, samples, works := s.legs(), map[string]devmapper.Activity{}, map[string]bool{}
-	anyParked, refused := false, false
-	for _, leg := range legs {
-		link, queue, serves := ofLeg(leg)
+	if u.anyParked && u.refused {
+		go u.v.gate.AdmitReadAhead()
+	}
+	if j := u.v.jobs.current(); j != nil {
+		u.add(fmt.Sprint(j.purpose, j.ended(), j.meter.Percent(s.Size) > 0))
+	}
+
+	stalled := u.hasLostLeg || u.waits
+	needsCheckpoint := s.Checkpointed != s.Generation && s.Complete && len(allLegs) != 1
+	u.found.Text = string(u.text)
+	u.found.Stalled = s.Published && stalled
+	u.found.CanFailOver = s.Published && u.hasLostLeg && u.hasSpare
+	u.found.Settled = u.v.atRest.Load() && !stalled && !needsCheckpoint
+	return u.found
+}
+
+func (u *survey) surveyLegs(all []record.Leg, ofLeg LegSurvey) {
+	s := u.state
+	samples, works := map[string]devmapper.Activity{}, map[string]bool{}
+	for _, leg := range all {
+		text, queue, serves := ofLeg(leg)
+		u.add(text)
 		works[leg.AttachmentID] = serves && queue.FailedPaths < devmapper.Paths
-		anyParked, refused = anyParked || queue.Parked, refused || queue.Stacked() && queue.FailedPaths > 0
-		if add(link); serves && len(legs) > 1 {
-			if activity, err := v.Mapper.Activity(queue.Number); err == nil {
-				samples[leg.AttachmentID] = activity
-				found.Requests += 1 + activity.Reads + activity.Writes + activity.Discards
-			}
+		if queue.Parked {
+			u.anyParked = true
+		}
+		if queue.Stacked() && queue.FailedPaths > 0 {
+			u.refused = true
+		}
+		if !serves || len(all) == 1 {
+			continue
+		}
+		if activity, err := u.v.node.Mapper.Activity(queue.Number); err == nil {
+			samples[leg.AttachmentID] = activity
+			u.found.Requests += 1 + activity.Reads + activity.Writes + activity.Discards
 		}
 	}
-	v.pace.note(s, time.Now(), samples)
-	lost, spare, waits := s.failingOver(), false, !s.serves()
-	for i, leg := range s.active() {
-		if !works[leg.AttachmentID] || v.pace.slow(leg) != nil {
-			add("away", i)
-			lost = true
-		} else if has(s.Members, leg.Name) {
-			spare = true
+	u.v.pace.Note(s, time.Now(), samples)
+	for i, leg := range s.Active() {
+		if !works[leg.AttachmentID] || u.v.pace.Slow(leg) != nil {
+			u.add("away", i)
+			u.hasLostLeg = true
+		} else if record.Has(s.Members, leg.Name) {
+			u.hasSpare = true
 		}
 	}
-	for _, d := range own {
-		if anyParked && d.FailedPaths > 0 {
-			d.FailedPaths, refused, waits = 0, true, true // a repair for each reader would load the API server
+}
+
+func (u *survey) surveyDevices(devices devmapper.Devices) {
+	for _, d := range devices {
+		cannotHold := gate.CanQueue(d) && !d.Queueing
+		if d.FailedPaths > 0 || cannotHold {
+			u.waits = true
 		}
-		add("device", d.Events, int(d.Equal), d.FailedPaths, int(slices.Max(d.Health[:])))
-		lost, found.Diverged = lost || troubled(d), found.Diverged || diverged(d)
-		waits = waits || d.FailedPaths > 0 || queues(d) && !d.Queueing
+		if d.FailedPaths > 0 && u.anyParked {
+			u.refused = true
+			d.FailedPaths = 0 // the text stays the same, because a repair for each reader would load the API server
+		}
+		u.add("device", d.Events, int(d.Equal), d.FailedPaths, int(slices.Max(d.Health[:])))
+		if gate.Troubled(d) {
+			u.hasLostLeg = true
+		}
+		if gate.Diverged(d) {
+			u.found.Diverged = true
+		}
 	}
-	if anyParked && refused {
-		go v.admitReadAhead()
+}
+
+// add appends to the text without fmt, since a node does this for each volume every few seconds.
+func (u *survey) add(what string, numbers ...int) {
+	u.text = append(u.text, what...)
+	for _, n := range numbers {
+		u.text = strconv.AppendInt(append(u.text, ' '), int64(n), 10)
 	}
-	if j := v.job.Load(); j != nil {
-		add(fmt.Sprint(j.purpose, j.ended(), percentOf(j.offset.Load(), s.Size) > 0))
-	}
-	found.Text, found.Stalled, found.CanFailOver = string(text), s.Published && (lost || waits), s.Published && lost && spare
-	found.Settled = v.hasSettled.Load() && !lost && !waits && (s.Checkpointed == s.Generation || !s.Complete || len(legs) == 1)
-	return found
+	u.text = append(u.text, ';')
 }

@@ -1,9 +1,7 @@
 package mirror
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"slices"
 	"testing"
 	"time"
@@ -11,6 +9,8 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/extents"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
 const rotten = 1 << 40
@@ -32,7 +32,7 @@ func (a above) Flush(context.Context, handle.Handle) error {
 
 func (a above) Files(_ context.Context, _ handle.Handle, visit func(extents.Extent)) error {
 	for _, region := range a.regions {
-		visit(extents.Extent{File: "file", Offset: region * chunkSize, Length: chunkSize})
+		visit(extents.Extent{File: "file", Offset: region * record.ChunkSize, Length: record.ChunkSize})
 	}
 	for _, e := range a.small {
 		visit(e)
@@ -77,11 +77,11 @@ func TestWhichDifferencesRaiseAnAlarm(t *testing.T) {
 				m.request(discard, 3)
 			}
 			if c.hasFile {
-				m.plugin.mirrors.Contents = above{regions: []int64{0, 1}}
+				m.plugin.mirrors.node.Contents = above{regions: []int64{0, 1}}
 			}
 			got := m.verified()
-			m.expect(got.DifferentBytes+got.DiscardedBytes == blockSize && got.DifferentBytes > 0 == c.alarm && got.Error == "" && got.Outlier == "" &&
-				slices.Contains(got.Files, "file") == c.hasFile && slices.Contains(got.Ranges, v1alpha1.ByteRange{Offset: chunkSize, Length: blockSize}) == c.alarm, "%s: %+v", name, got)
+			m.expect(got.DifferentBytes+got.DiscardedBytes == disk.BlockSize && got.DifferentBytes > 0 == c.alarm && got.Error == "" && got.Outlier == "" &&
+				slices.Contains(got.Files, "file") == c.hasFile && slices.Contains(got.Ranges, v1alpha1.ByteRange{Offset: record.ChunkSize, Length: disk.BlockSize}) == c.alarm, "%s: %+v", name, got)
 		})
 	}
 }
@@ -90,16 +90,16 @@ func TestALostFileCountsThatIsSmallerThanABlock(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, _, b *replica) {
 		m.rot(b, 1, 0)
 		m.object.Status.NoDiscards = false
-		m.plugin.mirrors.Contents = above{small: []extents.Extent{{File: "small", Offset: chunkSize + 1024, Length: 1024}}}
+		m.plugin.mirrors.node.Contents = above{small: []extents.Extent{{File: "small", Offset: record.ChunkSize + 1024, Length: 1024}}}
 		got := m.verified()
-		m.expect(got.DifferentBytes == blockSize && slices.Equal(got.Files, []string{"small"}), "%+v", got)
+		m.expect(got.DifferentBytes == disk.BlockSize && slices.Equal(got.Files, []string{"small"}), "%+v", got)
 	})
 }
 
 func TestAPageThatChangedInFlightRaisesNoAlarm(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, _, b *replica) {
 		m.rot(b, 1, rotten)
-		m.plugin.mirrors.Contents = above{flush: func() {
+		m.plugin.mirrors.node.Contents = above{flush: func() {
 			m.mu.Lock()
 			defer m.mu.Unlock()
 			m.request(write, 1)
@@ -112,11 +112,11 @@ func TestAPageThatChangedInFlightRaisesNoAlarm(t *testing.T) {
 func TestAnAlarmOutlastsWhatHasShownIt(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, _, b *replica) {
 		m.rot(b, 1, 0)
-		m.plugin.mirrors.Contents = above{regions: []int64{1}}
+		m.plugin.mirrors.node.Contents = above{regions: []int64{1}}
 		m.verified()
-		m.plugin.mirrors.Contents, m.object.Status.NoDiscards = nil, false
+		m.plugin.mirrors.node.Contents, m.object.Status.NoDiscards = nil, false
 		got := m.verified()
-		m.expect(got.DifferentBytes == blockSize, "without the filesystem: %+v", got)
+		m.expect(got.DifferentBytes == disk.BlockSize, "without the filesystem: %+v", got)
 		m.request(write, 1)
 		got = m.verified()
 		m.expect(got.DifferentBytes == 0, "after the block was written: %+v", got)
@@ -128,45 +128,20 @@ func TestAnAlarmOutlastsWhatHasShownIt(t *testing.T) {
 		m.request(write, 2)
 		m.until("it fails over", m.idle)
 		got := m.verified()
-		m.expect(got.DifferentBytes == blockSize && got.Outlier == "b" && len(got.Replicas) == 3 && got.Error != "", "without the replica: %+v", got)
+		m.expect(got.DifferentBytes == disk.BlockSize && got.Outlier == "b" && len(got.Replicas) == 3 && got.Error != "", "without the replica: %+v", got)
 	})
-}
-
-// filled is a disk with one byte everywhere.
-type filled struct {
-	Disk
-	with byte
-}
-
-func (d filled) ReadAt(p []byte, _ int64) (int, error) {
-	return copy(p, bytes.Repeat([]byte{d.with}, len(p))), nil
-}
-
-func TestAFileIsFoundBehindManyDiscardedBlocks(t *testing.T) {
-	const size = 2 * maxBlocks * blockSize
-	d, a, b := newDifferences(&state{Size: size}, true, v1alpha1.Verification{}), newBuffer(chunkSize), newBuffer(chunkSize)
-	d.disks = []Disk{filled{with: 0}, filled{with: 7}}
-	var err error
-	for offset := int64(0); offset < size; offset += chunkSize {
-		err = errors.Join(err, d.compare(offset, a, b))
-	}
-	d.follow(extents.Extent{Offset: size - blockSize, Length: blockSize})
-	d.files[size-blockSize], err = "last", errors.Join(err, d.confirm(size-chunkSize, a))
-	if got := d.result(); err != nil || got.DifferentBytes != blockSize || got.DiscardedBytes != size-blockSize || !slices.Equal(got.Files, []string{"last"}) {
-		t.Errorf("%+v, %v", got, err)
-	}
 }
 
 func TestTheWrongReplicaIsNamedWhereThatIsKnown(t *testing.T) {
 	scenario(t, 3, 1, func(m *model, a, _ *replica) {
 		m.rot(a, 2, rotten)
 		got := m.verified()
-		m.expect(got.DifferentBytes == blockSize && got.Outlier == "a", "one of three: %+v", got)
+		m.expect(got.DifferentBytes == disk.BlockSize && got.Outlier == "a", "one of three: %+v", got)
 	})
 	scenario(t, 2, 1, func(m *model, _, b *replica) {
 		b.bad[2] = true
 		got := m.verified()
-		m.expect(got.DifferentBytes == blockSize && got.Outlier == "b" && got.Error == "", "a bad block: %+v", got)
+		m.expect(got.DifferentBytes == disk.BlockSize && got.Outlier == "b" && got.Error == "", "a bad block: %+v", got)
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 )
 
 // mustRest lets the plugin work, and then demands that no queue or gate holds a request without being parked. The kernel
@@ -21,7 +22,7 @@ func (m *model) mustRest() {
 // mayRest is false while a drive fails requests or a mirror holds them, and while a change of a device waits for I/O.
 func (m *model) mayRest() bool {
 	return !slices.ContainsFunc(slices.Collect(maps.Values(m.replicas)), (*replica).ill) &&
-		!slices.ContainsFunc(m.plugin.kernel.live(), func(d *device) bool { return troubled(d.Device) || d.suspending && !d.Parked })
+		!slices.ContainsFunc(m.plugin.kernel.live(), func(d *device) bool { return gate.Troubled(d.Device) || d.suspending && !d.Parked })
 }
 
 // waitWithEveryRequest begins read-ahead after each other kind of request.
@@ -79,7 +80,7 @@ func TestReadAheadDoesNotSpinUntilARepairHasEnded(t *testing.T) {
 		m.mustRest()
 		connected := make(chan struct{})
 		go func() {
-			_ = m.plugin.mirrors.with(m.t.Context(), volumeHandle, func(*volume) error { <-connected; return nil })
+			_ = m.plugin.mirrors.node.volumes.with(m.t.Context(), volumeHandle, func(*volume) error { <-connected; return nil })
 		}()
 		m.pass(time.Second)
 		m.request(readAhead, 2)

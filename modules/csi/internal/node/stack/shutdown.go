@@ -9,7 +9,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 )
@@ -35,7 +35,7 @@ func (h *Host) FailFast(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
-	connections := h.stopWaiting(ctx, link.Prefix, mirror.Prefix)
+	connections := h.stopWaiting(ctx, link.Prefix, gate.Prefix)
 	if err := h.mirrors.FailHeld(ctx); err != nil {
 		h.Log.Error(err, "a replicated volume may hold up the shutdown")
 	}
@@ -48,7 +48,7 @@ func (h *Host) stopWaiting(ctx context.Context, prefixes ...string) int {
 	ctx, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
 	var err error
-	for _, kind := range []string{link.Prefix, mirror.Prefix} {
+	for _, kind := range []string{link.Prefix, gate.Prefix} {
 		devices, failed := h.Mapper.List(kind)
 		err = errors.Join(err, failed)
 		for _, d := range devices {

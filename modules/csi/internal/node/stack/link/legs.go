@@ -7,14 +7,15 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
 // Legs are the links of mirrors, which keep their records.
 type Legs struct{ node *Node }
 
-var _ mirror.Links = Legs{}
+var _ legs.Links = Legs{}
 
 // Legs returns those of the node.
 func (n *Node) Legs() Legs { return Legs{n} }
@@ -30,37 +31,42 @@ var (
 )
 
 // legPrefix names the attachment too. A replica may have two legs, one that was given up and one that is rebuilt.
-func legPrefix(leg mirror.Leg) string {
+func legPrefix(leg record.Leg) string {
 	if leg.Origin {
 		return PrefixOf("origin-"+leg.UID, leg.AttachmentID) // the front may have the usual name
 	}
 	return PrefixOf(leg.UID, leg.AttachmentID)
 }
 
-func (s Legs) link(leg mirror.Leg) *link {
+func (s Legs) link(leg record.Leg) *link {
 	v, prefix := layer.Volume{ID: leg.Name, UID: leg.UID}, legPrefix(leg)
 	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
 	l := &link{keepsLoss: true, fabric: fabric{Node: s.node, Volume: v, Connection: Connection{
 		AttachmentID: leg.AttachmentID, Attachment: leg.Attachment, HostNQN: leg.HostNQN, Namespace: v.Identity(),
 		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
 	}}}
-	if leg.Scanned {
-		l.failAfter = new(scanTimeout)
-	}
 	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment}
-	if l.queue.parks = leg.Parks; leg.Alone {
-		l.queue.retryPause = retryPause
-	}
 	return l
 }
 
+// use applies the options of a connect or a repair.
+func (l *link) use(o legs.Options) {
+	l.queue.parks = o.MayPark
+	if o.Scanned {
+		l.failAfter = new(scanTimeout)
+	}
+	if o.Alone {
+		l.queue.retryPause = retryPause
+	}
+}
+
 // keep copies what a connect may have changed.
-func (l *link) keep(leg *mirror.Leg) {
+func (l *link) keep(leg *record.Leg) {
 	leg.Portals, leg.TargetKey = initiator.PortalTexts(l.Portals), l.TargetKey
 }
 
 // observe leaves out the other devices of the subsystem, since nothing is ever mounted from a leg.
-func (s Legs) observe(leg mirror.Leg) (*link, *layer.State, error) {
+func (s Legs) observe(leg record.Leg) (*link, *layer.State, error) {
 	l, st := s.link(leg), &layer.State{}
 	l.observe(st)
 	queue, err := l.queue.working(st)
@@ -70,27 +76,27 @@ func (s Legs) observe(leg mirror.Leg) (*link, *layer.State, error) {
 	return l, st, err
 }
 
-// Observe implements mirror.Links.
-func (s Legs) Observe(leg mirror.Leg) (mirror.Link, error) {
+// Observe implements legs.Links.
+func (s Legs) Observe(leg record.Leg) (legs.Link, error) {
 	l, st, err := s.observe(leg)
 	switch {
 	case err != nil:
-		return mirror.Link{}, err
+		return legs.Link{}, err
 	case !slices.ContainsFunc(st.Paths, initiator.Path.Live):
 		st.Away = errNoPath
 	case st.Away == nil && !slices.ContainsFunc(st.Paths, l.Initiator.Serves):
 		st.Away = errStandby
 	}
-	return mirror.Link{Queue: st.Queue, Disk: st.Namespace.Path, Away: st.Away, Refuses: l.queue.refuses(st.Queue)}, nil
+	return legs.Link{Queue: st.Queue, Disk: st.Namespace.Path, Away: st.Away, Refuses: l.queue.refuses(st.Queue)}, nil
 }
 
-// Queue implements mirror.Links.
-func (s Legs) Queue(leg mirror.Leg) (devmapper.Device, error) {
+// Queue implements legs.Links.
+func (s Legs) Queue(leg record.Leg) (devmapper.Device, error) {
 	return queue{Node: s.node, all: legPrefix(leg)}.working(&layer.State{})
 }
 
-// Probe implements mirror.Links.
-func (s Legs) Probe(ctx context.Context, leg mirror.Leg) error {
+// Probe implements legs.Links.
+func (s Legs) Probe(ctx context.Context, leg record.Leg) error {
 	namespace, _, err := s.node.Initiator.Observe(s.link(leg).Namespace)
 	if err != nil {
 		return err
@@ -98,33 +104,38 @@ func (s Legs) Probe(ctx context.Context, leg mirror.Leg) error {
 	return s.node.read(ctx, namespace)
 }
 
-// Up implements mirror.Links.
-func (s Legs) Up(ctx context.Context, leg *mirror.Leg) (mirror.Link, error) {
+// Up implements legs.Links.
+func (s Legs) Up(ctx context.Context, leg *record.Leg, o legs.Options) (legs.Link, error) {
 	l := s.link(*leg)
+	l.use(o)
 	// Pods that have written to the replica before it became a leg must not go on if it has lost its cache.
 	fronts, err := l.Mapper.List(PrefixOf(leg.UID, leg.AttachmentID))
-	if l.keepsLoss = leg.Origin && slices.ContainsFunc(fronts, devmapper.Device.Works); err == nil {
-		err = l.up(ctx)
+	if err != nil {
+		return legs.Link{}, err
 	}
-	if l.keep(leg); err != nil {
-		return mirror.Link{}, err
+	l.keepsLoss = leg.Origin && slices.ContainsFunc(fronts, devmapper.Device.Works)
+	err = l.up(ctx)
+	l.keep(leg)
+	if err != nil {
+		return legs.Link{}, err
 	}
 	now, err := s.Observe(*leg)
 	return now, errors.Join(err, now.Away)
 }
 
-// Repair implements mirror.Links.
-func (s Legs) Repair(ctx context.Context, leg *mirror.Leg) (lost string, err error) {
+// Repair implements legs.Links.
+func (s Legs) Repair(ctx context.Context, leg *record.Leg, o legs.Options) (lost string, err error) {
 	l, st, err := s.observe(*leg)
 	if err != nil {
 		return "", err
 	}
+	l.use(o)
 	defer l.keep(leg)
 	return l.repair(ctx, st, func() error { return nil })
 }
 
-// Grow implements mirror.Links.
-func (s Legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
+// Grow implements legs.Links.
+func (s Legs) Grow(ctx context.Context, leg record.Leg, atLeast int64) error {
 	l, st, err := s.observe(leg)
 	if err != nil {
 		return err
@@ -132,10 +143,10 @@ func (s Legs) Grow(ctx context.Context, leg mirror.Leg, atLeast int64) error {
 	return l.Expand(ctx, st, atLeast)
 }
 
-// Disconnect implements mirror.Links.
-func (s Legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
+// Disconnect implements legs.Links.
+func (s Legs) Disconnect(ctx context.Context, leg record.Leg, parting legs.Parting) error {
 	l := s.link(leg)
-	if leg.Hangs || leg.Fenced {
+	if leg.Hangs || parting == legs.Fenced {
 		if err := l.Initiator.Interrupt(ctx, l.NQN()); err != nil {
 			l.Log.Error(err, "a disconnect may wait for a timeout", "replica", leg.Name)
 		}
@@ -143,8 +154,8 @@ func (s Legs) Disconnect(ctx context.Context, leg mirror.Leg) error {
 	return l.down(ctx)
 }
 
-// Redirect implements mirror.Links.
-func (s Legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device) error {
+// Redirect implements legs.Links.
+func (s Legs) Redirect(ctx context.Context, leg record.Leg, to devmapper.Device) error {
 	q, want := s.link(leg).queue, devmapper.Table{Target: devmapper.Multipath, Backing: to.Number, Size: to.Size}
 	d, err := q.working(&layer.State{})
 	switch {
@@ -161,8 +172,8 @@ func (s Legs) Redirect(ctx context.Context, leg mirror.Leg, to devmapper.Device)
 	return err
 }
 
-// Remove implements mirror.Links.
-func (s Legs) Remove(ctx context.Context, leg mirror.Leg) error {
+// Remove implements legs.Links.
+func (s Legs) Remove(ctx context.Context, leg record.Leg) error {
 	q := s.link(leg).queue
 	if err := q.down(ctx); err != nil {
 		return err
@@ -170,8 +181,8 @@ func (s Legs) Remove(ctx context.Context, leg mirror.Leg) error {
 	return q.release(func(string) bool { return false })
 }
 
-// Park implements mirror.Links.
-func (s Legs) Park(ctx context.Context, leg mirror.Leg) error {
+// Park implements legs.Links.
+func (s Legs) Park(ctx context.Context, leg record.Leg) error {
 	l := s.link(leg)
 	l.queue.parks = true
 	d, err := l.queue.working(&layer.State{})

@@ -15,7 +15,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper/devmappertest"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator/initiatortest"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer/layertest"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
@@ -60,9 +61,9 @@ func (n *node) export() {
 	}))
 }
 
-func (n *node) leg(attachmentID string) (mirror.Leg, mirror.Link) {
-	leg := mirror.Leg{Name: "replica", UID: volume.UID, AttachmentID: attachmentID, Portals: []string{portal.String()}}
-	up, err := n.Legs().Up(n.t.Context(), &leg)
+func (n *node) leg(attachmentID string) (record.Leg, legs.Link) {
+	leg := record.Leg{Name: "replica", UID: volume.UID, AttachmentID: attachmentID, Portals: []string{portal.String()}}
+	up, err := n.Legs().Up(n.t.Context(), &leg, legs.Options{})
 	must(n.t, err)
 	return leg, up
 }
@@ -100,8 +101,8 @@ func TestAQueueIsParkedWhenItsNamespaceHasStoppedWaiting(t *testing.T) {
 		n := newNode(t)
 		leg, up := n.leg("1")
 		must(t, errors.Join(n.kernel.SetState(volume.NQN(), "connecting"), n.mapper.Hold(up.Queue)))
-		n.kernel.Fault, leg.Parks = func(op string) error { return map[bool]error{true: answer}[strings.HasPrefix(op, "read ")] }, true
-		_, err := n.Legs().Repair(t.Context(), &leg)
+		n.kernel.Fault = func(op string) error { return map[bool]error{true: answer}[strings.HasPrefix(op, "read ")] }
+		_, err := n.Legs().Repair(t.Context(), &leg, legs.Options{MayPark: true})
 		if queue, _ := n.Legs().Queue(leg); queue.Parked != (answer != nil) {
 			t.Errorf("after a read that ended with %v: %+v, %v", answer, queue, err)
 		}
@@ -111,7 +112,7 @@ func TestAQueueIsParkedWhenItsNamespaceHasStoppedWaiting(t *testing.T) {
 func TestTwoLegsOfOneReplicaHaveTheirOwnQueues(t *testing.T) {
 	n := newNode(t)
 	old, _ := n.leg("1")
-	must(t, n.Legs().Disconnect(t.Context(), old))
+	must(t, n.Legs().Disconnect(t.Context(), old, legs.Admitted))
 	_, rebuilt := n.leg("2")
 	must(t, n.Legs().Remove(t.Context(), old))
 	if all, _ := n.mapper.List(link.Prefix); len(all) != 1 || all[0] != rebuilt.Queue {
@@ -122,9 +123,9 @@ func TestTwoLegsOfOneReplicaHaveTheirOwnQueues(t *testing.T) {
 func TestALegThatHasLostItsCacheIsNotConnectedAgain(t *testing.T) {
 	n := newNode(t)
 	leg, _ := n.leg("1")
-	must(t, n.Legs().Disconnect(t.Context(), leg))
+	must(t, n.Legs().Disconnect(t.Context(), leg, legs.Admitted))
 	n.api.LostCache = "cache"
-	if lost, err := n.Legs().Repair(t.Context(), &leg); err != nil || lost == "" || n.kernel.Controllers(volume.NQN()) > 0 {
+	if lost, err := n.Legs().Repair(t.Context(), &leg, legs.Options{}); err != nil || lost == "" || n.kernel.Controllers(volume.NQN()) > 0 {
 		t.Errorf("lost: %q, %v", lost, err)
 	}
 }
@@ -145,11 +146,10 @@ func TestTheOnlyLegRidesOutABurstOfErrors(t *testing.T) {
 	n, now := newNode(t), time.Now()
 	n.Now = func() time.Time { return now }
 	leg, state := n.leg("1")
-	leg.Alone = true
 	seconds := 0
 	for ; !state.Refuses && seconds < 60; seconds++ {
 		must(t, n.mapper.Hold(state.Queue))
-		_, err := n.Legs().Repair(t.Context(), &leg)
+		_, err := n.Legs().Repair(t.Context(), &leg, legs.Options{Alone: true})
 		must(t, errors.Join(err, n.mapper.Hold(state.Queue)))
 		now = now.Add(time.Second)
 		state, err = n.Legs().Observe(leg)

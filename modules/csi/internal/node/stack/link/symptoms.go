@@ -9,7 +9,8 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
 // Survey is one reading of all links of the node.
@@ -23,7 +24,7 @@ type Survey struct {
 // Survey returns what it could read, also beside an error.
 func (n *Node) Survey() (Survey, error) {
 	paths, noPaths := n.Initiator.Paths(identity.IsHostNQN)
-	devices, noDevices := n.Mapper.Survey(Prefix, mirror.Prefix)
+	devices, noDevices := n.Mapper.Survey(Prefix, gate.Prefix)
 	s := Survey{node: n, paths: make(map[string][]initiator.Path, len(paths)), Devices: devices}
 	for _, p := range paths {
 		s.paths[p.HostNQN] = append(s.paths[p.HostNQN], p)
@@ -42,7 +43,7 @@ func (s Survey) Direct(uid, hostNQN string) string {
 }
 
 // Leg returns such a text for a leg, its queue, and whether it has both that and a path that serves.
-func (s Survey) Leg(leg mirror.Leg) (string, devmapper.Device, bool) {
+func (s Survey) Leg(leg record.Leg) (string, devmapper.Device, bool) {
 	paths, queues := s.pathsOf(leg.HostNQN), s.Devices.With(legPrefix(leg))
 	text, serves := symptoms(paths, queues), false
 	for _, p := range paths {

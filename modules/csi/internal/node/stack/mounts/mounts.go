@@ -12,7 +12,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
@@ -20,7 +20,7 @@ import (
 )
 
 // mappedPrefixes begin the names of the devices that have a volume's UID right after the prefix.
-var mappedPrefixes = []string{link.Prefix, mirror.Prefix, guard.Prefix}
+var mappedPrefixes = []string{link.Prefix, gate.Prefix, guard.Prefix}
 
 // Table is the mount table; filesystem.Host is one.
 type Table interface {

@@ -1,0 +1,105 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
+)
+
+// Drain returns when all I/O has ended that pods had begun before the call. It suspends and resumes the gate. Loading
+// the same table would take only one call, but would open a gate that an error has closed meanwhile.
+func (g *Gate) Drain(ctx context.Context, s *record.State) error {
+	return async.Poll(ctx, func() (bool, error) {
+		err := g.node.change(ctx, s.GateName(), func(devmapper.Device) error { return g.drainOnce(s) })
+		if errors.Is(err, legs.ErrChanged) {
+			return false, nil
+		}
+		return true, err
+	})
+}
+
+// drainOnce returns legs.ErrChanged while the gate is closed, or a dm-mirror may hold I/O.
+func (g *Gate) drainOnce(s *record.State) error {
+	g.draining.Store(true)
+	defer g.draining.Store(false)
+	all, err := g.node.Devices(s)
+	if err != nil {
+		return err
+	}
+	gate := all.Gate(s)
+	switch {
+	case gate.Suspended:
+		return nil // the volume is frozen for a snapshot
+	case gate.Target != devmapper.Gate || gate.FailedPaths > 0:
+		return legs.ErrChanged
+	case all.Contain(Diverged) && gate.Queueing:
+		return cmp.Or(g.node.Mapper.Hold(gate), legs.ErrChanged)
+	case all.Contain(Troubled):
+		return legs.ErrChanged
+	}
+	if err := g.node.Mapper.Suspend(gate.Name); err != nil {
+		return err
+	}
+	_, err = g.node.Mapper.Resume(gate.Name)
+	return err
+}
+
+// EndLeftoverDrain resumes a gate that the last plugin has suspended before it was killed.
+func (g *Gate) EndLeftoverDrain(s *record.State) error {
+	gate, err := g.node.Device(s.GateName())
+	if gate.Suspended {
+		_, err = g.node.Mapper.Resume(gate.Name)
+	}
+	return err
+}
+
+// AwaitWritesOfMembers returns when each member has been seen without a write in flight. It takes the place of Drain
+// while the volume has too few members, and the gate's writes wait for a leg that was given up.
+func (g *Gate) AwaitWritesOfMembers(ctx context.Context, s *record.State) error {
+	return async.ForEach(s.Members, func(leg *record.Leg) error {
+		return async.Poll(ctx, func() (bool, error) {
+			link, err := legs.Require(g.node.Links, *leg)
+			if err != nil || link.Away != nil { // a parked queue does not count what it holds
+				return false, err
+			}
+			writes, err := g.node.Mapper.WritesInFlight(link.Queue.Number)
+			return writes == 0, err
+		})
+	})
+}
+
+// awaitIdle waits until queues have no I/O in flight. It must see them idle several times in a row, because a write
+// passes through a kernel thread on its way from the dm-mirror to them.
+func (g *Gate) awaitIdle(ctx context.Context, queues []blockdev.Number) error {
+	const times = 3
+	seenIdle := 0
+	return async.Poll(ctx, func() (bool, error) {
+		if parked, err := g.anyParked(queues); err != nil || parked {
+			return false, err // a parked queue does not count what it holds
+		}
+		for _, queue := range queues {
+			if activity, err := g.node.Mapper.Activity(queue); err != nil || activity.InFlight > 0 {
+				seenIdle = 0
+				return false, err
+			}
+		}
+		seenIdle++
+		return seenIdle == times, nil
+	})
+}
+
+func (g *Gate) anyParked(queues []blockdev.Number) (bool, error) {
+	s := g.file.Load()
+	if s == nil {
+		return false, nil
+	}
+	parked, err := legs.Queues(g.node.Links, s.Legs(), func(d devmapper.Device) bool { return d.Parked && slices.Contains(queues, d.Number) })
+	return len(parked) > 0, err
+}
