@@ -25,6 +25,9 @@ type Drive struct {
 type pcie struct {
 	Drive
 	medium *medium // of namespace 1
+	cache  WriteCache
+	// flushes counts the flush commands.
+	flushes int
 }
 
 // controller is a drive that is attached.
@@ -44,7 +47,7 @@ func (s *Server) AddDrive(d Drive) {
 	}
 	m := &medium{size: d.Bytes}
 	s.files[d.Address] = m // so that a crash is told to it
-	s.drives = append(s.drives, &pcie{d, m})
+	s.drives = append(s.drives, &pcie{Drive: d, medium: m})
 }
 
 // Stored reports whether there is a store on the drive, for callers that check it without
@@ -183,7 +186,7 @@ func getNVMeControllers(x *call) {
 	x.ok(all)
 }
 
-// sendCommand answers every command as Identify Namespace, with NSZE and DLFEAT.
+// sendCommand answers every Identify alike: with NSZE and DLFEAT of the namespace, and VWC of the controller.
 func sendCommand(x *call) {
 	var in struct {
 		Name      string `json:"name"`
@@ -200,26 +203,23 @@ func sendCommand(x *call) {
 		x.refuse(rpcError{codeParams, errInval.Message})
 		return
 	}
-	const opcodeIdentify, opcodeSetFeatures, opcodeGetFeatures = 0x06, 0x09, 0x0a
+	const opcodeIdentify, volatileWriteCacheAt = 0x06, 525
 	command, err := base64.URLEncoding.DecodeString(in.Command)
 	if err != nil || len(command) != 64 {
 		x.refuse(rpcError{codeParams, errInval.Message})
 		return
 	}
-	// The only feature is the write cache, and the only I/O command a flush.
-	if c, completion := b.controller, make([]byte, 16); command[0] != opcodeIdentify {
-		if command[0] == opcodeSetFeatures {
-			c.cacheOff = command[44]&1 == 0
-		} else if command[0] == opcodeGetFeatures && !c.cacheOff {
-			completion[0] = 1
-		}
-		x.ok(map[string]string{"cpl": base64.URLEncoding.EncodeToString(completion)})
+	if command[0] != opcodeIdentify {
+		x.ok(map[string]string{"cpl": base64.URLEncoding.EncodeToString(b.controller.cacheCommand(command))})
 		return
 	}
 	data := make([]byte, 4096)
 	binary.LittleEndian.PutUint64(data, b.numBlocks)
 	if b.unmapZeroes {
 		data[33] = 1
+	}
+	if b.controller.drive.cache != CacheAbsent {
+		data[volatileWriteCacheAt] = 1
 	}
 	x.ok(map[string]string{"cpl": base64.URLEncoding.EncodeToString(make([]byte, 16)), "data": base64.URLEncoding.EncodeToString(data)})
 }
@@ -238,7 +238,7 @@ func (s *Server) WriteCachesOn() (addresses []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, b := range s.process.bdevs {
-		if c := b.controller; c != nil && b.nsid == 1 && !c.cacheOff {
+		if c := b.controller; c != nil && b.nsid == 1 && c.cacheOn() {
 			addresses = append(addresses, c.drive.Address)
 		}
 	}

@@ -28,12 +28,7 @@ func (d *Drives) DisableWriteCache(ctx context.Context, name string) error {
 }
 
 func (d *Drives) disableWriteCache(ctx context.Context, name string) error {
-	enabled := func() (bool, error) {
-		// A drive without a cache refuses the question.
-		answer, err := wire.Send(ctx, d.client, name, wire.Command{Opcode: getFeatures, CDW10: volatileWriteCache})
-		return answer.Status == 0 && answer.Result&1 != 0, err
-	}
-	if on, err := enabled(); err != nil || !on {
+	if on, err := d.writeCacheOn(ctx, name); err != nil || !on {
 		return err
 	}
 	for _, c := range []wire.Command{{Opcode: setFeatures, CDW10: volatileWriteCache}, {IO: true, Opcode: flush, NSID: 1}} {
@@ -44,9 +39,42 @@ func (d *Drives) disableWriteCache(ctx context.Context, name string) error {
 			return fmt.Errorf("%w: command %#x ended with status %#x", ErrWriteCacheOn, c.Opcode, answer.Status)
 		}
 	}
-	on, err := enabled()
+	on, err := d.writeCacheOn(ctx, name)
 	if on {
 		return ErrWriteCacheOn
 	}
 	return err
+}
+
+// writeCacheOn takes a cache for switched on if the drive has one and does not report its setting.
+func (d *Drives) writeCacheOn(ctx context.Context, name string) (bool, error) {
+	setting, err := wire.Send(ctx, d.client, name, wire.Command{Opcode: getFeatures, CDW10: volatileWriteCache})
+	if err != nil {
+		return false, err
+	}
+	if setting.Status == 0 {
+		return setting.Result&1 != 0, nil
+	}
+	// A drive without a cache refuses the question too. The field VWC of Identify Controller tells them apart.
+	const identify, controller, size, vwcAt = 0x06, 0x01, 4096, 525
+	identity, err := wire.Send(ctx, d.client, name, wire.Command{Opcode: identify, CDW10: controller, DataBytes: size})
+	if err != nil {
+		return false, err
+	}
+	if identity.Status != 0 || len(identity.Data) != size {
+		return false, fmt.Errorf("identify the controller: status %#x and %d bytes", identity.Status, len(identity.Data))
+	}
+	return identity.Data[vwcAt]&1 != 0, nil
+}
+
+// Flush makes the writes durable that namespace 1 of an attached drive has acknowledged.
+func (d *Drives) Flush(ctx context.Context, name string) error {
+	answer, err := wire.Send(ctx, d.client, name, wire.Command{IO: true, Opcode: flush, NSID: 1})
+	if err != nil {
+		return fmt.Errorf("flush drive %s: %w", name, err)
+	}
+	if answer.Status != 0 {
+		return fmt.Errorf("flush drive %s: status %#x", name, answer.Status)
+	}
+	return nil
 }
