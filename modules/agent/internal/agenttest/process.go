@@ -70,6 +70,7 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	}
 	p.ZFS = pools
 	host := app.Host{Hardware: n, Media: prober{p}, Manager: p.Manager, ZFS: pools, Target: p.Target, NFS: nfs.New(n.NFS), Keyring: n.Keyring}
+	host.Caches = n.Caches.open(t)
 	host.LVM, err = lvm.New(lvm.Config{
 		Runner: &programs{node: n, process: p, runner: n.Drive.Runner()}, Mapper: mapper{n.LVM, p}, Prober: prober{p}, Tables: tables, Blocks: n.Drive,
 		LockDir: "/tmp", Step: gpttest.Step,
@@ -90,7 +91,7 @@ func (n *Node) Boot(t testing.TB, c client.Client) *Process {
 	}
 	p.Exporter = export.NewExporter(p.Client, p.Exports, p.Portals, p.Hardware)
 	p.Exporter.UseKey(n.Key)
-	p.Exporter.UseCaches(n.Caches.open(t))
+	p.Exporter.UseCaches(host.Caches)
 	return p
 }
 

@@ -156,7 +156,8 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	}
 	rescan := func() { check.Now(); uevents.Poke() }
 	node.Endpoints.Changed = rescan
-	if err := errors.Join(mgr.Add(node.Endpoints), addSPDK(mgr, host.SPDK, rescan)); err != nil {
+	flusher := &shutdown{exporter: exporter, live: mgr.GetAPIReader(), options: o, done: make(chan struct{})}
+	if err := errors.Join(mgr.Add(node.Endpoints), addSPDK(mgr, host.SPDK, flusher, rescan)); err != nil {
 		return nil, err
 	}
 	if err := mgr.AddHealthzCheck("ping", healthz.Ping); err != nil {
@@ -167,7 +168,7 @@ func New(ctx context.Context, cfg *rest.Config, o Options, host Host, tracer *te
 	}
 	// At a shutdown the API server may be gone, and a discovery has no deadline.
 	_, _ = mgr.GetRESTMapper().RESTMapping(storagev1.SchemeGroupVersion.WithKind("CSINode").GroupKind(), "v1")
-	return mgr, mgr.Add(&shutdown{exporter: exporter, live: mgr.GetAPIReader(), options: o})
+	return mgr, mgr.Add(flusher)
 }
 
 // cacheOptions keep other nodes' objects out: an agent's load on the API server
@@ -291,11 +292,11 @@ func addReports(mgr manager.Manager, o Options, host Host, node Backends, gate *
 }
 
 // addSPDK adds what runs SPDK's target and notices when it has restarted.
-func addSPDK(mgr manager.Manager, s *SPDK, again func()) error {
+func addSPDK(mgr manager.Manager, s *SPDK, flusher *shutdown, again func()) error {
 	if s == nil {
 		return nil
 	}
-	for _, run := range []manager.RunnableFunc{s.run, func(ctx context.Context) error { return s.watch(ctx, again) }} {
+	for _, run := range []manager.RunnableFunc{flusher.outlivedBy(s.run), func(ctx context.Context) error { return s.watch(ctx, again) }} {
 		if err := mgr.Add(run); err != nil {
 			return fmt.Errorf("add to the manager: %w", err)
 		}

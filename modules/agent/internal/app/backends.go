@@ -42,6 +42,9 @@ func NewBackends(host Host, o Options, cache, secrets client.Reader) (Backends, 
 			return Backends{}, err
 		}
 		b.Hardware, b.Prober = drives, drives
+		if host.Caches != nil {
+			host.Caches.SPDK = drives
+		}
 		b.Exports[v1alpha1.BackendSPDK] = export.NewSPDK(spdk.New(s.Client, spdk.WithKeyDir(s.KeyDir)))
 		b.Drivers[backend.Lvol] = lvol.NewDriver(cache, drives)
 	}

@@ -31,6 +31,8 @@ const (
 	hostPatience = 2 * time.Second
 	// listLimit is how long a cache that has not synced yet is waited for.
 	listLimit = 15 * time.Second
+	// outliveLimit is how long after SIGTERM a managed target of SPDK waits for the flush. It needs the rest of the pod's grace period to end.
+	outliveLimit = 15 * time.Second
 )
 
 // shutdown flushes the volatile write caches when the whole node goes down, and not only the agent's pod.
@@ -38,11 +40,31 @@ type shutdown struct {
 	exporter *export.Exporter
 	live     client.Reader
 	options  Options
+	// done is closed when Start has returned.
+	done chan struct{}
+}
+
+// outlivedBy ends the context of run only after the flush. SPDK's drives can be flushed only while its target runs.
+func (s *shutdown) outlivedBy(run func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
+		defer cancel()
+		stop := context.AfterFunc(ctx, func() {
+			select {
+			case <-s.done:
+			case <-time.After(outliveLimit):
+			}
+			cancel()
+		})
+		defer stop()
+		return run(longer)
+	}
 }
 
 // Start implements manager.Runnable. It does not wait for the controllers, which a dead drive may hold up. It logs only
 // at its end, since nobody may be reading the log.
 func (s *shutdown) Start(ctx context.Context) error {
+	defer close(s.done)
 	<-ctx.Done()
 	asked := time.Now()
 	ctx = context.WithoutCancel(ctx)

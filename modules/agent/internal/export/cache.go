@@ -3,9 +3,11 @@ package export
 import (
 	"context"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -30,9 +32,13 @@ func (e *Exporter) withoutLostWrites(ctx context.Context, s v1alpha1.Slice, all 
 		return nil
 	}
 	cache := e.Cache(ctx, s, devicePath)
+	// A drive of SPDK is volatile only by its own word, so its attachments can get the cache's ID at once.
+	_, onSPDK := e.caches.SPDKDrive(s)
+	needsID := onSPDK && devicePath != "" && cache.Volatile
 	return slices.DeleteFunc(slices.Clone(all), func(a v1alpha1.NVMeVolumeAttachment) bool {
 		lost := LostWrites(&a, cache)
-		if lost && meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionAccessReady) {
+		outdated := lost || needsID && a.Status.WriteCache == ""
+		if outdated && meta.IsStatusConditionTrue(a.Status.Conditions, v1alpha1.ConditionAccessReady) {
 			select {
 			case e.lost <- event.GenericEvent{Object: &a}:
 			default: // the next check of the exports finds it again
@@ -42,5 +48,20 @@ func (e *Exporter) withoutLostWrites(ctx context.Context, s v1alpha1.Slice, all 
 	})
 }
 
-// Lost has the attachments that an export leaves out for lost writes, while their status says that they are admitted.
+// Lost has the attachments whose status says that they are admitted, although they have lost writes or lack the ID of their cache.
 func (e *Exporter) Lost() <-chan event.GenericEvent { return e.lost }
+
+// flushAfterFence makes up for the host's last flush, which SPDK has not passed on to a volatile drive. The fence is valid
+// without it. The volume may be nil.
+func (e *Exporter) flushAfterFence(ctx context.Context, s v1alpha1.Slice) {
+	const timeout = 5 * time.Second
+	serial, onSPDK := e.caches.SPDKDrive(s)
+	if !onSPDK || !e.caches.SPDK.Volatile(serial) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if err := e.caches.SPDK.Flush(ctx, serial); err != nil {
+		log.FromContext(ctx).Error(err, "the last writes of a detached volume may still be in its drive's cache", "volume", s.GetName())
+	}
+}

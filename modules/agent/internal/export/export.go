@@ -27,6 +27,8 @@ type Volume struct {
 	UID types.UID
 	// DevicePath is the block device of the volume, or the name of its dataset.
 	DevicePath string
+	// SPDKDrive is the serial number of the drive of a volume of SPDK. It is empty for other volumes.
+	SPDKDrive string
 	// Portals are the addresses to listen on.
 	Portals []v1alpha1.Portal
 	// Former are addresses on which the export may go on listening if it does now,

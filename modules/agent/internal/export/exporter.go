@@ -236,6 +236,7 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 	}
 	v.Hosts, v.Dedicated = Hosts(s, attachments)
 	_, v.Replica = v1alpha1.ReplicaOf(now)
+	v.SPDKDrive, _ = e.caches.SPDKDrive(s)
 	if dataset := datasetOf(s); dataset != nil {
 		v.Share = shareOf(dataset, attachments)
 	} else if len(v.Hosts) > 0 {
@@ -309,6 +310,7 @@ func (e *Exporter) Revoke(ctx context.Context, volume types.UID, s v1alpha1.Slic
 		out = append(out, evidence)
 		e.releaseDevice(ctx, backend, volume, host)
 	}
+	e.flushAfterFence(ctx, s)
 	return out, nil
 }
 

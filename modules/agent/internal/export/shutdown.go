@@ -36,9 +36,10 @@ const (
 
 // paused is a volume whose hosts queue their I/O, unless it has an error.
 type paused struct {
-	volume        types.UID
-	device, cache string
-	err           error
+	volume types.UID
+	export Volume
+	cache  string
+	err    error
 }
 
 // FlushForShutdown has the hosts of these volumes queue their I/O, flushes the devices, and records that,
@@ -55,7 +56,7 @@ func (e *Exporter) FlushForShutdown(ctx context.Context, volumes map[types.UID][
 	for volume, attachments := range volumes {
 		go func() {
 			p := paused{volume: volume}
-			p.device, p.cache, p.err = e.pause(ctx, volume, attachments)
+			p.export, p.cache, p.err = e.pause(ctx, volume, attachments)
 			stalled.Reset(flushPatience)
 			ready <- p
 		}()
@@ -64,7 +65,7 @@ func (e *Exporter) FlushForShutdown(ctx context.Context, volumes map[types.UID][
 		for _, p := range batch {
 			go func() {
 				if p.err == nil {
-					p.err = e.caches.Host.Flush(p.device)
+					p.err = e.flush(ctx, p)
 				}
 				stalled.Reset(flushPatience)
 				flushed <- p
@@ -111,10 +112,10 @@ func inBatches(ctx context.Context, results <-chan paused, left int, do func([]p
 	return left
 }
 
-// pause returns the volume's device and the ID of its cache. A host on this node is not paused, since it must be able to unmount.
-func (e *Exporter) pause(ctx context.Context, volume types.UID, attachments []v1alpha1.NVMeVolumeAttachment) (device, cache string, _ error) {
+// pause returns the volume's export and the ID of its cache. A host on this node is not paused, since it must be able to unmount.
+func (e *Exporter) pause(ctx context.Context, volume types.UID, attachments []v1alpha1.NVMeVolumeAttachment) (_ Volume, cache string, _ error) {
 	if _, err := e.locks.Lock(ctx, string(volume)); err != nil {
-		return "", "", err
+		return Volume{}, "", err
 	}
 	v, _ := e.last(volume)
 	remote := slices.Clone(v.Hosts)
@@ -124,23 +125,50 @@ func (e *Exporter) pause(ctx context.Context, volume types.UID, attachments []v1
 		case a.Spec.NodeID != a.Spec.TargetNode:
 			cache = cmp.Or(cache, a.Status.WriteCache)
 		case !host.Dedicated:
-			return "", "", errors.New("it is also used on this node, through the same subsystem")
+			return Volume{}, "", errors.New("it is also used on this node, through the same subsystem")
 		default:
 			remote = slices.DeleteFunc(remote, func(nqn string) bool { return nqn == host.NQN })
 		}
 	}
-	target, can := e.backends[v1alpha1.BackendKernel].(*Target)
-	if cache == "" || !can {
-		return "", "", errors.New("it is not exported to its hosts")
+	if cache == "" {
+		return Volume{}, "", errors.New("it is not exported to its hosts")
 	}
 	for _, host := range remote {
-		name := nqn(volume)
-		if slices.Contains(v.Dedicated, host) {
-			name = identity.AttachmentNQN(name, host)
-		}
-		if err := target.pause(ctx, name); err != nil {
-			return "", "", err
+		if err := e.pauseHost(ctx, v, host); err != nil {
+			return Volume{}, "", err
 		}
 	}
-	return v.DevicePath, cache, nil
+	return v, cache, nil
+}
+
+// pauseHost has a host queue its I/O. SPDK has no standby, so it fences the host until the next agent admits it again.
+func (e *Exporter) pauseHost(ctx context.Context, v Volume, host string) error {
+	if v.SPDKDrive != "" {
+		_, err := e.backends[v1alpha1.BackendSPDK].Revoke(ctx, v.UID, Host{NQN: host})
+		return err
+	}
+	target, can := e.backends[v1alpha1.BackendKernel].(*Target)
+	if !can {
+		return errors.New("its target cannot pause hosts")
+	}
+	name := nqn(v.UID)
+	if slices.Contains(v.Dedicated, host) {
+		name = identity.AttachmentNQN(name, host)
+	}
+	return target.pause(ctx, name)
+}
+
+// flush writes back the cache of a paused volume.
+func (e *Exporter) flush(ctx context.Context, p paused) error {
+	serial := p.export.SPDKDrive
+	if serial == "" {
+		return e.caches.Host.Flush(p.export.DevicePath)
+	}
+	if err := e.caches.SPDK.Flush(ctx, serial); err != nil {
+		return err
+	}
+	if !e.caches.OfSPDK(p.volume, serial).Continues(p.cache) {
+		return errors.New("its drive was plugged in again, and has lost its cache")
+	}
+	return nil
 }

@@ -66,7 +66,9 @@ func (c Cache) Continues(id string) bool {
 type Caches struct {
 	Host  Host
 	Epoch *Epoch
-	// Keep leaves drives and zvols as they are.
+	// SPDK is nil on a node without SPDK.
+	SPDK SPDKDrives
+	// Keep leaves the kernel's drives and zvols as they are.
 	Keep bool
 
 	calls singleflight.Group
@@ -89,14 +91,22 @@ const (
 )
 
 // Prepare makes the volume's writes durable if that can be done, and returns its cache. device is
-// empty while it is missing. Only volumes of the kernel target are known.
+// empty while it is missing. Only volumes of the kernel target and of SPDK are known.
 func (c *Caches) Prepare(ctx context.Context, v v1alpha1.Slice, device string) Cache {
-	if c == nil || v.GetTargetBackend() != v1alpha1.BackendKernel || onlyRead(v) {
+	if c == nil || onlyRead(v) {
+		return Cache{}
+	}
+	serial, onSPDK := c.SPDKDrive(v)
+	if !onSPDK && v.GetTargetBackend() != v1alpha1.BackendKernel {
 		return Cache{}
 	}
 	cache := Cache{ID: c.Epoch.cacheID(v1alpha1.OriginalUID(v), ""), Volatile: true}
 	if device == "" {
 		return cache
+	}
+	if onSPDK {
+		c.recheckSPDK(ctx, serial)
+		return c.OfSPDK(v1alpha1.OriginalUID(v), serial)
 	}
 	disks, err := c.Host.Disks(device)
 	if err != nil {

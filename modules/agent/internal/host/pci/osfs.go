@@ -3,6 +3,8 @@ package pci
 import (
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sys/unix"
 )
 
 // OS is the sysfs that is mounted at this path.
@@ -15,6 +17,14 @@ func (f osFS) path(name string) string { return filepath.Join(string(f), filepat
 func (f osFS) ReadFile(name string) ([]byte, error) { return os.ReadFile(f.path(name)) }
 
 func (f osFS) Readlink(name string) (string, error) { return os.Readlink(f.path(name)) }
+
+func (f osFS) Inode(name string) (uint64, error) {
+	var st unix.Stat_t
+	if err := unix.Stat(f.path(name), &st); err != nil {
+		return 0, &os.PathError{Op: "stat", Path: f.path(name), Err: err}
+	}
+	return st.Ino, nil
+}
 
 // WriteFile writes to a file that exists: sysfs has no others.
 func (f osFS) WriteFile(name string, data []byte) error {

@@ -41,6 +41,8 @@ type FS interface {
 	Readlink(name string) (string, error)
 	// ReadDir returns the names in a folder.
 	ReadDir(name string) ([]string, error)
+	// Inode returns the inode number of a file or folder. It follows links.
+	Inode(name string) (uint64, error)
 }
 
 // Bus is the PCI bus of this node. It keeps nothing. Two changes of one function must
@@ -73,6 +75,17 @@ func (b *Bus) Driver(address string) (string, error) {
 		return "", fmt.Errorf("driver of PCI function %s: %w", address, err)
 	}
 	return path.Base(link), nil
+}
+
+// Sequence returns a number for this appearance of the function on the bus. The number changes when the function is
+// plugged in again, and stays when it gets another driver. It is the inode number of the function's folder, which
+// sysfs does not reuse during a boot.
+func (b *Bus) Sequence(address string) (uint64, error) {
+	inode, err := b.sys.Inode(device(address))
+	if err != nil {
+		return 0, fmt.Errorf("PCI function %s: %w", address, err)
+	}
+	return inode, nil
 }
 
 // ForPrograms returns the driver by which programs can have the function: VFIO where

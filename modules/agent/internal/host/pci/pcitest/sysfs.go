@@ -26,6 +26,7 @@ type Sysfs struct {
 	refuses   map[string]bool
 	files     map[string]string
 	note      func()
+	inodes    uint64
 
 	writes int
 	killAt int
@@ -35,6 +36,7 @@ type Sysfs struct {
 
 type function struct {
 	class, driver, override, group string
+	inode                          uint64
 }
 
 var _ pci.FS = (*Sysfs)(nil)
@@ -53,11 +55,12 @@ func New() *Sysfs {
 }
 
 // Add puts a function in: its class such as "0x010802", its driver and the number of
-// its IOMMU group, "" for none.
+// its IOMMU group, "" for none. It replaces a function with that address, as when a drive is plugged in again.
 func (s *Sysfs) Add(address, class, driver, group string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.functions[address] = &function{class: class, driver: driver, group: group}
+	s.inodes++
+	s.functions[address] = &function{class: class, driver: driver, group: group, inode: s.inodes}
 }
 
 // Unload takes a driver away.
@@ -148,6 +151,16 @@ func (s *Sysfs) Readlink(name string) (string, error) {
 		return "../../../kernel/iommu_groups/" + f.group, nil
 	}
 	return "", missing(name)
+}
+
+// Inode implements pci.FS for the folders of functions.
+func (s *Sysfs) Inode(name string) (uint64, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if f, attr := s.function(name); f != nil && attr == "" {
+		return f.inode, nil
+	}
+	return 0, missing(name)
 }
 
 // ReadDir implements pci.FS.

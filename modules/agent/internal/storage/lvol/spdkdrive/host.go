@@ -71,6 +71,10 @@ type Host struct {
 
 	mu      sync.Mutex
 	changes map[string]uint64
+	// addresses has the PCI address at which each drive was last found, by serial number.
+	addresses map[string]string
+	// volatile has the serial numbers of the drives that have last refused to switch their write cache off.
+	volatile map[string]bool
 }
 
 // New returns a Host.
@@ -80,6 +84,7 @@ func New(c Config) (*Host, error) {
 	}
 	return &Host{
 		Config: c, Volumes: lvol.NewIsolated(c.Client), spdk: drives.New(c.Client), locks: lock.New("drive"), changes: map[string]uint64{},
+		addresses: map[string]string{}, volatile: map[string]bool{},
 	}, nil
 }
 

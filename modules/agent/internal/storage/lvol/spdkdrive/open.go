@@ -10,13 +10,11 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/host/pci"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/nvmeof"
-	"github.com/distort-io/distort/modules/nvmeof/spdk/drives"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/lvol"
 	"github.com/distort-io/distort/modules/nvmeof/spdk/rpc"
 )
@@ -37,17 +35,6 @@ func (h *Host) Read(ctx context.Context, serial string, read func(context.Contex
 		}
 		return h.still(ctx, serial)
 	})
-}
-
-// MakeDurable has an attached drive acknowledge only what is durable. The volumes of a drive that refuses
-// are served all the same.
-func (h *Host) MakeDurable(ctx context.Context, serial string) error {
-	err := h.spdk.DisableWriteCache(ctx, controller(serial))
-	if errors.Is(err, drives.ErrWriteCacheOn) {
-		log.FromContext(ctx).Error(err, "a power loss can take acknowledged writes of this drive's volumes", "serial", serial)
-		return nil
-	}
-	return err
 }
 
 // still fails if SPDK does not have the drive any more.
@@ -184,6 +171,7 @@ func (h *Host) find(ctx context.Context, serial string) (inventory.Drive, error)
 		if d.State != inventory.StateLive {
 			return inventory.Drive{}, fmt.Errorf("%w: serial %q: its controller %s is %q, not %q", inventory.ErrNotFound, serial, d.Controller, d.State, inventory.StateLive)
 		}
+		h.noteAddress(serial, d.PCIAddress)
 		return d, nil
 	}
 	known, err := h.Known(ctx)
@@ -192,6 +180,7 @@ func (h *Host) find(ctx context.Context, serial string) (inventory.Drive, error)
 	}
 	for _, f := range scan.Functions {
 		if f.Address == known[serial] && errors.Is(missing, inventory.ErrNotFound) {
+			h.noteAddress(serial, f.Address)
 			return inventory.Drive{Serial: serial, PCIAddress: f.Address, NUMANode: f.NUMANode}, nil
 		}
 	}
