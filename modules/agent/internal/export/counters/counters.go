@@ -31,7 +31,9 @@ type Mapper interface {
 	Regions(name string) ([]devmapper.Region, error)
 	AddRegion(name, label string, size int64) error
 	DeleteRegion(name string, r devmapper.Region) error
-	Written(name string, r devmapper.Region) ([]bool, error)
+	Relabel(name string, r devmapper.Region, label string) error
+	Written(name string, r devmapper.Region) (devmapper.Writes, error)
+	TotalWritten(name string) (uint64, error)
 }
 
 // Counters are those of one node. A nil *Counters counts nothing.
@@ -54,26 +56,33 @@ func (c *Counters) Begin(volume types.UID, device, cache string, request v1alpha
 	if c == nil || c.Off {
 		return false, nil
 	}
-	name := c.mapping(volume, device)
-	left, err := c.deleteRegions(name, label(request.ID, cache), label(request.Keep, cache))
+	name, wanted := c.mapping(volume, device), label(request.ID, cache)
+	left, err := c.deleteRegions(name, wanted, label(request.Keep, cache))
 	if errors.Is(err, unix.ENXIO) {
 		return false, nil
-	} else if err != nil || slices.Contains(left, label(request.ID, cache)) {
+	} else if err != nil || slices.Contains(left, wanted) {
 		return err == nil, err
 	}
 	size, err := c.Mapper.SizeOf(device)
-	if err == nil {
-		err = c.Mapper.AddRegion(name, label(request.ID, cache), size)
+	if err != nil {
+		return false, err
 	}
-	return err == nil, err
+	if err := c.Mapper.AddRegion(name, wanted, size); err != nil {
+		return false, err
+	}
+	if err := c.recordBaseline(name, wanted); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
-// deleteRegions returns the labels of those that are left.
+// deleteRegions keeps only the regions that have one of these labels and a baseline. It returns their labels.
 func (c *Counters) deleteRegions(name string, keep ...string) (left []string, _ error) {
 	regions, err := c.Mapper.Regions(name)
 	for _, r := range regions {
-		if slices.Contains(keep, r.Label) {
-			left = append(left, r.Label)
+		region, hasBaseline := parseRegion(r)
+		if hasBaseline && slices.Contains(keep, region.label) {
+			left = append(left, region.label)
 		} else {
 			err = errors.Join(err, c.Mapper.DeleteRegion(name, r))
 		}
@@ -81,26 +90,35 @@ func (c *Counters) deleteRegions(name string, keep ...string) (left []string, _ 
 	return left, err
 }
 
-// Unchanged returns the largest ranges that were not written since a checkpoint. There is none if its counters are gone.
+// find returns the region that has this label and a baseline.
+func (c *Counters) find(name, label string) (baselined, bool) {
+	regions, _ := c.Mapper.Regions(name) // there may be no such mapping
+	for _, r := range regions {
+		region, hasBaseline := parseRegion(r)
+		if hasBaseline && region.label == label {
+			return region, true
+		}
+	}
+	return baselined{}, false
+}
+
+// Unchanged returns the largest ranges that were not written since a checkpoint. There is none if its counters are gone,
+// or if they may have been cleared.
 func (c *Counters) Unchanged(volume types.UID, device, cache, checkpoint string) ([]v1alpha1.ByteRange, error) {
 	if c == nil {
 		return nil, nil
 	}
 	name := c.mapping(volume, device)
-	find := func() devmapper.Region {
-		regions, _ := c.Mapper.Regions(name) // there may be no such mapping
-		if i := slices.IndexFunc(regions, func(r devmapper.Region) bool { return r.Label == label(checkpoint, cache) }); i >= 0 {
-			return regions[i]
-		}
-		return devmapper.Region{}
-	}
-	region := find()
-	if region.Size == 0 {
+	region, found := c.find(name, label(checkpoint, cache))
+	if !found {
 		return nil, nil
 	}
-	areas, err := c.Mapper.Written(name, region)
-	if err != nil || find() != region { // its ID may have gone to new counters
+	areas, err := c.writtenAreas(name, region)
+	if err != nil {
 		return nil, err
+	}
+	if again, _ := c.find(name, region.label); again != region {
+		return nil, nil // its ID may have gone to new counters
 	}
 	var unchanged storage.HoleList
 	for i, written := range areas {

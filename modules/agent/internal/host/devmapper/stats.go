@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -19,8 +20,12 @@ type Region struct {
 
 const (
 	// program tells our regions from those of others.
-	program  = "distort"
-	maxAreas = 2048
+	program = "distort"
+	// tailProgram marks the tails. A tail is a region with one area, which counts the writes beyond the end of all
+	// regions of one size. Version 0.2.0 fails at a region of program that does not begin at 0.
+	tailProgram = "distort-tail"
+	maxAreas    = 2048
+	maxRegions  = 16
 	// maxLine is the longest that the kernel prints for an area.
 	maxLine = 320
 )
@@ -36,8 +41,7 @@ func (h *Host) message(name, text string, lines uint32) (string, error) {
 
 // Regions lists those that AddRegion has created.
 func (h *Host) Regions(name string) (all []Region, _ error) {
-	const most = 16
-	list, err := h.message(name, "@stats_list "+program, most)
+	list, err := h.message(name, "@stats_list "+program, maxRegions)
 	for line := range strings.Lines(list) {
 		var r Region
 		if _, err := fmt.Sscanf(line, "%d: 0+%d %d "+program+" %s", &r.ID, &r.Size, &r.Area, &r.Label); err != nil {
@@ -56,6 +60,9 @@ func (h *Host) AddRegion(name, label string, size int64) error {
 	if err != nil {
 		return err
 	}
+	if err := h.ensureTail(name, size); err != nil {
+		return err
+	}
 	var first, last int64
 	_, _ = fmt.Sscanf(string(possible), "%d-%d", &first, &last) // one processor is "0"
 	areas := min(maxAreas, max(1, budget/(shared+perProcessor*(last+1))))
@@ -70,13 +77,102 @@ func (h *Host) DeleteRegion(name string, r Region) error {
 	return err
 }
 
-// Written reports for each area whether a write or a discard has ended there.
-func (h *Host) Written(name string, r Region) (areas []bool, _ error) {
-	const writes = 5
-	text, err := h.message(name, fmt.Sprint("@stats_print ", r.ID), maxAreas)
+// Relabel replaces the label of a region.
+func (h *Host) Relabel(name string, r Region, label string) error {
+	_, err := h.message(name, fmt.Sprintf("@stats_set_aux %d %s", r.ID, label), 1)
+	return err
+}
+
+// Writes are the writes and discards that have ended since a region was created or cleared.
+type Writes struct {
+	// Areas reports for each area of the region whether it was written.
+	Areas []bool
+	// Sectors is the size of all writes. It includes those beyond the region's end, after an expansion.
+	Sectors uint64
+}
+
+// Written reads the counters of a region.
+func (h *Host) Written(name string, r Region) (Writes, error) {
+	tails, err := h.tails(name)
+	if err != nil {
+		return Writes{}, err
+	}
+	var writes Writes
+	if id, found := tails[r.Size]; found {
+		beyond, err := h.readRegion(name, id, 1)
+		if err != nil {
+			return Writes{}, err
+		}
+		writes.Sectors = beyond.Sectors
+	}
+	within, err := h.readRegion(name, r.ID, maxAreas)
+	if err != nil {
+		return Writes{}, err
+	}
+	writes.Areas = within.Areas
+	writes.Sectors += within.Sectors
+	return writes, nil
+}
+
+func (h *Host) readRegion(name string, id int, areas uint32) (Writes, error) {
+	const requestsField, sectorsField = 5, 7
+	text, err := h.message(name, fmt.Sprint("@stats_print ", id), areas)
+	if err != nil {
+		return Writes{}, err
+	}
+	var writes Writes
 	for line := range strings.Lines(text) {
 		fields := strings.Fields(line)
-		areas = append(areas, len(fields) <= writes || fields[writes] != "0")
+		sectors, err := sumFields(fields, sectorsField)
+		if err != nil {
+			return Writes{}, fmt.Errorf("%s has the counters %q: %w", name, line, err)
+		}
+		writes.Areas = append(writes.Areas, fields[requestsField] != "0")
+		writes.Sectors += sectors
 	}
-	return areas, err
+	return writes, nil
+}
+
+// tails returns the IDs of a mapping's tails, by the offset in bytes at which each begins.
+func (h *Host) tails(name string) (map[int64]int, error) {
+	list, err := h.message(name, "@stats_list "+tailProgram, maxRegions)
+	if err != nil {
+		return nil, err
+	}
+	tails := map[int64]int{}
+	for line := range strings.Lines(list) {
+		var id int
+		var start int64
+		if _, err := fmt.Sscanf(line, "%d: %d+", &id, &start); err != nil {
+			return nil, fmt.Errorf("%s has the region %q: %w", name, line, err)
+		}
+		tails[start*sectorSize] = id
+	}
+	return tails, nil
+}
+
+// ensureTail creates the tail for regions of this size, and deletes the tails that no region needs.
+func (h *Host) ensureTail(name string, size int64) error {
+	const tailSectors int64 = 1 << 51
+	regions, err := h.Regions(name)
+	if err != nil {
+		return err
+	}
+	tails, err := h.tails(name)
+	if err != nil {
+		return err
+	}
+	for start, id := range tails {
+		if start == size || slices.ContainsFunc(regions, func(r Region) bool { return r.Size == start }) {
+			continue
+		}
+		if err := h.DeleteRegion(name, Region{ID: id}); err != nil {
+			return err
+		}
+	}
+	if _, exists := tails[size]; exists {
+		return nil
+	}
+	_, err = h.message(name, fmt.Sprintf("@stats_create %d+%d %d %s", size/sectorSize, tailSectors, tailSectors, tailProgram), 1)
+	return err
 }
