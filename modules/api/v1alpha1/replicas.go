@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,7 +48,7 @@ func (r *Replica) Set(state ReplicaState, message string, now time.Time) {
 	case ReplicaCurrent:
 		r.FailedRebuilds, r.AwaySince, r.Damaged = 0, nil, false
 	case ReplicaStale, ReplicaRemoving:
-		r.AttachmentID, r.Granted = "", false
+		r.AttachmentID, r.Granted, r.WriteCache = "", false, ""
 	case ReplicaSyncing:
 	}
 }
@@ -76,4 +77,13 @@ func (m *VolumeMirror) Summarize() {
 // AwaitsVerification reports whether spec.verify has no answer yet.
 func (m *VolumeMirror) AwaitsVerification() bool {
 	return m.Spec.Verify != "" && (m.Status.Verification == nil || m.Status.Verification.Request != m.Spec.Verify)
+}
+
+// SectorSizeOf reads the BlockSizeAnnotation of a mirror. It returns 0 if there is none, or one that no device can have.
+func SectorSizeOf(m *VolumeMirror) int64 {
+	size, err := strconv.ParseInt(m.Annotations[BlockSizeAnnotation], 10, 64)
+	if err != nil || size < 512 || size&(size-1) != 0 {
+		return 0
+	}
+	return size
 }

@@ -65,8 +65,7 @@ type Verification struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Outlier string `json:"outlier,omitempty"`
-	// Fingerprints let a rebuild recognize the first of the different blocks, so that it overwrites none that may be the
-	// right one. Only distort-csi reads them.
+	// Fingerprints of the different blocks are written only by version 0.2.0, and are not used any more.
 	// +kubebuilder:validation:MaxLength=10924
 	// +optional
 	Fingerprints []byte `json:"fingerprints,omitempty"`
@@ -74,4 +73,14 @@ type Verification struct {
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	Error string `json:"error,omitempty"`
+}
+
+// VerificationProgress lets a comparison go on where it was interrupted.
+type VerificationProgress struct {
+	// Offset is the one up to which the replicas were compared, in bytes.
+	// +kubebuilder:validation:Minimum=0
+	Offset int64 `json:"offset"`
+
+	// Found is the result up to that offset. A comparison goes on only for the same request and the same replicas.
+	Found Verification `json:"found"`
 }

@@ -17,7 +17,8 @@ const (
 	// Written by distort-manager.
 	ReplacesAnnotation = "storage.distort.io/replaces"
 	// BlockSizeAnnotation on a replica is the logical block size of its volume in bytes. It is placed on no drive
-	// with larger ones. Written by distort-manager.
+	// with larger ones. On a VolumeMirror it is the size that pods see, whatever its replicas have; it is written once,
+	// and only if that is above 512. Written by distort-manager.
 	BlockSizeAnnotation = "storage.distort.io/block-size"
 	// FeatureMirror: the node's plugin and kernel can use replicated volumes.
 	FeatureMirror = "mirror"
@@ -177,6 +178,11 @@ type Replica struct {
 	// Granted is true once the target has admitted that attachment.
 	// +optional
 	Granted bool `json:"granted,omitempty"`
+	// WriteCache is the status.writeCache of the attachment through which it was last written. After a holder's crash,
+	// a replica whose new attachment has the same one is preferred. Written by the holder.
+	// +optional
+	WriteCache string `json:"writeCache,omitempty"`
+
 	// Progress of its rebuild, in percent.
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=100
@@ -296,6 +302,10 @@ type VolumeMirrorStatus struct {
 	// Verification is the last one.
 	// +optional
 	Verification *Verification `json:"verification,omitempty"`
+	// VerificationProgress is present while a comparison is unfinished. Written by the holder.
+	// +optional
+	VerificationProgress *VerificationProgress `json:"verificationProgress,omitempty"`
+
 	// LastStageFailure is written by the holder. distort-manager repeats it as an event on the claim.
 	// +optional
 	LastStageFailure *StageFailure `json:"lastStageFailure,omitempty"`

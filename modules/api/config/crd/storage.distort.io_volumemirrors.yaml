@@ -1596,6 +1596,11 @@ spec:
                       - id
                       - ranges
                       type: object
+                    writeCache:
+                      description: |-
+                        WriteCache is the status.writeCache of the attachment through which it was last written. After a holder's crash,
+                        a replica whose new attachment has the same one is preferred. Written by the holder.
+                      type: string
                   required:
                   - name
                   - since
@@ -1691,9 +1696,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   fingerprints:
-                    description: |-
-                      Fingerprints let a rebuild recognize the first of the different blocks, so that it overwrites none that may be the
-                      right one. Only distort-csi reads them.
+                    description: Fingerprints of the different blocks are written
+                      only by version 0.2.0, and are not used any more.
                     format: byte
                     maxLength: 10924
                     type: string
@@ -1744,6 +1748,102 @@ spec:
                 required:
                 - request
                 - time
+                type: object
+              verificationProgress:
+                description: VerificationProgress is present while a comparison is
+                  unfinished. Written by the holder.
+                properties:
+                  found:
+                    description: Found is the result up to that offset. A comparison
+                      goes on only for the same request and the same replicas.
+                    properties:
+                      differentBytes:
+                        description: DifferentBytes is the size of the blocks in which
+                          they differ, or which one of them cannot read.
+                        format: int64
+                        type: integer
+                      discardedBytes:
+                        description: DiscardedBytes is the size of further blocks
+                          that are blank on only some replicas. A discard explains
+                          those.
+                        format: int64
+                        type: integer
+                      error:
+                        description: Error says why the comparison was not completed.
+                        maxLength: 512
+                        type: string
+                      files:
+                        description: Files are the first that have such a block. They
+                          are known only while the filesystem is mounted.
+                        items:
+                          maxLength: 512
+                          type: string
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      fingerprints:
+                        description: Fingerprints of the different blocks are written
+                          only by version 0.2.0, and are not used any more.
+                        format: byte
+                        maxLength: 10924
+                        type: string
+                      outlier:
+                        description: Outlier is the replica that cannot read those
+                          blocks, or that differs from two others which agree.
+                        maxLength: 253
+                        type: string
+                      ranges:
+                        description: Ranges are the first of the different blocks.
+                          The offsets count from the start of the replica.
+                        items:
+                          description: ByteRange is a part of a volume.
+                          properties:
+                            length:
+                              description: Length in bytes.
+                              format: int64
+                              minimum: 1
+                              type: integer
+                            offset:
+                              description: Offset of its first byte.
+                              format: int64
+                              minimum: 0
+                              type: integer
+                          required:
+                          - length
+                          - offset
+                          type: object
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      replicas:
+                        description: Replicas are those that were compared.
+                        items:
+                          maxLength: 253
+                          type: string
+                        maxItems: 8
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      request:
+                        description: Request is the spec.verify that it answers.
+                        maxLength: 64
+                        type: string
+                      time:
+                        description: Time is when it ended.
+                        format: date-time
+                        type: string
+                    required:
+                    - request
+                    - time
+                    type: object
+                  offset:
+                    description: Offset is the one up to which the replicas were compared,
+                      in bytes.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                required:
+                - found
+                - offset
                 type: object
             type: object
         required:
