@@ -44,7 +44,7 @@ func (w snapshotWarner) warnEvacuated(ctx context.Context, place ctrl.Request) (
 // warnReplaced warns when a replica that is away has just got a replacement, which will not have its snapshots.
 func (w snapshotWarner) warnReplaced(ctx context.Context, v *view.Volume, before *v1alpha1.VolumeMirror) error {
 	var failures []error
-	for _, next := range v.Members() {
+	for _, next := range v.NotRemoving() {
 		if justAdded := before.Status.Replica(next.Status.Name) == nil; !justAdded {
 			continue
 		}

@@ -152,7 +152,7 @@ func (f *Fixture) Decide() {
 // Grant does what the effects and the agents do for the attachments that the status asks for.
 func (f *Fixture) Grant() {
 	f.Decide()
-	for _, r := range f.Volume.Members() {
+	for _, r := range f.Volume.NotRemoving() {
 		if r.Status.AttachmentID == "" {
 			continue
 		}

@@ -48,6 +48,9 @@ func Changes(v *view.Volume, namespace string) []Change {
 		return []Change{{Action: Destroy, Object: v.Mirror}}
 	}
 	var changes []Change
+	if change, needed := recordSectorSize(v); needed {
+		changes = append(changes, change)
+	}
 	for _, r := range v.Replicas() {
 		// A clone leaves its first replica alone for as long as the source lists it.
 		if _, listed := v.AtSource(r.Status.Name); listed {

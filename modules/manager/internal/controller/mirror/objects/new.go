@@ -125,20 +125,11 @@ func replicaAnnotations(r view.Replica) map[string]string {
 	} else {
 		annotations[tracing.TraceparentAnnotation] = tracing.Traceparent(v.Mirror)
 	}
-	copiedFrom := cmp.Or(v.Source, v)
-	if size, known := sectorSize(copiedFrom.In(v1alpha1.ReplicaCurrent)); known && !r.Current() {
+	if size := view.SectorSize(v); size > 0 && !r.Current() {
 		annotations[v1alpha1.BlockSizeAnnotation] = strconv.FormatInt(size, 10)
 	}
 	maps.DeleteFunc(annotations, func(_, value string) bool { return value == "" })
 	return annotations
-}
-
-// sectorSize returns the largest sector size of the replicas. A filesystem or a pod may rely on writes of that size.
-func sectorSize(replicas []view.Replica) (size int64, known bool) {
-	for _, r := range replicas {
-		size = max(size, model.StorageOf(r.Facts().Object).SectorSize)
-	}
-	return size, size > 0
 }
 
 // laterBinding returns the binding of a replica that is added after the creation of its volume. Without a binding, the

@@ -69,7 +69,7 @@ func justCopied(target view.Replica) bool {
 func retireCloneTarget(source *view.Volume) {
 	isOwn := func(r view.Replica) bool { return !r.IsCloneTarget() }
 	hasOwnSource := slices.ContainsFunc(source.Sources(), isOwn)
-	for _, r := range source.Members() {
+	for _, r := range source.NotRemoving() {
 		// The field is set each time, because a holder of version 0.1.0 drops it.
 		r.Status.Guest = r.IsCloneTarget()
 		if !r.IsCloneTarget() || r.Facts().NeedsCopy() {

@@ -55,7 +55,7 @@ func (p conditionPhases) unset(conditionType string) {
 // repeat gives the mirror the condition of the first replica that has it False, if that applies to the volume.
 // Once the volume is created, only current replicas count.
 func (p conditionPhases) repeat(conditionType string, applies func(view.Replica, *metav1.Condition) bool) {
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		if p.volume.Mirror.IsCarved() && !r.Current() {
 			continue
 		}

@@ -30,7 +30,7 @@ func (p conditionPhases) setExportedAndReplicated(problems string) {
 		p.set(v1alpha1.ConditionReplicated, metav1.ConditionFalse, v1alpha1.ReasonNoCurrentReplica, message)
 	case copyingSeed:
 		p.setSeedProgress(seed, problems)
-	case v.Creating() && slices.ContainsFunc(v.Members(), isSilent):
+	case v.Creating() && slices.ContainsFunc(v.NotRemoving(), isSilent):
 		// distort-csi starts again, without the silent node.
 		p.setNotExported(v1alpha1.ReasonStorageNodeSilent, problems)
 	case v.AwaitsCopy():

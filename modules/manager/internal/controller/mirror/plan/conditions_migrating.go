@@ -12,7 +12,7 @@ import (
 
 // setMigrating reports the migration that is being copied, or else the first one.
 func (p conditionPhases) setMigrating(isolated bool) {
-	if reason, message, migrating := describeMigration(p.volume.Members(), isolated); migrating {
+	if reason, message, migrating := describeMigration(p.volume.NotRemoving(), isolated); migrating {
 		p.set(v1alpha1.ConditionMigrating, metav1.ConditionTrue, reason, message)
 		return
 	}

@@ -101,7 +101,7 @@ func (p holderPhases) attach() {
 	if holder == nil || holder.Releasing {
 		return
 	}
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		switch {
 		case attachmentEnded(r):
 			dropAttachment(r)

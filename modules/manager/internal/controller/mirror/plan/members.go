@@ -57,7 +57,7 @@ func adoptable(f view.Facts) bool {
 
 // observe copies what the objects of the replicas say, and removes the replicas whose objects were deleted.
 func (p memberPhases) observe() {
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		if r.AwaitsCreation() {
 			continue
 		}
@@ -106,7 +106,7 @@ func (p memberPhases) supply() {
 		if _, listed := v.Replica(view.CloneTargetName(v.Mirror)); listed {
 			p.addFurther(v1alpha1.ReplicaStale, messageNew)
 		}
-	case v.Creating() && len(v.Members()) == 0:
+	case v.Creating() && len(v.NotRemoving()) == 0:
 		p.addFirst()
 	case v.Creating() && v.Mirror.Status.NetworkDomain == "":
 		// The first replica decides where the others may go, and it is not placed yet.
@@ -130,7 +130,7 @@ func (p memberPhases) addFirst() {
 // addFurther adds the missing replicas with this state and message, and then the replacements, which are always stale.
 func (p memberPhases) addFurther(state v1alpha1.ReplicaState, message string) {
 	var replaced []string
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		expired, recheck := r.Expired()
 		p.requeue.at(recheck)
 		if _, hasReplacement := r.Replacement(); hasReplacement || r.Temporary() {

@@ -28,7 +28,7 @@ func unreadableAdvice(mirror string, unreadable *v1alpha1.UnreadableData) string
 // The text has no progress in it, so it seldom changes.
 func describeProblems(v *view.Volume, isolated bool) string {
 	var problems []string
-	for _, r := range v.Members() {
+	for _, r := range v.NotRemoving() {
 		if problem, found := describeProblem(r); found {
 			problems = append(problems, problem)
 		}

@@ -86,7 +86,7 @@ func adoptDirectAttachment(origin view.Replica) {
 	v.Mirror.Status.Open = false
 	origin.Status.AttachmentID = a.Spec.AttachmentID
 	origin.Status.Granted = true
-	for _, other := range v.Members() {
+	for _, other := range v.NotRemoving() {
 		hadAllWrites := other.Current() || other.Status.Intact
 		if other != origin && hadAllWrites {
 			setState(other, v1alpha1.ReplicaStale, "a node was given the first replica alone")

@@ -35,14 +35,14 @@ func dismiss(r view.Replica, why string) {
 
 // removeAll removes the replicas of a volume that is being deleted.
 func (p retirementPhases) removeAll() {
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		remove(r, "the volume is being deleted")
 	}
 }
 
 // retire removes the replicas that are not needed. It decides again each time which replicas are asked to leave.
 func (p retirementPhases) retire() {
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		r.Status.Leaving = false
 	}
 	retireCloneTarget(p.volume)
@@ -51,7 +51,7 @@ func (p retirementPhases) retire() {
 	if len(p.volume.Sources()) == 0 {
 		return
 	}
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		p.endReplacement(r)
 	}
 	p.removeSurplus()
@@ -59,7 +59,7 @@ func (p retirementPhases) retire() {
 
 // removeOverconstrained removes the unplaced replicas that ask for too many network domains.
 func (p retirementPhases) removeOverconstrained() {
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		if r.Overconstrained() {
 			remove(r, "the volume needs fewer network domains")
 		}
@@ -69,7 +69,7 @@ func (p retirementPhases) removeOverconstrained() {
 // removeSeed removes the seed once another replica has its data.
 func (p retirementPhases) removeSeed() {
 	isNoSeed := func(r view.Replica) bool { return !r.IsSeed() }
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		if r.IsSeed() && slices.ContainsFunc(p.volume.Sources(), isNoSeed) {
 			remove(r, "its data was copied")
 		}
@@ -118,7 +118,7 @@ func (p retirementPhases) removeSurplus() {
 	for _, r := range surplus {
 		dismiss(r, why)
 	}
-	for _, r := range p.volume.Members() {
+	for _, r := range p.volume.NotRemoving() {
 		if slices.Contains(sources, r) || r.IsCloneTarget() {
 			continue
 		}

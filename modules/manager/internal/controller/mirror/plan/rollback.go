@@ -15,7 +15,7 @@ const clockTolerance = time.Minute
 // The replica with the latest writes may be on a node that is silent, or may be one that the objects do not know,
 // so an administrator must choose.
 func distrustRolledBack(v *view.Volume) {
-	members := v.Members()
+	members := v.NotRemoving()
 	if !slices.ContainsFunc(members, reportsRollback) {
 		return
 	}

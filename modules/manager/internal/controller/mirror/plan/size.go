@@ -17,7 +17,7 @@ func resize(v *view.Volume) {
 		if v.Missing() > 0 || v.AwaitsCopy() {
 			return
 		}
-		needed = v.Members()
+		needed = v.NotRemoving()
 	}
 	raiseSize(v, needed)
 	recordAttributes(v)
@@ -36,13 +36,12 @@ func raiseSize(v *view.Volume, needed []view.Replica) {
 	}
 	// Under a pod it is the holder that gives a replica up.
 	mayGiveUp := v.Mirror.IsCarved() && !v.Published()
-	for _, r := range needed {
-		if hasSize(r) {
-			continue
-		}
-		if r.Available() || !mayGiveUp {
-			return
-		}
+	behind := slices.DeleteFunc(slices.Clone(needed), hasSize)
+	delays := func(r view.Replica) bool { return r.Available() || !mayGiveUp }
+	if slices.ContainsFunc(behind, delays) {
+		return
+	}
+	for _, r := range behind {
 		setState(r, v1alpha1.ReplicaStale, "it was away when the volume was expanded")
 	}
 	v.Mirror.Status.Size = size

@@ -19,7 +19,7 @@ func (v *Volume) Domains() eligibility.Domains {
 	if len(v.PromisedDomains) > 0 {
 		return v.PromisedDomains
 	}
-	own := slices.DeleteFunc(v.Members(), Replica.IsCloneTarget)
+	own := slices.DeleteFunc(v.NotRemoving(), Replica.IsCloneTarget)
 	if common := network.Common(domainsOf(own)...); len(common) > 0 {
 		return common
 	}
@@ -42,7 +42,7 @@ func (v *Volume) Addable() int32 {
 	switch {
 	case !v.Creating():
 		return v.Missing()
-	case slices.ContainsFunc(v.Members(), isUnplaced):
+	case slices.ContainsFunc(v.NotRemoving(), isUnplaced):
 		return 0
 	case len(v.DomainChoices()) == 1:
 		return v.Missing()

@@ -53,7 +53,7 @@ func (r Replica) Replaced() (old Replica, listed bool) {
 
 // Replacement returns the member that is to take this replica's place.
 func (r Replica) Replacement() (next Replica, listed bool) {
-	for _, other := range r.Volume.Members() {
+	for _, other := range r.Volume.NotRemoving() {
 		if other.Status.Replaces == r.Status.Name {
 			return other, true
 		}

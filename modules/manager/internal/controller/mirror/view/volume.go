@@ -41,8 +41,8 @@ func (v *Volume) Replicas() []Replica {
 	return all
 }
 
-// Members returns the replicas that are not being removed.
-func (v *Volume) Members() []Replica {
+// NotRemoving returns the replicas that are not being removed.
+func (v *Volume) NotRemoving() []Replica {
 	return slices.DeleteFunc(v.Replicas(), Replica.Removing)
 }
 
@@ -61,13 +61,9 @@ func (v *Volume) Creating() bool {
 	return !v1alpha1.MayHoldData(v.Mirror)
 }
 
-// Deleting reports whether the mirror's deletion is to be carried out. Unlike v1alpha1.Deleting, it waits for no
-// confirmation while the mirror has no size, even if the mirror was restored from a backup.
+// Deleting reports whether the mirror's deletion is to be carried out.
 func (v *Volume) Deleting() bool {
-	if v.Mirror.DeletionTimestamp == nil {
-		return false
-	}
-	return !v.Mirror.IsCarved() || v1alpha1.Deleting(v.Mirror)
+	return v1alpha1.Deleting(v.Mirror)
 }
 
 // Published reports whether the holder has the volume for its pods.
@@ -103,7 +99,7 @@ func (v *Volume) Missing() int32 {
 	if initial := v.Mirror.Spec.InitialReplicas; initial != 0 && v.Creating() {
 		missing = min(missing, initial)
 	}
-	for _, r := range v.Members() {
+	for _, r := range v.NotRemoving() {
 		if r.Status.Replaces == "" && !r.Temporary() {
 			missing--
 		}

@@ -112,7 +112,7 @@ func (v *view) try(s v1alpha1.Slice) (*ledger.Trial, error) {
 	model.Place(next, func(at *model.Placement) {
 		*at = model.Placement{Topology: &v1alpha1.TopologyRequirement{All: v.Needed(s, v.network)}}
 	})
-	var sectors int64
+	sectors := v1alpha1.SectorSizeOf(m)
 	for _, r := range v.replicas(s) {
 		sectors = max(sectors, model.StorageOf(r).SectorSize)
 	}
