@@ -11,6 +11,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
@@ -50,6 +51,8 @@ type Reconciler struct {
 	MaxPerNode int
 
 	started time.Time
+	// warned has the time of the last warning about each volume whose verification is overdue.
+	warned map[types.UID]time.Time
 }
 
 // progress changes when a job has ended, when a rebuild begins or ends, and when a volume has all its replicas again.
@@ -96,12 +99,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, _ ctrl.Request) (ctrl.Result
 		}
 	}
 	now := r.Clock()
-	start, withdraw, next := choose(append(r.plan(r.Trim, jobs), r.plan(r.Verify, verifications)...), busy, r.MaxPerNode, now)
+	verifications = r.plan(r.Verify, verifications)
+	failures = append(failures, r.reportOverdue(ctx, verifications, now))
+	start, withdraw, next := choose(append(r.plan(r.Trim, jobs), verifications...), busy, r.MaxPerNode, now)
 	for _, j := range withdraw {
 		failures = append(failures, write.Patch(ctx, r.Client, j.ask(""), j.object))
 	}
 	for _, j := range start {
-		failures = append(failures, write.Patch(ctx, r.Client, j.ask(scheduled.Request(now)), j.object))
+		failures = append(failures, write.Patch(ctx, r.Client, j.ask(cmp.Or(j.unfinished, scheduled.Request(now))), j.object))
 	}
 	for _, err := range failures {
 		if write.IgnoreLost(err) != nil { // the back-off after an error could grow beyond the next job

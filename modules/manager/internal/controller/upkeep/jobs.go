@@ -41,6 +41,8 @@ type job struct {
 	// running: a request has no answer yet. It holds its place on the nodes until expiry, which is zero for an administrator's.
 	running bool
 	expiry  time.Time
+	// unfinished is the request of the schedule that was withdrawn with a part of its work done, or empty.
+	unfinished string
 	// object carries the request. ask returns a copy of it with another one, or without one for "".
 	object client.Object
 	ask    func(request string) client.Object
@@ -101,11 +103,17 @@ func verification(m *v1alpha1.VolumeMirror) job {
 			return changed
 		},
 	}
-	if j.last = latest(last.Time.Time, scheduled.TimeOf(last.Request)); last.Error != "" { // the node's clock may be behind
+	j.last = latest(last.Time.Time, scheduled.TimeOf(last.Request)) // the node's clock may be behind
+	if last.Error != "" {
 		j.due = j.last.Add(retryPause)
 	}
-	if j.asked = scheduled.TimeOf(m.Spec.Verify); !j.asked.IsZero() {
+	j.asked = scheduled.TimeOf(m.Spec.Verify)
+	if !j.asked.IsZero() {
 		j.expiry = j.asked.Add(verifyPatience)
+	}
+	if p := m.Status.VerificationProgress; p != nil && scheduled.TimeOf(p.Found.Request).After(scheduled.TimeOf(last.Request)) {
+		j.unfinished = p.Found.Request // the holder goes on only for the same request
+		j.due = scheduled.TimeOf(j.unfinished)
 	}
 	return j
 }
