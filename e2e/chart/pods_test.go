@@ -30,7 +30,7 @@ var allowed = []privileges{
 	{"distort-csi-controller: csi-provisioner", "65532", restricted, "none", "none"},
 	{"distort-csi-controller: csi-attacher", "65532", restricted, "none", "none"},
 	{"distort-csi-controller: csi-resizer", "65532", restricted, "none", "none"},
-	{"distort-csi-node: distort-csi", "root", "all: privileged", "network", "/var/lib/kubelet (Bidirectional), /dev, /sys, /lib/modules (read-only), /run (read-only), /run/mount, /run/systemd (read-only), /run/udev/rules.d"},
+	{"distort-csi-node: distort-csi", "root", "all: privileged", "network", "/var/lib/kubelet (Bidirectional), /dev, /sys, /lib/modules (read-only), /run (read-only), /run/distort, /run/mount, /run/systemd (read-only), /run/udev/rules.d"},
 	{"distort-manager: manager", "65532", restricted, "none", "none"},
 }
 

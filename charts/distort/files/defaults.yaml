@@ -254,7 +254,8 @@ csiNode:
   shutdownMarker: /run/nologin
   # The node's /run. The driver marks its mounts as _netdev in mount/utab, and installs a rule in
   # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Through the socket in
-  # systemd, it starts a unit that flushes volumes before a shutdown stops the network. Empty does none of this.
+  # systemd, it starts a unit that flushes volumes before a shutdown stops the network. In distort, it keeps the
+  # state of replicated volumes while the node's disk is full. Empty does none of this.
   runDir: /run
   # Load nvme-fabrics, nvme-tcp, nvme-rdma, dm-crypt, dm-multipath, dm-round-robin, dm-mirror and loop at start.
   loadModules: true

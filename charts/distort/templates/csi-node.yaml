@@ -87,6 +87,7 @@ spec:
             - {name: shutdown-marker, mountPath: /host{{ dir . }}, readOnly: true}
             {{- end }}
             {{- if .Values.csiNode.runDir }}
+            - {name: run, mountPath: /host-run/distort}
             - {name: utab, mountPath: /host-run/mount}
             - {name: systemd, mountPath: /host-run/systemd, readOnly: true}
             - {name: udev-rules, mountPath: /host-run/udev/rules.d}
@@ -101,6 +102,7 @@ spec:
         - {name: shutdown-marker, hostPath: {path: {{ dir . }}, type: Directory}}
         {{- end }}
         {{- with .Values.csiNode.runDir }}
+        - {name: run, hostPath: {path: {{ . }}/distort, type: DirectoryOrCreate}}
         - {name: utab, hostPath: {path: {{ . }}/mount, type: DirectoryOrCreate}}
         - {name: systemd, hostPath: {path: {{ . }}/systemd, type: DirectoryOrCreate}}
         - {name: udev-rules, hostPath: {path: {{ . }}/udev/rules.d, type: DirectoryOrCreate}}

@@ -103,7 +103,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Quiesce:     quiesce.Linux{Mapper: mapper},
 		Trim:        trim.Linux{},
 		Limits:      cgroup.Sys("/sys"),
-		Disks:       disk.Linux{},
+		Disks:       disk.Linux{Sys: "/sys", Dev: "/dev"},
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
 		StableWrites:     mapper.StableWrites,

@@ -95,7 +95,11 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		if err := objects.Watch(logr.NewContext(ctx, log), alarm.Ring); err != nil {
 			return nil, err
 		}
-		mirrors = mirror.Options{Store: record.Store{Dir: filepath.Join(o.pluginDir(), "mirrors")}, Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring, Tracer: p.tracer}
+		store := record.Store{Dir: filepath.Join(o.pluginDir(), "mirrors")}
+		if o.RunDir != "" {
+			store.Fallback = filepath.Join(o.RunDir, "distort", "mirrors")
+		}
+		mirrors = mirror.Options{Store: store, Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring, Tracer: p.tracer}
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	if host.Quiesce != nil {

@@ -100,7 +100,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.BoolVar(&o.LoadModules, "load-modules", false, "load the kernel's NVMe-oF initiator with modprobe at the start (modes node and all)")
 	f.Int64Var(&o.MaxVolumes, "max-volumes", defaultMaxVolumes, "how many volumes this node takes; 0 for no limit (modes node and all)")
 	f.StringVar(&o.FSGroup, "fs-group", getenv("FS_GROUP"), "who gives files to a pod's fsGroup: Kubelet, or the driver Always or OnRootMismatch; default $FS_GROUP, else Kubelet (modes node and all)")
-	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/mount, /run/systemd and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else none is used (modes node and all)")
+	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/distort, /run/mount, /run/systemd and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else none is used (modes node and all)")
 	f.StringVar(&o.RebuildRate, "rebuild-rate", getenv("REBUILD_RATE"), "bytes per second, such as 100Mi, that the rebuilds, migrations and verifications of this node share; default $REBUILD_RATE, else no limit (modes node and all)")
 	f.BoolVar(&o.QueueIO, "queue-io", true, "stage volumes on a device-mapper device that outlives their connection (modes node and all)")
 	f.IntVar(&o.MaxConnects, "max-connects", 8, "how many connections this node makes at a time (modes node and all)")

@@ -53,7 +53,8 @@ func (c *checkpoints) renewIfDue(ctx context.Context, o *v1alpha1.VolumeMirror, 
 		return // a replica that is missing needs the old checkpoint
 	}
 	if s.Checkpointed == s.Generation {
-		if pays := c.sample(s, gateDevice); !pays {
+		pays := c.takeSample(s, gateDevice)
+		if !pays {
 			return
 		}
 	}
@@ -61,13 +62,13 @@ func (c *checkpoints) renewIfDue(ctx context.Context, o *v1alpha1.VolumeMirror, 
 	go c.renew(context.WithoutCancel(ctx), s)
 }
 
-// sample notes where pods have written since the last sample, and reports whether a new checkpoint pays.
-func (c *checkpoints) sample(s *record.State, gateDevice devmapper.Device) (pays bool) {
+// takeSample notes where pods have written since the last sample, and reports whether a new checkpoint pays.
+func (c *checkpoints) takeSample(s *record.State, gateDevice devmapper.Device) (pays bool) {
 	n := c.v.node
 	c.notBefore = time.Now().Add(samplePause)
 	activity, err := n.Mapper.Activity(gateDevice.Number)
 	requests := activity.Writes + activity.Discards
-	if err != nil || c.cold && requests == c.requests {
+	if err != nil || (c.cold && requests == c.requests) {
 		return false // the counters need not be read
 	}
 	counters := n.devices.Counters(s)

@@ -28,7 +28,7 @@ func (v *volume) close(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*n.Timeout)
 	defer cancel()
-	if err := v.flush(ctx, view.Top); err != nil {
+	if err := v.flush(ctx, view.Gate); err != nil {
 		return err
 	}
 	devices, err := n.devices.Devices(v.file.Load())
@@ -38,10 +38,10 @@ func (v *volume) close(ctx context.Context) error {
 	if devices.Contain(gate.Troubled) {
 		return errors.New("a replica has just failed a request")
 	}
-	if err := n.devices.End(ctx, view.Top); err != nil {
+	if err := n.devices.End(ctx, view.Gate); err != nil {
 		return err
 	}
-	discarded := n.devices.MayHaveDiscarded(view.Top)
+	discarded := n.devices.MayHaveDiscarded(view.Gate)
 	return v.update(ctx, func(status *v1alpha1.VolumeMirrorStatus) { policy.MarkClosed(status, discarded) })
 }
 
@@ -51,7 +51,7 @@ func (m *Mirrors) Down(ctx context.Context, h handle.Handle) error {
 }
 
 func (v *volume) down(ctx context.Context) error {
-	v.matches = ""
+	v.idleVersion = ""
 	v.checkpoints.notBefore = time.Time{}
 	if err := v.jobs.stop(ctx); err != nil {
 		return err
@@ -76,7 +76,7 @@ func (v *volume) disconnectAll(ctx context.Context) error {
 	// Only the node of a pod keeps its attachments until it has disconnected.
 	forPods := watched != nil && watched.Status.Holder.Published
 	return async.ForEach(v.file.Load().Legs(), func(leg *record.Leg) error {
-		if forPods && policy.Is(watched, *leg, v1alpha1.ReplicaCurrent) {
+		if forPods && policy.IsAttachedAs(watched, *leg, v1alpha1.ReplicaCurrent) {
 			return v.node.Links.Disconnect(ctx, *leg, legs.Admitted)
 		}
 		return v.node.Links.Disconnect(ctx, *leg, legs.Fenced)

@@ -199,7 +199,7 @@ func (m *model) inherit() *device {
 	m.plugin.kill()
 	top, below := m.plugin.top(), m.plugin.kernel.named(gate.MirrorName(m.state()))
 	top.resume(&below.Table)
-	top.counts, top.Events, below.removing = nil, 5, true
+	top.counts, top.hadCounters, top.Events, below.removing = nil, false, 5, true
 	m.start(m.plugin.kernel)
 	return top
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/resync"
 )
@@ -24,15 +25,17 @@ type job struct {
 	// so nobody needs to wait for it.
 	opened     chan struct{}
 	markOpened func()
-	// done is closed when the job has ended. Only then may err, end and found be read.
-	done  chan struct{}
-	err   error
-	end   time.Time
-	found v1alpha1.Verification
+	// done is closed when the job has ended. Only then may err, end and comparison be read.
+	done       chan struct{}
+	err        error
+	end        time.Time
+	comparison policy.Comparison
 
 	meter resync.Meter
 	// copied is nil until a copy has made progress.
 	copied atomic.Pointer[record.Progress]
+	// compared is the progress of a comparison that the object does not have yet, or nil.
+	compared atomic.Pointer[v1alpha1.VerificationProgress]
 	// reported is when the job's progress was last recorded. The volume's lock guards it.
 	reported time.Time
 }

@@ -22,7 +22,7 @@ const (
 type status int
 
 const (
-	done status = iota
+	succeeded status = iota
 	ioError
 	mediumError
 	// requeued: the device is being suspended, and keeps the request for its next table.
@@ -46,8 +46,8 @@ func (b *bio) clone(end func(status)) *bio {
 	return &c
 }
 
-// The major numbers.
-const mapperMajor, namespaceMajor = 253, 259
+// The major numbers. The minor number of a scratch device is its sector size.
+const scratchMajor, mapperMajor, namespaceMajor = 7, 253, 259
 
 // kernel is that of one holder. All of it is used under the model's lock.
 type kernel struct {
@@ -60,9 +60,14 @@ type device struct {
 	kernel   *kernel
 	activity devmapper.Activity
 	writing  int64
+	// sectorSize is the largest of the devices that its table had when it was loaded.
+	sectorSize int
+	// written counts the writes and discards that have ended, as the statistics in sysfs do.
+	written int64
 	// counts is nil unless it counts writes.
-	counts []uint64
-	busy   [regions]int
+	counts      []uint64
+	hadCounters bool
+	busy        [regions]int
 	// suspending: a load waits for the I/O in flight.
 	suspending, removing bool
 	// wasQueueing is restored by a resume.
@@ -114,6 +119,19 @@ func (k *kernel) create(name string) *device {
 	return k.devices[number.Minor]
 }
 
+// sectorSize returns 0 for a device that does not exist.
+func (k *kernel) sectorSize(n blockdev.Number) int {
+	switch {
+	case n.Major == scratchMajor:
+		return int(n.Minor)
+	case n.Major == namespaceMajor:
+		return k.connections[n.Minor].sectorSize
+	case n.Major == mapperMajor && k.devices[n.Minor] != nil:
+		return k.devices[n.Minor].sectorSize
+	}
+	return 0
+}
+
 func (k *kernel) submit(to blockdev.Number, b *bio) {
 	switch {
 	case to.Major == namespaceMajor:
@@ -159,6 +177,9 @@ func (d *device) submit(b *bio) {
 			d.activity.Reads++
 		} else if d.activity.Writes, d.writing = d.activity.Writes+1, d.writing-1; d.counts != nil && b.op != flush {
 			d.counts[b.region]++
+		}
+		if b.op == write || b.op == discard {
+			d.written++
 		}
 		if b.op == discard {
 			d.activity.Discards++
@@ -217,6 +238,10 @@ func (d *device) suspend() {
 func (d *device) resume(t *devmapper.Table) {
 	if d.suspending, d.Suspended, d.Parked = false, false, false; t != nil {
 		d.Interrupted = false
+		d.sectorSize = 0
+		for _, below := range append(t.Mirror.Used(), t.Backing, t.AlsoFlushes) {
+			d.sectorSize = max(d.sectorSize, d.kernel.sectorSize(below))
+		}
 		d.Table, d.FailedPaths, d.raid, d.MirrorStatus = *t, 0, raid{}, devmapper.MirrorStatus{}
 		if d.Queueing = d.paths() > 0; t.Target == devmapper.Mirror {
 			d.Equal, d.Regions, d.Events = regions, regions, int(d.Number.Minor%2)
@@ -255,7 +280,7 @@ func (d *device) mirrorRead(b *bio) {
 		return
 	}
 	d.kernel.submit(used[leg], b.clone(func(result status) {
-		if result != done && b.op == read {
+		if result != succeeded && b.op == read {
 			if d.failLeg(leg, devmapper.FailedRead); d.firstHealthy() >= 0 {
 				d.mirrorRead(b.clone(func(again status) { b.end(min(again, ioError)) }))
 				return
@@ -292,13 +317,13 @@ func (d *device) writeToAll(b *bio) {
 	left := len(d.Mirror.Used())
 	for i, leg := range d.Mirror.Used() {
 		d.kernel.submit(leg, b.clone(func(result status) {
-			if left--; result != done {
+			if left--; result != succeeded {
 				failed = append(failed, i)
 			}
 			switch {
 			case left > 0:
 			case len(failed) == 0:
-				b.end(done)
+				b.end(succeeded)
 			case b.op == discard:
 				b.end(mediumError)
 			default:

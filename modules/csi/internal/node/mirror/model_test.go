@@ -44,6 +44,8 @@ const (
 	notDrained
 	// busyHidden: no area seems to have a request in flight.
 	busyHidden
+	// lostCountsHidden: the counters of the gate seem to have every write.
+	lostCountsHidden
 )
 
 // model runs the real Mirrors between a pod, a kernel, an API server and a manager that are simulated. The test has
@@ -66,6 +68,9 @@ type model struct {
 	// apiDown fails requests. lateAnswer fails the next write, which lands at a later step.
 	apiDown, lateAnswer bool
 	late                *v1alpha1.VolumeMirror
+
+	// hadBadBlock is true once a drive has had one. Nothing else in the random schedules is damage that a comparison may report.
+	hadBadBlock bool
 
 	pod
 	violation error
@@ -91,7 +96,7 @@ func simulate(t *testing.T, replicas, minCurrent int32, s sabotage, run func(*mo
 		}}
 		for i := range replicas {
 			name := string('a' + i)
-			m.replicas[name] = &replica{name: name, cache: "0"}
+			m.replicas[name] = &replica{name: name, sectorSize: 512, cache: "0"}
 			m.object.Status.Replicas = append(m.object.Status.Replicas, v1alpha1.Replica{Name: name, UID: types.UID(name), Node: name, State: v1alpha1.ReplicaCurrent})
 		}
 		m.progressed.L = &m.mu
@@ -103,7 +108,7 @@ func simulate(t *testing.T, replicas, minCurrent int32, s sabotage, run func(*mo
 			}
 			m.pass(time.Hour)
 		}()
-		m.boot()
+		m.boot(true)
 		run(m)
 	})
 	return err
@@ -122,8 +127,8 @@ func (m *model) violate(format string, args ...any) error {
 }
 
 // boot gives the volume a new holder with an empty kernel.
-func (m *model) boot() {
-	m.object.SetHolder(&v1alpha1.MirrorHolder{NodeID: "node", ID: m.next(), Published: true}, time.Now())
+func (m *model) boot(published bool) {
+	m.object.SetHolder(&v1alpha1.MirrorHolder{NodeID: "node", ID: m.next(), Published: published}, time.Now())
 	m.manage()
 	m.start(&kernel{})
 }
@@ -132,6 +137,8 @@ func (m *model) next() string {
 	m.serial++
 	return strconv.Itoa(m.serial)
 }
+
+func (m *model) store() record.Store { return m.plugin.mirrors.node.Store }
 
 func (m *model) state() *record.State { return m.plugin.mirrors.node.volumes.stateOf(volumeHandle) }
 
@@ -203,7 +210,7 @@ func (m *model) request(op operation, region int) {
 
 func (m *model) ended(b *bio, result status) {
 	switch current := m.current(); {
-	case result != done:
+	case result != succeeded:
 		// Read-ahead and discards may always fail. Anything else only with the last replicas.
 		if b.op != readAhead && b.op != discard {
 			if m.failed++; slices.ContainsFunc(current, func(r *replica) bool { return r.errors == 0 && !r.lostCache() }) {
@@ -262,6 +269,14 @@ func (m *model) checkCurrent() {
 	}
 }
 
+// checkEqual demands that the replicas of a volume that has healed are equal.
+func (m *model) checkEqual() {
+	for _, r := range m.current() {
+		first := m.current()[0]
+		m.expect(m.doomed() || r.data == first.data, "the current replicas %s and %s have %v and %v", first.name, r.name, first.data, r.data)
+	}
+}
+
 func (m *model) mend(r *replica) {
 	r.cut, r.unnoticed, r.lagging, r.silent, r.ailment, r.bad, m.apiDown = false, false, false, false, sound, [regions]bool{}, false
 }
@@ -269,8 +284,10 @@ func (m *model) mend(r *replica) {
 // whole reports whether all replicas are current, and have only the devices that they need.
 func (m *model) whole() bool {
 	s, top := m.state(), m.plugin.top()
-	return top != nil && top.counts != nil && len(s.Members) == len(m.replicas) && len(m.current()) == len(m.replicas) &&
-		m.plugin.kernel.named(gate.MirrorName(s)) != nil && len(m.plugin.kernel.live()) == 2+len(m.replicas)
+	if top == nil || !top.hadCounters || m.plugin.kernel.named(gate.MirrorName(s)) == nil {
+		return false
+	}
+	return len(s.Members) == len(m.replicas) && len(m.current()) == len(m.replicas) && len(m.plugin.kernel.live()) == 2+len(m.replicas)
 }
 
 // doomed reports whether the last replicas have lost their power, which ends the pod's I/O.
@@ -282,6 +299,10 @@ func (m *model) doomed() bool {
 func (m *model) heal() {
 	for _, r := range m.replicas {
 		m.mend(r)
+	}
+	if !m.plugin.published {
+		m.plugin.kill()
+		m.takeOver()
 	}
 	m.until("it heals", func() bool { return m.whole() && m.idle() || m.doomed() })
 }

@@ -47,11 +47,11 @@ func (p *process) Update(_ context.Context, o *v1alpha1.VolumeMirror) error {
 		case p.sabotage == staleNotRecorded && p.object.Status.Open && len(o.Status.In(v1alpha1.ReplicaCurrent)) < len(p.current()):
 			return nil
 		}
-		return p.store(o)
+		return p.write(o)
 	})
 }
 
-func (m *model) store(o *v1alpha1.VolumeMirror) error {
+func (m *model) write(o *v1alpha1.VolumeMirror) error {
 	if o.ResourceVersion != m.object.ResourceVersion {
 		return apierrors.NewConflict(schema.GroupResource{}, o.Name, errIO)
 	}
@@ -103,6 +103,9 @@ func (p *process) Count(_ context.Context, leg record.Leg, request v1alpha1.Chec
 func (p *process) Held() map[handle.Handle]*v1alpha1.VolumeMirror {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if p.object.Status.Holder.ID != p.holder { // each holder stands for another node
+		return map[handle.Handle]*v1alpha1.VolumeMirror{}
+	}
 	return map[handle.Handle]*v1alpha1.VolumeMirror{volumeHandle: p.object.DeepCopy()}
 }
 
@@ -115,12 +118,14 @@ func (m *model) manage() {
 			r.AttachmentID, r.Granted = m.next(), true
 			stored.admitted, stored.admittedWith = r.AttachmentID, stored.cache
 		}
-		if r.State == v1alpha1.ReplicaStale && r.Granted && !m.replicas[r.Name].cut && o.Status.Open && !o.Status.NeedsRestart && len(o.Status.In(v1alpha1.ReplicaSyncing)) == 0 {
+		rebuildable := r.State == v1alpha1.ReplicaStale && r.Granted && !m.replicas[r.Name].cut
+		opened := !o.Status.Holder.Published || o.Status.Open && !o.Status.NeedsRestart
+		if rebuildable && opened && len(o.Status.In(v1alpha1.ReplicaSyncing)) == 0 {
 			r.Set(v1alpha1.ReplicaSyncing, "", time.Now())
 		}
 	}
 	if !reflect.DeepEqual(o.Status.Replicas, m.object.Status.Replicas) {
-		_ = m.store(o)
+		_ = m.write(o)
 	}
 }
 

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
@@ -53,24 +55,7 @@ func (op opening) forPods(ctx context.Context) error {
 	if err := retryChanges(func() error { return op.run(ctx) }); err != nil {
 		return err
 	}
-	if err := op.v.converge(ctx); err != nil {
-		return err
-	}
-	return op.countForIntact()
-}
-
-// countForIntact is called before anything is written to a new gate. Its counters then show all that the intact replicas lack.
-func (op opening) countForIntact() error {
-	if s := op.v.file.Load(); len(s.Intact) == 0 || op.v.node.devices.Counters(s).Area == 0 {
-		return nil
-	}
-	return op.v.file.Change(func(s *record.State) {
-		s.Absent = map[string]record.Absence{}
-		for _, uid := range s.Intact {
-			s.Absent[uid] = record.Absence{Flushed: true}
-		}
-		s.Intact = nil
-	})
+	return op.v.converge(ctx)
 }
 
 // run connects the Current replicas, records which of them get the writes, and only then makes those the members.
@@ -80,19 +65,15 @@ func (op opening) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var intact []string
+	var intact map[string]record.Absence
 	if op.front == "" {
 		intact = policy.IntactBeside(o, reached)
 	} else if err := op.fitFront(ctx, reached[0], o.Status.Size); err != nil {
 		return err
 	}
-	members := reached
-	if o.Status.Holder.Published {
-		members = policy.FirstMembers(o, reached)
-		policy.MarkOpen(&o.Status, members, reached, time.Now())
-		if err := v.node.Objects.Update(ctx, o); err != nil {
-			return err
-		}
+	members, err := op.recordMembers(ctx, o, reached)
+	if err != nil {
+		return err
 	}
 	return v.file.Change(func(s *record.State) {
 		s.Unused = slices.DeleteFunc(s.Unused, func(leg record.Leg) bool { return record.Has(members, leg.Name) })
@@ -101,14 +82,46 @@ func (op opening) run(ctx context.Context) error {
 		s.Size = o.Status.Size
 		s.Front = op.front
 		s.Complete = policy.Complete(o, members)
-		s.Intact = intact
+		s.SectorSize = int(v1alpha1.SectorSizeOf(o))
+		s.Absent = intact
+		s.Uncounted = new(int64(0)) // a new gate counts from its first write on
 	})
+}
+
+// recordMembers chooses the members, and records that the other replicas are Stale. A volume that is only read keeps its
+// replicas as they are.
+func (op opening) recordMembers(ctx context.Context, o *v1alpha1.VolumeMirror, reached []record.Leg) ([]record.Leg, error) {
+	recovers := policy.MustRecover(o)
+	if !o.Status.Holder.Published && !recovers {
+		return reached, nil
+	}
+	members := policy.FirstMembers(o, reached)
+	policy.MarkOpen(&o.Status, members, reached, time.Now())
+	if recovers {
+		if err := op.flush(ctx, members[0]); err != nil {
+			return nil, err
+		}
+		policy.MarkRecovered(&o.Status)
+	}
+	return members, op.v.node.Objects.Update(ctx, o)
+}
+
+// flush makes the writes durable that a replica has got from the last holder.
+func (op opening) flush(ctx context.Context, leg record.Leg) error {
+	n := op.v.node
+	ctx, cancel := context.WithTimeout(ctx, n.Timeout)
+	defer cancel()
+	link, err := legs.Require(n.Links, leg)
+	if err := cmp.Or(err, link.Away); err != nil {
+		return err
+	}
+	return disk.Use(ctx, n.Disks, link.Disk, disk.Disk.Sync)
 }
 
 // connect returns the object as it is after the replicas were connected, and the legs that are up and still Current in it.
 func (op opening) connect(ctx context.Context) (*v1alpha1.VolumeMirror, []record.Leg, error) {
 	v := op.v
-	if err := op.saveLegs(ctx); err != nil {
+	if err := op.reset(ctx); err != nil {
 		return nil, nil, err
 	}
 	reached, err := legs.Connect(ctx, v.node.Links, v.file.Load().Unused, v.node.Timeout)
@@ -122,15 +135,16 @@ func (op opening) connect(ctx context.Context) (*v1alpha1.VolumeMirror, []record
 	if err != nil {
 		return nil, nil, err
 	}
-	reached = slices.DeleteFunc(reached, func(leg record.Leg) bool { return !policy.Is(o, leg, v1alpha1.ReplicaCurrent) })
+	reached = slices.DeleteFunc(reached, func(leg record.Leg) bool { return !policy.IsAttachedAs(o, leg, v1alpha1.ReplicaCurrent) })
 	if len(reached) == 0 {
 		return nil, nil, fmt.Errorf("%w: the current replicas have just changed", ErrAway)
 	}
 	return o, policy.NearestFirst(reached, v.node.NodeID), nil
 }
 
-// saveLegs saves a state whose unused legs are those to connect. So they are disconnected even if the plugin is killed.
-func (op opening) saveLegs(ctx context.Context) error {
+// reset takes down what an earlier state has left, and saves a state whose unused legs are those to connect. So they are
+// disconnected even if the plugin is killed.
+func (op opening) reset(ctx context.Context) error {
 	v := op.v
 	o, err := v.get(ctx, op.holder)
 	if err != nil {
@@ -158,7 +172,7 @@ func (op opening) saveLegs(ctx context.Context) error {
 
 // isUnfinishedOpening reports whether a state, which may be nil, is from an earlier attempt whose connections can all be kept.
 func isUnfinishedOpening(s *record.State, o *v1alpha1.VolumeMirror) bool {
-	unwanted := func(leg record.Leg) bool { return !policy.Is(o, leg, v1alpha1.ReplicaCurrent) }
+	unwanted := func(leg record.Leg) bool { return !policy.IsAttachedAs(o, leg, v1alpha1.ReplicaCurrent) }
 	return s != nil && s.Generation == 0 && !slices.ContainsFunc(s.Unused, unwanted)
 }
 

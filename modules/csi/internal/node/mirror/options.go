@@ -74,7 +74,7 @@ type Options struct {
 	Timeout time.Duration
 	// Rate is how many bytes of volumes all rebuilds and verifications may get through in a second. 0 means any.
 	Rate int64
-	// Changed is called when a job has ended, so that Repair has work.
+	// Changed is called when a job has ended or has progress to record, so that Repair has work.
 	Changed func()
 	Log     logr.Logger
 	// Tracer makes spans of failovers and rebuilds. nil makes none.

@@ -36,29 +36,33 @@ type process struct {
 	kernel  *kernel
 	mirrors *Mirrors
 	holder  string
-	cancel  context.CancelFunc
-	killed  bool
+	// published is true if the process has the volume for a pod.
+	published bool
+	cancel    context.CancelFunc
+	killed    bool
 	// calls are the changes of queues that have not ended.
 	calls detach.Group
 }
 
 // start runs a plugin with a copy of the last one's file, which that one can so no longer change.
 func (m *model) start(k *kernel) {
-	p, dir := &process{model: m, kernel: k, holder: m.object.Status.Holder.ID}, m.t.TempDir()
+	p := &process{model: m, kernel: k, holder: m.object.Status.Holder.ID, published: m.object.Status.Holder.Published}
+	store := record.Store{Dir: m.t.TempDir(), Fallback: m.t.TempDir()}
 	if m.plugin != nil {
-		m.must(os.CopyFS(dir, os.DirFS(m.plugin.mirrors.node.Store.Dir)))
+		m.must(os.CopyFS(store.Dir, os.DirFS(m.store().Dir)))
+		m.must(os.CopyFS(store.Fallback, os.DirFS(m.store().Fallback)))
 	}
 	var err error
-	p.mirrors, err = New(Options{NodeID: "node", Store: record.Store{Dir: dir}, Objects: p, Links: links{p}, Mapper: p, Disks: p, Timeout: 3 * time.Second, Tracer: m.tracer})
+	p.mirrors, err = New(Options{NodeID: "node", Store: store, Objects: p, Links: links{p}, Mapper: p, Disks: p, Timeout: 3 * time.Second, Tracer: m.tracer})
 	m.must(err)
 	ctx, cancel := context.WithCancel(m.t.Context())
 	m.plugin, m.processes, p.cancel = p, append(m.processes, p), cancel
 	go func() {
 		for p.effect("", func() error { return nil }) == nil {
 			// Failures are what the model is about, so only the data counts.
-			if view, _ := p.mirrors.Observe(volumeHandle); view.Top.Name == "" && !view.Ended {
+			if view, _ := p.mirrors.Observe(volumeHandle); view.Gate.Name == "" && !view.Ended && p.published {
 				_ = p.mirrors.Up(ctx, volumeHandle, p.holder, initiator.Params{})
-			} else if view.Away != nil {
+			} else if view.Away != nil && p.published {
 				_, _ = p.mirrors.FailOver(ctx, volumeHandle)
 			} else {
 				_, _ = p.mirrors.Repair(ctx, volumeHandle)
@@ -174,6 +178,9 @@ func (p *process) load(ctx context.Context, name string, t devmapper.Table) erro
 		case d.paths() > 0 && (t.Target == devmapper.Linear || t.Target == devmapper.Mirror):
 			return p.violate("%s cannot become %s", name, t.Target)
 		}
+		if t.Target == devmapper.Gate && p.kernel.sectorSize(t.Backing) < d.sectorSize {
+			return p.violate("the sectors of %s become smaller than %d bytes", name, d.sectorSize)
+		}
 		d.suspend()
 		if err := p.await(ctx, func() bool { return d.activity.InFlight == 0 }); err != nil {
 			d.Interrupted = true
@@ -283,31 +290,42 @@ func (p *process) WritesInFlight(n blockdev.Number) (writes int64, err error) {
 	return writes, err
 }
 
-func (p *process) counters(d devmapper.Device, use func([]uint64)) error {
+func (p *process) counters(d devmapper.Device, use func(*device)) error {
 	return p.look(func() error {
-		counts := p.kernel.named(d.Name).counts
-		if counts == nil {
+		counting := p.kernel.named(d.Name)
+		if counting.counts == nil {
 			return devmapper.ErrNotCounted
 		}
-		use(counts)
+		use(counting)
 		return nil
 	})
 }
 
+// Writes counts each request as one byte in Uncounted.
 func (p *process) Writes(d devmapper.Device) (w devmapper.Writes, err error) {
-	err = p.counters(d, func(counts []uint64) {
-		w = devmapper.Writes{Area: record.ChunkSize, Counts: slices.Clone(counts)}
-		for region, requests := range p.kernel.named(d.Name).busy {
+	err = p.counters(d, func(d *device) {
+		w = devmapper.Writes{Area: record.ChunkSize, Counts: slices.Clone(d.counts), Uncounted: d.written}
+		for region, requests := range d.busy {
+			w.Uncounted -= int64(d.counts[region])
 			if requests > 0 && p.sabotage != busyHidden {
 				w.Busy = append(w.Busy, region)
 			}
+		}
+		if p.sabotage == lostCountsHidden {
+			w.Uncounted = 0
 		}
 	})
 	return w, err
 }
 
-func (p *process) ClearWrites(d devmapper.Device) error {
-	return p.counters(d, func(counts []uint64) { clear(counts) })
+func (p *process) ClearWrites(d devmapper.Device) (uncounted int64, err error) {
+	err = p.counters(d, func(d *device) {
+		clear(d.counts)
+		if p.sabotage != lostCountsHidden {
+			uncounted = d.written
+		}
+	})
+	return uncounted, err
 }
 
 func (p *process) CountWrites(d devmapper.Device) error {
@@ -315,7 +333,7 @@ func (p *process) CountWrites(d devmapper.Device) error {
 		return nil
 	}
 	return p.change("count", d.Name, func(d *device) error {
-		d.counts = make([]uint64, regions)
+		d.counts, d.hadCounters = make([]uint64, regions), true
 		return nil
 	})
 }
@@ -332,7 +350,7 @@ func (p *process) transfer(ctx context.Context, to blockdev.Number, b *bio) erro
 		}
 		*writes++
 		p.kernel.submit(to, b.clone(func(s status) { result, *writes = &s, *writes-1 }))
-		if err := p.await(ctx, func() bool { return result != nil }); err != nil || *result == done {
+		if err := p.await(ctx, func() bool { return result != nil }); err != nil || *result == succeeded {
 			return err
 		}
 		return unix.EIO
@@ -382,4 +400,17 @@ func (d openDisk) Lock() error {
 func (d openDisk) Discard(offset, _ int64) error { return d.do(discard, offset, new(uint64)) }
 func (d openDisk) Sync() error                   { return d.do(flush, 0, nil) }
 func (openDisk) Close() error                    { return nil }
-func (openDisk) SectorSize() (int, error)        { return disk.BlockSize, nil }
+
+func (d openDisk) SectorSize() (int, error) { return d.process.SectorSize(d.number) }
+
+func (p *process) SectorSize(n blockdev.Number) (size int, err error) {
+	err = p.look(func() error {
+		size = p.kernel.sectorSize(n)
+		return nil
+	})
+	return size, err
+}
+
+func (*process) WithScratch(sectorSize int, use func(blockdev.Number) error) error {
+	return use(blockdev.Number{Major: scratchMajor, Minor: uint32(sectorSize)})
+}

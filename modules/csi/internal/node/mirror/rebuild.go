@@ -25,7 +25,7 @@ import (
 //  4. A job copies what differs, and flushes the replica (copy).
 //  5. The object records the replica as Current (promote). The next reconcile makes it a member.
 //
-// failover.go ends a rebuild that cannot go on.
+// members.go ends a rebuild that cannot go on.
 
 // unreadablePause is how long a rebuild waits before it tries unreadable blocks again. A pod may have written them.
 const unreadablePause = time.Minute
@@ -33,24 +33,24 @@ const unreadablePause = time.Minute
 // rebuild has the steps of a volume's rebuild. Its state is record.Joining, and the volume's job.
 type rebuild struct{ v *volume }
 
-func (b rebuild) begin(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1.Replica) error {
+func (b rebuild) begin(ctx context.Context, o *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (outcome, error) {
 	v := b.v
 	if err := v.jobs.stop(ctx); err != nil {
-		return err
+		return done, err
 	}
 	leg, err := v.node.Objects.Leg(ctx, o, r)
 	if err != nil {
-		return err
+		return done, err
 	}
 	if err := v.file.Change(func(s *record.State) { policy.BeginJoin(s, leg, r, o.Status.Checkpoint) }); err != nil {
-		return err
+		return done, err
 	}
 	v.log.Info("rebuilding a replica", "replica", leg.Name)
 	return b.advance(ctx, o)
 }
 
 // advance takes the next step, if the job of the last one has ended.
-func (b rebuild) advance(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+func (b rebuild) advance(ctx context.Context, o *v1alpha1.VolumeMirror) (outcome, error) {
 	v := b.v
 	s, j := v.file.Load(), v.jobs.current()
 	v.spans.Rebuild(o, s.Joining)
@@ -60,9 +60,9 @@ func (b rebuild) advance(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	case j == nil:
 		v.jobs.start(ctx, "connect "+s.Joining.AttachmentID, func(ctx context.Context, j *job) error { return b.connect(ctx, j, s) })
 	case j.succeeded():
-		return b.markConnected(ctx, o)
+		return again, b.markConnected(ctx, o)
 	}
-	return nil
+	return done, nil
 }
 
 // connect is a job.
@@ -91,21 +91,34 @@ func (b rebuild) connect(ctx context.Context, j *job, s *record.State) error {
 
 // checkFit returns why the joining replica cannot become a leg, or nil.
 func (b rebuild) checkFit(s *record.State, disks jobDisks) error {
-	ofVolume, err := resync.LargestSectorSize(disks.sources)
-	if err != nil {
+	if err := b.checkSectorSize(s, disks); err != nil {
 		return err
-	}
-	ofReplica, err := disks.target.SectorSize()
-	if err != nil {
-		return err
-	}
-	if ofReplica > ofVolume {
-		return fmt.Errorf("its blocks have %d bytes, and those of the volume %d", ofReplica, ofVolume)
 	}
 	if s.PodsWait() {
 		return nil // slow writes are better than none
 	}
 	return b.v.pace.TryJoining(s, disks.sources[0].Disk, disks.target, func() devmapper.Writes { return b.v.node.devices.Counters(s) })
+}
+
+// checkSectorSize refuses a replica that would give the volume larger sectors. It takes back a replica whose absence as a
+// member is known: the pods have begun with its sectors, even if version 0.2.0 has made them smaller when it gave that member up.
+func (b rebuild) checkSectorSize(s *record.State, disks jobDisks) error {
+	if policy.IsAbsentMember(s) {
+		return nil
+	}
+	ofMembers, err := resync.LargestSectorSize(disks.sources)
+	if err != nil {
+		return err
+	}
+	ofGate, err := b.v.node.devices.SectorSize(s)
+	if err != nil {
+		return err
+	}
+	ofReplica, err := disks.target.SectorSize()
+	if ofVolume := max(ofMembers, ofGate); err == nil && ofReplica > ofVolume {
+		return fmt.Errorf("its sectors have %d bytes, and those of the volume on this node %d", ofReplica, ofVolume)
+	}
+	return err
 }
 
 func (b rebuild) markConnected(ctx context.Context, o *v1alpha1.VolumeMirror) error {
@@ -118,41 +131,41 @@ func (b rebuild) markConnected(ctx context.Context, o *v1alpha1.VolumeMirror) er
 		}
 	}
 	v.jobs.forget()
-	if err := v.file.Change(func(s *record.State) { s.Joining.Connected = true }); err != nil {
-		return err
-	}
-	return legs.ErrChanged // the next attempt puts the leg into a dm-mirror
+	return v.file.Change(func(s *record.State) { s.Joining.Connected = true })
 }
 
 // advanceCopy starts the copy, saves its progress, and promotes the replica when it lacks nothing. j may be nil.
-func (b rebuild) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, j *job) error {
+func (b rebuild) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, j *job) (outcome, error) {
 	v := b.v
 	finished := j.succeeded() // this is read first, so that the progress below is the job's last
 	if j != nil && j.copied.Load() != nil {
 		if err := v.file.Change(func(s *record.State) { s.Joining.Progress = *j.copied.Load() }); err != nil {
-			return err
+			return done, err
 		}
 	}
 	s := v.file.Load()
 	unreadable := policy.UnreadableData(s)
 	if finished && unreadable == nil {
-		return b.promote(ctx, o, s)
+		if !v.pace.KeepsUp(s) {
+			return done, nil
+		}
+		return again, b.promote(ctx, o, s)
 	}
-	var givenUp []v1alpha1.ByteRange
+	var waived []v1alpha1.ByteRange
 	if unreadable != nil && unreadable.ID == o.Spec.SkipUnreadable {
-		givenUp = s.Joining.Progress.Unreadable
+		waived = s.Joining.Progress.Unreadable
 	}
-	triesAgain := finished && (givenUp != nil || time.Since(j.end) > unreadablePause)
+	triesAgain := finished && (waived != nil || time.Since(j.end) > unreadablePause)
 	if j == nil || triesAgain {
 		sources := policy.Sources(s.Members, o.Status.Verification)
-		v.jobs.start(ctx, "copy", func(ctx context.Context, j *job) error { return b.copy(ctx, j, s, sources, givenUp) })
-		return nil
+		v.jobs.start(ctx, "copy", func(ctx context.Context, j *job) error { return b.copy(ctx, j, s, sources, waived) })
+		return done, nil
 	}
-	return b.reportProgress(ctx, o, j, unreadable)
+	return done, b.reportProgress(ctx, o, j, unreadable)
 }
 
 // copy is a job.
-func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []record.Leg, givenUp []v1alpha1.ByteRange) error {
+func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []record.Leg, waived []v1alpha1.ByteRange) error {
 	v := b.v
 	disks, err := v.node.openDisks(j, sources, &s.Joining.Leg)
 	if err != nil {
@@ -163,11 +176,10 @@ func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []re
 	if err != nil {
 		return err
 	}
-	gateDevice, err := v.node.devices.Device(s.GateName())
 	task := resync.Copy{
 		Size: s.Size, Sources: disks.sources, Target: disks.target,
-		Evidence: policy.EvidenceOf(s, counters, err != nil || gateDevice.Name != ""), Holes: b.holes(s, sources),
-		Retry: s.Joining.Progress.Unreadable, GivenUp: givenUp, Urgent: s.PodsWait(), Counters: counters,
+		Evidence: policy.EvidenceOf(s, counters), Holes: b.holes(s, sources),
+		Retry: s.Joining.Progress.Unreadable, Waived: waived, Urgent: s.PodsWait(), Counters: counters,
 		Meter: &j.meter, Save: func(p record.Progress) { j.copied.Store(&p) },
 	}
 	if s.Joined() {
@@ -180,12 +192,11 @@ func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []re
 //
 // With too few members the gate cannot be drained. Its writes then wait for a leg that was given up, and go to all legs
 // later, except those that this leg had already taken.
-func (b rebuild) awaitEarlierWrites(ctx context.Context, s *record.State) (_ devmapper.Writes, err error) {
+func (b rebuild) awaitEarlierWrites(ctx context.Context, s *record.State) (devmapper.Writes, error) {
 	if s.Joined() {
-		err = b.v.gate.Drain(ctx, s)
-	} else {
-		err = b.v.gate.AwaitWritesOfMembers(ctx, s)
+		return b.v.gate.Drain(ctx, s)
 	}
+	err := b.v.gate.AwaitWritesOfMembers(ctx, s)
 	return b.v.node.devices.Counters(s), err
 }
 
@@ -220,15 +231,12 @@ func (b rebuild) reportProgress(ctx context.Context, o *v1alpha1.VolumeMirror, j
 
 func (b rebuild) promote(ctx context.Context, o *v1alpha1.VolumeMirror, s *record.State) error {
 	v := b.v
-	if !v.pace.KeepsUp(s) {
-		return nil
-	}
 	v.pace.Acquit(s.Joining.Leg)
-	o.Status.Replica(s.Joining.Name).Set(v1alpha1.ReplicaCurrent, "", time.Now())
+	policy.MarkRebuilt(o, s.Joining.Leg, time.Now())
 	if err := v.node.Objects.Update(ctx, o); err != nil {
 		return err
 	}
 	v.spans.EndRebuild(nil)
 	v.log.Info("a replica is current again", "replica", s.Joining.Name)
-	return legs.ErrChanged // the next attempt makes the replica a member
+	return nil
 }

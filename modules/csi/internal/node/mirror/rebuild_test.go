@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
@@ -115,7 +114,7 @@ func TestUnreadableDataWaitsForTheAdministratorOrAWrite(t *testing.T) {
 			m.start(m.plugin.kernel)
 			m.pass(unreadablePause / 2)
 			got := cmp.Or(m.object.Status.Replica("b").Unreadable, &v1alpha1.UnreadableData{})
-			m.expect(slices.Equal(got.Ranges, []v1alpha1.ByteRange{{Offset: record.ChunkSize, Length: disk.BlockSize}}) && b.data[1] == old && b.data[2] == a.data[2],
+			m.expect(slices.Equal(got.Ranges, []v1alpha1.ByteRange{{Offset: record.ChunkSize, Length: 512}}) && b.data[1] == old && b.data[2] == a.data[2],
 				"it reports %+v, and has %v", got, b.data)
 			if skips {
 				m.object.Spec.SkipUnreadable, m.object.ResourceVersion, m.unknown[1] = got.ID, m.next(), true

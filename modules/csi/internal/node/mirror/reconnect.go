@@ -13,17 +13,24 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// repairLinks connects members again. It sets the field Lost of those that may never be used again.
+// repairLinks connects members again.
 func (v *volume) repairLinks(ctx context.Context, members []policy.Member) error {
+	_, err := v.reconnect(ctx, members)
+	return err
+}
+
+// reconnect connects members again, and returns them with the field Lost set for those that may never be used again.
+func (v *volume) reconnect(ctx context.Context, members []policy.Member) ([]policy.Member, error) {
 	ctx, cancel := context.WithTimeout(ctx, v.node.Timeout)
 	defer cancel()
 	s := v.file.Load()
 	options := legs.Options{Scanned: v.jobs.current() != nil || s.Joining != nil, Alone: len(s.Legs()) == 1, MayPark: v.mayPark(members)}
-	err := async.ForEach(members, func(m *policy.Member) (err error) {
+	repaired := slices.Clone(members)
+	err := async.ForEach(repaired, func(m *policy.Member) (err error) {
 		m.Lost, err = v.node.Links.Repair(ctx, &m.Leg, options)
 		return err
 	})
-	return errors.Join(err, v.saveLegs(members))
+	return repaired, errors.Join(err, v.saveLegs(repaired))
 }
 
 // mayPark is false while a dm-mirror is troubled, because its repair must see the I/O that waits in the members' queues.
@@ -49,16 +56,19 @@ func (v *volume) saveLegs(repaired []policy.Member) error {
 	return v.file.Save(s)
 }
 
-// revive is for a volume none of whose members works. It finds the members that will never serve a request that waits,
-// and tries to connect the others. If such a member is the only one, the pod gets its error.
-func (r *reconcile) revive(ctx context.Context) (err error) {
+// revive is for a volume none of whose members works. It tries to connect them, and returns them with what it has learnt,
+// also beside an error. If the only member will never serve a request that waits, the pod gets that member's error.
+func (r *reconcile) revive(ctx context.Context) ([]policy.Member, error) {
 	probing, cancel := context.WithTimeout(ctx, r.v.node.Timeout)
 	defer cancel()
-	for i, m := range r.members {
-		r.members[i].FailsPersistently = m.Refuses && r.v.node.Links.Probe(probing, m.Leg) == nil
+	members := slices.Clone(r.members)
+	for i, m := range members {
+		members[i].FailsPersistently = m.Refuses && r.v.node.Links.Probe(probing, m.Leg) == nil
 	}
-	if len(r.members) == 1 && r.members[0].FailsPersistently {
-		err = r.v.gate.FailWaiting(r.devices.Gate(r.state), r.members[0].Queue)
+	var failing error
+	if len(members) == 1 && members[0].FailsPersistently {
+		failing = r.v.gate.FailWaiting(r.devices.Gate(r.state), members[0].Queue)
 	}
-	return errors.Join(err, r.v.repairLinks(ctx, r.members))
+	members, err := r.v.reconnect(ctx, members)
+	return members, errors.Join(failing, err)
 }

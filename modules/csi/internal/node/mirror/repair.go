@@ -11,7 +11,6 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
@@ -40,34 +39,63 @@ type unusableError string
 
 func (e unusableError) Error() string { return string(e) }
 
-// repair reconciles the volume, and takes it down if it is unusable. That is a failure only for a volume of pods.
+// outcome is how a reconcile has ended without an error.
+type outcome int
+
+const (
+	// done means that nothing more can be done now.
+	done outcome = iota
+	// again means that a step was saved or recorded, and that the next reconcile can take the next one at once.
+	again
+)
+
+// repair reconciles the volume until nothing more can be done now. It takes the volume down if that is unusable, which
+// is a failure only for a volume of pods.
 func (v *volume) repair(ctx context.Context, scope gate.Scope) (failure string, err error) {
-	err = retryChanges(func() error {
-		failure = ""
-		err := v.reconcile(ctx, scope)
-		reason, unusable := errors.AsType[unusableError](err)
-		if !unusable {
+	const maxSteps = 8
+	next := again
+	for step := 0; step < maxSteps && next == again && err == nil; step++ {
+		err = retryChanges(func() (err error) {
+			next, err = v.reconcile(ctx, scope)
+			if reason, unusable := errors.AsType[unusableError](err); unusable {
+				failure, err = v.giveUp(ctx, string(reason))
+			}
 			return err
-		}
-		v.log.Info("disconnecting a replicated volume", "reason", string(reason))
-		if v.file.Load().Published {
-			failure = string(reason)
-		}
-		return v.down(ctx)
-	})
-	v.atRest.Store(err == nil && v.matches != "")
+		})
+	}
+	v.idle.Store(err == nil && v.idleVersion != "")
 	return failure, err
 }
 
-func (v *volume) reconcile(ctx context.Context, scope gate.Scope) error {
+func (v *volume) giveUp(ctx context.Context, reason string) (failure string, _ error) {
+	v.log.Info("disconnecting a replicated volume", "reason", reason)
+	if v.file.Load().Published {
+		failure = reason
+	}
+	return failure, v.down(ctx)
+}
+
+func (v *volume) reconcile(ctx context.Context, scope gate.Scope) (outcome, error) {
 	r := &reconcile{v: v, scope: scope, state: v.file.Load(), watched: v.node.Objects.Watched(v.handle)}
-	r.watchedMatches = r.watched != nil && r.watched.ResourceVersion == v.matches
-	v.matches = ""
+	r.watchedIsIdle = r.watched != nil && r.watched.ResourceVersion == v.idleVersion
+	v.idleVersion = ""
 	if !r.state.Open() {
 		return r.whileClosed(ctx)
 	}
-	if err := r.observe(); err != nil {
-		return err
+	if v.mayBeSuspended {
+		if err := v.gate.EndLeftoverDrain(r.state); err != nil {
+			return done, err
+		}
+		v.mayBeSuspended = false
+	}
+	var err error
+	r.members, r.devices, err = v.observe(r.state)
+	if err != nil {
+		return done, err
+	}
+	// This comes before any request to the API server, because a dm-mirror that has diverged must be stopped at once.
+	if err := v.gate.Set(r.state, r.devices); err != nil {
+		return done, err
 	}
 	return r.whileOpen(ctx)
 }
@@ -77,88 +105,72 @@ type reconcile struct {
 	v     *volume
 	scope gate.Scope
 	state *record.State
-	// watched is the object as the watch has it, or nil. watchedMatches is true if the last reconcile has left nothing
+	// watched is the object as the watch has it, or nil. watchedIsIdle is true if the last reconcile has left nothing
 	// to do for that version.
-	watched        *v1alpha1.VolumeMirror
-	watchedMatches bool
-	devices        gate.Devices
-	members        []policy.Member
+	watched       *v1alpha1.VolumeMirror
+	watchedIsIdle bool
+	devices       gate.Devices
+	members       []policy.Member
 }
 
 // whileClosed opens a volume that this node holds for a rebuild or a verification, and removes what is left of any other.
-func (r *reconcile) whileClosed(ctx context.Context) error {
-	if r.watched != nil && !r.watched.Status.Holder.Published {
-		if !policy.MayOpenForJob(r.watched) {
-			return nil
-		}
-		if err := (opening{v: r.v, holder: r.watched.Status.Holder.ID}).run(ctx); err != nil {
-			return err
-		}
-		return legs.ErrChanged // the next attempt finds the volume open
+func (r *reconcile) whileClosed(ctx context.Context) (outcome, error) {
+	heldForJob := r.watched != nil && !r.watched.Status.Holder.Published
+	switch {
+	case heldForJob && policy.MayOpenForJob(r.watched):
+		return again, opening{v: r.v, holder: r.watched.Status.Holder.ID}.run(ctx)
+	case heldForJob, r.state == nil:
+		return done, nil
+	case r.state.Published && policy.HeldBy(r.watched, r.v.node.NodeID, r.state.Holder):
+		return done, nil // kubelet calls Up again
 	}
-	if r.state == nil {
-		return nil
-	}
-	if r.state.Published && policy.HeldBy(r.watched, r.v.node.NodeID, r.state.Holder) {
-		return nil // kubelet calls Up again
-	}
-	return r.v.down(ctx)
+	return done, r.v.down(ctx)
 }
 
-// observe also sets the gate. That needs no API server, and must not wait for one if a dm-mirror has diverged.
-func (r *reconcile) observe() (err error) {
-	v := r.v
-	if v.mayBeSuspended {
-		if err := v.gate.EndLeftoverDrain(r.state); err != nil {
-			return err
-		}
-		v.mayBeSuspended = false
-	}
-	r.members, r.devices, err = v.observe(r.state)
-	if err != nil {
-		return err
-	}
-	return v.gate.Set(r.state, r.devices)
-}
-
-func (r *reconcile) whileOpen(ctx context.Context) error {
+func (r *reconcile) whileOpen(ctx context.Context) (outcome, error) {
 	v := r.v
 	switch {
 	case len(r.devices) == 0 && !slices.ContainsFunc(r.members, policy.Member.HasQueue):
-		return v.down(ctx) // the node was rebooted
+		return done, v.down(ctx) // the node was rebooted
 	case r.gateHasEnded():
-		return unusableError("it was disconnected")
-	case r.watchedMatches && r.allWell():
-		v.matches = r.watched.ResourceVersion
+		return done, unusableError("it was disconnected")
+	case r.watchedIsIdle && r.allWell():
+		v.idleVersion = r.watched.ResourceVersion
 		v.checkpoints.renewIfDue(ctx, r.watched, r.devices.Gate(r.state))
-		return errors.Join(v.layout.ParkDropped(ctx), v.repairLinks(ctx, r.members))
+		return done, errors.Join(v.layout.ParkDropped(ctx), v.repairLinks(ctx, r.members))
 	}
 
 	o, err := r.latest(ctx)
 	if err != nil {
 		// Without the API server, what was recorded before can still be finished, and a leg may come back.
-		return errors.Join(err, r.converge(ctx), v.repairLinks(ctx, r.members))
+		return done, errors.Join(err, r.converge(ctx), v.repairLinks(ctx, r.members))
 	}
 	if !policy.HeldBy(o, v.node.NodeID, r.state.Holder) {
-		return unusableError("its attachment has ended")
+		return done, unusableError("its attachment has ended")
 	}
 
 	noneWorks := !slices.ContainsFunc(r.members, r.works)
 	if noneWorks {
-		if err := r.revive(ctx); err != nil {
+		r.members, err = r.revive(ctx)
+		if err != nil {
 			v.log.Error(err, "no replica can be reached")
 		}
 	}
-	err = r.chooseMembers(ctx, o)
+	err = r.changeMembers(ctx, o)
 	switch {
 	case errors.Is(err, ErrAway):
-		return errors.Join(err, v.repairLinks(ctx, r.members), r.converge(ctx))
+		return done, errors.Join(err, v.repairLinks(ctx, r.members), r.converge(ctx))
 	case err != nil:
-		return errors.Join(err, v.gate.Adjust(r.state)) // the gate may have been closed for a replica that could not leave
+		return done, errors.Join(err, v.gate.Adjust(r.state)) // the gate may have been closed for a replica that could not leave
 	case noneWorks:
-		return r.whileUnchanged(ctx, r.converge)
+		return done, r.whileUnchanged(ctx, r.converge)
 	}
-	return r.whileUnchanged(ctx, func(ctx context.Context) error { return r.carryOut(ctx, o) })
+	var next outcome
+	err = r.whileUnchanged(ctx, func(ctx context.Context) (err error) {
+		next, err = r.carryOut(ctx, o)
+		return err
+	})
+	return next, err
 }
 
 func (r *reconcile) gateHasEnded() bool {
@@ -180,7 +192,7 @@ func (r *reconcile) works(m policy.Member) bool {
 // latest returns the object. It spares a failover the read of an object that the devices match: all members are Current
 // in that object, so none is given up without a write, and the write fails if the object has changed.
 func (r *reconcile) latest(ctx context.Context) (*v1alpha1.VolumeMirror, error) {
-	if r.scope == gate.FailoverOnly && r.watchedMatches {
+	if r.scope == gate.FailoverOnly && r.watchedIsIdle {
 		return r.watched.DeepCopy(), nil
 	}
 	return r.v.node.Objects.Get(ctx, r.v.handle)
@@ -192,12 +204,12 @@ func (r *reconcile) converge(ctx context.Context) error {
 }
 
 // carryOut gives the chosen members their devices, and then does what the object asks for.
-func (r *reconcile) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+func (r *reconcile) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror) (outcome, error) {
 	v := r.v
 	postponed, err := v.layout.Converge(ctx, r.scope)
 	stuck := errors.Is(err, gate.ErrStuck)
-	if postponed || err != nil && !stuck {
-		return err
+	if postponed || (err != nil && !stuck) {
+		return done, err
 	}
 	s := v.file.Load()
 	kept := slices.DeleteFunc(slices.Clone(r.members), func(m policy.Member) bool { return !record.Has(s.Members, m.Leg.Name) })
@@ -206,31 +218,34 @@ func (r *reconcile) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror) erro
 	}
 	switch {
 	case stuck:
-		return v.askForRestart(ctx, o)
+		return done, v.askForRestart(ctx, o)
 	case o.Status.Size > s.Size:
-		return v.expand(ctx, o)
+		return again, v.expand(ctx, o)
 	}
 	return v.advanceJob(ctx, o)
 }
 
 // advanceJob takes the next step of the rebuild or the verification that the object asks for.
-func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) error {
-	syncing := o.Status.In(v1alpha1.ReplicaSyncing)
+func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) (outcome, error) {
+	s, syncing := v.file.Load(), o.Status.In(v1alpha1.ReplicaSyncing)
 	awaitsRepair := slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Damaged })
 	switch {
 	case v.node.goingDown.Load():
-	case v.file.Load().Joining != nil:
+		// No job may run any more. One that does is stopped below.
+	case s.Joining != nil:
 		return rebuild{v}.advance(ctx, o)
 	case len(syncing) > 0:
 		return rebuild{v}.begin(ctx, o, syncing[0])
-	case o.AwaitsVerification() && !awaitsRepair:
-		return verification{v}.advance(ctx, o)
+	case policy.MustRecover(o):
+		return done, unusableError("it is opened again, to recover from the crash of its last holder")
+	case o.AwaitsVerification() && !awaitsRepair && !policy.AwaitsSecondReplica(o, s):
+		return done, verification{v}.advance(ctx, o)
 	}
 	if err := v.jobs.stop(ctx); err != nil {
-		return err
+		return done, err
 	}
-	v.matches = o.ResourceVersion
-	return nil
+	v.idleVersion = o.ResourceVersion
+	return done, nil
 }
 
 // askForRestart is for a gate that is stuck. No replica can be rebuilt below it.
@@ -245,7 +260,7 @@ func (v *volume) askForRestart(ctx context.Context, o *v1alpha1.VolumeMirror) er
 	return v.node.Objects.Update(ctx, o)
 }
 
-// expand begins a generation with the object's size. The gate gets new counters, so a replica that is away is compared as a whole.
+// expand saves a generation with the object's size. The gate gets new counters, so a replica that is away is compared as a whole.
 func (v *volume) expand(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	ctx, cancel := context.WithTimeout(ctx, v.node.Timeout)
 	defer cancel()
@@ -253,11 +268,11 @@ func (v *volume) expand(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	if err := async.ForEach(s.Members, func(leg *record.Leg) error { return v.node.Links.Grow(ctx, *leg, o.Status.Size) }); err != nil {
 		return err
 	}
-	change := failover{v: v, object: o, next: s, decision: policy.Decision{Keep: s.Members}}
+	interruption := memberChange{v: v, object: o, next: s, decision: policy.Decision{Keep: s.Members}}
 	if s.Joining != nil {
-		change.abort = &policy.Abort{}
+		interruption.abort = &policy.Abort{}
 	}
-	if err := change.recordStale(ctx); err != nil {
+	if err := interruption.recordStale(ctx); err != nil {
 		return err
 	}
 	if err := v.jobs.stop(ctx); err != nil {
@@ -267,8 +282,5 @@ func (v *volume) expand(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	s.Generation++
 	s.Size = o.Status.Size
 	s.Absent = nil
-	if err := v.file.Save(s); err != nil {
-		return err
-	}
-	return legs.ErrChanged // the next attempt creates the devices
+	return v.file.Save(s)
 }

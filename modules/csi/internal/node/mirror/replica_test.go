@@ -19,7 +19,8 @@ const (
 
 // replica is one on its storage node.
 type replica struct {
-	name string
+	name       string
+	sectorSize int
 	// data is what it reads, and durable what is left of that after a power loss.
 	data, durable content
 	allocated     [regions]bool
@@ -61,7 +62,7 @@ func (r *replica) serve(b *bio) (result status) {
 			}
 		}
 	}
-	if result != done {
+	if result != succeeded {
 		r.errors++
 	}
 	return result

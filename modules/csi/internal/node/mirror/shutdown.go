@@ -61,7 +61,7 @@ func (r *reduction) flush(ctx context.Context, v *volume) error {
 	if err := cmp.Or(err, view.Away); err != nil {
 		return err
 	}
-	if err := v.flush(ctx, view.Top); err != nil {
+	if err := v.flush(ctx, view.Gate); err != nil {
 		return err
 	}
 	if s := v.file.Load(); v.layout.Steady(s) {

@@ -42,7 +42,9 @@ func TestAReplicaThatMissedAnOrderlyStartGetsOnlyWhatWasWrittenSince(t *testing.
 					r.Intact = true
 				}
 				m.takeOver()
-				m.until("it is open", func() bool { return m.state().Open() && (c.minCurrent > 1 || len(m.state().Absent) > 0) })
+				m.until("it is open", func() bool {
+					return m.state().Open() && (c.minCurrent > 1 || m.plugin.top() != nil && m.plugin.top().counts != nil)
+				})
 				m.expect(!m.object.Status.Replica("b").Intact, "b is still recorded as intact")
 				m.request(write, 2)
 				b.compared = 0

@@ -85,7 +85,7 @@ func TestAFailoverAndARebuildAreSpans(t *testing.T) {
 func TestAttemptsAtAFailoverAreOneTrace(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, _ *replica) {
 		made := m.record()
-		m.until("the plugin has nothing to do", m.plugin.mirrors.node.volumes.list()[0].atRest.Load)
+		m.until("the plugin has nothing to do", m.plugin.mirrors.node.volumes.list()[0].idle.Load)
 		a.cut, m.apiDown = true, true
 		m.request(write, 0)
 		first := made.await("failover", codes.Error, spans.StepChoose, spans.StepRecord)

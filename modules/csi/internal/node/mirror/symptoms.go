@@ -76,7 +76,7 @@ func (u *survey) run(all devmapper.Devices, ofLeg LegSurvey) Symptoms {
 		go u.v.gate.AdmitReadAhead()
 	}
 	if j := u.v.jobs.current(); j != nil {
-		u.add(fmt.Sprint(j.purpose, j.ended(), j.meter.Percent(s.Size) > 0))
+		u.add(fmt.Sprint(j.purpose, j.ended(), j.meter.Percent(s.Size) > 0, j.compared.Load() != nil))
 	}
 
 	stalled := u.hasLostLeg || u.waits
@@ -84,7 +84,7 @@ func (u *survey) run(all devmapper.Devices, ofLeg LegSurvey) Symptoms {
 	u.found.Text = string(u.text)
 	u.found.Stalled = s.Published && stalled
 	u.found.CanFailOver = s.Published && u.hasLostLeg && u.hasSpare
-	u.found.Settled = u.v.atRest.Load() && !stalled && !needsCheckpoint
+	u.found.Settled = u.v.idle.Load() && !stalled && !needsCheckpoint
 	return u.found
 }
 

@@ -13,7 +13,7 @@ const formerValue = math.MaxUint64
 func (m *model) writeAsFormer(region int) {
 	if top := m.former.top(); top != nil {
 		top.submit(&bio{op: write, region: region, value: new(uint64(formerValue)), end: func(result status) {
-			if m.checkCurrent(); result == done {
+			if m.checkCurrent(); result == succeeded {
 				_ = m.violate("a write of the former holder was acknowledged")
 			}
 		}})
@@ -31,8 +31,20 @@ func (m *model) keepFormer() {
 	}
 }
 
-// takeOver releases the holder as distort-manager does: a replica on which it cannot be fenced becomes stale.
+// takeOver gives the volume to the node of the next pod.
 func (m *model) takeOver() {
+	m.release()
+	m.boot(true)
+}
+
+// holdWithoutPod gives the volume to a node that only rebuilds and compares its replicas.
+func (m *model) holdWithoutPod() {
+	m.release()
+	m.boot(false)
+}
+
+// release ends the holder as distort-manager does: a replica on which it cannot be fenced becomes stale.
+func (m *model) release() {
 	for _, r := range m.object.Status.In(v1alpha1.ReplicaCurrent) {
 		if m.replicas[r.Name].silent {
 			r.Set(v1alpha1.ReplicaStale, "", time.Now())
@@ -41,5 +53,4 @@ func (m *model) takeOver() {
 	// The next pod may find any state since the last flush.
 	m.pod = pod{flushed: m.flushed, unknown: [regions]bool{true, true, true, true}}
 	m.object.ResourceVersion = m.next()
-	m.boot()
 }

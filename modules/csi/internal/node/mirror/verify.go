@@ -19,7 +19,7 @@ import (
 // verification compares the members of a volume, and records the result.
 type verification struct{ v *volume }
 
-// advance starts the job, or records its result when it has ended. A new generation makes the job begin again.
+// advance starts the job, records its progress, and records its result when it has ended. A new generation needs a new job.
 func (c verification) advance(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	v := c.v
 	s, j := v.file.Load(), v.jobs.current()
@@ -30,35 +30,56 @@ func (c verification) advance(ctx context.Context, o *v1alpha1.VolumeMirror) err
 			return err
 		}
 		requested := o.DeepCopy()
-		v.jobs.start(ctx, purpose, func(ctx context.Context, j *job) error { return c.compare(ctx, j, s, requested) })
+		v.jobs.start(ctx, purpose, func(ctx context.Context, j *job) error {
+			j.comparison = c.compare(ctx, j, s, requested)
+			return nil
+		})
+		return nil
 	case j.ended():
-		policy.MarkVerified(o, s, j.found, j.err, time.Now())
+		policy.MarkVerified(o, s, j.comparison, time.Now())
 		return v.node.Objects.Update(ctx, o)
 	}
+	return c.reportProgress(ctx, o, j)
+}
+
+func (c verification) reportProgress(ctx context.Context, o *v1alpha1.VolumeMirror, j *job) error {
+	progress := j.compared.Load()
+	if progress == nil {
+		return nil
+	}
+	policy.MarkProgress(o, c.v.file.Load(), *progress, time.Now())
+	if err := c.v.node.Objects.Update(ctx, o); err != nil {
+		return err
+	}
+	j.compared.CompareAndSwap(progress, nil)
 	return nil
 }
 
 // compare is a job.
-func (c verification) compare(ctx context.Context, j *job, s *record.State, o *v1alpha1.VolumeMirror) error {
+func (c verification) compare(ctx context.Context, j *job, s *record.State, o *v1alpha1.VolumeMirror) policy.Comparison {
 	n := c.v.node
 	if len(s.Members) < 2 {
-		return errors.New("only one current replica can be reached")
+		return policy.Comparison{Failure: errors.New("only one current replica can be reached")}
 	}
 	disks, err := n.openDisks(j, s.Members, nil)
 	if err != nil {
-		return err
+		return policy.Comparison{Failure: err}
 	}
 	defer disks.close()
-	crashed := o.Status.Open && !s.Published // the last holder has not said whether its pods discarded anything
 	task := resync.Compare{
-		Size: s.Size, Replicas: disks.sources, Holes: n.holesOf(s.Members, ""), Meter: &j.meter,
-		Last: *cmp.Or(o.Status.Verification, &v1alpha1.Verification{}), Discarded: crashed || !o.Status.NoDiscards,
+		Size: s.Size, Replicas: disks.sources, Holes: n.holesOf(s.Members, ""),
+		Last: *cmp.Or(o.Status.Verification, &v1alpha1.Verification{}), Discarded: !o.Status.NoDiscards,
+		From: policy.ProgressOf(o, s), Meter: &j.meter,
+		Save: func(p v1alpha1.VerificationProgress) {
+			j.compared.Store(&p)
+			n.Changed()
+		},
 	}
 	if s.Serves() {
 		task.Pods = pods{c.v, s}
 	}
-	j.found, err = n.resync.Compare(ctx, task)
-	return err
+	found, err := n.resync.Compare(ctx, task)
+	return policy.Comparison{Found: found, Resumed: task.From.Offset > 0, Failure: err}
 }
 
 // pods implements resync.Pods for a volume that serves.
@@ -94,7 +115,8 @@ func (p pods) Settle(ctx context.Context) error {
 			return fmt.Errorf("flush the volume: %w", err)
 		}
 	}
-	return p.v.gate.Drain(ctx, p.state)
+	_, err := p.v.gate.Drain(ctx, p.state)
+	return err
 }
 
 func (p pods) MayHaveDiscarded() bool {

@@ -46,8 +46,12 @@ func (m *model) rot(r *replica, region int, value uint64) {
 	r.data[region], m.unknown[region] = value, true
 }
 
-func (m *model) verified() v1alpha1.Verification {
+func (m *model) askForComparison() {
 	m.object.Spec.Verify, m.object.ResourceVersion = m.next(), m.next()
+}
+
+func (m *model) verified() v1alpha1.Verification {
+	m.askForComparison()
 	for i := 0; i < 100 && m.object.AwaitsVerification(); i++ {
 		m.manage()
 		m.pass(time.Second)
@@ -152,7 +156,7 @@ func TestOnlyADamagedReplicaIsRepairedWhereNothingWasWritten(t *testing.T) {
 			o := m.object.DeepCopy()
 			o.Status.Replica("b").Set(v1alpha1.ReplicaStale, "", time.Now())
 			o.Status.Replica("b").Damaged = damaged
-			m.must(m.store(o))
+			m.must(m.write(o))
 			m.request(write, 2)
 			m.heal()
 			m.expect(b.data == a.data == damaged && !m.object.Status.Replica("b").Damaged && m.failed == 0, "damaged %t: it has %v", damaged, b.data)

@@ -11,8 +11,8 @@ import (
 
 // View is what the layers above see of a mirror.
 type View struct {
-	// Top is the gate, which pods use. It is zero if there is no gate that works.
-	Top devmapper.Device
+	// Gate is the device that pods use. It is zero if there is none that works.
+	Gate devmapper.Device
 	// Ended is true if there is no such gate, but one that was taken down.
 	Ended bool
 	// Away is why I/O waits now, or nil.
@@ -29,10 +29,10 @@ func (n *node) view(h handle.Handle) (view View, err error) {
 	all, err := n.devices.AllOf(h.UID, s)
 	for _, d := range all {
 		if s.Open() && d.Name == s.GateName() && d.Works() {
-			view.Top = d
+			view.Gate = d
 		}
 	}
-	if err != nil || view.Top.Name == "" {
+	if err != nil || view.Gate.Name == "" {
 		view.Away = fmt.Errorf("%w: the volume has no mirror on this node", ErrAway)
 		view.Ended = slices.ContainsFunc(all, gate.IsEnded)
 		return view, err

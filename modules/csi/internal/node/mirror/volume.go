@@ -34,14 +34,14 @@ type volume struct {
 	gate *gate.Gate
 	pace pace.Tracker
 	jobs jobs
-	// atRest is true if the last repair has succeeded, and has left nothing to do.
-	atRest atomic.Bool
+	// idle is true if the last repair has succeeded, and has left nothing to do.
+	idle atomic.Bool
 
 	layout      *gate.Layout
 	checkpoints checkpoints
 	spans       spans.Notes
-	// matches is the resourceVersion of the object that the devices are known to match. It may be empty.
-	matches string
+	// idleVersion is the resourceVersion of the object for which the last reconcile has left nothing to do, or empty.
+	idleVersion string
 	// mayBeSuspended is true from the plugin's start until it has checked that the last plugin left no drain unfinished.
 	mayBeSuspended bool
 }

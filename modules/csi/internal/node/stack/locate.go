@@ -34,7 +34,8 @@ func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.T
 	mapping := st.Queue.Name
 	if mapping == "" && s.replicated {
 		view, err := s.mirrors.Observe(volume)
-		if mapping = view.Top.Name; err != nil {
+		mapping = view.Gate.Name
+		if err != nil {
 			return none, err
 		}
 	}

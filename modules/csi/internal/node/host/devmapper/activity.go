@@ -13,8 +13,8 @@ import (
 // Activity is what a device has done since it was created. Flushes count as writes.
 type Activity struct {
 	// Reads, Writes and Discards are the requests that have ended.
-	Reads, Writes, Discards int64
-	BytesRead, BytesWritten int64
+	Reads, Writes, Discards                 int64
+	BytesRead, BytesWritten, BytesDiscarded int64
 	// Waited is the sum of the times that the reads and writes took.
 	Waited   time.Duration
 	InFlight int64
@@ -25,7 +25,7 @@ type Activity struct {
 // Activity implements Mapper.
 func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 	// The columns of Documentation/block/stat.rst.
-	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards = 0, 2, 3, 4, 6, 7, 8, 11
+	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards, sectorsDiscarded = 0, 2, 3, 4, 6, 7, 8, 11, 13
 	text, err := l.statistics.Read(l.Sys + "/dev/block/" + device.String() + "/stat")
 	if err != nil {
 		return Activity{}, err
@@ -36,12 +36,13 @@ func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 			n = append(n, value)
 		}
 	}
-	if len(n) <= discards {
+	if len(n) <= sectorsDiscarded {
 		return Activity{}, fmt.Errorf("device %s has the statistics %q", device, text)
 	}
 	return Activity{
 		Reads: n[reads], Writes: n[writes], Discards: n[discards], BytesRead: n[sectorsRead] * sectorSize, BytesWritten: n[sectorsWritten] * sectorSize,
-		Waited: time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight], ReadTime: time.Duration(n[readTime]) * time.Millisecond,
+		BytesDiscarded: n[sectorsDiscarded] * sectorSize,
+		Waited:         time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight], ReadTime: time.Duration(n[readTime]) * time.Millisecond,
 	}, nil
 }
 

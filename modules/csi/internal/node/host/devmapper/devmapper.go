@@ -144,13 +144,15 @@ type Mapper interface {
 	IsOpen(n blockdev.Number) (bool, error)
 	// Activity reads the statistics of a device.
 	Activity(n blockdev.Number) (Activity, error)
-	// WritesInFlight includes flushes and discards.
+	// WritesInFlight includes flushes and discards. The kernel adds up a counter of each processor without a lock, so
+	// the result may be too low if a request ends meanwhile.
 	WritesInFlight(blockdev.Number) (int64, error)
 	// CountWrites makes a device count writes over its whole size, unless it does. To begin, it waits for the I/O in flight.
 	CountWrites(d Device) error
-	// Writes and ClearWrites fail unless the device counts writes over its whole size.
+	// Writes fails unless the device counts writes over its whole size.
 	Writes(d Device) (Writes, error)
-	ClearWrites(d Device) error
+	// ClearWrites fails like Writes. It returns the Writes.Uncounted that later readings have while the counters lose nothing.
+	ClearWrites(d Device) (uncounted int64, _ error)
 	// Watch calls changed when a path or a mirror's leg has failed, and at some other times, until ctx ends.
 	Watch(ctx context.Context, changed func()) error
 	// Remove removes a device, or has the kernel do so when its last user is gone. No such device is success.

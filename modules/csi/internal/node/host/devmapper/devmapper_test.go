@@ -96,7 +96,7 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	want(d.Table, false, 0)
 	for _, size := range []int64{size / 2, size} {
 		d = load(devmapper.Table{Target: devmapper.Gate, Backing: second, Size: size})
-		if err := m.ClearWrites(d); !errors.Is(err, devmapper.ErrNotCounted) {
+		if _, err := m.ClearWrites(d); !errors.Is(err, devmapper.ErrNotCounted) {
 			t.Errorf("cleared the counters of %d bytes before they exist: %v", size, err)
 		}
 		must(t, errors.Join(m.CountWrites(d), m.CountWrites(d)))
@@ -108,6 +108,13 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	must(t, errors.Join(m.Remove(name), m.Remove(name)))
 	if all, err := m.List(name); err != nil || len(all) > 0 {
 		t.Errorf("left are %+v, %v", all, err)
+	}
+}
+
+func mustLack(t *testing.T, m devmapper.Mapper, d devmapper.Device, bytes int64) {
+	t.Helper()
+	if w, err := m.Writes(d); err != nil || w.Uncounted != bytes {
+		t.Errorf("the counters lack %d bytes, want %d: %v", w.Uncounted, bytes, err)
 	}
 }
 
@@ -193,8 +200,16 @@ func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
 	if a, err := m.Activity(d.Number); err != nil || a.BytesWritten != 4096 || a.Writes == 0 {
 		t.Errorf("the activity is %+v, %v", a, err)
 	}
-	must(t, errors.Join(m.ClearWrites(d), exec.Command("blkdiscard", "-f", "-l", "65536", d.Path).Run()))
+	mustLack(t, m, d, 0)
+	uncounted, err := m.ClearWrites(d)
+	must(t, errors.Join(err, exec.Command("blkdiscard", "-f", "-l", "65536", d.Path).Run()))
 	mustHaveCounted(t, m, d, 1, 0)
+	mustLack(t, m, d, uncounted)
+	_, err = f.WriteAt(make([]byte, 8192), 1<<20-4096) // this write is in both areas
+	must(t, errors.Join(err, f.Sync()))
+	mustLack(t, m, d, uncounted)
+	must(t, exec.Command("dmsetup", "message", name, "0", "@stats_clear", "0").Run())
+	mustLack(t, m, d, uncounted+65536+8192)
 
 	ctx, changed := context.WithCancel(t.Context())
 	defer changed()

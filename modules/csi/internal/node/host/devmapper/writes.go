@@ -19,6 +19,10 @@ type Writes struct {
 	Counts []uint64
 	// Busy are the indexes of the areas that have a request in flight, in order. That may be a read.
 	Busy []int
+	// Uncounted is how many bytes were written or discarded on the device that these counters lack. Nothing changes
+	// it but a loss of counts, as when a program clears or deletes the counters. So two readings with the same value
+	// prove that every write between them was counted. A write that ends during a reading makes the value too large.
+	Uncounted int64
 }
 
 // At returns the count of the area that has this offset.
@@ -80,17 +84,28 @@ func (l *Linux) CountWrites(d Device) error {
 }
 
 // ClearWrites implements Mapper.
-func (l *Linux) ClearWrites(d Device) error {
+func (l *Linux) ClearWrites(d Device) (uncounted int64, _ error) {
 	c, err := l.counters(d)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	return l.message(d.Name, fmt.Sprint("@stats_clear ", c.id))
+	// The total is read first. If a write ends in between, no later reading matches the result.
+	total, err := l.changedBytes(d)
+	if err != nil {
+		return 0, err
+	}
+	return total, l.message(d.Name, fmt.Sprint("@stats_clear ", c.id))
+}
+
+// changedBytes returns how much was written and discarded on a device since it was created. The kernel adds each request
+// to these statistics and to dm-stats in the same place, and no program can reset them.
+func (l *Linux) changedBytes(d Device) (int64, error) {
+	activity, err := l.Activity(d.Number)
+	return activity.BytesWritten + activity.BytesDiscarded, err
 }
 
 // Writes implements Mapper.
 func (l *Linux) Writes(d Device) (Writes, error) {
-	const writesAt, inFlightAt = 5, 9
 	c, err := l.counters(d)
 	if err != nil {
 		return Writes{}, err
@@ -99,19 +114,39 @@ func (l *Linux) Writes(d Device) (Writes, error) {
 	if err != nil {
 		return Writes{}, err
 	}
-	w := Writes{Area: c.area}
-	for line := range strings.Lines(text) {
-		if fields := strings.Fields(line); len(fields) > inFlightAt {
-			if fields[inFlightAt] != "0" {
-				w.Busy = append(w.Busy, len(w.Counts))
-			}
-			if count, err := strconv.ParseUint(fields[writesAt], 10, 64); err == nil {
-				w.Counts = append(w.Counts, count)
-			}
-		}
+	total, err := l.changedBytes(d)
+	if err != nil {
+		return Writes{}, err
+	}
+	w, err := parseWrites(text, c.area, total)
+	if err != nil {
+		return Writes{}, fmt.Errorf("the counters of %s: %w", d.Name, err)
 	}
 	if int64(len(w.Counts))*w.Area < d.Size {
 		return Writes{}, fmt.Errorf("%s has %d bytes, and counters for %d areas of %d", d.Name, d.Size, len(w.Counts), w.Area)
+	}
+	return w, nil
+}
+
+// parseWrites reads the answer to @stats_print, which has a line for each area. total is the device's changedBytes.
+func parseWrites(text string, area, total int64) (Writes, error) {
+	const writesAt, sectorsAt, inFlightAt = 5, 7, 9
+	w := Writes{Area: area, Uncounted: total}
+	for line := range strings.Lines(text) {
+		fields := strings.Fields(line)
+		if len(fields) <= inFlightAt {
+			continue
+		}
+		count, badCount := strconv.ParseUint(fields[writesAt], 10, 64)
+		sectors, badSectors := strconv.ParseInt(fields[sectorsAt], 10, 64)
+		if err := errors.Join(badCount, badSectors); err != nil {
+			return Writes{}, err
+		}
+		if fields[inFlightAt] != "0" {
+			w.Busy = append(w.Busy, len(w.Counts))
+		}
+		w.Counts = append(w.Counts, count)
+		w.Uncounted -= sectors * sectorSize
 	}
 	return w, nil
 }

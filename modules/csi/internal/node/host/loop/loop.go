@@ -59,7 +59,7 @@ func (l Linux) Attach(owner string, backing blockdev.Number) (Device, error) {
 			return fmt.Errorf("read the block size: %w", err)
 		}
 		config := &unix.LoopConfig{Fd: uint32(fd), Size: blockSize, Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_READ_ONLY | unix.LO_FLAGS_DIRECT_IO}}
-		device, err := l.configureFree(config)
+		device, err := l.configureFree(config, os.O_RDONLY)
 		if err != nil {
 			return err
 		}
@@ -72,8 +72,8 @@ func (l Linux) Attach(owner string, backing blockdev.Number) (Device, error) {
 	return l.read(filepath.Base(path), backing)
 }
 
-// configureFree returns the new loop device, open.
-func (l Linux) configureFree(config *unix.LoopConfig) (*os.File, error) {
+// configureFree returns the new loop device, opened in this mode. The device can be written only if the mode allows that.
+func (l Linux) configureFree(config *unix.LoopConfig, mode int) (*os.File, error) {
 	for attempt := 1; ; attempt++ {
 		var number int
 		err := withFile(filepath.Join(l.Dev, "loop-control"), 0, func(fd int) (err error) {
@@ -83,7 +83,7 @@ func (l Linux) configureFree(config *unix.LoopConfig) (*os.File, error) {
 		if err != nil {
 			return nil, fmt.Errorf("find a free one (is the module loop loaded?): %w", err)
 		}
-		device, err := os.Open(filepath.Join(l.Dev, fmt.Sprintf("loop%d", number)))
+		device, err := os.OpenFile(filepath.Join(l.Dev, fmt.Sprintf("loop%d", number)), mode, 0)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"io"
 	"unsafe"
 
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 )
 
@@ -29,6 +30,11 @@ type Disk interface {
 // Host has the block devices of a node. Linux is the real one.
 type Host interface {
 	Open(path string, write bool) (Disk, error)
+	// SectorSize returns the sector size of a device in bytes, without opening it.
+	SectorSize(blockdev.Number) (int, error)
+	// WithScratch calls use with a new, small device that has this sector size. The device is removed as soon as use
+	// has returned and no table has it, also if the process is killed.
+	WithScratch(sectorSize int, use func(blockdev.Number) error) error
 }
 
 // Use opens a device for reading, and calls use with it. The I/O of use may go on after ctx has ended.

@@ -2,13 +2,33 @@ package disk
 
 import (
 	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 )
 
-// Linux has the devices of the running kernel.
-type Linux struct{}
+// Linux has the devices of a host whose sysfs and device nodes are at these paths.
+type Linux struct{ Sys, Dev string }
+
+// SectorSize implements Host.
+func (l Linux) SectorSize(device blockdev.Number) (int, error) {
+	text, err := blockdev.ReadAttribute(filepath.Join(l.Sys, "dev", "block", device.String(), "queue", "logical_block_size"))
+	if err != nil {
+		return 0, err
+	}
+	return strconv.Atoi(strings.TrimSpace(text))
+}
+
+// WithScratch implements Host.
+func (l Linux) WithScratch(sectorSize int, use func(blockdev.Number) error) error {
+	return loop.Linux{Sys: l.Sys, Dev: l.Dev}.WithScratch(sectorSize, use)
+}
 
 // Open implements Host.
 func (Linux) Open(path string, write bool) (Disk, error) {

@@ -115,8 +115,7 @@ func (a *attempt) ensureBase(ctx context.Context) (devmapper.Device, error) {
 	if err != nil {
 		return mirror, err
 	}
-	inUse := a.found.Gate(a.state).Backing == mirror.Number
-	if a.state.Joined() && !inUse {
+	if a.state.Joined() && !a.isBelowGate(mirror) {
 		err = a.markWriteOnly(ctx, mirror, a.links[0].Queue)
 	}
 	return mirror, err
@@ -199,6 +198,10 @@ func (a *attempt) findGoodBlock(ctx context.Context, member record.Leg) (int64, 
 func (a *attempt) loadGate(ctx context.Context) error {
 	name := a.state.GateName()
 	base, err := a.ensureBase(ctx)
+	if err != nil {
+		return err
+	}
+	base, err = a.ensureSectorSize(ctx, base)
 	if err != nil {
 		return err
 	}

@@ -80,7 +80,8 @@ func (all Devices) find(matches func(devmapper.Device) bool) (devmapper.Device, 
 // old returns the devices of earlier generations that can be removed.
 func (all Devices) old(s *record.State) (found []devmapper.Device) {
 	for name, d := range all {
-		if name != s.GateName() && name != MirrorName(s) && !stuck(d) {
+		wanted := name == s.GateName() || name == MirrorName(s) || name == adapterName(s)
+		if !wanted && !stuck(d) {
 			found = append(found, d)
 		}
 	}

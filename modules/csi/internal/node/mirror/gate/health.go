@@ -33,7 +33,7 @@ func Troubled(d devmapper.Device) bool {
 		health[1] = devmapper.Healthy // version 0.1.0 has made this leg fail on purpose
 	}
 	hasFailedLeg := health != [devmapper.MaxLegs]devmapper.Health{}
-	return Diverged(d) || hasFailedLeg && !stuck(d)
+	return Diverged(d) || (hasFailedLeg && !stuck(d))
 }
 
 // Diverged reports whether a device is a dm-mirror in which a leg has failed a flush. The kernel then declares all legs

@@ -51,6 +51,7 @@ func (l *Layout) Converge(ctx context.Context, scope Scope) (postponed bool, err
 	if err != nil {
 		return false, err
 	}
+	wasFailingOver := s.FailingOver()
 	if err := errors.Join(a.releaseIO(ctx), l.gate.Adjust(s)); err != nil {
 		return false, err
 	}
@@ -58,7 +59,7 @@ func (l *Layout) Converge(ctx context.Context, scope Scope) (postponed bool, err
 	switch {
 	case hasGate && a.anyLegAway():
 		return false, fmt.Errorf("%w: I/O waits for a replica", legs.ErrAway) // and so would a new table
-	case hasGate && scope == FailoverOnly && s.FailingOver():
+	case hasGate && scope == FailoverOnly && wasFailingOver:
 		return true, nil
 	}
 	if err := a.loadGate(ctx); err != nil {
@@ -125,7 +126,7 @@ func (l *Layout) endLegs(ctx context.Context, grace <-chan struct{}) error {
 
 // stillWorks is also true for a leg that cannot be observed.
 func (l *Layout) stillWorks(leg record.Leg) bool {
-	if leg.Hangs {
+	if leg.TooSlow {
 		return false
 	}
 	link, err := l.node.Links.Observe(leg)

@@ -27,7 +27,7 @@ import (
 // Client implements mirror.Objects.
 type Client struct {
 	namespace, nodeID string
-	client            client.Client
+	client            client.WithWatch
 	retrier
 	*held
 }
@@ -49,7 +49,7 @@ func NewClient(config *rest.Config, scheme *runtime.Scheme, namespace, nodeID st
 		return nil, fmt.Errorf("watch of VolumeMirrors: %w", err)
 	}
 	config.Wrap(managedfields.Drop)
-	c.client, err = client.New(config, client.Options{Scheme: scheme})
+	c.client, err = client.NewWithWatch(config, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("client for VolumeMirrors: %w", err)
 	}

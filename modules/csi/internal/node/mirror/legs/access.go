@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -61,15 +62,24 @@ func Connect(ctx context.Context, links Links, all []record.Leg, grace time.Dura
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	all = slices.Clone(all)
-	err := async.ForEach(all, func(leg *record.Leg) error {
-		_, err := links.Up(ctx, leg, Options{})
-		leg.Disconnected = err != nil
-		if err == nil {
-			time.AfterFunc(grace, cancel)
+	failures := make([]error, len(all))
+	var connecting sync.WaitGroup
+	for i := range all {
+		connecting.Go(func() {
+			_, failures[i] = links.Up(ctx, &all[i], Options{})
+			if failures[i] == nil {
+				time.AfterFunc(grace, cancel)
+			}
+		})
+	}
+	connecting.Wait()
+	var up []record.Leg
+	for i, leg := range all {
+		if failures[i] == nil {
+			up = append(up, leg)
 		}
-		return err
-	})
-	return slices.DeleteFunc(all, func(leg record.Leg) bool { return leg.Disconnected }), err
+	}
+	return up, errors.Join(failures...)
 }
 
 // AwaitAnswer returns nil as soon as one of the legs has served a read.

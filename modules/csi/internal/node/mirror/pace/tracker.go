@@ -95,9 +95,9 @@ func (t *Tracker) lags(own history, others []record.Leg) bool {
 	})
 }
 
-// Excuse takes the time that another leg has needed to answer a read, since a leg without requests has no latency to
+// WithdrawDiagnoses takes the time that another leg has needed to answer a read, since a leg without requests has no latency to
 // compare with. It withdraws the diagnosis of each leg that is not much slower, and reports whether there was one.
-func (t *Tracker) Excuse(answer time.Duration) (excused bool) {
+func (t *Tracker) WithdrawDiagnoses(answer time.Duration) (withdrawn bool) {
 	if answer <= crawlLatency/2 {
 		return false
 	}
@@ -107,10 +107,10 @@ func (t *Tracker) Excuse(answer time.Duration) (excused bool) {
 		if crawl, is := errors.AsType[crawlError](why); is && crawl.latency <= crawlFactor*answer {
 			delete(t.tooSlow, id)
 			delete(t.histories, id)
-			excused = true
+			withdrawn = true
 		}
 	}
-	return excused
+	return withdrawn
 }
 
 // Slow returns why a leg should be given up, or nil.
@@ -120,8 +120,8 @@ func (t *Tracker) Slow(leg record.Leg) error {
 	return t.tooSlow[leg.AttachmentID]
 }
 
-// GiveUp is called for a leg that is given up. If the leg is slow, it makes the replica a suspect and returns true.
-func (t *Tracker) GiveUp(leg record.Leg) (slow bool) {
+// SuspectIfSlow is called for a leg that is given up. If the leg is slow, it makes the replica a suspect and returns true.
+func (t *Tracker) SuspectIfSlow(leg record.Leg) (slow bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.tooSlow[leg.AttachmentID] == nil {

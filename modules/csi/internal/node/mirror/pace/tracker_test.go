@@ -72,7 +72,7 @@ func TestALegStaysIfTheIdleOneAnswersAsSlowly(t *testing.T) {
 	for answer, stays := range map[time.Duration]bool{time.Millisecond: false, 2 * time.Second: true} {
 		var p Tracker
 		s := stateWith(2, 1)
-		if p.watch(s, crawling, idle); p.Excuse(answer) != stays || (p.Slow(s.Members[0]) == nil) != stays {
+		if p.watch(s, crawling, idle); p.WithdrawDiagnoses(answer) != stays || (p.Slow(s.Members[0]) == nil) != stays {
 			t.Errorf("after an answer in %s, the verdict is %v", answer, p.Slow(s.Members[0]))
 		}
 	}
@@ -82,7 +82,7 @@ func TestASlowReplicaReturnsOnlyWhenItKeepsUp(t *testing.T) {
 	var p Tracker
 	s := stateWith(2, 1)
 	p.watch(s, crawling, quick)
-	p.GiveUp(s.Members[0])
+	p.SuspectIfSlow(s.Members[0])
 	s.Joining, s.Members = &record.Joining{Leg: s.Members[0], Connected: true}, s.Members[1:]
 	if s.Joining.AttachmentID = "new"; p.KeepsUp(s) {
 		t.Error("it is admitted before it was measured")

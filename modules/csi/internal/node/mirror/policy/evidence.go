@@ -13,21 +13,27 @@ import (
 type Evidence struct {
 	size    int64
 	joining record.Joining
-	// intact is true if the replica was equal to the members when the volume was opened, and no pod has had the volume since.
-	intact bool
 	// absence describes the replica when it was given up, and missed counts the writes since then. Without such
 	// counters missed is zero.
 	absence record.Absence
 	missed  devmapper.Writes
 }
 
-// EvidenceOf collects the evidence about the joining replica of a state. counters are those of the gate, read after all
-// writes have ended that the replica did not get. They are zero if they cannot be read.
-func EvidenceOf(s *record.State, counters devmapper.Writes, hasGate bool) Evidence {
+// EvidenceOf collects the evidence about the joining replica of a state. counters are those of the gate, read while no
+// write was in flight. They are zero if they cannot be read. They count only if they prove that they have lost no write.
+func EvidenceOf(s *record.State, counters devmapper.Writes) Evidence {
 	e := Evidence{size: s.Size, joining: *s.Joining}
-	e.intact = !hasGate && slices.Contains(s.Intact, s.Joining.UID)
-	if absence, known := s.Absent[s.Joining.UID]; known {
-		e.absence, e.missed = absence, counters
+	absence, known := s.Absent[s.Joining.UID]
+	if !known {
+		return e
+	}
+	e.absence = absence
+	switch {
+	case s.Generation == 1 && s.PodsWait():
+		// The volume has had too few members from the start, so it has no gate and no pod has written.
+		e.missed = devmapper.Writes{Area: s.Size, Counts: []uint64{0}}
+	case s.Uncounted != nil && *s.Uncounted == counters.Uncounted:
+		e.missed = counters
 	}
 	return e
 }
@@ -41,11 +47,10 @@ func (e Evidence) MaySkip(offset int64, answers []v1alpha1.Holes) bool {
 	case offset < e.joining.Progress.Offset:
 		// Saved progress: this rebuild has copied the chunk, and the replica has got every write since.
 		return true
-	case e.intact:
-		// An orderly stop: the replica was flushed with the others, and nothing can have been written since.
-		return true
-	case e.unwritten(chunk, devmapper.Healthy):
-		// The gate's counters: the replica had the chunk when it was given up, and no pod has written it since.
+	case e.stillHasChunk(chunk, devmapper.Healthy):
+		// The gate's counters: no pod has written the chunk since the replica was given up, and the replica has had no
+		// error and has kept its write cache. For an intact replica, which was flushed with the others at an orderly
+		// stop, they count from the volume's next start.
 		return true
 	case EmptyInAll(chunk, answers):
 		// Holes: neither replica has data there.
@@ -61,7 +66,7 @@ func (e Evidence) HasBlock(offset int64) bool {
 	if e.joining.WriteCache == "" {
 		harmless = devmapper.FailedWrite // the replica had no cache in which to lose earlier writes
 	}
-	return e.unwritten(ChunkAt(offset, e.size), harmless)
+	return e.stillHasChunk(ChunkAt(offset, e.size), harmless)
 }
 
 // KnowsMissedWrites reports whether the gate has counted the writes that the replica has missed.
@@ -72,14 +77,14 @@ func (e Evidence) MissedWrite(offset int64) bool {
 	return e.KnowsMissedWrites() && e.missed.At(offset) > 0
 }
 
-// unwritten reports whether the replica still has a chunk as it was when it was given up, and that is still the right data.
+// stillHasChunk reports whether the replica still has a chunk as it was when it was given up, and that is still the right data.
 // The replica must not have failed in a worse way than harmless.
-func (e Evidence) unwritten(chunk v1alpha1.ByteRange, harmless devmapper.Health) bool {
+func (e Evidence) stillHasChunk(chunk v1alpha1.ByteRange, harmless devmapper.Health) bool {
 	if !e.KnowsMissedWrites() || e.MissedWrite(chunk.Offset) {
 		return false
 	}
 	keptItsWrites := e.absence.Flushed || e.absence.WriteCache == e.joining.WriteCache
-	hadTheChunk := e.absence.Rebuilt == nil || wasCopied(*e.absence.Rebuilt, chunk)
+	hadTheChunk := e.absence.PartialCopy == nil || wasCopied(*e.absence.PartialCopy, chunk)
 	return e.absence.Health <= harmless && keptItsWrites && hadTheChunk
 }
 
@@ -92,8 +97,9 @@ func (e Evidence) unchangedSinceCheckpoint(chunk v1alpha1.ByteRange, answers []v
 	if baseline == nil || answers == nil {
 		return false
 	}
-	onMember := contains(answers[0].Unchanged, chunk)
-	onJoining := baseline.Behind || contains(answers[1].Unchanged, chunk)
+	ofMember, ofJoining := answers[0], answers[1]
+	onMember := contains(ofMember.Unchanged, chunk)
+	onJoining := baseline.Behind || contains(ofJoining.Unchanged, chunk)
 	return onMember && onJoining && !overlaps(baseline.Busy, chunk)
 }
 

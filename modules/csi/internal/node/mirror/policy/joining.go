@@ -40,7 +40,7 @@ func AbortOf(o *v1alpha1.VolumeMirror, r Rebuild) *Abort {
 	switch {
 	case r.Diverged:
 		return &Abort{errors.New("a replica has failed a flush")}
-	case r.MembersChange, r.GoingDown, r.Joining.CopiedByKernel, !Is(o, r.Joining.Leg, v1alpha1.ReplicaSyncing):
+	case r.MembersChange, r.GoingDown, r.Joining.CopiedByKernel, !IsAttachedAs(o, r.Joining.Leg, v1alpha1.ReplicaSyncing):
 		return &Abort{}
 	case r.JobError != nil:
 		return &Abort{r.JobError}
@@ -63,31 +63,47 @@ func (a Abort) Mark(r *v1alpha1.Replica, now time.Time) {
 	}
 }
 
+// MarkRebuilt makes the replica of a finished rebuild Current.
+func MarkRebuilt(o *v1alpha1.VolumeMirror, leg record.Leg, now time.Time) {
+	r := o.Status.Replica(leg.Name)
+	r.Set(v1alpha1.ReplicaCurrent, "", now)
+	r.WriteCache = leg.WriteCache
+	if !o.Status.Open && !slices.ContainsFunc(o.Status.Replicas, isMissing) {
+		o.Status.Checkpoint = nil // see MarkRecovered and MarkClosed
+	}
+}
+
+// IsAbsentMember reports whether State.Absent has the joining replica as a member that was given up.
+func IsAbsentMember(s *record.State) bool {
+	absence, known := s.Absent[s.Joining.UID]
+	return known && !absence.Flushed && absence.PartialCopy == nil
+}
+
 // BeginJoin makes a leg the joining one of a state, and chooses the evidence that its rebuild may use.
 func BeginJoin(s *record.State, leg record.Leg, r *v1alpha1.Replica, checkpoint *v1alpha1.Checkpoint) {
 	leg.Params = s.Params
 	s.Joining = &record.Joining{Leg: leg}
 	absence, known := s.Absent[leg.UID]
-	wasMember := known && absence.Rebuilt == nil
+	wasEqual := known && absence.PartialCopy == nil
 	switch {
-	case r.Damaged && wasMember:
+	case r.Damaged && wasEqual:
 		delete(s.Absent, leg.UID) // no counter has seen the damage
-	case !r.Damaged && !wasMember:
+	case !r.Damaged && !wasEqual:
 		s.Joining.Baseline = baselineOf(checkpoint, s.Members, leg.Name)
 	}
 }
 
-// AbsenceOfJoiner describes a healthy replica whose rebuild is aborted. better is false if that would not help the
+// AbsenceOfJoiner describes the replica of an aborted rebuild. helps is false if the description would not help the
 // next rebuild, because this one has copied nothing or because the state knows more from earlier.
-func AbsenceOfJoiner(s *record.State, joiner Member) (absence record.Absence, better bool) {
+func AbsenceOfJoiner(s *record.State, joiner Member) (absence record.Absence, helps bool) {
 	absence = joiner.Absence()
-	absence.Rebuilt = new(s.Joining.Progress)
-	if !s.Joined() || absence.Rebuilt.Offset == 0 {
+	absence.PartialCopy = new(s.Joining.Progress)
+	if !s.Joined() || absence.PartialCopy.Offset == 0 {
 		return absence, false
 	}
 	earlier, known := s.Absent[joiner.Leg.UID]
 	stillValid := known && earlier.Health == devmapper.Healthy && earlier.WriteCache == absence.WriteCache
-	coversMore := earlier.Rebuilt == nil || earlier.Rebuilt.Offset > absence.Rebuilt.Offset
+	coversMore := earlier.PartialCopy == nil || earlier.PartialCopy.Offset > absence.PartialCopy.Offset
 	return absence, !stillValid || !coversMore
 }
 

@@ -38,7 +38,8 @@ func (m Member) Failed() bool { return m.Health != devmapper.Healthy }
 // Troubled reports whether the replica holds up or fails I/O.
 func (m Member) Troubled() bool { return !m.Reachable() || m.Failed() }
 
-// Absence describes the replica for the time after it is given up. Errors that the queue has kept from the mirror count as failed writes.
+// Absence describes the replica for the time after it is given up. A queue all of whose paths have failed has kept the
+// target's errors from the mirror, and those count as failed writes. A lost link fails only one path.
 func (m Member) Absence() record.Absence {
 	absence := record.Absence{WriteCache: m.Leg.WriteCache, Health: m.Health}
 	if m.Queue.FailedPaths == devmapper.Paths {
@@ -57,26 +58,26 @@ type Decision struct {
 	Reasons map[string]string
 	// NewMirror is true if the last member has failed a request. The kernel sends it no reads until it is in a new table.
 	NewMirror bool
-	// Failure is the reason to give if the volume cannot go on with Keep.
-	Failure string
+	// WhyIfUnusable is the reason to give if the volume cannot go on with Keep.
+	WhyIfUnusable string
 }
 
 // Decide keeps the members that work. If none works, it keeps those that are most likely to work again.
 //
-// goingDown is the holder's node if that is shutting down, and otherwise empty. The decision then keeps as few members
+// stoppingNode is the holder's node if that is shutting down, and otherwise empty. The decision then keeps as few members
 // as the volume allows, and on other nodes if it can.
-func Decide(o *v1alpha1.VolumeMirror, members []Member, goingDown string) Decision {
-	d := Decision{Reasons: map[string]string{}, Failure: "its replicas cannot be used any more"}
+func Decide(o *v1alpha1.VolumeMirror, members []Member, stoppingNode string) Decision {
+	d := Decision{Reasons: map[string]string{}, WhyIfUnusable: "its replicas cannot be used any more"}
 	var usable, working []Member
 	for _, m := range members {
 		name := m.Leg.Name
 		switch {
-		case !Is(o, m.Leg, v1alpha1.ReplicaCurrent), !m.HasQueue():
+		case !IsAttachedAs(o, m.Leg, v1alpha1.ReplicaCurrent), !m.HasQueue():
 			d.Reasons[name] = "its attachment has ended"
 			continue
 		case m.Lost != "":
 			d.Reasons[name] = m.Lost
-			d.Failure = "replica " + name + ": " + m.Lost
+			d.WhyIfUnusable = "replica " + name + ": " + m.Lost
 			continue
 		case m.Away != nil:
 			d.Reasons[name] = m.Away.Error()
@@ -91,7 +92,7 @@ func Decide(o *v1alpha1.VolumeMirror, members []Member, goingDown string) Decisi
 	var keep []Member
 	if len(working) > 0 {
 		var whyNotTheOthers string
-		keep, whyNotTheOthers = amongWorking(o, working, goingDown)
+		keep, whyNotTheOthers = amongWorking(o, working, stoppingNode)
 		for _, m := range working {
 			d.Reasons[m.Leg.Name] = whyNotTheOthers
 		}
@@ -102,15 +103,15 @@ func Decide(o *v1alpha1.VolumeMirror, members []Member, goingDown string) Decisi
 }
 
 // amongWorking keeps all members that work, unless some are asked to leave or the holder's node is going down.
-func amongWorking(o *v1alpha1.VolumeMirror, working []Member, goingDown string) (keep []Member, whyNotTheOthers string) {
+func amongWorking(o *v1alpha1.VolumeMirror, working []Member, stoppingNode string) (keep []Member, whyNotTheOthers string) {
 	if staying := notLeaving(o, working); len(staying) > 0 && len(staying) < len(working) {
 		return staying, "enough other replicas are current"
 	}
 	least := max(1, int(o.Spec.MinCurrentReplicas))
-	if goingDown == "" || len(working) <= least {
+	if stoppingNode == "" || len(working) <= least {
 		return working, ""
 	}
-	keep = only(working, func(m Member) bool { return m.Leg.Node != goingDown })
+	keep = only(working, func(m Member) bool { return m.Leg.Node != stoppingNode })
 	if len(keep) < least {
 		keep = working
 	}
@@ -148,7 +149,7 @@ func amongBroken(o *v1alpha1.VolumeMirror, members, usable []Member) (keep []Mem
 // DecideDiverged is for a mirror in which a leg has failed a flush. It keeps only the member that the mirror reads
 // from, even if that member is away, because no other one is known to have all writes.
 func DecideDiverged(o *v1alpha1.VolumeMirror, members []Member, reader Member) Decision {
-	d := Decision{Reasons: map[string]string{}, Failure: "the replica that has all writes cannot be used any more"}
+	d := Decision{Reasons: map[string]string{}, WhyIfUnusable: "the replica that has all writes cannot be used any more"}
 	for _, m := range members {
 		d.Reasons[m.Leg.Name] = "a replica has failed a flush, and this one may lack writes"
 	}

@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -20,6 +21,18 @@ func TestWithWhichReplicasAVolumeIsOpened(t *testing.T) {
 		"after its own crash, its own replica has no counters": {
 			func(s *v1alpha1.VolumeMirrorStatus) { s.Checkpoint = &v1alpha1.Checkpoint{ID: "holder-1"} }, "b",
 		},
+		"one has lost its write cache": {func(s *v1alpha1.VolumeMirrorStatus) { s.Replica("a").WriteCache = "earlier" }, "b"},
+		"both have lost their write caches": {
+			func(s *v1alpha1.VolumeMirrorStatus) {
+				s.Replica("a").WriteCache, s.Replica("b").WriteCache = "earlier", "earlier"
+			}, "a",
+		},
+		"a kept cache counts more than counters": {
+			func(s *v1alpha1.VolumeMirrorStatus) {
+				s.Checkpoint, s.Replica("b").WriteCache = &v1alpha1.Checkpoint{ID: "holder-1"}, "earlier"
+			},
+			"a",
+		},
 	} {
 		o, members := mirrorOf("a", "b")
 		o.Status.Open = true
@@ -35,7 +48,7 @@ func TestOnlyTheMembersStayCurrentAtTheStart(t *testing.T) {
 	o, members := mirrorOf("a", "b", "c", "d")
 	o.Status.Replica("d").State, o.Status.Replica("d").Intact = v1alpha1.ReplicaStale, true
 	reached := legsOf(members[:2])
-	if got := IntactBeside(o, reached); !slices.Equal(got, []string{"c", "d"}) {
+	if got := slices.Sorted(maps.Keys(IntactBeside(o, reached))); !slices.Equal(got, []string{"c", "d"}) {
 		t.Errorf("the intact replicas are %v", got)
 	}
 	MarkOpen(&o.Status, reached[:1], reached, time.Now())

@@ -25,8 +25,8 @@ func HeldBy(o *v1alpha1.VolumeMirror, node, holder string) bool {
 	return h.ID == holder && h.NodeID == node && !h.Releasing
 }
 
-// Is reports whether a leg's replica has this state, and still has the leg's attachment.
-func Is(o *v1alpha1.VolumeMirror, leg record.Leg, state v1alpha1.ReplicaState) bool {
+// IsAttachedAs reports whether a leg's replica has this state, and still has the leg's attachment.
+func IsAttachedAs(o *v1alpha1.VolumeMirror, leg record.Leg, state v1alpha1.ReplicaState) bool {
 	r := o.Status.Replica(leg.Name)
 	return r != nil && r.State == state && r.AttachmentID == leg.AttachmentID
 }

@@ -3,6 +3,7 @@ package policy
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,9 +12,49 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// MarkVerified answers the object's request with what a comparison of the members has found, or with its failure.
-// The alarm of an earlier comparison stays unless this one has covered the same replicas.
-func MarkVerified(o *v1alpha1.VolumeMirror, s *record.State, found v1alpha1.Verification, failure error, now time.Time) {
+// AwaitsSecondReplica reports whether a comparison should wait, because the volume has one member and another replica is
+// about to be rebuilt.
+func AwaitsSecondReplica(o *v1alpha1.VolumeMirror, s *record.State) bool {
+	aboutToBeRebuilt := func(r v1alpha1.Replica) bool { return isMissing(r) && r.AwaySince == nil && !r.Intact }
+	return len(s.Members) == 1 && slices.ContainsFunc(o.Status.Replicas, aboutToBeRebuilt)
+}
+
+// ProgressOf returns the progress that the requested comparison of the members can go on from. It is zero if there is none.
+func ProgressOf(o *v1alpha1.VolumeMirror, s *record.State) v1alpha1.VerificationProgress {
+	p := o.Status.VerificationProgress
+	if p == nil || p.Found.Request != o.Spec.Verify || p.Offset%record.ChunkSize != 0 {
+		return v1alpha1.VerificationProgress{}
+	}
+	if !slices.Equal(p.Found.Replicas, sortedNames(s.Members)) {
+		return v1alpha1.VerificationProgress{}
+	}
+	return *p.DeepCopy()
+}
+
+// MarkProgress notes in the object how far the requested comparison of the members has got.
+func MarkProgress(o *v1alpha1.VolumeMirror, s *record.State, p v1alpha1.VerificationProgress, now time.Time) {
+	p.Found.Request = o.Spec.Verify
+	p.Found.Time = metav1.NewTime(now)
+	p.Found.Replicas = sortedNames(s.Members)
+	o.Status.VerificationProgress = p.DeepCopy()
+}
+
+// sortedNames does not depend on the holder, as the order of the members does.
+func sortedNames(members []record.Leg) []string {
+	return slices.Sorted(slices.Values(record.Names(members)))
+}
+
+// Comparison is how a comparison of the members has ended.
+type Comparison struct {
+	Found v1alpha1.Verification
+	// Resumed is true if an earlier attempt has compared a part of the volume.
+	Resumed bool
+	Failure error
+}
+
+// MarkVerified answers the object's request. The alarm of an earlier comparison stays unless this one has covered the same replicas.
+func MarkVerified(o *v1alpha1.VolumeMirror, s *record.State, c Comparison, now time.Time) {
+	found, failure := c.Found, c.Failure
 	last := cmp.Or(o.Status.Verification, &v1alpha1.Verification{})
 	found.Replicas = record.Names(s.Members)
 	if failure == nil {
@@ -24,9 +65,10 @@ func MarkVerified(o *v1alpha1.VolumeMirror, s *record.State, found v1alpha1.Veri
 			found = *last
 		}
 		found.Error = Clip(failure.Error())
-	} else if found.DiscardedBytes == 0 && s.Complete {
+	} else if found.DiscardedBytes == 0 && s.Complete && !c.Resumed { // the pods of another holder may have discarded since
 		o.Status.NoDiscards = true
 	}
+	o.Status.VerificationProgress = nil
 	found.Request = o.Spec.Verify
 	found.Time = metav1.NewTime(now)
 	o.Status.Verification = &found

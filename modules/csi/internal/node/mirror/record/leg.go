@@ -29,8 +29,8 @@ type Leg struct {
 	Traceparent string `json:"traceparent,omitempty"`
 	// Disconnected is true once a leg that was given up has no NVMe controller.
 	Disconnected bool `json:"disconnected,omitempty"`
-	// Hangs is true if the leg was given up as too slow. Nothing must wait for its requests then.
-	Hangs bool `json:"hangs,omitempty"`
+	// TooSlow is true if the leg was given up as too slow. Nothing must wait for its requests then.
+	TooSlow bool `json:"hangs,omitempty"`
 }
 
 // Has reports whether one of the legs belongs to the replica with this name.

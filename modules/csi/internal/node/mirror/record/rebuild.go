@@ -16,8 +16,8 @@ type Absence struct {
 	Health devmapper.Health `json:"health,omitempty"`
 	// Flushed is true if the replica's write cache was empty. It then does not matter which cache the replica has now.
 	Flushed bool `json:"flushed,omitempty"`
-	// Rebuilt is set if the replica was given up during its rebuild. It also lacks what that rebuild had not copied.
-	Rebuilt *Progress `json:"rebuilt,omitempty"`
+	// PartialCopy is set if the replica was given up during its rebuild. It also lacks what that rebuild had not copied.
+	PartialCopy *Progress `json:"rebuilt,omitempty"`
 }
 
 // Joining is the replica that is being rebuilt.
@@ -26,7 +26,7 @@ type Joining struct {
 	// Connected is true once the leg has a queue, and was found fit for the mirror.
 	Connected bool     `json:"connected,omitempty"`
 	Progress  Progress `json:"progress"`
-	// Baseline is nil if the checkpoint does not help, or if State.Absent says more.
+	// Baseline is nil if the checkpoint says nothing about the replica, or if State.Absent has it as once equal to the members.
 	Baseline *Baseline `json:"baseline,omitempty"`
 	// CopiedByKernel is set only by version 0.1.0. Such a rebuild is ended, and begins again.
 	CopiedByKernel bool `json:"copying,omitempty"`

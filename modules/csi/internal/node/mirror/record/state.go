@@ -28,6 +28,8 @@ type State struct {
 	// Generation grows with each change of the members or of the size. It is 0 until the volume is open.
 	Generation int   `json:"generation"`
 	Size       int64 `json:"size"`
+	// SectorSize is the least that the gate gets, in bytes. If it is 0, the gate gets that of its first legs.
+	SectorSize int `json:"sectorSize,omitempty"`
 	// MinCurrent is how many members must have a write before it is acknowledged.
 	MinCurrent int `json:"minCurrent"`
 	// Complete is true while no replica is missing.
@@ -48,9 +50,9 @@ type State struct {
 
 	// Absent has the replicas since whose loss the gate has counted all writes. The key is the replica's UID.
 	Absent map[string]Absence `json:"absent,omitempty"`
-	// Intact has the UIDs of the replicas that were missing when the volume was opened, and equal to the members.
-	// They stay equal for as long as there is no gate.
-	Intact []string `json:"intact,omitempty"`
+	// Uncounted is the devmapper.Writes.Uncounted of the gate when it began to count for Absent. Counters with another
+	// value have lost a write. It is nil in a state of version 0.2.0, whose counters therefore prove nothing.
+	Uncounted *int64 `json:"uncounted,omitempty"`
 }
 
 // GateName returns the name of the device that pods use.

@@ -44,23 +44,93 @@ type Compare struct {
 	// Discarded is true if blocks may have been discarded before the volume was opened.
 	Discarded bool
 	// Pods is nil if no pod can write to the volume.
-	Pods  Pods
+	Pods Pods
+
+	// From is the progress of an earlier attempt. Its zero value begins at the start.
+	From  v1alpha1.VerificationProgress
 	Meter *Meter
+	// Save gets the progress that a later attempt may go on from.
+	Save func(v1alpha1.VerificationProgress)
+}
+
+// A comparison judges its differences section by section, so that it can be interrupted and go on. A section lasts at
+// least shortestSection, and sectionFactor times as long as it took to judge the last one.
+const shortestSection, sectionFactor = 30 * time.Second, 4
+
+// comparer is a Compare that runs.
+type comparer struct {
+	node *Node
+	task Compare
+	// found is the result of the sections that have ended.
+	found v1alpha1.Verification
+	// section has the differences since then, and sectionEnd is when they are judged.
+	section    *differences
+	sectionEnd time.Time
 }
 
 // Compare returns what it has found. The caller adds the request, the time and the names of the replicas.
 func (n *Node) Compare(ctx context.Context, task Compare) (v1alpha1.Verification, error) {
-	d := newDifferences(task.Replicas, task.Size, task.Last)
+	c := &comparer{node: n, task: task, found: task.From.Found}
+	c.beginSection(shortestSection)
 	s := scan{
-		size: task.Size, buffers: n.comparing, limiter: n.limiter, meter: task.Meter, holes: task.Holes, visit: d.compareChunk,
+		size: task.Size, buffers: n.comparing, limiter: n.limiter, meter: task.Meter, holes: task.Holes,
 		maySkip: func(offset int64, answers []v1alpha1.Holes) bool {
-			return policy.EmptyInAll(policy.ChunkAt(offset, task.Size), answers)
+			return offset < task.From.Offset || policy.EmptyInAll(policy.ChunkAt(offset, task.Size), answers)
 		},
+		visit:   func(offset int64, a, b []byte) error { return c.section.compareChunk(offset, a, b) },
+		stepped: func(offset int64) error { return c.endStep(ctx, offset) },
 	}
 	if err := s.run(ctx); err != nil {
 		return v1alpha1.Verification{}, err
 	}
-	return n.judge(ctx, task, d)
+	err := c.endSection(ctx)
+	return c.found, err
+}
+
+func (c *comparer) beginSection(length time.Duration) {
+	c.section = newDifferences(c.task.Replicas, c.task.Size, c.task.Last)
+	c.sectionEnd = time.Now().Add(length)
+}
+
+// endStep ends the section if its time is over. Compare ends the last section.
+func (c *comparer) endStep(ctx context.Context, offset int64) error {
+	if offset == c.task.Size || time.Now().Before(c.sectionEnd) {
+		return nil
+	}
+	began := time.Now()
+	if err := c.endSection(ctx); err != nil {
+		return err
+	}
+	c.task.Save(v1alpha1.VerificationProgress{Offset: offset, Found: c.found})
+	c.beginSection(max(shortestSection, sectionFactor*time.Since(began)))
+	return nil
+}
+
+func (c *comparer) endSection(ctx context.Context) error {
+	found, err := c.node.judge(ctx, c.task, c.section)
+	if err == nil {
+		c.found = combined(c.found, found)
+	}
+	return err
+}
+
+// combined returns the result of two sections together.
+func combined(first, second v1alpha1.Verification) v1alpha1.Verification {
+	ranges := merged(slices.Concat(first.Ranges, second.Ranges))
+	both := v1alpha1.Verification{
+		DifferentBytes: first.DifferentBytes + second.DifferentBytes, DiscardedBytes: first.DiscardedBytes + second.DiscardedBytes,
+		Ranges: ranges[:min(len(ranges), maxListed)],
+	}
+	for _, name := range slices.Concat(first.Files, second.Files) {
+		both.Files = withFile(both.Files, name)
+	}
+	switch {
+	case first.DifferentBytes == 0:
+		both.Outlier = second.Outlier
+	case second.DifferentBytes == 0, first.Outlier == second.Outlier:
+		both.Outlier = first.Outlier
+	}
+	return both
 }
 
 // judge sorts out the harmless differences.

@@ -28,8 +28,8 @@ type Copy struct {
 	Holes    Holes
 	// Retry are the ranges that no source could read in an earlier attempt. They are tried first.
 	Retry []v1alpha1.ByteRange
-	// GivenUp are unreadable ranges that an administrator has given up.
-	GivenUp []v1alpha1.ByteRange
+	// Waived are unreadable ranges that an administrator has given up.
+	Waived []v1alpha1.ByteRange
 	// Urgent is true if pods wait for the end of the copy. Its rate is not limited then.
 	Urgent bool
 
@@ -89,7 +89,7 @@ func (n *Node) Copy(ctx context.Context, task Copy) error {
 }
 
 func newCopier(task Copy, buffers *buffers) (*copier, error) {
-	sector, err := LargestSectorSize(task.Sources)
+	sector, err := LargestSectorSize(append(slices.Clone(task.Sources), Replica{Disk: task.Target}))
 	return &copier{task: task, buffers: buffers, sector: sector, counters: task.Counters, unreadable: map[int64][]v1alpha1.ByteRange{}}, err
 }
 

@@ -46,7 +46,7 @@ func newCopy(source, target *memory) Copy {
 	size := int64(len(source.data))
 	return Copy{
 		Size: size, Sources: []Replica{{"source", source}}, Target: target, Holes: answering(nil, nil), Meter: &Meter{}, Save: func(record.Progress) {},
-		Evidence: policy.EvidenceOf(&record.State{Size: size, Joining: &record.Joining{}}, devmapper.Writes{}, true),
+		Evidence: policy.EvidenceOf(&record.State{Size: size, Joining: &record.Joining{}}, devmapper.Writes{}),
 	}
 }
 

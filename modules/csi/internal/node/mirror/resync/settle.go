@@ -63,7 +63,10 @@ func (c *copier) settle(ctx context.Context) error {
 
 // mayHaveWritten reports whether pods may have written near an offset between two readings of the gate's counters.
 func mayHaveWritten(before, after devmapper.Writes, offset int64) bool {
-	return before.Area == 0 || after.Area == 0 || before.At(offset) != after.At(offset)
+	if before.Area == 0 || after.Area == 0 || before.Uncounted != after.Uncounted {
+		return true // the counters prove nothing
+	}
+	return before.At(offset) != after.At(offset)
 }
 
 // recheckAll is one pass over the unsettled chunks. It removes the chunks that are settled afterwards.

@@ -18,15 +18,15 @@ func (c *copier) readSources(offset int64, want []byte) (kept map[int]bool, err 
 	var lost []v1alpha1.ByteRange
 	for _, at := range bad {
 		sector := want[at-offset:][:c.sector]
-		givenUp := covers(c.task.GivenUp, at)
+		waived := covers(c.task.Waived, at)
 		targetReads := c.readTarget(at, sector) == nil
-		if givenUp && !targetReads {
+		if waived && !targetReads {
 			clear(sector)
 			continue
 		}
 		kept[int(at-offset)] = true
 		targetIsRight := targetReads && c.task.Evidence.HasBlock(at)
-		if !givenUp && !targetIsRight {
+		if !waived && !targetIsRight {
 			lost = append(lost, v1alpha1.ByteRange{Offset: at, Length: int64(c.sector)})
 		}
 	}

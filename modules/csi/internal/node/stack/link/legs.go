@@ -146,7 +146,7 @@ func (s Legs) Grow(ctx context.Context, leg record.Leg, atLeast int64) error {
 // Disconnect implements legs.Links.
 func (s Legs) Disconnect(ctx context.Context, leg record.Leg, parting legs.Parting) error {
 	l := s.link(leg)
-	if leg.Hangs || parting == legs.Fenced {
+	if leg.TooSlow || parting == legs.Fenced {
 		if err := l.Initiator.Interrupt(ctx, l.NQN()); err != nil {
 			l.Log.Error(err, "a disconnect may wait for a timeout", "replica", leg.Name)
 		}

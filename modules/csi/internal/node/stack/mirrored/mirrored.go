@@ -51,7 +51,7 @@ func (m Layer) Observe(st *layer.State) error {
 
 func (m Layer) observeMirror(st *layer.State) error {
 	view, err := m.Mirrors.Observe(m.Handle())
-	if top := view.Top; top.Name != "" {
+	if top := view.Gate; top.Name != "" {
 		st.Namespace = st.Over(top)
 		st.Device, st.Blocks = st.Namespace, []initiator.Block{{Name: top.Node(), Number: top.Number}}
 	}

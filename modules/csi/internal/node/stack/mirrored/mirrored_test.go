@@ -61,7 +61,7 @@ func TestExpand(t *testing.T) {
 		"the header needs more":     {front(), true, initiator.ErrTooSmall},
 		"the mirror is a later one": {devmapper.Device{Name: "later", Table: front().Table}, false, layer.ErrAway},
 	} {
-		l.Mirrors = mirrors{view: mirror.View{Top: c.top}}
+		l.Mirrors = mirrors{view: mirror.View{Gate: c.top}}
 		st := &layer.State{Encrypted: c.encrypted}
 		must(t, l.Observe(st))
 		if err := l.Expand(t.Context(), st, front().Size); !errors.Is(err, c.want) {

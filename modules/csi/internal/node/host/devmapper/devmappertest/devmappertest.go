@@ -207,9 +207,9 @@ func (m *Mapper) Writes(d devmapper.Device) (devmapper.Writes, error) {
 }
 
 // ClearWrites implements devmapper.Mapper.
-func (m *Mapper) ClearWrites(d devmapper.Device) error {
+func (m *Mapper) ClearWrites(d devmapper.Device) (int64, error) {
 	_, err := m.Writes(d)
-	return err
+	return 0, err
 }
 
 // Watch implements devmapper.Mapper. It reports nothing, so a monitor notices changes at its next round.
