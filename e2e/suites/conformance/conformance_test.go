@@ -86,6 +86,15 @@ func TestDeviceMapper(t *testing.T) {
 	})
 }
 
+// TestWriteCounters counts the writes to a replica as a storage node does, and notices when the counters are cleared.
+func TestWriteCounters(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--all", "--", "loop", "dm-mod")
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "agent", Package: "./internal/export/counters", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_DEVMAPPER=1"},
+	})
+}
+
 // TestGuard builds the guard against buffers that are not aligned, also on a kernel that needs none.
 func TestGuard(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
