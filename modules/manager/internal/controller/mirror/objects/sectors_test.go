@@ -46,3 +46,11 @@ func TestACloneGetsTheSectorSizeOfItsSource(t *testing.T) {
 		t.Errorf("%q is recorded", got)
 	}
 }
+
+func TestANewReplicaDoesNotDecideTheSectorSizeOfAVolumeThatReportsNone(t *testing.T) {
+	f := mirrortest.New(v1alpha1.ReplicaCurrent, v1alpha1.ReplicaStale)
+	f.Partition("b").Status.LogicalBlockSize = 4096
+	if got := recordedSectors(f); got != "" {
+		t.Errorf("%q is recorded", got)
+	}
+}

@@ -18,9 +18,15 @@ func SectorSize(v *Volume) int64 {
 		size = SectorSize(v.Source)
 	}
 	for _, r := range v.NotRemoving() {
-		if object := r.Facts().Object; object != nil && !r.IsCloneTarget() {
-			size = max(size, model.StorageOf(object).SectorSize)
+		object := r.Facts().Object
+		if object == nil || r.IsCloneTarget() {
+			continue
 		}
+		ofReplica := model.StorageOf(object).SectorSize
+		if ofReplica == 0 && r.Current() {
+			return 0 // SPDK does not report it, so the other replicas were placed without a limit
+		}
+		size = max(size, ofReplica)
 	}
 	return size
 }
