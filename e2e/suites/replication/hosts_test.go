@@ -21,6 +21,14 @@ func writeWithout(w *world.World, v *world.Volume, node string) (heal func()) {
 	return heal
 }
 
+// gateOf returns the name of the device that a volume's pod uses.
+func gateOf(w *world.World, v *world.Volume) string {
+	w.T.Helper()
+	return w.On(v.Node, fmt.Sprintf(`grep -hx 'distort-mirror-%s-[^.]*' /sys/block/dm-*/dm/name`, v.Mirror.UID))
+}
+
+const countMirrors = "dmsetup ls --target mirror | grep -c distort || true"
+
 // fillSystemDisk leaves no block free in kubelet's directory. Each sync gives back a little that ext4 had set aside.
 const fillSystemDisk = `mkdir /var/lib/kubelet/e2e-full; cd /var/lib/kubelet/e2e-full
 fallocate -l $(($(df -B1 --output=avail . | tail -1) - 4194304)) most
@@ -36,12 +44,22 @@ func TestTheHoldersNodeMisbehaves(t *testing.T) {
 	for _, verb := range []string{"delete", "clear"} {
 		w.Part("dmstats "+verb+" while a replica is away", func(w *world.World) {
 			heal := writeWithout(w, v, first)
-			gate := w.On(world.NodeA, fmt.Sprintf(`grep -hx 'distort-mirror-%s-[^.]*' /sys/block/dm-*/dm/name`, v.Mirror.UID))
-			w.On(world.NodeA, "dmstats "+verb+" --allprograms --allregions "+gate)
+			w.On(world.NodeA, "dmstats "+verb+" --allprograms --allregions "+gateOf(w, v))
 			heal()
 			w.MustHeal(v)
 		})
 	}
+	w.Part("dmstats clear while the statistics are off", func(w *world.World) {
+		heal := writeWithout(w, v, first)
+		w.Until("the old mirror is gone", world.NodeA, countMirrors, "0")
+		iostats := fmt.Sprintf("/sys/block/$(dmsetup info -c --noheadings -o blkdevname %s)/queue/iostats", gateOf(w, v))
+		w.On(world.NodeA, "echo 0 >"+iostats)
+		w.In(v.Name, fillDisk)
+		w.On(world.NodeA, "dmstats clear --allprograms --allregions "+gateOf(w, v))
+		heal()
+		w.MustHeal(v)
+		w.On(world.NodeA, "echo 1 >"+iostats)
+	})
 	w.Part("the system disk is full", func(w *world.World) {
 		w.On(world.NodeA, fillSystemDisk)
 		defer w.On(world.NodeA, "rm -r /var/lib/kubelet/e2e-full")
@@ -91,7 +109,7 @@ func TestAVolumeKeepsItsSectorSize(t *testing.T) {
 	mustHaveLargeSectors("at the start")
 
 	heal := writeWithout(w, v, first)
-	w.Until("the old mirror is gone", world.NodeA, "dmsetup ls --target mirror | grep -c distort || true", "0")
+	w.Until("the old mirror is gone", world.NodeA, countMirrors, "0")
 	mustHaveLargeSectors("without the 4Kn drive")
 	sum := w.In(v.Name, writeOne+"; "+sumDisk)
 	heal()

@@ -1,4 +1,7 @@
 // Package listwatch feeds the informers of a node with its own objects.
+//
+// With client-go's watch in the place of this package and of managedfields, the plugin needs about 30 % more instructions
+// for a failover, and the whole node 8 % more. TestReplicatedCostOfAFailover of the lab's suite speed counts them.
 package listwatch
 
 import (

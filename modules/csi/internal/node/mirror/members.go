@@ -95,7 +95,7 @@ func (c *memberChange) decide(ctx context.Context, r *reconcile, candidates []po
 	if !c.next.Published || len(c.decision.Keep) == 0 || !c.decision.DropsUsable(c.object) {
 		return nil
 	}
-	if err := r.whileUnchanged(ctx, c.awaitAnswer); err != nil {
+	if err := r.whileUnchanged(ctx, candidates, c.awaitAnswer); err != nil {
 		return err
 	}
 	onlyLeaving := !slices.ContainsFunc(candidates, policy.Member.Troubled) && !n.goingDown.Load()
@@ -295,7 +295,7 @@ func (c *memberChange) ensureCounting(gateDevice devmapper.Device) (counted bool
 	if gateDevice.Size != s.Size {
 		return false
 	}
-	uncounted, err := c.v.node.Mapper.ClearWrites(gateDevice)
+	uncounted, err := c.v.node.Mapper.ClearWrites(gateDevice, *cmp.Or(s.Uncounted, new(int64)))
 	if err != nil {
 		return false
 	}

@@ -91,7 +91,7 @@ func (op opening) run(ctx context.Context) error {
 // recordMembers chooses the members, and records that the other replicas are Stale. A volume that is only read keeps its
 // replicas as they are.
 func (op opening) recordMembers(ctx context.Context, o *v1alpha1.VolumeMirror, reached []record.Leg) ([]record.Leg, error) {
-	recovers := policy.MustRecover(o)
+	recovers := policy.MustRecover(o) && policy.CheckRecovery(o, reached) == nil
 	if !o.Status.Holder.Published && !recovers {
 		return reached, nil
 	}

@@ -318,7 +318,7 @@ func (p *process) Writes(d devmapper.Device) (w devmapper.Writes, err error) {
 	return w, err
 }
 
-func (p *process) ClearWrites(d devmapper.Device) (uncounted int64, err error) {
+func (p *process) ClearWrites(d devmapper.Device, _ int64) (uncounted int64, err error) {
 	err = p.counters(d, func(d *device) {
 		clear(d.counts)
 		if p.sabotage != lostCountsHidden {

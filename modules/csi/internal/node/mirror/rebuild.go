@@ -183,7 +183,7 @@ func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []re
 		Meter: &j.meter, Save: func(p record.Progress) { j.copied.Store(&p) },
 	}
 	if s.Joined() {
-		task.Drain = func(ctx context.Context) (devmapper.Writes, error) { return b.awaitEarlierWrites(ctx, s) }
+		task.Pods = pods{v, s}
 	}
 	return v.node.resync.Copy(ctx, task)
 }
@@ -194,7 +194,7 @@ func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []re
 // later, except those that this leg had already taken.
 func (b rebuild) awaitEarlierWrites(ctx context.Context, s *record.State) (devmapper.Writes, error) {
 	if s.Joined() {
-		return b.v.gate.Drain(ctx, s)
+		return b.v.gate.DrainAndCount(ctx, s)
 	}
 	err := b.v.gate.AwaitWritesOfMembers(ctx, s)
 	return b.v.node.devices.Counters(s), err

@@ -1,6 +1,9 @@
 package mirror
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 // The holder crashes while a write has reached only one replica. A storage node compares the replicas before the next pod starts.
 func TestAComparisonAfterACrashRaisesNoAlarm(t *testing.T) {
@@ -25,5 +28,40 @@ func TestAComparisonAfterACrashRaisesNoAlarm(t *testing.T) {
 				m.expect(b.compared == 0, "the next pod has caused another rebuild")
 			})
 		}
+	}
+}
+
+func TestAfterACrashTheReplicaThatIsKnownToBeWrongDoesNotGoOn(t *testing.T) {
+	for _, next := range []func(*model){(*model).takeOver, (*model).holdWithoutPod} {
+		scenario(t, 3, 1, func(m *model, a, b *replica) {
+			m.rot(a, 1, rotten)
+			right := b.data[1]
+			m.verified()
+			m.request(write, 2)
+			m.plugin.kill()
+			a.counters = nil // so all of it is compared
+			next(m)
+			m.verified()
+			m.heal()
+			m.expect(a.data[1] == right && b.data[1] == right, "the replicas have %v and %v", a.data, b.data)
+		})
+	}
+}
+
+func TestANodeWithoutAPodDoesNotGuessWhichReplicaIsBetter(t *testing.T) {
+	for want, before := range map[string]func(*model, *replica){
+		"replica b cannot be reached": func(_ *model, b *replica) { b.cut = true },
+		"repair the volume first": func(m *model, b *replica) {
+			m.rot(b, 1, rotten)
+			m.verified()
+		},
+	} {
+		scenario(t, 2, 1, func(m *model, _, b *replica) {
+			before(m, b)
+			m.plugin.kill()
+			m.holdWithoutPod()
+			got := m.verified()
+			m.expect(strings.Contains(got.Error, want) && len(m.current()) == 2, "the result is %+v, with %d current replicas", got, len(m.current()))
+		})
 	}
 }

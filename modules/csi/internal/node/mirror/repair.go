@@ -163,10 +163,10 @@ func (r *reconcile) whileOpen(ctx context.Context) (outcome, error) {
 	case err != nil:
 		return done, errors.Join(err, v.gate.Adjust(r.state)) // the gate may have been closed for a replica that could not leave
 	case noneWorks:
-		return done, r.whileUnchanged(ctx, r.converge)
+		return done, r.whileUnchanged(ctx, r.members, r.converge)
 	}
 	var next outcome
-	err = r.whileUnchanged(ctx, func(ctx context.Context) (err error) {
+	err = r.whileUnchanged(ctx, r.members, func(ctx context.Context) (err error) {
 		next, err = r.carryOut(ctx, o)
 		return err
 	})
@@ -237,7 +237,7 @@ func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) (outc
 	case len(syncing) > 0:
 		return rebuild{v}.begin(ctx, o, syncing[0])
 	case policy.MustRecover(o):
-		return done, unusableError("it is opened again, to recover from the crash of its last holder")
+		return done, verification{v}.afterCrash(ctx, o)
 	case o.AwaitsVerification() && !awaitsRepair && !policy.AwaitsSecondReplica(o, s):
 		return done, verification{v}.advance(ctx, o)
 	}

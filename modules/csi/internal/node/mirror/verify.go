@@ -5,12 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/extents"
-	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/resync"
@@ -40,6 +37,18 @@ func (c verification) advance(ctx context.Context, o *v1alpha1.VolumeMirror) err
 		return v.node.Objects.Update(ctx, o)
 	}
 	return c.reportProgress(ctx, o, j)
+}
+
+// afterCrash is for a volume that was opened without the recovery which a comparison needs. It has the volume opened
+// again, or answers the request with the reason why that would not help.
+func (c verification) afterCrash(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	s := c.v.file.Load()
+	obstacle := policy.CheckRecovery(o, s.Members)
+	if obstacle == nil {
+		return unusableError("it is opened again, to recover from the crash of its last holder")
+	}
+	policy.MarkVerified(o, s, policy.Comparison{Failure: obstacle}, time.Now())
+	return c.v.node.Objects.Update(ctx, o)
 }
 
 func (c verification) reportProgress(ctx context.Context, o *v1alpha1.VolumeMirror, j *job) error {
@@ -80,46 +89,4 @@ func (c verification) compare(ctx context.Context, j *job, s *record.State, o *v
 	}
 	found, err := n.resync.Compare(ctx, task)
 	return policy.Comparison{Found: found, Resumed: task.From.Offset > 0, Failure: err}
-}
-
-// pods implements resync.Pods for a volume that serves.
-type pods struct {
-	v     *volume
-	state *record.State
-}
-
-// Files only logs a failure, since the damage itself may be its cause.
-func (p pods) Files(ctx context.Context, visit func(extents.Extent)) {
-	contents := p.v.node.Contents
-	if contents == nil {
-		return
-	}
-	if err := contents.Files(ctx, p.v.handle, visit); err != nil && ctx.Err() == nil {
-		p.v.log.Error(err, "not all files with different blocks are known")
-	}
-}
-
-// AwaitRewrites waits for as long as a virtual machine takes to write a changed page again, unless no pod has written near the offsets.
-func (p pods) AwaitRewrites(ctx context.Context, offsets []int64) error {
-	counters := p.v.node.devices.Counters(p.state)
-	written := func(offset int64) bool { return counters.Area == 0 || counters.At(offset) > 0 }
-	if !slices.ContainsFunc(offsets, written) {
-		return nil
-	}
-	return async.Sleep(ctx, 3*p.v.node.Timeout)
-}
-
-func (p pods) Settle(ctx context.Context) error {
-	if contents := p.v.node.Contents; contents != nil {
-		if err := contents.Flush(ctx, p.v.handle); err != nil {
-			return fmt.Errorf("flush the volume: %w", err)
-		}
-	}
-	_, err := p.v.gate.Drain(ctx, p.state)
-	return err
-}
-
-func (p pods) MayHaveDiscarded() bool {
-	gateDevice, err := p.v.node.devices.Device(p.state.GateName())
-	return err != nil || p.v.node.devices.MayHaveDiscarded(gateDevice)
 }

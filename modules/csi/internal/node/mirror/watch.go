@@ -11,6 +11,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
@@ -19,10 +20,10 @@ const watchPeriod = 2 * time.Second
 
 // whileUnchanged runs a change that may wait for I/O. If a leg fails or returns after the reconcile has observed it,
 // only another decision can release that I/O. So the change is abandoned, and the error is legs.ErrChanged.
-func (r *reconcile) whileUnchanged(ctx context.Context, change func(context.Context) error) error {
+func (r *reconcile) whileUnchanged(ctx context.Context, observed []policy.Member, change func(context.Context) error) error {
 	s := r.v.file.Load()
 	wasAway := map[string]bool{}
-	for _, m := range r.members {
+	for _, m := range observed {
 		wasAway[m.Leg.Name] = m.Away != nil
 	}
 	ctx, cancel := context.WithCancelCause(ctx)

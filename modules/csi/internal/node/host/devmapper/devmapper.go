@@ -151,8 +151,9 @@ type Mapper interface {
 	CountWrites(d Device) error
 	// Writes fails unless the device counts writes over its whole size.
 	Writes(d Device) (Writes, error)
-	// ClearWrites fails like Writes. It returns the Writes.Uncounted that later readings have while the counters lose nothing.
-	ClearWrites(d Device) (uncounted int64, _ error)
+	// ClearWrites fails like Writes. It returns the Writes.Uncounted that later readings have while the counters lose
+	// nothing, or in doubt a smaller value, which no reading has. uncountedBefore is the result of the last call, or 0.
+	ClearWrites(d Device, uncountedBefore int64) (uncounted int64, _ error)
 	// Watch calls changed when a path or a mirror's leg has failed, and at some other times, until ctx ends.
 	Watch(ctx context.Context, changed func()) error
 	// Remove removes a device, or has the kernel do so when its last user is gone. No such device is success.

@@ -96,7 +96,7 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	want(d.Table, false, 0)
 	for _, size := range []int64{size / 2, size} {
 		d = load(devmapper.Table{Target: devmapper.Gate, Backing: second, Size: size})
-		if _, err := m.ClearWrites(d); !errors.Is(err, devmapper.ErrNotCounted) {
+		if _, err := m.ClearWrites(d, 0); !errors.Is(err, devmapper.ErrNotCounted) {
 			t.Errorf("cleared the counters of %d bytes before they exist: %v", size, err)
 		}
 		must(t, errors.Join(m.CountWrites(d), m.CountWrites(d)))
@@ -201,7 +201,7 @@ func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
 		t.Errorf("the activity is %+v, %v", a, err)
 	}
 	mustLack(t, m, d, 0)
-	uncounted, err := m.ClearWrites(d)
+	uncounted, err := m.ClearWrites(d, 0)
 	must(t, errors.Join(err, exec.Command("blkdiscard", "-f", "-l", "65536", d.Path).Run()))
 	mustHaveCounted(t, m, d, 1, 0)
 	mustLack(t, m, d, uncounted)
@@ -210,6 +210,20 @@ func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
 	mustLack(t, m, d, uncounted)
 	must(t, exec.Command("dmsetup", "message", name, "0", "@stats_clear", "0").Run())
 	mustLack(t, m, d, uncounted+65536+8192)
+
+	// A failover clears the counters while a write waits. That write belongs to the new counts.
+	must(t, m.Hold(d))
+	written := make(chan error, 1)
+	go func() {
+		written <- exec.Command("dd", "if=/dev/zero", "of="+d.Path, "bs=4096", "count=1", "oflag=direct").Run()
+	}()
+	for inFlight := int64(0); inFlight == 0; <-time.After(10 * time.Millisecond) {
+		inFlight, err = m.WritesInFlight(d.Number)
+		must(t, err)
+	}
+	uncounted, err = m.ClearWrites(d, uncounted+65536+8192)
+	must(t, errors.Join(err, m.Reinstate(d), <-written))
+	mustLack(t, m, d, uncounted)
 
 	ctx, changed := context.WithCancel(t.Context())
 	defer changed()

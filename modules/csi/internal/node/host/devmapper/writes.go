@@ -21,14 +21,15 @@ type Writes struct {
 	Busy []int
 	// Uncounted is how many bytes were written or discarded on the device that these counters lack. Nothing changes
 	// it but a loss of counts, as when a program clears or deletes the counters. So two readings with the same value
-	// prove that every write between them was counted. A write that ends during a reading makes the value too large.
+	// prove that every write between them was counted. The value is exact while the device has no write in flight,
+	// and may be too large otherwise.
 	Uncounted int64
 }
 
 // At returns the count of the area that has this offset.
 func (w Writes) At(offset int64) uint64 { return w.Counts[offset/w.Area] }
 
-// ErrNotCounted: the device has no counters, or has been expanded beyond them.
+// ErrNotCounted: the device has no counters, has been expanded beyond them, or has its statistics switched off.
 var ErrNotCounted = errors.New("its writes are not counted")
 
 // owner tells our counters from those of other programs.
@@ -84,24 +85,26 @@ func (l *Linux) CountWrites(d Device) error {
 }
 
 // ClearWrites implements Mapper.
-func (l *Linux) ClearWrites(d Device) (uncounted int64, _ error) {
+func (l *Linux) ClearWrites(d Device, uncountedBefore int64) (uncounted int64, _ error) {
 	c, err := l.counters(d)
 	if err != nil {
 		return 0, err
 	}
+	if !totalsExcludeWritesInFlight() {
+		// The total cannot be used while writes wait. So what the counters lose now is added to what they lacked before.
+		text, err := l.ask(d.Name, fmt.Sprint("@stats_print_clear ", c.id))
+		if err != nil {
+			return 0, err
+		}
+		_, cleared, err := parseWrites(text, c.area)
+		return uncountedBefore + cleared, err
+	}
 	// The total is read first. If a write ends in between, no later reading matches the result.
-	total, err := l.changedBytes(d)
+	total, err := l.totalWritten(d)
 	if err != nil {
 		return 0, err
 	}
 	return total, l.message(d.Name, fmt.Sprint("@stats_clear ", c.id))
-}
-
-// changedBytes returns how much was written and discarded on a device since it was created. The kernel adds each request
-// to these statistics and to dm-stats in the same place, and no program can reset them.
-func (l *Linux) changedBytes(d Device) (int64, error) {
-	activity, err := l.Activity(d.Number)
-	return activity.BytesWritten + activity.BytesDiscarded, err
 }
 
 // Writes implements Mapper.
@@ -114,24 +117,25 @@ func (l *Linux) Writes(d Device) (Writes, error) {
 	if err != nil {
 		return Writes{}, err
 	}
-	total, err := l.changedBytes(d)
+	total, err := l.totalWritten(d)
 	if err != nil {
 		return Writes{}, err
 	}
-	w, err := parseWrites(text, c.area, total)
+	w, counted, err := parseWrites(text, c.area)
 	if err != nil {
 		return Writes{}, fmt.Errorf("the counters of %s: %w", d.Name, err)
 	}
+	w.Uncounted = total - counted
 	if int64(len(w.Counts))*w.Area < d.Size {
 		return Writes{}, fmt.Errorf("%s has %d bytes, and counters for %d areas of %d", d.Name, d.Size, len(w.Counts), w.Area)
 	}
 	return w, nil
 }
 
-// parseWrites reads the answer to @stats_print, which has a line for each area. total is the device's changedBytes.
-func parseWrites(text string, area, total int64) (Writes, error) {
+// parseWrites reads the answer to @stats_print, which has a line for each area. It also returns the bytes of all counted writes.
+func parseWrites(text string, area int64) (w Writes, counted int64, _ error) {
 	const writesAt, sectorsAt, inFlightAt = 5, 7, 9
-	w := Writes{Area: area, Uncounted: total}
+	w.Area = area
 	for line := range strings.Lines(text) {
 		fields := strings.Fields(line)
 		if len(fields) <= inFlightAt {
@@ -140,15 +144,15 @@ func parseWrites(text string, area, total int64) (Writes, error) {
 		count, badCount := strconv.ParseUint(fields[writesAt], 10, 64)
 		sectors, badSectors := strconv.ParseInt(fields[sectorsAt], 10, 64)
 		if err := errors.Join(badCount, badSectors); err != nil {
-			return Writes{}, err
+			return Writes{}, 0, err
 		}
 		if fields[inFlightAt] != "0" {
 			w.Busy = append(w.Busy, len(w.Counts))
 		}
 		w.Counts = append(w.Counts, count)
-		w.Uncounted -= sectors * sectorSize
+		counted += sectors * sectorSize
 	}
-	return w, nil
+	return w, counted, nil
 }
 
 // StableWrites has a filesystem that is mounted on a device from now on leave each page alone while it is being written.

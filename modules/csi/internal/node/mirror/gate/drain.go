@@ -12,24 +12,29 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// Drain returns when all I/O has ended that pods had begun before the call. It suspends the gate, reads its counters while
-// nothing changes them, and resumes it. Loading the same table would take only one call, but would open a gate that an
-// error has closed meanwhile.
-func (g *Gate) Drain(ctx context.Context, s *record.State) (devmapper.Writes, error) {
-	drained := make(chan devmapper.Writes, 1) // the change may go on after ctx has ended
-	err := async.Poll(ctx, func() (bool, error) {
-		err := g.node.change(ctx, s.GateName(), func(devmapper.Device) error {
-			return g.whileDrained(s, func() { drained <- g.node.Counters(s) })
-		})
+// Drain returns when all I/O has ended that pods had begun before the call. It suspends and resumes the gate. Loading
+// the same table would take only one call, but would open a gate that an error has closed meanwhile.
+func (g *Gate) Drain(ctx context.Context, s *record.State) error {
+	return g.drain(ctx, s, func() {})
+}
+
+// DrainAndCount is a Drain that also reads the gate's counters, while nothing changes them.
+func (g *Gate) DrainAndCount(ctx context.Context, s *record.State) (devmapper.Writes, error) {
+	read := make(chan devmapper.Writes, 1) // the drain may go on after ctx has ended
+	if err := g.drain(ctx, s, func() { read <- g.node.Counters(s) }); err != nil {
+		return devmapper.Writes{}, err
+	}
+	return <-read, nil
+}
+
+func (g *Gate) drain(ctx context.Context, s *record.State, do func()) error {
+	return async.Poll(ctx, func() (bool, error) {
+		err := g.node.change(ctx, s.GateName(), func(devmapper.Device) error { return g.whileDrained(s, do) })
 		if errors.Is(err, legs.ErrChanged) {
 			return false, nil
 		}
 		return true, err
 	})
-	if err != nil {
-		return devmapper.Writes{}, err
-	}
-	return <-drained, nil
 }
 
 // whileDrained calls do while the gate has no I/O in flight. It returns legs.ErrChanged instead while the gate is closed,

@@ -121,21 +121,24 @@ func deadTable(d devmapper.Device) devmapper.Table {
 
 // ensure gives a device a table, and creates the device if necessary.
 func (n *Node) ensure(ctx context.Context, name string, t devmapper.Table) error {
-	return n.change(ctx, name, func(d devmapper.Device) error {
-		switch {
-		case stuck(d):
-			return fmt.Errorf("%s: %w", name, ErrStuck)
-		case d.Table == t && !d.Interrupted:
-			return nil
-		case d.Target == devmapper.Dead && t.Target != devmapper.Dead:
-			return fmt.Errorf("%s has ended", name)
-		case d.Name == "":
-			if err := n.Mapper.Create(name); err != nil {
-				return err
-			}
+	return n.change(ctx, name, func(d devmapper.Device) error { return n.load(name, d, t) })
+}
+
+// load is called during a change. d is the device with this name, or zero.
+func (n *Node) load(name string, d devmapper.Device, t devmapper.Table) error {
+	switch {
+	case stuck(d):
+		return fmt.Errorf("%s: %w", name, ErrStuck)
+	case d.Table == t && !d.Interrupted:
+		return nil
+	case d.Target == devmapper.Dead && t.Target != devmapper.Dead:
+		return fmt.Errorf("%s has ended", name)
+	case d.Name == "":
+		if err := n.Mapper.Create(name); err != nil {
+			return err
 		}
-		return n.Mapper.Load(name, t)
-	})
+	}
+	return n.Mapper.Load(name, t)
 }
 
 func (n *Node) remove(ctx context.Context, all []devmapper.Device) (err error) {

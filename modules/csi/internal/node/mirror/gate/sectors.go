@@ -40,8 +40,11 @@ func (a *attempt) ensureSectorSize(ctx context.Context, base devmapper.Device) (
 	if err != nil || has >= wanted {
 		return base, err
 	}
-	err = a.node.Disks.WithScratch(wanted, func(scratch blockdev.Number) error {
-		return a.node.ensure(ctx, name, devmapper.Table{Target: devmapper.Linear, Backing: base.Number, Size: a.state.Size, AlsoFlushes: scratch})
+	// The scratch device is created inside the change, which may go on after ctx has ended.
+	err = a.node.change(ctx, name, func(adapter devmapper.Device) error {
+		return a.node.Disks.WithScratch(wanted, func(scratch blockdev.Number) error {
+			return a.node.load(name, adapter, devmapper.Table{Target: devmapper.Linear, Backing: base.Number, Size: a.state.Size, AlsoFlushes: scratch})
+		})
 	})
 	if err != nil {
 		return base, err

@@ -1,6 +1,8 @@
 package policy
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +27,22 @@ func MustRecover(o *v1alpha1.VolumeMirror) bool {
 	return o.Status.Open && !o.Status.Holder.Published && o.AwaitsVerification()
 }
 
+// CheckRecovery returns why a node without a pod must not choose among the replicas that it has reached, or nil. No pod
+// waits for it, so it does not risk overwriting the better replica.
+func CheckRecovery(o *v1alpha1.VolumeMirror, reached []record.Leg) error {
+	const crashed = "the last pod's node has not stopped the volume in order"
+	for _, r := range o.Status.In(v1alpha1.ReplicaCurrent) {
+		if !record.Has(reached, r.Name) {
+			return fmt.Errorf("%s, and replica %s cannot be reached", crashed, r.Name)
+		}
+	}
+	last := cmp.Or(o.Status.Verification, &v1alpha1.Verification{})
+	if len(reached) > 1 && last.DifferentBytes > 0 && last.Outlier == "" {
+		return fmt.Errorf("%s, and it is not known which replica is right; repair the volume first", crashed)
+	}
+	return nil
+}
+
 // FirstMembers chooses among the Current replicas that the node has reached, which are in the order of NearestFirst.
 // After a stop that was not in order, it chooses only one: the replicas may differ in writes that were in flight,
 // and reads must not alternate between them.
@@ -35,24 +53,31 @@ func FirstMembers(o *v1alpha1.VolumeMirror, reached []record.Leg) []record.Leg {
 	return []record.Leg{survivor(o, reached)}
 }
 
-// survivor prefers a replica that still has the write cache which the last holder wrote to. Among those it avoids the
-// holder's own replica if the holder itself has crashed, because that replica has lost its counters.
+// survivor avoids, in this order: the replica that a comparison has found wrong; one that has lost the write cache which
+// the last holder wrote to; and the holder's own if the holder itself has crashed, because that has lost its counters.
 func survivor(o *v1alpha1.VolumeMirror, reached []record.Leg) record.Leg {
 	mayHaveLostCache := func(leg record.Leg) bool {
 		recorded := o.Status.Replica(leg.Name).WriteCache
 		return recorded != "" && recorded != leg.WriteCache
 	}
-	candidates := slices.DeleteFunc(slices.Clone(reached), mayHaveLostCache)
-	if len(candidates) == 0 {
-		candidates = reached
+	knownWrong := func(leg record.Leg) bool {
+		return o.Status.Verification != nil && o.Status.Verification.Outlier == leg.Name
 	}
 	holder, checkpoint := o.Status.Holder, o.Status.Checkpoint
 	crashed := checkpoint != nil && strings.HasPrefix(checkpoint.ID, holder.ID)
-	onOtherNode := func(leg record.Leg) bool { return leg.Node != holder.NodeID }
-	if i := slices.IndexFunc(candidates, onOtherNode); crashed && i >= 0 {
-		return candidates[i]
+	lostCounters := func(leg record.Leg) bool { return crashed && leg.Node == holder.NodeID }
+
+	candidates := avoiding(reached, knownWrong)
+	candidates = avoiding(candidates, mayHaveLostCache)
+	return avoiding(candidates, lostCounters)[0]
+}
+
+// avoiding returns the legs for which bad is false, or all of them if there is no such leg.
+func avoiding(all []record.Leg, bad func(record.Leg) bool) []record.Leg {
+	if good := slices.DeleteFunc(slices.Clone(all), bad); len(good) > 0 {
+		return good
 	}
-	return candidates[0]
+	return all
 }
 
 // IntactBeside describes the replicas that pods start without, and that have the same data as the reached ones, all of it

@@ -17,6 +17,14 @@ import (
 // batchSize is how many chunks are written before they are settled.
 const batchSize = 1024
 
+// Drainer waits for the I/O of the pods that use a volume.
+type Drainer interface {
+	// Drain returns when all I/O has ended that pods had begun.
+	Drain(context.Context) error
+	// DrainAndCount also returns the gate's counters at that moment.
+	DrainAndCount(context.Context) (devmapper.Writes, error)
+}
+
 // Copy makes a replica equal to the members, while pods write to all of them.
 type Copy struct {
 	Size int64
@@ -33,8 +41,8 @@ type Copy struct {
 	// Urgent is true if pods wait for the end of the copy. Its rate is not limited then.
 	Urgent bool
 
-	// Drain returns the gate's counters, after all I/O has ended that pods had begun. It is nil if no pod writes to Target.
-	Drain func(context.Context) (devmapper.Writes, error)
+	// Pods is nil if no pod writes to Target.
+	Pods Drainer
 	// Counters are those of the gate before the copy.
 	Counters devmapper.Writes
 

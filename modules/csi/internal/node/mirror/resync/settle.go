@@ -34,10 +34,10 @@ func hashOf(sector []byte) uint64 { return maphash.Bytes(hashSeed, sector) | 1 }
 func (c *copier) settle(ctx context.Context) error {
 	written := c.written
 	c.written = nil
-	if len(written) == 0 || c.task.Drain == nil {
+	if len(written) == 0 || c.task.Pods == nil {
 		return nil
 	}
-	counters, err := c.task.Drain(ctx)
+	counters, err := c.task.Pods.DrainAndCount(ctx)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (c *copier) settle(ctx context.Context) error {
 		if err := c.recheckAll(ctx, unsettled); err != nil || len(unsettled) == 0 {
 			return err
 		}
-		if _, err := c.task.Drain(ctx); err != nil {
+		if err := c.task.Pods.Drain(ctx); err != nil {
 			return err
 		}
 	}

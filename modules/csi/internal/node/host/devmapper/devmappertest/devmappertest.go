@@ -207,7 +207,7 @@ func (m *Mapper) Writes(d devmapper.Device) (devmapper.Writes, error) {
 }
 
 // ClearWrites implements devmapper.Mapper.
-func (m *Mapper) ClearWrites(d devmapper.Device) (int64, error) {
+func (m *Mapper) ClearWrites(d devmapper.Device, _ int64) (int64, error) {
 	_, err := m.Writes(d)
 	return 0, err
 }
