@@ -47,6 +47,8 @@ func TestTheNodeGetsTheLimitsOfAKernelVolume(t *testing.T) {
 	for key, value := range map[string]string{"r-ios-per-sec": "1", "w-ios-per-sec": "-2", "r-mbytes-per-sec": "1.5", "rw-ios-per-sec": "1000"} {
 		wantError(t, h.modify(enough, id, map[string]string{key: value}), codes.InvalidArgument, key)
 	}
+	// With a cache that is behind, the attachment gets the old limits until the manager corrects them.
+	h.cacheShows("pvc-1", func(p *v1alpha1.NVMePartition) bool { return p.Spec.IOLimits.WriteIOPS == 300 })
 	h.published(id, nodeA, mountCapability())
 	var attachments v1alpha1.NVMeVolumeAttachmentList
 	h.must(server.Client().List(t.Context(), &attachments, client.InNamespace(h.namespace)))
