@@ -3,6 +3,9 @@ package blockdev
 import (
 	"errors"
 	"io/fs"
+	"path/filepath"
+	"strconv"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -34,4 +37,13 @@ func WithFile(path string, read func(fd int) error) error {
 			return &fs.PathError{Op: "read", Path: path, Err: err}
 		}
 	}
+}
+
+// SectorSize reads the logical block size of a device. sys is where sysfs is mounted.
+func SectorSize(sys string, device Number) (int, error) {
+	text, err := ReadAttribute(filepath.Join(sys, "dev", "block", device.String(), "queue", "logical_block_size"))
+	if err != nil {
+		return 0, err
+	}
+	return strconv.Atoi(strings.TrimSpace(text))
 }

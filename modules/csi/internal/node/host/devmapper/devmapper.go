@@ -59,6 +59,9 @@ type Table struct {
 	// AlsoFlushes may name a second device for the target Linear. That device gets every flush too, and its error
 	// fails the flush. For that the table maps a few more sectors after Size, which must get no I/O.
 	AlsoFlushes blockdev.Number
+
+	// deadEnd is set only while Linux.Load loads the target Dead on an older kernel.
+	deadEnd blockdev.Number
 }
 
 // Device is a device of the device mapper.
@@ -171,6 +174,9 @@ func (t Table) parameters() string {
 	case Mirror:
 		return t.Mirror.parameters()
 	case Dead:
+		if t.deadEnd != (blockdev.Number{}) {
+			return deadEndParameters(t.deadEnd)
+		}
 		return "2 queue_mode bio 0 0 0"
 	case Gate:
 		return t.queueParameters(1)
@@ -191,7 +197,7 @@ func (d *Device) parse(table, status string) (err error) {
 	}
 	fields := strings.Fields(table)
 	at := slices.IndexFunc(fields, func(f string) bool { return strings.Contains(f, ":") })
-	if at < 0 {
+	if at < 0 || slices.Contains(fields, deadEndMark) {
 		d.Target = Dead
 		return nil
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper/devmappertest"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 )
 
 const (
@@ -152,6 +153,7 @@ func TestOnTheRunningHost(t *testing.T) {
 		}
 	}
 	withIO(t, m, first)
+	whenDead(t, m)
 	amongMany(t, m, first)
 }
 
@@ -235,10 +237,48 @@ func withIO(t *testing.T, m devmapper.Mapper, backing blockdev.Number) {
 	})
 	must(t, m.Watch(ctx, changed))
 	failing.Wait()
+}
 
-	must(t, m.Load(name, devmapper.Table{Target: devmapper.Dead, Size: size}))
-	if err := f.Sync(); !errors.Is(err, unix.EIO) {
-		t.Errorf("the flush of a dead device: %v", err)
+// whenDead ends a device that has sectors of 4 KiB while a flush waits in it.
+func whenDead(t *testing.T, m *devmapper.Linux) {
+	const sectorSize = 4096
+	must(t, m.Create(name))
+	must(t, loop.Linux{Sys: m.Sys, Dev: m.Dev}.WithScratch(sectorSize, size, func(backing blockdev.Number) error {
+		return m.Load(name, devmapper.Table{Target: devmapper.Gate, Backing: backing, Size: size})
+	}))
+	all, err := m.List(name)
+	must(t, err)
+	d := all[0]
+	f, err := os.OpenFile(d.Path, os.O_RDWR|os.O_SYNC, 0)
+	must(t, errors.Join(err, m.Hold(d)))
+	flushed := make(chan error, 1)
+	go func() { flushed <- f.Sync() }()
+	for inFlight := int64(0); inFlight == 0; <-time.After(10 * time.Millisecond) {
+		inFlight, err = m.WritesInFlight(d.Number)
+		must(t, err)
+	}
+
+	dead := devmapper.Table{Target: devmapper.Dead, Size: size}
+	must(t, m.Load(name, dead))
+	results := map[string]error{"the flush that waited": <-flushed, "a later flush": f.Sync()}
+	must(t, m.Load(name, dead))
+	results["a flush after another load"] = f.Sync()
+	_, results["a read"] = f.ReadAt(make([]byte, sectorSize), 0)
+	_, results["a write"] = f.WriteAt(make([]byte, sectorSize), 0)
+	for what, err := range results {
+		if !errors.Is(err, unix.EIO) {
+			t.Errorf("%s ends with %v, want EIO", what, err)
+		}
+	}
+	if has, err := blockdev.SectorSize(m.Sys, d.Number); err != nil || has != sectorSize {
+		t.Errorf("the dead device has sectors of %d bytes: %v", has, err)
+	}
+
+	must(t, errors.Join(f.Close(), m.Remove(name)))
+	for left := 1; left > 0; <-time.After(10 * time.Millisecond) {
+		ends, err := m.Names("distort-dead-end-")
+		must(t, err)
+		left = len(ends)
 	}
 }
 

@@ -23,6 +23,8 @@ type Linux struct {
 	control    int
 	index      index
 	statistics blockdev.Polled
+	// deadEnds is locked from the creation of a dead end until it is open, so that no other call removes it.
+	deadEnds sync.Mutex
 }
 
 var _ Mapper = (*Linux)(nil)
@@ -151,9 +153,17 @@ func (l *Linux) Create(name string) error {
 	return nil
 }
 
-// Load implements Mapper. A resume with a table loaded suspends, swaps and resumes in one call,
-// so a process that is killed leaves no device suspended.
+// Load implements Mapper.
 func (l *Linux) Load(name string, t Table) error {
+	if t.Target == Dead && !emptyTablesKeepWriteCache() {
+		return l.loadDead(name, t)
+	}
+	return l.load(name, t)
+}
+
+// load resumes the device with the table loaded. That suspends, swaps and resumes in one call,
+// so a process that is killed leaves no device suspended.
+func (l *Linux) load(name string, t Table) error {
 	data, targets, err := t.encode()
 	var before unix.DmIoctl
 	if err == nil {

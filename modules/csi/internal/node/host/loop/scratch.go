@@ -9,13 +9,10 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 )
 
-// scratchSize costs no memory, because nothing is written to a scratch device.
-const scratchSize = 1 << 20
-
-// WithScratch calls use with a new loop device over memory that has this sector size. The kernel removes the device
-// when use has returned and nothing else has it open.
-func (l Linux) WithScratch(sectorSize int, use func(blockdev.Number) error) error {
-	device, err := l.openScratch(sectorSize)
+// WithScratch calls use with a new loop device over memory. Its size costs nothing, because nothing is written to it.
+// The kernel removes the device when use has returned and nothing else has it open.
+func (l Linux) WithScratch(sectorSize int, size int64, use func(blockdev.Number) error) error {
+	device, err := l.openScratch(sectorSize, size)
 	if err != nil {
 		return fmt.Errorf("create a loop device with sectors of %d bytes: %w", sectorSize, err)
 	}
@@ -27,13 +24,13 @@ func (l Linux) WithScratch(sectorSize int, use func(blockdev.Number) error) erro
 	return use(blockdev.Number{Major: unix.Major(status.Rdev), Minor: unix.Minor(status.Rdev)})
 }
 
-func (l Linux) openScratch(sectorSize int) (*os.File, error) {
+func (l Linux) openScratch(sectorSize int, size int64) (*os.File, error) {
 	memory, err := unix.MemfdCreate("distort-scratch", unix.MFD_CLOEXEC)
 	if err != nil {
 		return nil, err
 	}
 	defer unix.Close(memory) // the loop device has its own reference
-	if err := unix.Ftruncate(memory, scratchSize); err != nil {
+	if err := unix.Ftruncate(memory, size); err != nil {
 		return nil, err
 	}
 	config := &unix.LoopConfig{Fd: uint32(memory), Size: uint32(sectorSize), Info: unix.LoopInfo64{Flags: unix.LO_FLAGS_AUTOCLEAR}}

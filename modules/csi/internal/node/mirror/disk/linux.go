@@ -2,9 +2,6 @@ package disk
 
 import (
 	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -18,16 +15,13 @@ type Linux struct{ Sys, Dev string }
 
 // SectorSize implements Host.
 func (l Linux) SectorSize(device blockdev.Number) (int, error) {
-	text, err := blockdev.ReadAttribute(filepath.Join(l.Sys, "dev", "block", device.String(), "queue", "logical_block_size"))
-	if err != nil {
-		return 0, err
-	}
-	return strconv.Atoi(strings.TrimSpace(text))
+	return blockdev.SectorSize(l.Sys, device)
 }
 
 // WithScratch implements Host.
 func (l Linux) WithScratch(sectorSize int, use func(blockdev.Number) error) error {
-	return loop.Linux{Sys: l.Sys, Dev: l.Dev}.WithScratch(sectorSize, use)
+	const size = 1 << 20
+	return loop.Linux{Sys: l.Sys, Dev: l.Dev}.WithScratch(sectorSize, size, use)
 }
 
 // Open implements Host.
