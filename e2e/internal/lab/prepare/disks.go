@@ -43,7 +43,7 @@ var guestModules = []string{
 }
 
 // guestAlgorithms are modules that others ask for by name. Newer kernels have these algorithms as libraries instead.
-var guestAlgorithms = []string{"crc32_generic", "crc32c_generic", "ghash-generic", "chacha_generic", "poly1305_generic", "chacha"}
+var guestAlgorithms = []string{"ecb", "crc32_generic", "crc32c_generic", "ghash-generic", "chacha_generic", "poly1305_generic", "chacha"}
 
 // rootDiskStep makes the disk that the fast lab's guests boot from.
 func rootDiskStep() Step {
