@@ -30,6 +30,20 @@ func TestManagerCreatesOnlyGuards(t *testing.T) {
 	own(t, "a guard", create(func(*corev1.Pod) {})(t.Context()))
 }
 
+func TestManagerDeletesNodePluginsAndNoOtherComponent(t *testing.T) {
+	installed(t)
+	c := on(t, "manager", "")
+	remove := func(account string) func(context.Context) error {
+		pod := made(t, &corev1.Pod{
+			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: account + "-stuck"},
+			Spec:       corev1.PodSpec{ServiceAccountName: account, Containers: []corev1.Container{{Name: "main", Image: "any"}}},
+		})
+		return func(ctx context.Context) error { return c.Delete(ctx, pod, client.DryRunAll) }
+	}
+	denied(t, "distort-manager-guards", remove("distort-agent"))
+	own(t, "a node plugin", remove("distort-csi-node")(t.Context()))
+}
+
 func TestManagerOnlyAnnotatesNodes(t *testing.T) {
 	installed(t)
 	c, node := on(t, "manager", ""), made(t, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "node-marked"}})

@@ -57,6 +57,10 @@ spec:
   validations:
     - expression: >-
         request.name.startsWith('distort-last-replica-guard-')
+        {{- if .Values.replaceStuckPlugins }}
+        || request.operation == 'DELETE' && request.namespace == '{{ .Release.Namespace }}' &&
+        dyn(oldObject).spec.?serviceAccountName.orValue('') == '{{ include "distort.name" "csi-node" }}'
+        {{- end }}
         {{- if include "distort.podFailover" . }}
         || (request.operation == 'DELETE' || request.operation == 'UPDATE' && dyn(object).status.phase == 'Failed' &&
         object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?annotations == oldObject.metadata.?annotations) &&
@@ -64,7 +68,7 @@ spec:
         oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) &&
         dyn(oldObject).spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)))
         {{- end }}
-      message: the manager creates and deletes only drain guards, and deletes what fails over
+      message: the manager creates and deletes only drain guards, and deletes node plugins and what fails over
       reason: Forbidden
 {{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}
 ---

@@ -56,6 +56,9 @@ spec:
             {{- if .Values.drainGuard }}
             - {name: DISTORT_DRAIN_GUARD_TEMPLATE, value: {{ include "distort.name" "drain-guard" }}}
             {{- end }}
+            {{- if .Values.replaceStuckPlugins }}
+            - {name: DISTORT_REPLACE_STUCK_PLUGINS, value: "true"}
+            {{- end }}
             {{- if .Values.autoscalerGuard }}
             - {name: DISTORT_ANNOTATE_NODES, value: "true"}
             {{- end }}

@@ -119,6 +119,12 @@ rules:
     resources: [poddisruptionbudgets]
     verbs: [list, watch, create, delete]
   {{- end }}
+  {{- if .Values.replaceStuckPlugins }}
+  # Node plugins that cannot end. A policy refuses the pods of the other components.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch, delete]
+  {{- end }}
   # The heartbeats of agents, and its own election.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

@@ -9,8 +9,6 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
-	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,7 +24,6 @@ import (
 
 const (
 	restartDelay = time.Second
-	probePause   = 300 * time.Millisecond
 	// lostCode is the exit code of a container whose node went off, as containerd has it.
 	lostCode = 255
 )
@@ -158,7 +155,7 @@ func (c *process) attend(ctx context.Context, run *instance) {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	if probe := c.spec.ReadinessProbe; probe != nil && probe.HTTPGet != nil {
-		helpers.Go(func() { c.awaitReady(run.ctx, probe.HTTPGet) })
+		helpers.Go(func() { c.keepProbing(run.ctx, probe) })
 	}
 	if slices.ContainsFunc(run.Mounts, func(m container.Mount) bool { return m.Source == kubeletDir && m.Shared }) {
 		helpers.Go(func() { c.pod.node.servePlugin(run.ctx) })
@@ -179,29 +176,5 @@ func (c *process) signal(run *instance, signal string) {
 	}
 	if _, err := c.pod.node.Guest.Output(run.ctx, "kill", signal, strconv.Itoa(run.pid)); err != nil && run.ctx.Err() == nil {
 		slog.Warn("stop "+c.pod.String(), "error", err)
-	}
-}
-
-// awaitReady probes until the container is ready. It is not probed again, so that an idle guest stays idle.
-func (c *process) awaitReady(life context.Context, probe *corev1.HTTPGetAction) {
-	port := probe.Port.IntVal
-	for _, p := range c.spec.Ports {
-		if p.Name == probe.Port.StrVal {
-			port = p.ContainerPort
-		}
-	}
-	n := c.pod.node
-	prober := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(_ context.Context, network, address string) (net.Conn, error) {
-		return n.Guest.Dial(life, network, address), nil
-	}}}
-	for ; life.Err() == nil; pause(life, probePause) {
-		answer, err := prober.Get(fmt.Sprintf("http://%s:%d%s", cmp.Or(probe.Host, c.pod.address), port, probe.Path))
-		if err != nil {
-			continue
-		}
-		if answer.Body.Close(); answer.StatusCode == http.StatusOK {
-			n.change(func() { c.status.Ready = true })
-			return
-		}
 	}
 }

@@ -8,8 +8,10 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"syscall"
 	"time"
 
+	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -72,7 +74,7 @@ func (r *readiness) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 func answerOK(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") }
 
 // serveHTTP opens the addresses for probes and metrics.
-func (p *parts) serveHTTP(ctx context.Context, o Options) error {
+func (p *parts) serveHTTP(ctx context.Context, o Options, log logr.Logger) error {
 	probes := http.NewServeMux()
 	probes.HandleFunc("/healthz", answerOK)
 	probes.Handle("/readyz", p.ready)
@@ -89,22 +91,54 @@ func (p *parts) serveHTTP(ctx context.Context, o Options) error {
 		if s.address == "" || s.address == "0" {
 			continue
 		}
-		var config net.ListenConfig
-		l, err := config.Listen(ctx, "tcp", s.address)
-		if err != nil {
-			return fmt.Errorf("listen on %s: %w", s.address, err)
+		listener, err := listen(ctx, s.address)
+		// A node plugin that was killed keeps its ports while it waits for I/O, which only this process can release.
+		waitsForPort := o.Mode.node() && errors.Is(err, syscall.EADDRINUSE)
+		if err != nil && !waitsForPort {
+			return err
 		}
-		server := &http.Server{Handler: s.handler, ReadHeaderTimeout: 5 * time.Second}
 		p.group.Go(func() error {
-			if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
-				return fmt.Errorf("serve %s: %w", s.address, err)
+			if waitsForPort {
+				log.Error(err, "the plugin works, but cannot be probed or scraped until the port is free")
+				listener = listenWhenFree(ctx, s.address)
 			}
+			if listener == nil {
+				return nil
+			}
+			return serveUntilDone(ctx, listener, s.handler)
+		})
+	}
+	return nil
+}
+
+func listen(ctx context.Context, address string) (net.Listener, error) {
+	var config net.ListenConfig
+	listener, err := config.Listen(ctx, "tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("listen on %s: %w", address, err)
+	}
+	return listener, nil
+}
+
+// listenWhenFree returns nil if ctx ends first.
+func listenWhenFree(ctx context.Context, address string) net.Listener {
+	for ticks := time.Tick(time.Second); ; {
+		select {
+		case <-ctx.Done():
 			return nil
-		})
-		p.group.Go(func() error {
-			<-ctx.Done()
-			return server.Close()
-		})
+		case <-ticks:
+		}
+		if listener, err := listen(ctx, address); err == nil {
+			return listener
+		}
+	}
+}
+
+func serveUntilDone(ctx context.Context, listener net.Listener, handler http.Handler) error {
+	server := &http.Server{Handler: handler, ReadHeaderTimeout: 5 * time.Second}
+	context.AfterFunc(ctx, func() { _ = server.Close() }) // the program ends anyway
+	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+		return fmt.Errorf("serve %s: %w", listener.Addr(), err)
 	}
 	return nil
 }

@@ -148,7 +148,7 @@ func (p *parts) serve(ctx context.Context, o Options, log logr.Logger) error {
 			return err
 		}
 	}
-	return p.serveHTTP(ctx, o)
+	return p.serveHTTP(ctx, o, log)
 }
 
 // origin asks the services to which trace a call belongs.

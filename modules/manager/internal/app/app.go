@@ -45,6 +45,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/placement"
 	"github.com/distort-io/distort/modules/manager/internal/controller/restore"
 	"github.com/distort-io/distort/modules/manager/internal/controller/stagefailure"
+	"github.com/distort-io/distort/modules/manager/internal/controller/stuckplugin"
 	"github.com/distort-io/distort/modules/manager/internal/controller/upkeep"
 	"github.com/distort-io/distort/modules/manager/internal/controller/verdict"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
@@ -252,6 +253,12 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 			return r.SetupWithManager(ctx, mgr)
 		},
 		"node guard": func() error { return addNodeGuards(ctx, mgr, o, recorder) },
+		"stuck plugin": func() error {
+			if !o.ReplaceStuckPlugins {
+				return nil
+			}
+			return (&stuckplugin.Reconciler{Client: mgr.GetClient(), Recorder: recorder, Clock: clock, Namespace: o.Namespace}).SetupWithManager(mgr)
+		},
 		"handles": func() error {
 			return (&restore.Handles{Client: mgr.GetClient(), Bindings: bindings}).SetupWithManager(mgr)
 		},

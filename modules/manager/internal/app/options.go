@@ -30,6 +30,8 @@ type Options struct {
 	DrainGuardTemplate string
 	// AnnotateNodes keeps autoscalers away from the nodes that store volumes.
 	AnnotateNodes bool
+	// ReplaceStuckPlugins deletes the pods of node plugins that cannot end.
+	ReplaceStuckPlugins bool
 	// WatchNodes lets the manager see which nodes are unreachable. The chart of version 0.1.0 does not permit that.
 	WatchNodes bool
 	// PodFailover moves the pods of a node that has been unreachable for PodFailoverDelay.
@@ -71,7 +73,8 @@ func Defaults(getenv func(string) string) Options {
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0", TopologyKey: v1alpha1.TopologyKey, KubeAPIQPS: 100, KubeAPIBurst: 200, MaxRebuildsPerNode: 2,
 		DrainGuardTemplate: getenv("DISTORT_DRAIN_GUARD_TEMPLATE"), AnnotateNodes: getenv("DISTORT_ANNOTATE_NODES") == "true",
 		WatchNodes: getenv("DISTORT_WATCH_NODES") == "true", PodFailoverDelay: 10 * time.Second,
-		TrimSchedule: getenv("DISTORT_TRIM_SCHEDULE"), VerifySchedule: getenv("DISTORT_VERIFY_SCHEDULE"), MaxUpkeepPerNode: 2,
+		ReplaceStuckPlugins: getenv("DISTORT_REPLACE_STUCK_PLUGINS") == "true",
+		TrimSchedule:        getenv("DISTORT_TRIM_SCHEDULE"), VerifySchedule: getenv("DISTORT_VERIFY_SCHEDULE"), MaxUpkeepPerNode: 2,
 	}
 	if o.Namespace == "" {
 		o.Namespace = v1alpha1.DefaultNamespace
@@ -89,6 +92,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out, receive or migrate away at a time")
 	flags.StringVar(&o.DrainGuardTemplate, "drain-guard-template", o.DrainGuardTemplate, "PodTemplate of the pods that make a drain wait for replicas; default none (DISTORT_DRAIN_GUARD_TEMPLATE)")
 	flags.BoolVar(&o.AnnotateNodes, "annotate-nodes", o.AnnotateNodes, "keep autoscalers from removing nodes that store volumes (DISTORT_ANNOTATE_NODES)")
+	flags.BoolVar(&o.ReplaceStuckPlugins, "replace-stuck-plugins", o.ReplaceStuckPlugins, "delete the pods of node plugins that no longer answer or cannot end (DISTORT_REPLACE_STUCK_PLUGINS)")
 	flags.BoolVar(&o.WatchNodes, "watch-nodes", o.WatchNodes, "free the rebuild slots of unreachable nodes, and follow the annotation force-detach-node (DISTORT_WATCH_NODES)")
 	flags.BoolVar(&o.PodFailover, "pod-failover", false, "fence and delete the pods of unreachable nodes, and restart pods whose volume has failed; implies --watch-nodes")
 	flags.DurationVar(&o.PodFailoverDelay, "pod-failover-delay", o.PodFailoverDelay, "how long Kubernetes must have marked a node as unreachable before its pods fail over")
