@@ -324,6 +324,10 @@ upkeep:
   # When the replicas of each volume are compared.
   verify: "0 3 1 * *"
 
+# Let the manager delete the pod of a node plugin that no longer answers, or that cannot end because it waits for I/O.
+# Until that pod is replaced, no volume on its node reconnects or fails over.
+replaceStuckPlugins: true
+
 # Annotate the nodes that store volumes, so that cluster-autoscaler and Karpenter do not remove them.
 autoscalerGuard: true
 

@@ -6,10 +6,12 @@ import (
 	"path"
 	"slices"
 	"sync"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -55,6 +57,15 @@ func (p *pod) current() *corev1.Pod {
 func (p *pod) deleted() bool {
 	object := p.current()
 	return object == nil || object.DeletionTimestamp != nil
+}
+
+// gracePeriod is that of the pod's deletion, or else that of its spec.
+func (p *pod) gracePeriod() time.Duration {
+	seconds := *p.object.Spec.TerminationGracePeriodSeconds
+	if object := p.current(); object != nil && ptr.Deref(object.DeletionGracePeriodSeconds, 0) > 0 {
+		seconds = *object.DeletionGracePeriodSeconds
+	}
+	return time.Duration(seconds) * time.Second
 }
 
 func (p *pod) run(ctx context.Context) {

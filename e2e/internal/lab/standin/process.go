@@ -165,7 +165,7 @@ func (c *process) attend(ctx context.Context, run *instance) {
 	case <-ctx.Done():
 	}
 	c.signal(run, "-TERM")
-	pause(run.ctx, time.Duration(*c.pod.object.Spec.TerminationGracePeriodSeconds)*time.Second)
+	pause(run.ctx, c.pod.gracePeriod())
 	c.signal(run, "-KILL")
 	<-run.ctx.Done()
 }

@@ -85,7 +85,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 			log.Error(err, "each lookup of a connection lists all of them")
 		}
 	}
-	mapper := &devmapper.Linux{Sys: "/sys", Dev: "/dev"}
+	mapper := &devmapper.Linux{Sys: "/sys", Dev: "/dev", Warn: func(err error) { log.Error(err, "a device is degraded") }}
 	host := Host{
 		Initiator: initiator.New(initiator.Options{
 			Added:       added,

@@ -107,6 +107,7 @@ func (p *parts) assemble(ctx context.Context, o Options, config *rest.Config, ho
 		}
 	}
 	if o.Mode.node() {
+		awaitPredecessor(ctx, o.HealthAddress, log)
 		if o.LoadModules {
 			loadModules(ctx, host.Commands, log)
 		}

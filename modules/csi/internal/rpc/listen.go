@@ -62,7 +62,31 @@ func Listen(ctx context.Context, path string, private bool) (net.Listener, error
 	if err := os.Chmod(path, socketMode); err != nil {
 		return nil, errors.Join(fmt.Errorf("close socket to others: %w", err), l.Close())
 	}
-	return l, nil
+	return ownSocket(l.(*net.UnixListener), path)
+}
+
+// socket removes its file when it is closed, unless the next process has put its own socket there.
+type socket struct {
+	*net.UnixListener
+	path string
+	file fs.FileInfo
+}
+
+func ownSocket(l *net.UnixListener, path string) (net.Listener, error) {
+	file, err := os.Lstat(path)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("stat socket: %w", err), l.Close())
+	}
+	l.SetUnlinkOnClose(false)
+	return socket{UnixListener: l, path: path, file: file}, nil
+}
+
+func (s socket) Close() error {
+	var removal error
+	if now, err := os.Lstat(s.path); err == nil && os.SameFile(s.file, now) {
+		removal = os.Remove(s.path)
+	}
+	return errors.Join(removal, s.UnixListener.Close())
 }
 
 func privateDir(dir string) error {

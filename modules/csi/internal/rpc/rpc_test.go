@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"log/slog"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -68,13 +67,15 @@ func TestListenReplacesASocketAndNothingElse(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first.(*net.UnixListener).SetUnlinkOnClose(false)
+	second, err := Listen(t.Context(), path, true)
+	if err != nil {
+		t.Fatalf("over the socket of the last process: %v", err)
+	}
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
-	second, err := Listen(t.Context(), path, true)
-	if err != nil {
-		t.Fatalf("over the socket of a killed process: %v", err)
+	if _, err := os.Lstat(path); err != nil {
+		t.Errorf("the end of the last process has removed the new socket: %v", err)
 	}
 	if err := second.Close(); err != nil {
 		t.Fatal(err)

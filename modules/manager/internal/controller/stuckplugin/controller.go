@@ -35,9 +35,20 @@ type Reconciler struct {
 
 	// pods is a cache of its own, because the manager's cache has only the pods of drain guards.
 	pods client.Reader
+	// suspects are by the name of the pod.
+	suspects map[string]suspect
 }
 
-// SetupWithManager registers the reconciler.
+// suspect is a deletion, and when the manager first saw it on a node that was ready.
+type suspect struct {
+	next deletion
+	seen time.Time
+}
+
+// nodePause is how often a suspect is looked at while its node is not ready.
+const nodePause = 30 * time.Second
+
+// SetupWithManager registers the reconciler. It has one worker.
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	pods, err := cache.New(mgr.GetConfig(), cache.Options{
 		HTTPClient:           mgr.GetHTTPClient(),
@@ -53,7 +64,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	if err := mgr.Add(pods); err != nil {
 		return err
 	}
-	r.pods = pods
+	r.pods, r.suspects = pods, map[string]suspect{}
 	changes := source.Kind(pods, &corev1.Pod{}, &handler.TypedEnqueueRequestForObject[*corev1.Pod]{})
 	return ctrl.NewControllerManagedBy(mgr).Named("stuck-plugin").WatchesRawSource(changes).Complete(r)
 }
@@ -66,7 +77,8 @@ func slim(o any) (any, error) {
 	}
 	return &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion, DeletionTimestamp: pod.DeletionTimestamp,
+			Namespace: pod.Namespace, Name: pod.Name, UID: pod.UID, ResourceVersion: pod.ResourceVersion,
+			DeletionTimestamp: pod.DeletionTimestamp, DeletionGracePeriodSeconds: pod.DeletionGracePeriodSeconds,
 		},
 		Spec:   corev1.PodSpec{NodeName: pod.Spec.NodeName},
 		Status: corev1.PodStatus{Conditions: pod.Status.Conditions, ContainerStatuses: pod.Status.ContainerStatuses},
@@ -75,6 +87,8 @@ func slim(o any) (any, error) {
 
 // Reconcile implements reconcile.Reconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
+	known := r.suspects[request.Name]
+	delete(r.suspects, request.Name)
 	pod := &corev1.Pod{}
 	if err := r.pods.Get(ctx, request.NamespacedName, pod); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
@@ -87,7 +101,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.Client.Get(ctx, client.ObjectKey{Name: pod.Spec.NodeName}, node); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	if wait := next.wait(nodes.Ready(node), r.Clock()); wait > 0 {
+	if nodes.Ready(node).Status != corev1.ConditionTrue {
+		// The node could start no successor. It may also be shutting down, for which it needs its plugin.
+		return ctrl.Result{RequeueAfter: nodePause}, nil
+	}
+
+	if known.next != next {
+		known = suspect{next: next, seen: r.Clock()}
+	}
+	r.suspects[request.Name] = known
+	if wait := known.seen.Add(next.after).Sub(r.Clock()); wait > 0 {
 		return ctrl.Result{RequeueAfter: wait}, nil
 	}
 	if err := write.Remove(ctx, r.Client, pod, client.GracePeriodSeconds(next.graceSeconds)); err != nil {

@@ -4,60 +4,67 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 )
 
 const (
 	// notReadyTime comes on top of the probes that kubelet has seen fail.
 	notReadyTime = 30 * time.Second
+	// startTime is how long a plugin may take to become ready. Until then a stuck plugin looks like a slow one.
+	startTime = 15 * time.Minute
 	// graceSeconds is short, because a plugin that does not answer has probably been killed already.
 	graceSeconds = 10
 	// killTime is how long kubelet may take after a grace period to kill a container and to remove its pod.
 	killTime = 15 * time.Second
-	// reportTime is how long the kubelet of a node that has returned may take to report its pods.
-	reportTime = time.Minute
 )
 
-// deletion is the next step against a pod that may be stuck.
+// deletion is the next step against a pod that may be stuck. It is due when the manager has seen the same deletion for
+// the time after. So the clocks of the node and of the API server do not matter.
 type deletion struct {
-	notBefore time.Time
+	pod types.UID
+	// notReadySince tells one loss of readiness from the next. It is in seconds of the node's clock.
+	notReadySince int64
+	after         time.Duration
 	// graceSeconds is 0 for a deletion by force.
 	graceSeconds int64
 	reason       string
 }
 
-// deletionOf never begins with force. So kubelet has killed a plugin before its successor starts.
+// deletionOf never begins with force, so that kubelet gets the time to kill a plugin before its successor starts.
 func deletionOf(pod *corev1.Pod) (next deletion, isSuspect bool) {
 	if pod.DeletionTimestamp != nil {
-		return deletion{notBefore: pod.DeletionTimestamp.Add(killTime), reason: "by force, because it has not ended after its grace period"}, true
+		grace := time.Duration(ptr.Deref(pod.DeletionGracePeriodSeconds, 0)) * time.Second
+		return deletion{pod: pod.UID, after: grace + killTime, reason: "by force, because it has not ended after its grace period"}, true
 	}
-	since, wasReady := notReadySince(pod)
-	if !wasReady {
-		return deletion{}, false
+	container := runningButNotReady(pod)
+	if container == nil {
+		return deletion{}, false // it works, or kubelet restarts it
 	}
-	return deletion{notBefore: since.Add(notReadyTime), graceSeconds: graceSeconds, reason: "because it runs, but is no longer ready"}, true
+	since := readinessChanged(pod)
+	next = deletion{pod: pod.UID, notReadySince: since.Unix(), graceSeconds: graceSeconds}
+	if container.StartedAt.Time.Before(since) {
+		next.after, next.reason = notReadyTime, "because it runs, but is no longer ready"
+	} else {
+		next.after, next.reason = startTime, "because it runs, but has not become ready"
+	}
+	return next, true
 }
 
-// notReadySince returns when a pod has stopped being ready, if its container has been running since before then.
-// A successor would not help a plugin that has never been ready, and kubelet restarts one that has ended.
-func notReadySince(pod *corev1.Pod) (since time.Time, wasReady bool) {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.ContainersReady && c.Status == corev1.ConditionFalse {
-			since = c.LastTransitionTime.Time
-		}
-	}
+func runningButNotReady(pod *corev1.Pod) *corev1.ContainerStateRunning {
 	for _, c := range pod.Status.ContainerStatuses {
-		if !c.Ready && c.State.Running != nil && c.State.Running.StartedAt.Time.Before(since) {
-			return since, true
+		if !c.Ready && c.State.Running != nil {
+			return c.State.Running
 		}
 	}
-	return time.Time{}, false
+	return nil
 }
 
-// wait returns how long to wait before the next look at the pod. The deletion is due if that is not positive.
-// A node that is not ready could start no successor, and may be shutting down, for which it needs its plugin.
-func (d deletion) wait(nodeReady corev1.NodeCondition, now time.Time) time.Duration {
-	if nodeReady.Status != corev1.ConditionTrue {
-		return reportTime
+func readinessChanged(pod *corev1.Pod) time.Time {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.ContainersReady {
+			return c.LastTransitionTime.Time
+		}
 	}
-	return max(d.notBefore.Sub(now), nodeReady.LastTransitionTime.Add(reportTime).Sub(now))
+	return time.Time{}
 }

@@ -30,8 +30,15 @@ func deadEndParameters(end blockdev.Number) string {
 // loadDead loads the target Dead, with a dead end if one can be created. Otherwise, as on a node without the module
 // loop, it loads the table without one, because reads and writes must fail in any case.
 func (l *Linux) loadDead(name string, t Table) error {
-	end, held, err := l.deadEndFor(name, t.Size)
+	d, err := l.read(name)
+	if err != nil || d.Target == "" { // a device without a table has had no write that needs a flush
+		return l.load(name, t)
+	}
+	end, held, err := l.deadEndFor(d, t.Size)
 	if err != nil {
+		if l.Warn != nil {
+			l.Warn(fmt.Errorf("flushes of %s will not fail: %w", name, err))
+		}
 		return l.load(name, t)
 	}
 	defer held.Close()
@@ -41,14 +48,7 @@ func (l *Linux) loadDead(name string, t Table) error {
 
 // deadEndFor creates a dead end with the sector size of a device. The kernel removes the dead end when the file is
 // closed and no table has it.
-func (l *Linux) deadEndFor(name string, size int64) (blockdev.Number, *os.File, error) {
-	d, err := l.read(name)
-	if err != nil {
-		return blockdev.Number{}, nil, err
-	}
-	if d.Target == "" {
-		return blockdev.Number{}, nil, fmt.Errorf("%s has had no I/O that needs a flush", name)
-	}
+func (l *Linux) deadEndFor(d Device, size int64) (blockdev.Number, *os.File, error) {
 	sectorSize, err := blockdev.SectorSize(l.Sys, d.Number)
 	if err != nil {
 		return blockdev.Number{}, nil, err

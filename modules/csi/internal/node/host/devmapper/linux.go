@@ -18,6 +18,8 @@ import (
 // Linux is the Mapper of the running kernel. It uses the ioctls of linux/dm-ioctl.h and starts no program.
 type Linux struct {
 	Sys, Dev string
+	// Warn may be nil. It gets the errors after which a change has gone on with less protection.
+	Warn func(error)
 
 	opening    sync.Mutex
 	control    int
