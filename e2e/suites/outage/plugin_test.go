@@ -64,7 +64,7 @@ func blockUnmount(w *world.World, blocked *world.Volume) (queue string) {
 	w.On(nodeA, "dmsetup suspend --nolockfs --noflush "+queue)
 	w.In(blocked.Name, "echo finished >>"+world.File)
 	w.Must(w.Client().Delete(w.T.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: blocked.Name}}))
-	w.Until("the unmount is blocked", nodeA, "grep -ls cleanup_mnt /proc/$(pgrep -x distort-csi)/task/*/stack | wc -l", "1")
+	w.Until("the unmount is blocked", nodeA, "for p in $(pgrep -x distort-csi); do grep -ls cleanup_mnt /proc/$p/task/*/stack || true; done | wc -l", "1")
 	return queue
 }
 
