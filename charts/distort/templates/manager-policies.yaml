@@ -1,3 +1,4 @@
+{{- include "distort.defaults" . -}}
 {{- /* RBAC alone would let the manager create a privileged pod, or change any field of a node. */ -}}
 {{- $args := dict "root" . "component" "manager" }}
 {{- $name := "" }}
