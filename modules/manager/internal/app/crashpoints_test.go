@@ -87,6 +87,8 @@ type flow struct {
 	guards bool
 	// failsOver is true if it moves pods.
 	failsOver bool
+	// replacesPlugins is true if it deletes node plugins that are stuck.
+	replacesPlugins bool
 	// schedule is that of trims and verifications.
 	schedule string
 	// within limits the crash points to one controller, where other flows have those of the rest.
@@ -102,6 +104,7 @@ func within(controller string, flows ...flow) []flow {
 
 func (f flow) configure(o *app.Options) {
 	o.AutoClaim = `[{"model":"wanted"}]`
+	o.ReplaceStuckPlugins = f.replacesPlugins
 	o.TrimSchedule, o.VerifySchedule, o.MaxUpkeepPerNode = f.schedule, f.schedule, 1
 	if o.PodFailover = f.failsOver; f.guards {
 		o.AnnotateNodes, o.DrainGuardTemplate = true, guardTemplate
@@ -384,7 +387,10 @@ func TestCrashPoints(t *testing.T) {
 	// Controllers run side by side, so a single run of a flow can miss a write.
 	const rounds = 4
 	for range rounds {
-		for _, f := range slices.Concat(flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow), failoverFlows(), upkeepFlows()) {
+		for _, f := range slices.Concat(
+			flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow),
+			within("stuckplugin", stuckPluginFlow), failoverFlows(), upkeepFlows(),
+		) {
 			t.Run(f.name, func(t *testing.T) { f.crash(t, reached) })
 		}
 		if t.Failed() {

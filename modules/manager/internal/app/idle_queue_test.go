@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -33,6 +34,10 @@ type observed struct {
 // Add gives a controller an observed queue. controller-runtime has that option for each
 // controller and not for a manager, and the controllers' type is internal to it.
 func (m *observed) Add(controller manager.Runnable) error {
+	// The cache of node plugins has no queue. waitIdle does not see the events that are on their way through it.
+	if _, isCache := controller.(cache.Cache); isCache {
+		return m.Manager.Add(controller)
+	}
 	field := reflect.Indirect(reflect.ValueOf(controller)).FieldByName("NewQueue")
 	if !field.IsValid() || !observeQueue[reconcile.Request](m, field) && !observeQueue[claims.Request](m, field) &&
 		!observeQueue[capacity.Request](m, field) && !observeQueue[v1alpha1.VolumeReference](m, field) && !observeQueue[handle.Handle](m, field) {
