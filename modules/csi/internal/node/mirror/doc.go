@@ -1,11 +1,22 @@
 // Package mirror keeps the mirror of a replicated volume in the kernel of the node that holds the volume.
 // docs/explanation/replication.md has the rules that it keeps.
 //
+// The package and those below it use these words:
+//
+//	holder      the one node that may connect to the volume's replicas
+//	object      the volume's VolumeMirror in the API server; to "record" is to write its status
+//	state       the volume's record.State on this node; to "save" is to write its file
+//	leg         this node's attachment of one replica
+//	queue       the device above a leg's connection; it holds I/O while the connection is lost
+//	member      the leg of a Current replica; the leg of a replica that is being rebuilt is the joining leg
+//	gate        the device that pods use
+//	generation  one set of members with one size; each generation with several legs has a dm-mirror of its own
+//
 // This package has only the order of the steps:
 //
 //	symptoms.go    tells the node's monitor which volumes need a repair; a failover begins here
 //	open.go        connects the Current replicas, and records that writes begin; insert.go does that under a running pod
-//	repair.go      is one reconcile of a volume; it calls the next five
+//	repair.go      reconciles a volume until nothing more can be done; it calls the next five files
 //	reconnect.go   connects members again
 //	members.go     gives up replicas: it records them as Stale, and only then lets I/O go on without them
 //	rebuild.go     connects a Stale replica, copies what it lacks, and records it as Current
@@ -26,6 +37,7 @@
 //	resync  the copy and the comparison
 //	kube    the VolumeMirror and the attachments in the API server
 //
-// The node's monitor calls Symptoms every few seconds and after each event of the kernel. It calls FailOver and Repair
-// for a volume whose symptoms have changed. So no step waits for a job's I/O: it returns, and a later Repair goes on.
+// The node's monitor calls Symptoms every few seconds and after each event of the kernel. If Symptoms.CanFailOver is true,
+// the monitor calls FailOver, and Repair later. For other symptoms it calls only Repair. Both hold the volume's lock, which
+// the next failover needs. So no step waits for a job's I/O: the step returns, and a later Repair goes on.
 package mirror

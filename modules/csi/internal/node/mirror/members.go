@@ -20,19 +20,20 @@ import (
 // A failover gives up a replica in this order. The replica's queue holds up every write until step 5.
 //
 //  1. policy decides which members stay (decide).
-//  2. One of those must answer a read (awaitAnswer).
-//  3. The object records the replica as Stale (recordStale). That ends its attachment, so the manager has it fenced.
-//  4. The gate's counters are cleared, and the file gets a new generation without the replica (saveNext).
-//  5. gate.Layout.Converge points the replica's queue at that of a member, which releases all I/O.
+//  2. One of the members that stay must answer a read (awaitAnswer).
+//  3. The object records the replica as Stale (recordStale). The manager then deletes the replica's attachment, which
+//     fences this node on that replica. The failover does not wait for that fence.
+//  4. The gate begins to count the writes that the replica misses, and a new generation without it is saved (saveNext).
+//  5. gate.Layout.Converge disconnects the replica and points its queue at a member's queue, which releases all I/O.
 //
-// A replica that is asked to leave goes the same way. With fewer members than the volume demands, step 5 is left
-// out, and writes go on waiting.
+// A replica that is asked to leave goes the same way. With fewer members than State.MinCurrent, step 5 only disconnects
+// the replica, and writes wait until a rebuild has ended.
 
 // memberChange is one change of the members: it gives up replicas, takes in a rebuilt one, and ends a rebuild that cannot go on.
 type memberChange struct {
 	v      *volume
 	object *v1alpha1.VolumeMirror
-	// next becomes the state.
+	// next is a copy of the volume's state. The steps modify it, and saveNext saves it.
 	next     *record.State
 	decision policy.Decision
 	// joiner is the observed leg of next.Joining, if there is one.
@@ -45,7 +46,8 @@ type memberChange struct {
 	abort *policy.Abort
 }
 
-// changeMembers does the steps 1 to 4. It changes nothing if the members and the rebuild can go on as they are.
+// changeMembers does the steps 1 to 4 of a failover. It also makes a rebuilt replica a member once the object has that
+// replica as Current. It changes nothing if the members and the rebuild can go on as they are.
 func (r *reconcile) changeMembers(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	c := &memberChange{v: r.v, object: o, next: r.v.file.Load().Clone()}
 	if c.next.Joining != nil {
@@ -77,7 +79,8 @@ func (r *reconcile) changeMembers(ctx context.Context, o *v1alpha1.VolumeMirror)
 	return c.saveNext(ctx, r.devices.Gate(c.next))
 }
 
-// decide sets c.decision, and returns nil only if it is safe to record it.
+// decide sets c.decision, and returns nil only if it is safe to record that decision. If a dm-mirror has diverged, decide
+// also sets c.diverged and adds the dm-mirror to c.next.Judged. If members only leave, decide closes the gate.
 func (c *memberChange) decide(ctx context.Context, r *reconcile, candidates []policy.Member) error {
 	n := c.v.node
 	if mirror, found := r.devices.Unjudged(c.next); found {
@@ -173,8 +176,9 @@ func (c *memberChange) abortOfRebuild() *policy.Abort {
 	})
 }
 
-// recordStale writes the object if it has a replica as Current or Syncing that is given up. For an aborted rebuild, that
-// write also keeps a promotion from landing whose answer was lost.
+// recordStale makes the replicas Stale that are given up or whose rebuild is aborted, and writes the object if there are any.
+// An earlier request to promote the rebuilt replica may have timed out and still be on its way. After this write, that
+// request fails with a conflict.
 func (c *memberChange) recordStale(ctx context.Context) error {
 	v, o := c.v, c.object
 	givenUp := c.markGivenUp()
@@ -249,8 +253,8 @@ func (c *memberChange) saveNext(ctx context.Context, gateDevice devmapper.Device
 	return c.v.file.Save(s)
 }
 
-// dropMembers moves the members that are given up to the dropped legs. The gate's counters show from now on what they
-// lack: a write is counted when it ends, and so far no write has ended without them.
+// dropMembers adds the members that are given up to State.Dropped, and may clear the gate's counters. The counters then
+// cover all that those replicas lack: a write is counted when it ends, and so far no write has ended without them.
 func (c *memberChange) dropMembers(gateDevice devmapper.Device) {
 	s := c.next
 	maps.DeleteFunc(s.Absent, func(uid string, _ record.Absence) bool {

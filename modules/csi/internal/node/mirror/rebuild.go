@@ -16,12 +16,13 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/resync"
 )
 
-// The manager begins a rebuild by making a Stale replica Syncing. Each repair of the volume then takes one step:
+// The manager gives a Stale replica a new attachment, and begins a rebuild by making the replica Syncing. The holder then
+// takes these steps. A repair returns when it has started a job, and a later repair takes the step after that job.
 //
 //  1. The replica becomes the joining leg of the state (begin).
 //  2. A job connects it, and checks that it fits (connect).
 //  3. The state says that it is connected (markConnected). gate.Layout then makes it a leg that gets all writes of the
-//     pods, and is never read.
+//     pods, and is never read. With too few members the pods' writes wait, and the leg stays outside the dm-mirror.
 //  4. A job copies what differs, and flushes the replica (copy).
 //  5. The object records the replica as Current (promote). The next reconcile makes it a member.
 //
@@ -65,7 +66,7 @@ func (b rebuild) advance(ctx context.Context, o *v1alpha1.VolumeMirror) (outcome
 	return done, nil
 }
 
-// connect is a job.
+// connect runs as a job. It connects the joining replica, expands its queue if necessary, and checks that the replica fits.
 func (b rebuild) connect(ctx context.Context, j *job, s *record.State) error {
 	n, leg := b.v.node, s.Joining.Leg
 	ctx, cancel := context.WithTimeout(ctx, 4*n.Timeout)
@@ -121,6 +122,7 @@ func (b rebuild) checkSectorSize(s *record.State, disks jobDisks) error {
 	return err
 }
 
+// markConnected saves that the joining leg is connected. It first removes the replica from the checkpoint's Behind in the object.
 func (b rebuild) markConnected(ctx context.Context, o *v1alpha1.VolumeMirror) error {
 	v := b.v
 	name := v.file.Load().Joining.Name
@@ -164,7 +166,7 @@ func (b rebuild) advanceCopy(ctx context.Context, o *v1alpha1.VolumeMirror, j *j
 	return done, b.reportProgress(ctx, o, j, unreadable)
 }
 
-// copy is a job.
+// copy runs as a job. It makes the joining replica equal to the sources, and leaves its progress in j for advanceCopy to save.
 func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []record.Leg, waived []v1alpha1.ByteRange) error {
 	v := b.v
 	disks, err := v.node.openDisks(j, sources, &s.Joining.Leg)
@@ -190,8 +192,9 @@ func (b rebuild) copy(ctx context.Context, j *job, s *record.State, sources []re
 
 // awaitEarlierWrites lets the writes reach the members that the joining replica may never get, and then returns the gate's counters.
 //
-// With too few members the gate cannot be drained. Its writes then wait for a leg that was given up, and go to all legs
-// later, except those that this leg had already taken.
+// With too few members the gate cannot be drained, because its writes wait in the queue of a dropped leg. Those writes go
+// to all legs after the rebuild. A write that the dropped leg had already completed is not sent again, so the copy must
+// find it on the members.
 func (b rebuild) awaitEarlierWrites(ctx context.Context, s *record.State) (devmapper.Writes, error) {
 	if s.Joined() {
 		return b.v.gate.DrainAndCount(ctx, s)
@@ -229,6 +232,7 @@ func (b rebuild) reportProgress(ctx context.Context, o *v1alpha1.VolumeMirror, j
 	return b.v.node.Objects.Update(ctx, o)
 }
 
+// promote records the rebuilt replica as Current. Its leg stays the joining leg until changeMembers makes it a member.
 func (b rebuild) promote(ctx context.Context, o *v1alpha1.VolumeMirror, s *record.State) error {
 	v := b.v
 	v.pace.Acquit(s.Joining.Leg)

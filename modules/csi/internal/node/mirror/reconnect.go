@@ -13,7 +13,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// repairLinks connects members again.
+// repairLinks is reconnect for callers that do not need to know which members are lost.
 func (v *volume) repairLinks(ctx context.Context, members []policy.Member) error {
 	_, err := v.reconnect(ctx, members)
 	return err
@@ -56,9 +56,10 @@ func (v *volume) saveLegs(repaired []policy.Member) error {
 	return v.file.Save(s)
 }
 
-// revive is for a volume none of whose members works. It tries to connect them, and returns them with what it has learnt,
-// also beside an error. If the only member will never serve a request that waits, the pod gets that member's error.
-func (r *reconcile) revive(ctx context.Context) ([]policy.Member, error) {
+// handleOutage is for a volume none of whose members works. It tries to connect the members, and returns them with
+// FailsPersistently and Lost set, even with an error. If the only member keeps failing a request, handleOutage fails the
+// I/O that waits, so that the pod gets an error.
+func (r *reconcile) handleOutage(ctx context.Context) ([]policy.Member, error) {
 	probing, cancel := context.WithTimeout(ctx, r.v.node.Timeout)
 	defer cancel()
 	members := slices.Clone(r.members)

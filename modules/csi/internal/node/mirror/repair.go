@@ -58,7 +58,7 @@ func (v *volume) repair(ctx context.Context, scope gate.Scope) (failure string, 
 		err = retryChanges(func() (err error) {
 			next, err = v.reconcile(ctx, scope)
 			if reason, unusable := errors.AsType[unusableError](err); unusable {
-				failure, err = v.giveUp(ctx, string(reason))
+				failure, err = v.takeDownUnusable(ctx, string(reason))
 			}
 			return err
 		})
@@ -67,7 +67,8 @@ func (v *volume) repair(ctx context.Context, scope gate.Scope) (failure string, 
 	return failure, err
 }
 
-func (v *volume) giveUp(ctx context.Context, reason string) (failure string, _ error) {
+// takeDownUnusable disconnects the whole volume. It returns the reason as a failure if pods use the volume.
+func (v *volume) takeDownUnusable(ctx context.Context, reason string) (failure string, _ error) {
 	v.log.Info("disconnecting a replicated volume", "reason", reason)
 	if v.file.Load().Published {
 		failure = reason
@@ -105,8 +106,8 @@ type reconcile struct {
 	v     *volume
 	scope gate.Scope
 	state *record.State
-	// watched is the object as the watch has it, or nil. watchedIsIdle is true if the last reconcile has left nothing
-	// to do for that version.
+	// watched is the object as the watch of the API server has it, or nil. watchedIsIdle is true if the last reconcile
+	// has left nothing to do for that version.
 	watched       *v1alpha1.VolumeMirror
 	watchedIsIdle bool
 	devices       gate.Devices
@@ -127,6 +128,8 @@ func (r *reconcile) whileClosed(ctx context.Context) (outcome, error) {
 	return done, r.v.down(ctx)
 }
 
+// whileOpen reconciles a volume that has members. It chooses the members (changeMembers), and then updates the devices and
+// advances the volume's job (carryOut).
 func (r *reconcile) whileOpen(ctx context.Context) (outcome, error) {
 	v := r.v
 	switch {
@@ -140,7 +143,7 @@ func (r *reconcile) whileOpen(ctx context.Context) (outcome, error) {
 		return done, errors.Join(v.layout.ParkDropped(ctx), v.repairLinks(ctx, r.members))
 	}
 
-	o, err := r.latest(ctx)
+	o, err := r.readObject(ctx)
 	if err != nil {
 		// Without the API server, what was recorded before can still be finished, and a leg may come back.
 		return done, errors.Join(err, r.converge(ctx), v.repairLinks(ctx, r.members))
@@ -151,7 +154,7 @@ func (r *reconcile) whileOpen(ctx context.Context) (outcome, error) {
 
 	noneWorks := !slices.ContainsFunc(r.members, r.works)
 	if noneWorks {
-		r.members, err = r.revive(ctx)
+		r.members, err = r.handleOutage(ctx)
 		if err != nil {
 			v.log.Error(err, "no replica can be reached")
 		}
@@ -189,9 +192,10 @@ func (r *reconcile) works(m policy.Member) bool {
 	return m.Reachable() && (!m.Failed() || !r.state.Serves())
 }
 
-// latest returns the object. It spares a failover the read of an object that the devices match: all members are Current
-// in that object, so none is given up without a write, and the write fails if the object has changed.
-func (r *reconcile) latest(ctx context.Context) (*v1alpha1.VolumeMirror, error) {
+// readObject reads the object from the API server. A failover uses the watch's copy instead, if the last reconcile has
+// left nothing to do for that version. All members are Current in that copy, so no member is given up without a write, and
+// the write fails if the copy is outdated.
+func (r *reconcile) readObject(ctx context.Context) (*v1alpha1.VolumeMirror, error) {
 	if r.scope == gate.FailoverOnly && r.watchedIsIdle {
 		return r.watched.DeepCopy(), nil
 	}
@@ -225,10 +229,11 @@ func (r *reconcile) carryOut(ctx context.Context, o *v1alpha1.VolumeMirror) (out
 	return v.advanceJob(ctx, o)
 }
 
-// advanceJob takes the next step of the rebuild or the verification that the object asks for.
+// advanceJob takes the next step of the rebuild or the verification that the object asks for. If the object asks for
+// neither, advanceJob stops any job and marks the volume as idle for this version of the object.
 func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) (outcome, error) {
 	s, syncing := v.file.Load(), o.Status.In(v1alpha1.ReplicaSyncing)
-	awaitsRepair := slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Damaged })
+	hasDamagedReplica := slices.ContainsFunc(o.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Damaged })
 	switch {
 	case v.node.goingDown.Load():
 		// No job may run any more. One that does is stopped below.
@@ -238,7 +243,7 @@ func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) (outc
 		return rebuild{v}.begin(ctx, o, syncing[0])
 	case policy.MustRecover(o):
 		return done, verification{v}.afterCrash(ctx, o)
-	case o.AwaitsVerification() && !awaitsRepair && !policy.AwaitsSecondReplica(o, s):
+	case o.AwaitsVerification() && !hasDamagedReplica && !policy.AwaitsSecondReplica(o, s):
 		return done, verification{v}.advance(ctx, o)
 	}
 	if err := v.jobs.stop(ctx); err != nil {

@@ -14,7 +14,7 @@ import (
 
 // Symptoms are what one round of the monitor has seen of one mirror.
 type Symptoms struct {
-	// Text changes whenever Repair may have work.
+	// Text is a fingerprint, and no message. It changes whenever Repair may have work.
 	Text string
 	// Stalled is true if the I/O of pods may wait.
 	Stalled bool
@@ -55,8 +55,9 @@ type survey struct {
 	state *record.State
 	text  []byte
 	found Symptoms
-	// hasLostLeg is true if I/O waits for a leg, and hasSpare if a member works. waits is true if I/O waits for another reason.
-	hasLostLeg, hasSpare, waits bool
+	// hasLostLeg is true if I/O waits for a leg that is away, is too slow or has failed a request, or for a failover that
+	// has not ended. waits is true if I/O waits for another reason.
+	hasLostLeg, hasWorkingMember, waits bool
 	// anyParked is true if a queue is parked. refused is true if a device above a queue holds a request that the queue has refused.
 	anyParked, refused bool
 }
@@ -83,7 +84,7 @@ func (u *survey) run(all devmapper.Devices, ofLeg LegSurvey) Symptoms {
 	needsCheckpoint := s.Checkpointed != s.Generation && s.Complete && len(allLegs) != 1
 	u.found.Text = string(u.text)
 	u.found.Stalled = s.Published && stalled
-	u.found.CanFailOver = s.Published && u.hasLostLeg && u.hasSpare
+	u.found.CanFailOver = s.Published && u.hasLostLeg && u.hasWorkingMember
 	u.found.Settled = u.v.idle.Load() && !stalled && !needsCheckpoint
 	return u.found
 }
@@ -115,7 +116,7 @@ func (u *survey) surveyLegs(all []record.Leg, ofLeg LegSurvey) {
 			u.add("away", i)
 			u.hasLostLeg = true
 		} else if record.Has(s.Members, leg.Name) {
-			u.hasSpare = true
+			u.hasWorkingMember = true
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (r *reconcile) whileUnchanged(ctx context.Context, observed []policy.Member
 	defer cancel(nil)
 	watcher.Go(func() {
 		for async.Sleep(ctx, watchPeriod) == nil {
-			if r.hasNewTrouble(s) || r.legHasChanged(s, wasAway) {
+			if r.dmMirrorHasFailed(s) || r.legHasChanged(s, wasAway) {
 				cancel(legs.ErrChanged)
 			}
 		}
@@ -44,7 +44,8 @@ func (r *reconcile) whileUnchanged(ctx context.Context, observed []policy.Member
 	return err
 }
 
-func (r *reconcile) hasNewTrouble(s *record.State) bool {
+// dmMirrorHasFailed reports whether a dm-mirror has become gate.Troubled since the reconcile began.
+func (r *reconcile) dmMirrorHasFailed(s *record.State) bool {
 	now, _ := r.v.node.devices.Devices(s) // the change itself reports this error
 	return now.Contain(func(d devmapper.Device) bool { return gate.Troubled(d) && !gate.Troubled(r.devices[d.Name]) })
 }

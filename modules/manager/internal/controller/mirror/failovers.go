@@ -17,9 +17,9 @@ const (
 	nextFailoverTime = 15 * time.Second
 )
 
-// untilFailoversEnd returns how long a mirror is left alone after its holder has given up a replica. A node that loses a
-// storage node fails over many volumes. The fences, attachments and rebuilds of the first volumes would take the processors
-// of that node and of the API server from the volumes whose pods still wait.
+// untilFailoversEnd returns how long the manager postpones all work on a mirror, even the fence, after the holder has given
+// up a replica. When a storage node fails, a holder may fail over many volumes. The fences, attachments and rebuilds of the
+// first volumes would take CPU time of the holder and of the API server from the volumes whose pods still wait.
 func (r *Reconciler) untilFailoversEnd(ctx context.Context, m *v1alpha1.VolumeMirror) (time.Duration, error) {
 	i := slices.IndexFunc(m.Status.Replicas, justGivenUp)
 	if i < 0 || !servesPods(m) {
@@ -96,7 +96,8 @@ func servesPods(m *v1alpha1.VolumeMirror) bool {
 	return len(current) >= int(m.Spec.MinCurrentReplicas) && !slices.ContainsFunc(current, awaitsGrant)
 }
 
-// justGivenUp reports whether a replica was lost while it was current, and has no new attachment yet.
+// justGivenUp reports whether a replica is stale and has no new attachment yet, as after a failover. It does not check how
+// long ago that was, and is also true after an interrupted rebuild.
 func justGivenUp(r v1alpha1.Replica) bool {
 	if r.State != v1alpha1.ReplicaStale || r.AttachmentID != "" {
 		return false

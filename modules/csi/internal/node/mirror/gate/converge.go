@@ -57,7 +57,8 @@ func (a *attempt) anyLegAway() bool {
 // It runs all steps at once, since each may wait for I/O that only another one releases.
 func (a *attempt) releaseIO(ctx context.Context) error {
 	if a.node.changing(a.state.GateName()) {
-		// A kill would leave the gate without queueing. So no queue may be left like that too, by a load that waits for its leg.
+		// If the plugin is killed while a device gets a new table, that device is left without queueing. The gate is at that
+		// risk now. So the dropped legs are disconnected first, and the new tables of their queues need not wait for them.
 		if err := a.layout.endLegs(ctx, nil); err != nil {
 			return err
 		}

@@ -26,7 +26,8 @@ func (all Devices) Health(queue blockdev.Number) (worst devmapper.Health) {
 	return worst
 }
 
-// Troubled reports whether a device is a dm-mirror that may hold or refuse I/O until it gets another table.
+// Troubled reports whether a device is a dm-mirror that may hold or refuse I/O until it gets another table. Only an error
+// from a leg causes that. A lost link does not, because the leg's queue holds the I/O; see policy.Member.Troubled.
 func Troubled(d devmapper.Device) bool {
 	health := healthOf(d)
 	if d.Mirror.Tracks {

@@ -37,6 +37,9 @@ const (
 
 // Converge first releases the I/O that waits for legs which were given up, and then puts the gate on the generation's
 // dm-mirror. postponed is true if it has left the second part to a later call, because of its scope.
+//
+// If the volume does not serve pods, or the generation is complete already, Converge only disconnects the dropped and
+// unused legs, and parks the queues of the dropped ones.
 func (l *Layout) Converge(ctx context.Context, scope Scope) (postponed bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, l.node.Timeout)
 	defer cancel()
@@ -85,7 +88,7 @@ func (l *Layout) Steady(s *record.State) bool {
 	return gate.Queueing && !gate.Suspended && gate.FailedPaths == 0
 }
 
-// ParkDropped parks the queues of legs that were given up and are not redirected, because too few members are left.
+// ParkDropped parks the queues of the dropped legs that are not redirected. A queue stays like that while too few members are left.
 func (l *Layout) ParkDropped(ctx context.Context) error {
 	return async.ForEach(l.file.Load().Dropped, func(leg *record.Leg) error { return l.node.Links.Park(ctx, *leg) })
 }

@@ -118,7 +118,8 @@ func amongWorking(o *v1alpha1.VolumeMirror, working []Member, stoppingNode strin
 	return keep[:least], "that node is going down"
 }
 
-// notLeaving returns the members that stay. Only the replica of a clone may leave a volume that would then be degraded.
+// notLeaving returns the working members without those that are asked to leave. If that would leave the volume degraded,
+// only the replica of a clone (Guest) leaves.
 func notLeaving(o *v1alpha1.VolumeMirror, working []Member) []Member {
 	staying := only(working, func(m Member) bool { return !o.Status.Replica(m.Leg.Name).Leaving })
 	if len(staying) >= int(o.Spec.Replicas) {
@@ -130,14 +131,15 @@ func notLeaving(o *v1alpha1.VolumeMirror, working []Member) []Member {
 	})
 }
 
-// amongBroken chooses when each usable member is away or has failed a request. With one member left, the pod gets that member's errors.
+// amongBroken chooses the members to keep if each usable member is away or has failed a request. With one member left,
+// the pod gets that member's errors.
 func amongBroken(o *v1alpha1.VolumeMirror, members, usable []Member) (keep []Member, newMirror bool) {
 	answersAndHasAllWrites := func(m Member) bool {
 		answers := m.Away == nil || m.FailsPersistently
 		return answers && m.Health != devmapper.FailedWrite
 	}
-	if intact := only(usable, answersAndHasAllWrites); len(intact) > 0 {
-		return intact[:1], true
+	if answering := only(usable, answersAndHasAllWrites); len(answering) > 0 {
+		return answering[:1], true
 	}
 	if slices.ContainsFunc(usable, func(m Member) bool { return m.Away != nil }) {
 		// I/O waits. Whichever replica comes back first goes on, so all stay Current until then.

@@ -36,7 +36,7 @@ type State struct {
 	Complete bool `json:"complete,omitempty"`
 	// Checkpointed is the generation in which the last checkpoint was taken.
 	Checkpointed int `json:"checkpointed,omitempty"`
-	// Judged names the dm-mirror devices that have diverged, and whose legs that may be behind are given up already.
+	// Judged names the diverged dm-mirrors for which the member that goes on was chosen. Their other legs are given up.
 	Judged []string `json:"judged,omitempty"`
 
 	// Members are the legs of the Current replicas. There are none until the volume is open.
@@ -67,7 +67,7 @@ func (s *State) Serves() bool { return s.Published && len(s.Members) >= s.MinCur
 // PodsWait reports whether pods wait for a rebuild, because the volume has too few members.
 func (s *State) PodsWait() bool { return s.Published && !s.Serves() }
 
-// Joined reports whether the replica that is being rebuilt gets the writes of the pods.
+// Joined reports whether the replica that is being rebuilt gets the writes of the pods. Such a replica is no member yet.
 func (s *State) Joined() bool { return s.Joining != nil && s.Joining.Connected && s.Serves() }
 
 // FailingOver reports whether a leg that was given up is still connected.

@@ -70,7 +70,8 @@ func Changes(v *view.Volume, namespace string) []Change {
 	return changes
 }
 
-// attachmentChange deletes an attachment that the status does not ask for, or creates the one that it asks for.
+// attachmentChange deletes an attachment that the status does not ask for, or creates the one that it asks for. The deletion
+// is the fence. A new attachment is created only when the old one is gone, so a rebuild never begins before the fence.
 func attachmentChange(r view.Replica, namespace string) (change Change, needed bool) {
 	f := r.Facts()
 	if f.HasLiveAttachment() && f.Attachment.Spec.AttachmentID != r.Status.AttachmentID {

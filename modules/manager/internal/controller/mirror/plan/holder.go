@@ -95,7 +95,8 @@ func (p holderPhases) holdByOneOf(candidates []string) {
 	}
 }
 
-// attach gives the holder an attachment of each replica, and records which attachments were granted.
+// attach chooses an attachment ID for each placed replica that has none, such as one that has just become stale. Package
+// objects creates the attachments. attach also records which attachments were granted, and drops those that have ended.
 func (p holderPhases) attach() {
 	holder := p.volume.Mirror.Status.Holder
 	if holder == nil || holder.Releasing {

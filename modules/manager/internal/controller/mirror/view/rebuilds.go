@@ -14,7 +14,8 @@ func (v *Volume) Rebuildable() (ready []Replica, recheck time.Time) {
 		if !r.Available() || r.Status.Intact {
 			continue
 		}
-		// A copy of a stale replica is an earlier state of the volume. A copy of a half-rebuilt replica is not.
+		// The rebuild waits for a snapshot or a clone of the replica. A stale replica is an earlier state of the volume,
+		// but a half-rebuilt replica is not.
 		if r.Facts().BeingCopied {
 			continue
 		}

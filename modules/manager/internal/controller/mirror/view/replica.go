@@ -51,7 +51,7 @@ func (r Replica) Replaced() (old Replica, listed bool) {
 	return r.Volume.Replica(r.Status.Replaces)
 }
 
-// Replacement returns the member that is to take this replica's place.
+// Replacement returns the replica that is to take this replica's place.
 func (r Replica) Replacement() (next Replica, listed bool) {
 	for _, other := range r.Volume.NotRemoving() {
 		if other.Status.Replaces == r.Status.Name {
@@ -61,7 +61,8 @@ func (r Replica) Replacement() (next Replica, listed bool) {
 	return Replica{}, false
 }
 
-// Available reports whether the replica can be used now.
+// Available reports whether the replica is exported at the volume's size by a storage node that has a heartbeat. It does not
+// say whether the replica is current, or whether the holder reaches it.
 func (r Replica) Available() bool {
 	_, unavailable := r.Unavailable()
 	return !unavailable
