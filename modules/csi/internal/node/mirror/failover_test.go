@@ -139,6 +139,18 @@ func TestWhicheverReturnsFirstGoesOn(t *testing.T) {
 	})
 }
 
+func TestABusyMemberGoesOnWhenAnotherIsLostWithTheJoiningReplica(t *testing.T) {
+	scenario(t, 3, 1, func(m *model, a, b *replica) {
+		c := m.replicas["c"]
+		m.without(c, write, 0, 3)
+		m.until("the copy begins", func() bool { return a.compared+b.compared > 0 })
+		a.probeDelay = watchPeriod + time.Second/2
+		b.cut, c.cut = true, true
+		m.request(write, 1)
+		m.awaitOnly(a)
+	})
+}
+
 func TestANodeThatGoesDownKeepsAReplicaThatAnswers(t *testing.T) {
 	scenario(t, 2, 1, func(m *model, a, b *replica) {
 		a.cut, a.unnoticed = true, true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
@@ -95,6 +96,9 @@ func (l links) Probe(ctx context.Context, leg record.Leg) error {
 	link, err := l.Observe(leg)
 	if err != nil || link.Disk == "" {
 		return cmp.Or(err, link.Away)
+	}
+	if err := async.Sleep(ctx, l.replicas[leg.Name].probeDelay); err != nil {
+		return err
 	}
 	return l.transfer(ctx, link.Queue.Backing, &bio{op: read, elsewhere: true})
 }

@@ -98,7 +98,11 @@ func (c *memberChange) decide(ctx context.Context, r *reconcile, candidates []po
 	if !c.next.Published || len(c.decision.Keep) == 0 || !c.decision.DropsUsable(c.object) {
 		return nil
 	}
-	if err := r.whileUnchanged(ctx, candidates, c.awaitAnswer); err != nil {
+	observed := candidates
+	if c.next.Joining != nil {
+		observed = append(slices.Clone(candidates), c.joiner)
+	}
+	if err := r.whileUnchanged(ctx, observed, c.awaitAnswer); err != nil {
 		return err
 	}
 	onlyLeaving := !slices.ContainsFunc(candidates, policy.Member.Troubled) && !n.goingDown.Load()

@@ -1,5 +1,7 @@
 package mirror
 
+import "time"
+
 // A volume of the model has a few regions. Each holds one number in its first block, or zero if it has no data.
 const regions = 4
 
@@ -29,6 +31,8 @@ type replica struct {
 	ailment
 	// cut: the holder does not reach it. unnoticed: its link still looks well. lagging: only its writes wait.
 	cut, unnoticed, lagging bool
+	// probeDelay is how long the plugin's probe waits for it, as behind the other requests of a busy drive.
+	probeDelay time.Duration
 	// silent: its agent does not reach the API server, so it goes on serving the attachment that it has.
 	silent bool
 	// cache names its write cache. admitted is the attachment that it serves, and admittedWith the cache at that time.
