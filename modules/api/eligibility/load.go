@@ -68,7 +68,8 @@ func LoadOf(device *v1alpha1.NVMeDevice) Load {
 	if b := status.ActiveBackend; b != "" && b != v1alpha1.ActiveBackendNone {
 		l.Holders = with(l.Holders, v1alpha1.TargetBackend(b))
 	}
-	if l.Used = status.OrphanedCapacity; len(status.Orphans) > 0 {
+	l.Used = status.OrphanedCapacity
+	if len(status.Orphans) > 0 {
 		l.Holders = with(l.Holders, backend.Named(backend.Name(status.Orphans[0].Backend)).Target)
 	}
 	if g := status.VolumeGroup; g != nil {

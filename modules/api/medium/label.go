@@ -73,7 +73,8 @@ func LabelOf(v v1alpha1.Slice) Label {
 		l.ParentUID, l.ParentName = types.UID(parent.UID), parent.Name
 	}
 	stored := model.StorageOf(v)
-	if l.NFSExport = stored.NFSExport; stored.Encryption != nil {
+	l.NFSExport = stored.NFSExport
+	if stored.Encryption != nil {
 		l.EncryptionSecret = stored.Encryption.SecretName
 	}
 	return l

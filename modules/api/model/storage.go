@@ -75,7 +75,8 @@ func Place(s v1alpha1.Slice, change func(*Placement)) {
 	case *v1alpha1.NVMePartition:
 		spec := &s.Spec
 		spec.NodeName, spec.ParentDeviceSerialNumber, spec.ClaimRef, spec.MovedFrom, spec.Topology = p.Node, p.Serial, p.Claim, p.MovedFrom, p.Topology
-		if spec.Source = nil; p.Source != (v1alpha1.VolumeSource{}) {
+		spec.Source = nil
+		if p.Source != (v1alpha1.VolumeSource{}) {
 			spec.Source = &p.Source
 		}
 	case *v1alpha1.Volume:

@@ -28,7 +28,8 @@ func SyncPSKs(ring Keyring, want []PSK, chosen func(hostNQN, subsystemNQN string
 	}
 	var wanted []string
 	for _, psk := range want {
-		if wanted = append(wanted, psk.Identity()); !slices.Contains(have, psk.Identity()) {
+		wanted = append(wanted, psk.Identity())
+		if !slices.Contains(have, psk.Identity()) {
 			if err := ring.Add(psk); err != nil {
 				return err
 			}

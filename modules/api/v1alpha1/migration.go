@@ -81,7 +81,8 @@ func (b *MirrorBackend) apply(s Slice) Slice {
 		AccessType: s.GetAccessType(), Filesystem: s.GetFilesystem(), Security: SecurityOf(s), Placement: PlacementOf(s), RequestFingerprint: s.GetRequestFingerprint(),
 	}}
 	if b.Name == string(BackendSPDK) {
-		if p.Spec.TargetBackend, p.Spec.VolumeManager, p.Spec.RateLimits = BackendSPDK, VolumeManagerPartition, b.RateLimits; b.Thin {
+		p.Spec.TargetBackend, p.Spec.VolumeManager, p.Spec.RateLimits = BackendSPDK, VolumeManagerPartition, b.RateLimits
+		if b.Thin {
 			p.Spec.TargetOptions = &TargetOptions{Thin: true}
 		}
 	}
@@ -128,7 +129,8 @@ func NewMirrorOver(s Slice) *VolumeMirror {
 		m.Annotations[RequestedByAnnotation] = by
 	}
 	tracing.SetParent(m, tracing.Begin, tracing.Traceparent(s))
-	if m.SetTemplate(s); m.Spec.Volume != nil {
+	m.SetTemplate(s)
+	if m.Spec.Volume != nil {
 		v := m.Spec.Volume
 		v.OwnerNode, v.PoolGUID, v.NetworkDomain, v.MovedFrom, v.SourceSnapshot, v.SourceVolume = "", "", "", "", nil, nil
 	} else {

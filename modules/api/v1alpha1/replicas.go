@@ -58,7 +58,8 @@ func (m *VolumeMirror) SetHolder(h *MirrorHolder, now time.Time) {
 	m.Status.Holder, m.Status.NeedsRestart = h, false
 	for i := range m.Status.Replicas {
 		r := &m.Status.Replicas[i]
-		if r.AttachmentID, r.Granted = "", false; r.State == ReplicaSyncing {
+		r.AttachmentID, r.Granted = "", false
+		if r.State == ReplicaSyncing {
 			r.Set(ReplicaStale, "its rebuild ended with a change of the holder", now)
 		}
 	}

@@ -129,7 +129,8 @@ func (f osFS) ReadFile(path string) (data []byte, err error) {
 			if err != nil {
 				return err
 			}
-			if data = append(data, page[:n]...); n < len(page) {
+			data = append(data, page[:n]...)
+			if n < len(page) {
 				return nil
 			}
 		}

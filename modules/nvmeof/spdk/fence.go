@@ -92,7 +92,8 @@ func (s *session) disconnect(e *nvmeof.Evidence, connected *[]string) error {
 			return err
 		}
 		*connected = now
-		if none++; len(now) > 0 {
+		none++
+		if len(now) > 0 {
 			none = 0
 			if err := s.evict(now, pause); err != nil {
 				return err

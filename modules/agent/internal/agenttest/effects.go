@@ -53,7 +53,8 @@ func (l *EffectLog) Take() map[EffectKind][]string {
 
 // note records an effect. Its call site includes the callers, since many effects pass through one helper.
 func (n *Node) note(kind EffectKind) {
-	if n.Sites.note(); n.Effects != nil {
+	n.Sites.note()
+	if n.Effects != nil {
 		var callers [16]uintptr
 		runtime.Callers(2, callers[:])
 		n.Effects.Add(kind, fmt.Sprint(callers))

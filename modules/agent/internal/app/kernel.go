@@ -27,7 +27,8 @@ func checkKernel(ctx context.Context, o Options, target nvmeof.Target) error {
 	}
 	probe := nvmeof.Subsystem{NQN: "nqn.2026-02.io.distort:probe", Serial: "0123456789abcdef0123", Model: "DISTORT"}
 	_, refused := target.Ensure(ctx, probe)
-	if _, err = target.Remove(ctx, probe.NQN); refused == nil {
+	_, err = target.Remove(ctx, probe.NQN)
+	if refused == nil {
 		return err
 	}
 	return errors.Join(fmt.Errorf("a storage node needs Linux %s or later, and the target of Linux %s cannot export volumes: %w", leastKernel, release, refused), err)

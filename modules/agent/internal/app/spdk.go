@@ -49,7 +49,8 @@ func openSPDK(o Options, kernel spdkdrive.Kernel, logger logr.Logger) (*SPDK, er
 		return nil, nil
 	}
 	s := &SPDK{Client: rpc.New(o.SPDK.Socket), Bus: pci.New(pci.OS(o.SysfsRoot)), Kernel: kernel, Plan: o.SPDK.Plan, MountTable: "/proc/self/mounts"}
-	if s.KeyDir = spdk.KeyDirBeside(o.SPDK.Socket); o.SPDK.Target == "" {
+	s.KeyDir = spdk.KeyDirBeside(o.SPDK.Socket)
+	if o.SPDK.Target == "" {
 		return s, nil
 	}
 	// Only root may speak with the target.

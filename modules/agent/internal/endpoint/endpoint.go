@@ -186,7 +186,8 @@ func (s *Selector) record(c Choice) {
 			s.everChosen[p.Address] = true
 		}
 	}
-	if s.worked, s.chosen, s.scan = c.hosts, c.portals, c.scan; changed && s.Changed != nil {
+	s.worked, s.chosen, s.scan = c.hosts, c.portals, c.scan
+	if changed && s.Changed != nil {
 		s.Changed()
 	}
 }

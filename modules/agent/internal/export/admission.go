@@ -75,7 +75,8 @@ func Hosts(s v1alpha1.Slice, attachments []v1alpha1.NVMeVolumeAttachment) (all, 
 			continue
 		}
 		host := HostOf(s, &attachments[i])
-		if all = append(all, host.NQN); host.Dedicated {
+		all = append(all, host.NQN)
+		if host.Dedicated {
 			dedicated = append(dedicated, host.NQN)
 		}
 	}

@@ -87,14 +87,16 @@ func (t *Target) Ensure(ctx context.Context, v Volume) (Result, error) {
 			continue
 		}
 		report, err := t.target.Remove(ctx, name)
-		if r.add(report); err != nil {
+		r.add(report)
+		if err != nil {
 			return r, err
 		}
 	}
 	for i, want := range wanted {
 		report, err := t.target.Ensure(ctx, want)
 		r.Created = r.Created || i == 0 && report.Created
-		if r.add(report); err != nil {
+		r.add(report)
+		if err != nil {
 			return r, classify(err)
 		}
 	}

@@ -92,7 +92,8 @@ func headsIn(parent string) (map[int64]string, error) {
 			continue
 		}
 		if nsid, err := readInt(dir, "nsid"); err == nil && heads[nsid] == "" {
-			if heads[nsid] = ""; isHead && !hidden(dir) {
+			heads[nsid] = ""
+			if isHead && !hidden(dir) {
 				heads[nsid] = dir
 			}
 		}

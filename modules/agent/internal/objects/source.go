@@ -44,7 +44,8 @@ func SourceOf(ctx context.Context, cache client.Reader, s v1alpha1.Slice) (from 
 			record, err = Formatted(ctx, cache, from.Volume)
 		}
 	}
-	if from.Filesystem = record.DeepCopy(); record != nil {
+	from.Filesystem = record.DeepCopy()
+	if record != nil {
 		from.Filesystem.RecoveredAt = nil // that is the source's
 	}
 	return from, err

@@ -29,7 +29,8 @@ func (l *HoleList) Allocated(offset, length int64) error {
 	if offset < l.end || offset+length < offset {
 		return fmt.Errorf("%d bytes at offset %d are listed after a range that ends at %d", length, offset, l.end)
 	}
-	if l.addUpTo(offset); len(l.holes) >= 2*v1alpha1.MaxHoles {
+	l.addUpTo(offset)
+	if len(l.holes) >= 2*v1alpha1.MaxHoles {
 		l.keepLargest()
 	}
 	l.end = offset + length

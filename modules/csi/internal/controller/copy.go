@@ -34,7 +34,8 @@ func (s *Server) createCopy(ctx context.Context, want request.CreateVolume, limi
 		if noClone == "" && (noCopy != nil || c.surelyAlike(want)) {
 			clones = append(clones, from)
 		}
-		if from.Seed = (&v1alpha1.MirrorSeed{Backend: c.backend.MirrorName(), Size: c.size, Encryption: c.keyFor(want)}); noCopy == nil {
+		from.Seed = &v1alpha1.MirrorSeed{Backend: c.backend.MirrorName(), Size: c.size, Encryption: c.keyFor(want)}
+		if noCopy == nil {
 			copies = append(copies, from)
 		} else {
 			refusal = fmt.Errorf("volume_content_source: %s, and the data cannot be copied: %w", noClone, noCopy)
@@ -64,7 +65,8 @@ func (s *Server) tryEach(ctx context.Context, want request.CreateVolume, sources
 		if err != nil {
 			return nil, err
 		}
-		if want.Source = &from; slices.ContainsFunc(now, func(c content) bool { return c.stored == from.Stored }) {
+		want.Source = &from
+		if slices.ContainsFunc(now, func(c content) bool { return c.stored == from.Stored }) {
 			if p, failure = s.create(ctx, want, nil); !errors.Is(failure, errNoCapacity) && !errors.Is(failure, errFailed) {
 				break
 			}

@@ -79,7 +79,8 @@ func (s *Server) ask(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, anno
 			return cmp.Or(err, await.ErrVanished)
 		}
 		changed := base.DeepCopy()
-		if metav1.SetMetaDataAnnotation(&changed.ObjectMeta, annotation, value(base.Annotations[annotation])); changed.Annotations[annotation] == "" {
+		metav1.SetMetaDataAnnotation(&changed.ObjectMeta, annotation, value(base.Annotations[annotation]))
+		if changed.Annotations[annotation] == "" {
 			delete(changed.Annotations, annotation)
 		}
 		return s.client.Patch(ctx, changed, client.MergeFromWithOptions(base, client.MergeFromWithOptimisticLock{}))

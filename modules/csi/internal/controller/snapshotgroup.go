@@ -185,7 +185,8 @@ func (s *Server) deleteMembers(ctx context.Context, members []*v1alpha1.Snapshot
 		if err == nil && o != nil {
 			err = s.deleteSnapshotObject(ctx, sub, o, cached)
 		}
-		if sub.Close(); err != nil {
+		sub.Close()
+		if err != nil {
 			return err
 		}
 	}

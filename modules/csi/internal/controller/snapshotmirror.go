@@ -150,7 +150,8 @@ func (s *Server) addCopies(ctx context.Context, want request.CreateSnapshot, fin
 			o.Spec.RequestFingerprint = fingerprint
 			return s.describeSource(ctx, o, replica)
 		})
-		if sub.Close(); err != nil {
+		sub.Close()
+		if err != nil {
 			return nil, err
 		}
 		copies = append(copies, o)

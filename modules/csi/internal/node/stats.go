@@ -22,7 +22,8 @@ func (s *Server) NodeGetVolumeStats(ctx context.Context, req *csi.NodeGetVolumeS
 	}
 	err = s.inspect(ctx, r.Volume, func(ctx context.Context, volume *stack.Stack) error {
 		u, block, err := volume.Usage(ctx, r.path)
-		if add(csi.VolumeUsage_BYTES, u.Bytes); !block {
+		add(csi.VolumeUsage_BYTES, u.Bytes)
+		if !block {
 			add(csi.VolumeUsage_INODES, u.Inodes)
 		}
 		return err

@@ -39,7 +39,8 @@ func (s *Server) NodeGetStorageHealth(context.Context, *csi.NodeGetStorageHealth
 			continue
 		}
 		portal := p.Portal.String()
-		if down[portal]++; down[portal] == 1 {
+		down[portal]++
+		if down[portal] == 1 {
 			portals = append(portals, portal)
 		}
 	}

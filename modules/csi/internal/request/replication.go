@@ -42,7 +42,8 @@ func (p *parameters) setReplication(values map[string]string) (faults error) {
 		return int32(n)
 	}
 	r := Replication{Replicas: number(ParameterReplicas, 1, maxReplicas), ReplaceAfter: number(ParameterReplaceAfter, defaultReplaceAfter, maxReplaceAfter)}
-	if r.MinCurrent = number(ParameterMinCurrent, 1, r.Replicas); r.Replicas == 1 {
+	r.MinCurrent = number(ParameterMinCurrent, 1, r.Replicas)
+	if r.Replicas == 1 {
 		return faults
 	}
 	refuse := func(applies bool, other, why string) {

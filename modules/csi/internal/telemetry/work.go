@@ -54,7 +54,8 @@ func (t *Tracer) Did(w Work) {
 			end(step, now, w.Err)
 		}
 	}
-	if end(span, now, w.Err); w.Parent == "" {
+	end(span, now, w.Err)
+	if w.Parent == "" {
 		t.note(key, traceparent(ctx), w.Err)
 	}
 }

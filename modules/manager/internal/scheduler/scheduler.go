@@ -73,7 +73,8 @@ func Decide(r *Request, nodes []*Node) *Candidate {
 			if refusal(perCandidate, r, n, c.Candidate) != "" {
 				continue
 			}
-			if c.score(perCandidate, r, n); best.Candidate == nil || c.compare(&best) < 0 {
+			c.score(perCandidate, r, n)
+			if best.Candidate == nil || c.compare(&best) < 0 {
 				best = c
 			}
 		}

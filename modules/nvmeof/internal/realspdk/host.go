@@ -116,7 +116,8 @@ func exchange(queue net.Conn, c, out, in []byte) (uint32, error) {
 		case err != nil:
 			return 0, err
 		case pdu[0] == pduData:
-			if copy(in[le.Uint32(pdu[12:]):], pdu[pdu[3]:]); pdu[1]&flagSuccess != 0 {
+			copy(in[le.Uint32(pdu[12:]):], pdu[pdu[3]:])
+			if pdu[1]&flagSuccess != 0 {
 				return 0, nil
 			}
 		case pdu[0] != pduResponse:

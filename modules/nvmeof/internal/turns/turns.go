@@ -74,7 +74,8 @@ func (t *Turns) join(name string) *Turn {
 func (t *Turns) leave(name string, x *Turn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if x.users--; x.users == 0 {
+	x.users--
+	if x.users == 0 {
 		delete(t.held, name)
 	}
 }

@@ -110,7 +110,8 @@ func (l *lvol) inherit(snapshot *lvol) {
 			delete(snapshot.data, i)
 		}
 	}
-	if l.whole = max(l.whole, snapshot.whole); short {
+	l.whole = max(l.whole, snapshot.whole)
+	if short {
 		l.short = snapshot.clusters
 	}
 }

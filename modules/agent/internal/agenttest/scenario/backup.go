@@ -98,7 +98,8 @@ func GrowTo(w *World, p *v1alpha1.NVMePartition, size int64) {
 // SetMoving starts the move of a volume, or ends it.
 func SetMoving(w *World, v v1alpha1.Slice, moving bool) {
 	w.Reload(v)
-	if v.SetAnnotations(nil); moving {
+	v.SetAnnotations(nil)
+	if moving {
 		v.SetAnnotations(map[string]string{v1alpha1.MovingAnnotation: NodeName})
 	}
 	w.Must(w.API.Update(w.T.Context(), v))

@@ -83,7 +83,8 @@ func Holds(which func(*World) *v1alpha1.NVMePartition, want ...string) func(*Wor
 func SnapshotsTake(bytes int64) func(*World) []string {
 	return func(w *World) []string {
 		p := VolumeOf(w)
-		if w.Reload(p); p.Status.SnapshotCapacity != bytes {
+		w.Reload(p)
+		if p.Status.SnapshotCapacity != bytes {
 			return []string{fmt.Sprintf("snapshots take %d bytes, want %d", p.Status.SnapshotCapacity, bytes)}
 		}
 		return nil

@@ -251,7 +251,8 @@ func (a *Agent) Settle() error {
 		}
 		for i := range attachments.Items {
 			_, err := a.ReconcileAttachment(&attachments.Items[i])
-			if errs = append(errs, err); attachments.Items[i].Status.HolesRequest != "" {
+			errs = append(errs, err)
+			if attachments.Items[i].Status.HolesRequest != "" {
 				_, err = a.Access.ReconcileHoles(context.Background(), RequestOf(&attachments.Items[i]))
 				errs = append(errs, err)
 			}

@@ -73,7 +73,8 @@ func setAuthenticated(a *v1alpha1.NVMeVolumeAttachment, st *v1alpha1.NVMeVolumeA
 	}
 	switch {
 	case granted && auth.Reason != "", auth.Refused:
-		if st.TargetPublicKey, st.ObservedHostPublicKey = auth.PublicKey, ""; auth.PublicKey != "" {
+		st.TargetPublicKey, st.ObservedHostPublicKey = auth.PublicKey, ""
+		if auth.PublicKey != "" {
 			c.Status, st.ObservedHostPublicKey = metav1.ConditionTrue, a.HostPublicKey()
 		}
 	case a.Spec.Authentication != "" && a.Status.ObservedAttachmentID == "":

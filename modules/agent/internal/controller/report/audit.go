@@ -69,7 +69,8 @@ func (r *Reporter) auditDrive(ctx context.Context, s *observation, have *v1alpha
 	if err != nil && p.changes != changes && !errors.Is(err, context.DeadlineExceeded) {
 		// This agent may have given the drive another layout since the probe.
 		delete(r.probes, d.Serial)
-		if r.inspect(ctx, s, have); r.probes[d.Serial].changes != p.changes {
+		r.inspect(ctx, s, have)
+		if r.probes[d.Serial].changes != p.changes {
 			r.auditDrive(ctx, s, have)
 		}
 		return
@@ -140,7 +141,8 @@ func (r *Reporter) partsOf(ctx context.Context, serial string) (map[types.UID]pa
 		if p.Spec.NodeName != r.NodeName {
 			continue
 		}
-		if out[p.UID] = partOf(p); !backend.Of(p).SnapshotsHoldVolume {
+		out[p.UID] = partOf(p)
+		if !backend.Of(p).SnapshotsHoldVolume {
 			continue
 		}
 		snapshots, err := objects.Snapshots(ctx, r.Client, v1alpha1.OriginalUID(p))

@@ -135,7 +135,8 @@ func (e writer) Zero(ctx context.Context, offset, length int64) error {
 		n, began := min(pace.Size(), end-offset), time.Now()
 		err := unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, offset, n)
 		if err != nil {
-			if err = nil; !e.discard(ctx, offset, n) {
+			err = nil
+			if !e.discard(ctx, offset, n) {
 				err = onRegion(f, unix.BLKZEROOUT, offset, n)
 			}
 		}

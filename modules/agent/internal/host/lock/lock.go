@@ -112,7 +112,8 @@ func (l *Locks) join(id string) *entry {
 func (l *Locks) leave(id string, e *entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if e.users--; e.users == 0 {
+	e.users--
+	if e.users == 0 {
 		delete(l.held, id)
 	}
 }

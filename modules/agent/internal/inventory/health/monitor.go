@@ -58,12 +58,14 @@ func (m *Monitor) read(ctx context.Context, d inventory.Drive) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if delete(m.reading, d.Serial); err != nil {
+	delete(m.reading, d.Serial)
+	if err != nil {
 		log.FromContext(ctx).V(1).Info("the health of a drive is not known", "serial", d.Serial, "reason", err.Error())
 		return
 	}
 	before, known := m.logs[d.Serial]
-	if m.logs[d.Serial] = now; !known || before.Condition() != now.Condition() {
+	m.logs[d.Serial] = now
+	if !known || before.Condition() != now.Condition() {
 		m.Changed()
 	}
 }

@@ -107,7 +107,8 @@ func (m *Manager) allocateAll(ctx context.Context, d inventory.Drive, calls []*l
 	}
 	for _, c := range calls {
 		w := c.In.work
-		if w.partitioned = len(next.entries) > 0; len(c.Out.dirty) == 0 {
+		w.partitioned = len(next.entries) > 0
+		if len(c.Out.dirty) == 0 {
 			m.reserved.drop(d.Serial, w.uuid)
 			e, _ := next.byUUID(w.uuid)
 			c.Out.volume, c.Err = m.activate(c.Ctx, d, e)

@@ -144,7 +144,8 @@ func (m *Manager) releaseAll(ctx context.Context, d inventory.Drive, calls []*lo
 		return err
 	}
 	for _, c := range calls {
-		if c.In.work.partitioned = len(after.entries) > 0; c.In.left == 0 {
+		c.In.work.partitioned = len(after.entries) > 0
+		if c.In.left == 0 {
 			// udev may have read the table again in between and told the kernel.
 			_, c.Err = m.hide(c.Ctx, d, c.In.entry)
 		}

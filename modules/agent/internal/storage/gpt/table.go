@@ -56,7 +56,8 @@ func (t table) byUUID(uuid string) (entry, bool) {
 func (t table) with(changed ...entry) table {
 	t.entries = slices.Clone(t.entries)
 	for _, c := range changed {
-		if t.entries = slices.DeleteFunc(t.entries, func(e entry) bool { return e.UUID == c.UUID }); c.Size > 0 {
+		t.entries = slices.DeleteFunc(t.entries, func(e entry) bool { return e.UUID == c.UUID })
+		if c.Size > 0 {
 			t.entries = append(t.entries, c)
 		}
 	}

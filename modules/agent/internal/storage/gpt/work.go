@@ -77,7 +77,8 @@ func (w *work) write(offset int64, block []byte) error {
 
 func (w *work) close() error {
 	open := w.open
-	if w.open = nil; open == nil {
+	w.open = nil
+	if open == nil {
 		return nil
 	}
 	return w.writers.close(open)

@@ -41,7 +41,8 @@ type sharedWriter struct {
 func (ws *writers) get(d inventory.Drive) (*sharedWriter, error) {
 	w := ws.join(deviceKey(d))
 	// Opening may hang, and other drives must not wait.
-	if w.opening.Do(func() { w.Writer, w.failed = ws.blocks.Writer(d.Path) }); w.failed != nil {
+	w.opening.Do(func() { w.Writer, w.failed = ws.blocks.Writer(d.Path) })
+	if w.failed != nil {
 		return nil, errors.Join(w.failed, ws.close(w))
 	}
 	return w, nil

@@ -141,7 +141,8 @@ func (l *Driver) create(ctx context.Context, v v1alpha1.Slice, manager v1alpha1.
 		}
 		created.name, created.label = nameOf(v), medium.LabelOf(v).String()
 		d, err := s.verified(created, l.thin)
-		if created.uuid = d.ID; err == nil {
+		created.uuid = d.ID
+		if err == nil {
 			s.remember(s.header(), m.added(created))
 		}
 		return d, err

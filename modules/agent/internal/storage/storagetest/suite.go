@@ -178,7 +178,8 @@ func missingIsNotLost(r *run) {
 	r.create(v, nil)
 	r.Remove()
 	_, err := r.driver.Find(r.Context(), v)
-	if r.want("Find", err, storage.ErrMissing); errors.Is(err, storage.ErrLost) {
+	r.want("Find", err, storage.ErrMissing)
+	if errors.Is(err, storage.ErrLost) {
 		r.Errorf("Find reports data loss: %v", err)
 	}
 	r.want("Delete", r.driver.Delete(r.Context(), v), storage.ErrMissing)
@@ -197,7 +198,8 @@ func modify(r *run) {
 	v.SetAttributes(r.Attributes)
 	for _, modified := range []bool{false, true} {
 		found, err := r.driver.Find(r.Context(), v)
-		if r.must("Find", err); (found.Attributes == r.Attributes) != modified {
+		r.must("Find", err)
+		if (found.Attributes == r.Attributes) != modified {
 			r.Errorf("modified %t: attributes %+v", modified, found.Attributes)
 		}
 		r.must("Modify", modifier.Modify(r.Context(), v, d))

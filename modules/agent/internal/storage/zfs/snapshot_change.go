@@ -75,7 +75,8 @@ func (m *Manager) takeAll(ctx context.Context, p Pool, calls []*takeCall) error 
 		all, err = m.snapshotsFor(ctx, p, taken...)
 	}
 	for _, c := range lock.Going(absent) {
-		if c.Err = err; err == nil {
+		c.Err = err
+		if err == nil {
 			c.Out, c.Err = c.In.snapshot.among(p, all)
 		}
 	}

@@ -157,7 +157,8 @@ func (d dataset) volume() (Volume, error) {
 			return v, err
 		}
 		quota, reserved, err := d.numbers("refquota", "refreservation")
-		if v.SizeBytes = quota; !v.Thin {
+		v.SizeBytes = quota
+		if !v.Thin {
 			v.SizeBytes = min(quota, reserved)
 		}
 		return v, err

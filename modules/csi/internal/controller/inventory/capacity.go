@@ -62,7 +62,8 @@ func (i *Inventory) byFailureDomain(ctx context.Context, want request.Capacity, 
 			failureDomain = node.Spec.NodeLabels[want.FailureDomain]
 		}
 		sum := cmp.Or(domains[failureDomain], &Capacity{})
-		if domains[failureDomain] = sum; want.Kind == v1alpha1.KindVolume {
+		domains[failureDomain] = sum
+		if want.Kind == v1alpha1.KindVolume {
 			if owner != nil && eligibility.PoolNode(node, owner) == "" {
 				countPools(owner, want, declared, sum)
 			}

@@ -102,7 +102,8 @@ func (k *Keeper) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 		go k.keep(ctx, v)
 	}
 	before := v.attachments[a.UID]
-	if v.attachments[a.UID] = a; before == nil || before.Annotations[v1alpha1.IOLimitsAnnotation] != a.Annotations[v1alpha1.IOLimitsAnnotation] {
+	v.attachments[a.UID] = a
+	if before == nil || before.Annotations[v1alpha1.IOLimitsAnnotation] != a.Annotations[v1alpha1.IOLimitsAnnotation] {
 		v.wanted = wanted
 		v.wake()
 	} else if before.Status.IOLimitsError != a.Status.IOLimitsError {
@@ -115,7 +116,8 @@ func (k *Keeper) Forget(a *v1alpha1.NVMeVolumeAttachment) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if v := k.volumes[attachment.VolumeOf(a)]; v != nil {
-		if delete(v.attachments, a.UID); len(v.attachments) == 0 {
+		delete(v.attachments, a.UID)
+		if len(v.attachments) == 0 {
 			v.stop()
 			delete(k.volumes, v.Handle)
 		}
@@ -227,7 +229,8 @@ func (k *Keeper) keep(ctx context.Context, v *volume) {
 		if !errors.Is(err, layer.ErrAway) && !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			err = errors.Join(err, k.answer(ctx, v, err))
 		}
-		if again = time.After(renewPause); err != nil {
+		again = time.After(renewPause)
+		if err != nil {
 			again = time.After(retryPause)
 		}
 	}

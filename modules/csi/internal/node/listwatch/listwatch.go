@@ -92,7 +92,8 @@ func (e events[T, P]) Decode() (watch.EventType, runtime.Object, error) {
 		Type   watch.EventType
 		Object T
 	}
-	if err = json.Unmarshal(line, &event); event.Type != watch.Error {
+	err = json.Unmarshal(line, &event)
+	if event.Type != watch.Error {
 		return event.Type, P(&event.Object), err
 	}
 	var failure struct{ Object metav1.Status }

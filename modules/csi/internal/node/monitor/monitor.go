@@ -78,7 +78,8 @@ func Run(ctx context.Context, host Host, alarm Alarm, log logr.Logger) {
 		case <-ctx.Done():
 			return
 		case v := <-ended:
-			if m.queue.finish(v); v.finish() {
+			m.queue.finish(v)
+			if v.finish() {
 				alarm.Ring()
 			}
 		case <-m.queue.recheck():

@@ -59,7 +59,8 @@ func (v *volume) note(symptoms stack.Symptoms, now time.Time) bool {
 		v.queued = time.Time{}
 		return false
 	}
-	if v.urgency = symptoms.Urgency; !changed {
+	v.urgency = symptoms.Urgency
+	if !changed {
 		v.urgency = min(v.urgency, stack.Outage) // a failover that was not possible must not hold the others up for ever
 	}
 	v.queued = cmp.Or(v.queued, now)
@@ -85,7 +86,8 @@ func (v *volume) begin(now time.Time) {
 // finish reports whether the symptoms have changed during the repair.
 func (v *volume) finish() (changed bool) {
 	now := time.Now()
-	if v.admitted, v.due = (time.Time{}), now.Add(v.pause); v.treated.Urgency == stack.Failover {
+	v.admitted, v.due = time.Time{}, now.Add(v.pause)
+	if v.treated.Urgency == stack.Failover {
 		v.calm = now.Add(tidyPause)
 	}
 	return v.seen.Differ(v.treated)

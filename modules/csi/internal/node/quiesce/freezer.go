@@ -33,7 +33,8 @@ func (f Freezer) while(t Target, id string, hold func() error) error {
 	}
 	err = hold()
 	intact, stuck := f.Thaw(t)
-	if err = errors.Join(err, stuck, held.Close()); stuck != nil {
+	err = errors.Join(err, stuck, held.Close())
+	if stuck != nil {
 		return err
 	} else if !intact {
 		err = errors.Join(err, errors.New("a failover or another program has ended the freeze"))

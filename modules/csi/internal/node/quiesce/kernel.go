@@ -48,7 +48,8 @@ func (t Target) Open() (*os.File, error) {
 		return nil, err
 	}
 	var st unix.Stat_t
-	if err = unix.Fstat(int(f.Fd()), &st); t.Raw {
+	err = unix.Fstat(int(f.Fd()), &st)
+	if t.Raw {
 		st.Dev = st.Rdev
 	}
 	if err == nil && st.Dev != unix.Mkdev(t.Number.Major, t.Number.Minor) {

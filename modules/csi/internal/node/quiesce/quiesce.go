@@ -80,7 +80,8 @@ func (s *Server) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 		s.attachments[a.UID] = r
 		r.flush.Store(ptr.Deref(a.Status.Flush, v1alpha1.Flush{}).Request)
 		if before := a.Status.Freeze; before != nil {
-			if r.freeze = before.Request; !before.Ended {
+			r.freeze = before.Request
+			if !before.Ended {
 				s.freezes.Go(func() { s.answerEnd(ctx, a, *before, errors.New("the node's plugin was restarted")) })
 			}
 		}
@@ -93,7 +94,8 @@ func (s *Server) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 		return
 	}
 	r.withdraw(errWithdrawn)
-	if r.freeze = request; request != "" {
+	r.freeze = request
+	if request != "" {
 		ctx, r.withdraw = context.WithCancelCause(ctx)
 		s.freezes.Go(func() {
 			r.freezing.Lock()
@@ -162,7 +164,8 @@ func (s *Server) freeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, a
 		if err := s.Answers.AnswerFreeze(ctx, a, answer); err != nil && ctx.Err() == nil {
 			return err
 		}
-		if <-ctx.Done(); !errors.Is(context.Cause(ctx), errWithdrawn) {
+		<-ctx.Done()
+		if !errors.Is(context.Cause(ctx), errWithdrawn) {
 			return context.Cause(ctx)
 		}
 		return nil

@@ -109,7 +109,8 @@ func (s *Stack) repair(ctx context.Context) (*layer.State, error) {
 		s.record.Portals = portals
 		return s.save(s.record)
 	})
-	if s.keep(direct); why != "" {
+	s.keep(direct)
+	if why != "" {
 		return s.end(ctx, why)
 	} else if err != nil {
 		s.Log.Error(err, "a connection is degraded", "volume", s.ID)

@@ -38,7 +38,8 @@ func (s *Stack) Stage(ctx context.Context, r layer.Request) error {
 func (s *Stack) staged() bool { return s.record.State == staging.Staged }
 
 func (s *Stack) begin(ctx context.Context, r layer.Request) error {
-	if s.request = r; !s.found {
+	s.request = r
+	if !s.found {
 		s.path, s.block, s.dataset = r.StagingPath, r.Block, r.Publish.IsNFS()
 	}
 	return s.followMirror(ctx)

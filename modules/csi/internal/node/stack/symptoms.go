@@ -79,7 +79,9 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 		v := layer.Volume{ID: m.String(), UID: m.UID}
 		s := all[v]
 		s.Use = Use{Settled: found.Settled, Requests: found.Requests}
-		if s.Text, s.Immediate = s.Text+found.Text, found.Diverged; found.CanFailOver {
+		s.Text += found.Text
+		s.Immediate = found.Diverged
+		if found.CanFailOver {
 			s.Urgency = Failover
 		} else if found.Stalled {
 			s.Urgency = Outage

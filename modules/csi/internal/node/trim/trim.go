@@ -59,7 +59,8 @@ func (s *Server) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 	if request == s.running[a.UID].request {
 		return
 	}
-	if s.Forget(a); request == "" {
+	s.Forget(a)
+	if request == "" {
 		return
 	}
 	if s.running == nil {

@@ -50,7 +50,8 @@ func (v *visit) failOver(ctx context.Context) error {
 			continue
 		}
 		done, failure := v.finish(ctx, p)
-		if err = errors.Join(err, failure); !done {
+		err = errors.Join(err, failure)
+		if !done {
 			unfinished, staying = append(unfinished, string(p.UID)), append(staying, p)
 		}
 	}
@@ -58,7 +59,8 @@ func (v *visit) failOver(ctx context.Context) error {
 		chosen, failure := v.choose(ctx, others, staying)
 		unfinished, err = append(unfinished, chosen...), errors.Join(err, failure)
 	}
-	if delete(v.node.Annotations, movingAnnotation); len(unfinished) > 0 {
+	delete(v.node.Annotations, movingAnnotation)
+	if len(unfinished) > 0 {
 		slices.Sort(unfinished)
 		metav1.SetMetaDataAnnotation(&v.node.ObjectMeta, movingAnnotation, strings.Join(unfinished, ","))
 	}
@@ -163,7 +165,8 @@ func (v *visit) finish(ctx context.Context, p pod) (done bool, _ error) {
 
 // detachDeleted is for a Node that was deleted, as a cloud does with a machine that is gone. Kubernetes deletes its pods.
 func (v *visit) detachDeleted(ctx context.Context) error {
-	if delete(v.reported, v.node.Name); len(v.held) == 0 {
+	delete(v.reported, v.node.Name)
+	if len(v.held) == 0 {
 		return nil
 	}
 	pods, err := v.listPods(ctx)

@@ -170,7 +170,8 @@ func (r *Reconciler) snapshot(ctx context.Context, of *v1alpha1.SnapshotReferenc
 		case err != nil:
 			return nil, fmt.Errorf("read Snapshot %s: %w", of.Name, err)
 		}
-		if found = s; v1alpha1.OriginalUID(s) == of.UID && s.Status.BackendGUID != "" {
+		found = s
+		if v1alpha1.OriginalUID(s) == of.UID && s.Status.BackendGUID != "" {
 			break
 		}
 	}

@@ -147,7 +147,8 @@ func trim(volume v1alpha1.Slice, attachments []*v1alpha1.NVMeVolumeAttachment) j
 		running: request != "" && request != answeredTrim(a).Request, expiry: scheduled.TimeOf(request).Add(trimPatience),
 		ask: func(request string) client.Object {
 			changed := a.DeepCopy()
-			if metav1.SetMetaDataAnnotation(&changed.ObjectMeta, v1alpha1.TrimRequestAnnotation, request); request == "" {
+			metav1.SetMetaDataAnnotation(&changed.ObjectMeta, v1alpha1.TrimRequestAnnotation, request)
+			if request == "" {
 				delete(changed.Annotations, v1alpha1.TrimRequestAnnotation)
 			}
 			return changed

@@ -29,7 +29,8 @@ func bindingOf(pv *corev1.PersistentVolume) *medium.Binding {
 	}
 	// Keys with a prefix are those of Kubernetes, and a recovered volume is never formatted.
 	attributes := maps.Clone(pv.Spec.CSI.VolumeAttributes)
-	if maps.DeleteFunc(attributes, func(key, _ string) bool { return strings.Contains(key, "/") || key == "mkfs-options" }); len(attributes) > 0 {
+	maps.DeleteFunc(attributes, func(key, _ string) bool { return strings.Contains(key, "/") || key == "mkfs-options" })
+	if len(attributes) > 0 {
 		b.Attributes = attributes
 	}
 	return b

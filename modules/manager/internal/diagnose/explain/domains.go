@@ -36,7 +36,8 @@ func withDomains(judge func(*Snapshot) Finding) func(*Snapshot) Finding {
 				f.Next = "kubectl edit storagenode " + owner.Name
 				return f
 			}
-			if f.Evidence = append(f.Evidence, e); f.Note == "" {
+			f.Evidence = append(f.Evidence, e)
+			if f.Note == "" {
 				f.Note = e.Message
 			}
 		}

@@ -52,7 +52,8 @@ func (v *visit) readVolumeObject(ctx context.Context) {
 		}
 	}
 	if h.Kind != handle.VolumeMirror {
-		if v.readStored(ctx, h); v.s.Slice() != nil && v.s.Slice().GetAnnotations()[v1alpha1.ReplicaOfAnnotation] == "" {
+		v.readStored(ctx, h)
+		if v.s.Slice() != nil && v.s.Slice().GetAnnotations()[v1alpha1.ReplicaOfAnnotation] == "" {
 			return
 		}
 	}
@@ -61,7 +62,8 @@ func (v *visit) readVolumeObject(ctx context.Context) {
 
 // readReplica reads the one by which a mirror is judged. The mirror may be nil.
 func (v *visit) readReplica(ctx context.Context, m *v1alpha1.VolumeMirror) {
-	if v.s.Mirror = m; m != nil {
+	v.s.Mirror = m
+	if m != nil {
 		v.readStored(ctx, handle.Handle{Namespace: v.g.Namespace, Name: explain.Representative(v.s.Mirror)})
 	}
 }
@@ -126,7 +128,8 @@ func (v *visit) followVolumeObject(ctx context.Context) {
 // readStorageNodes reads those of the replicas. They only add to the diagnosis, so a user who may not read them misses no evidence.
 func (v *visit) readStorageNodes(ctx context.Context) {
 	volume := v.s.Slice()
-	if v.s.Network = v.g.Network; volume == nil || len(v.g.Network.Promised(v.s.Volume)) == 0 {
+	v.s.Network = v.g.Network
+	if volume == nil || len(v.g.Network.Promised(v.s.Volume)) == 0 {
 		return
 	}
 	if v.s.Mirror != nil {

@@ -31,7 +31,8 @@ func (c *Cluster) checkDomains(s subject, owner *v1alpha1.StorageNode) {
 		s.add(Warning, check, fmt.Sprintf("spec.reachableFrom has %s, and no node has that in its label %s", network.Text(unused), c.Network.Key()),
 			"correct the name, or label the nodes; kubectl edit storagenode "+owner.Name)
 	}
-	if slices.Sort(volumes); len(volumes) > namedVolumes {
+	slices.Sort(volumes)
+	if len(volumes) > namedVolumes {
 		volumes = append(volumes[:namedVolumes], fmt.Sprintf("%d more", len(volumes)-namedVolumes))
 	}
 	if len(lost) > 0 {

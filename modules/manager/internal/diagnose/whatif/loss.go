@@ -44,7 +44,8 @@ func Outcomes(gone, all []v1alpha1.Slice, mirrors []v1alpha1.VolumeMirror) []Out
 	current := map[string]Outcome{}
 	for _, m := range mirrors {
 		for _, r := range m.Status.In(v1alpha1.ReplicaCurrent) {
-			if current[r.Name] = Heals; r.AwaySince != nil {
+			current[r.Name] = Heals
+			if r.AwaySince != nil {
 				current[r.Name] = Waits
 			}
 		}

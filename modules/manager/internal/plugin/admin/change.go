@@ -51,7 +51,8 @@ func Change(ctx context.Context, c client.Client, o client.Object, change func()
 			return cmp.Or[error](err, apierrors.NewNotFound(schema.GroupResource{}, key.Name))
 		}
 		base := o.DeepCopyObject().(client.Object)
-		if change(); equality.Semantic.DeepEqual(o, base) {
+		change()
+		if equality.Semantic.DeepEqual(o, base) {
 			return nil
 		}
 		return write.Patch(ctx, c, o, base)
@@ -67,7 +68,8 @@ func Annotate(ctx context.Context, c client.Client, o client.Object, key, value 
 	return Change(ctx, c, o, func() {
 		all := map[string]string{}
 		maps.Copy(all, o.GetAnnotations())
-		if all[key] = value; value == "" {
+		all[key] = value
+		if value == "" {
 			delete(all, key)
 		}
 		o.SetAnnotations(all)

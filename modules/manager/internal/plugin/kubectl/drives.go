@@ -112,7 +112,8 @@ A drive that is claimed, or that its node uses, is refused.`,
 			return err
 		}
 		p := newPrinter(command.OutOrStdout())
-		if p.drives(d); !*apply {
+		p.drives(d)
+		if !*apply {
 			p.printf("Add --apply to wipe it. That cannot be undone.\n")
 		} else if err = d.Wipe(command.Context(), s.client); err == nil {
 			p.printf("Drive %s is blank.\n", d.Serial)

@@ -58,7 +58,8 @@ Exit code 1 when it waits for room or for a restart of the pod.`,
 			if err != nil {
 				return err
 			}
-			if do = plan.Apply; len(plan.Leaving) == 0 {
+			do = plan.Apply
+			if len(plan.Leaving) == 0 {
 				p.printf("Volume %s is there already.\n", v.Mirror.Name)
 				return nil
 			}

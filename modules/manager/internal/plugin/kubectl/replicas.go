@@ -40,7 +40,8 @@ other than in blocks that may have been discarded.`,
 		case output.json():
 			err = p.json(result)
 		default:
-			if p.verification(result); result.DifferentBytes > 0 {
+			p.verification(result)
+			if result.DifferentBytes > 0 {
 				p.printf("To make them equal, see: kubectl distort repair %s\n", m.Name)
 			}
 		}

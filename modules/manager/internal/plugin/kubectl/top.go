@@ -60,7 +60,8 @@ It needs no Prometheus, but the permission to forward ports of DISTORT's pods.`,
 			all = slices.DeleteFunc(all, func(v top.Volume) bool {
 				return command.Flags().Changed("namespace") && !strings.HasPrefix(v.Claim, s.namespace+"/")
 			})
-			if top.Sort(all, top.Orders[order.value]); output.json() {
+			top.Sort(all, top.Orders[order.value])
+			if output.json() {
 				err = p.json(all)
 			} else {
 				p.loads(all, *watch)
@@ -135,7 +136,8 @@ func (p *printer) loads(all []top.Volume, repeated bool) {
 	if repeated && p.colour {
 		p.printf("%s[H%[1]s[2J", escape)
 	}
-	if p.table("", rows); repeated {
+	p.table("", rows)
+	if repeated {
 		p.printf("\n")
 	}
 }

@@ -38,7 +38,8 @@ and one that was stale keeps what it had.`,
 			return nil
 		}
 		name, data := m.Status.Replicas[i].Name, *m.Status.Replicas[i].Unreadable
-		if p.badBlocks(data); !*apply {
+		p.badBlocks(data)
+		if !*apply {
 			p.printf("Nothing was changed. With --apply, replica %s becomes current without them.\n", name)
 			return nil
 		}

@@ -64,7 +64,8 @@ func (l *Ledger) join(v *volume, m membership) {
 		return
 	}
 	for _, g := range v.groups() {
-		if delete(l.groups[g], v.ref.UID); len(l.groups[g]) == 0 {
+		delete(l.groups[g], v.ref.UID)
+		if len(l.groups[g]) == 0 {
 			delete(l.groups, g)
 		}
 		l.change.Room = l.change.Room || g.name != "" && v.location() != nil

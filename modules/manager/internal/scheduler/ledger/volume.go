@@ -119,7 +119,8 @@ func (l *Ledger) volumeSeen(s v1alpha1.Slice) {
 			return
 		}
 		h := holdOf(s)
-		if h.volume, v.sent = v, ""; v.placed != nil && *v.placed == *h {
+		h.volume, v.sent = v, ""
+		if v.placed != nil && *v.placed == *h {
 			return
 		}
 		delete(l.waiting, v.ref.UID)
@@ -163,7 +164,8 @@ func (l *Ledger) setPlacement(v *volume, h *hold) {
 	if old != nil {
 		delete(l.medium(old.at).placed, v.ref.UID)
 	}
-	if v.placed = h; h != nil {
+	v.placed = h
+	if h != nil {
 		l.medium(h.at).placed[v.ref.UID] = h
 	}
 	l.undecide(v)

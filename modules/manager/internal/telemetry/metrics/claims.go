@@ -41,7 +41,8 @@ func collectClaims(ctx context.Context, all []v1alpha1.Slice, bound func(context
 				gauge(replicaInfo, 1, volume, claim, r.Name, r.Node, string(r.State))
 			}
 			if v := m.Status.Verification; v != nil {
-				if gauge(differentBytes, float64(v.DifferentBytes), volume, claim); v.Error == "" {
+				gauge(differentBytes, float64(v.DifferentBytes), volume, claim)
+				if v.Error == "" {
 					gauge(verifiedAt, float64(v.Time.Unix()), volume, claim)
 				}
 			}

@@ -34,7 +34,8 @@ func collectThinPools(devices []v1alpha1.NVMeDevice, owners []v1alpha1.StorageNo
 				continue
 			}
 			w := nodes[owners[i].Name]
-			if w.data = max(w.data, p.Thin.DataPercent); p.Thin.NearlyFull {
+			w.data = max(w.data, p.Thin.DataPercent)
+			if p.Thin.NearlyFull {
 				w.unhealthy++
 			}
 			nodes[owners[i].Name] = w

@@ -65,7 +65,8 @@ func (d *Drive) SetEntries(_ blockdev.Writer, of inventory.Drive, entries ...ond
 			return ondisk.ErrInvalid
 		}
 		for _, e := range entries {
-			if d.entries[e.Number] = d.partitionOf(e); e.Size == 0 {
+			d.entries[e.Number] = d.partitionOf(e)
+			if e.Size == 0 {
 				delete(d.entries, e.Number)
 			}
 		}

@@ -224,7 +224,8 @@ func (h *Host) lvextend(c call) error {
 	}
 	if v.Name == poolName {
 		taken, err := h.take(c, more)
-		if h.hidden = h.hidden.Plus(taken...); err != nil || metadata > 0 {
+		h.hidden = h.hidden.Plus(taken...)
+		if err != nil || metadata > 0 {
 			return err
 		}
 	}

@@ -85,7 +85,8 @@ func (h *Host) Lookup(name string) (devmapper.Device, bool, error) {
 	for _, v := range h.volumes {
 		if v.Path != "" && h.mappingName(v.Name) == name {
 			d := devmapper.Device{Path: v.Path, UUID: "LVM-" + h.groupID + v.UUID, SizeBytes: v.SizeBytes, Suspended: v.suspended}
-			if d.Below = []string{"dm-pool"}; len(v.extents) > 0 {
+			d.Below = []string{"dm-pool"}
+			if len(v.extents) > 0 {
 				d.Below = drive
 			}
 			return d, true, nil

@@ -61,7 +61,8 @@ func getopt(args []string, spec string) (line, error) {
 			}
 			value := arg[j+1:]
 			if value == "" {
-				if i++; i == len(args) {
+				i++
+				if i == len(args) {
 					return line{}, usage("missing argument for '%c' option", arg[j])
 				}
 				value = args[i]

@@ -16,7 +16,8 @@ func ReadAttribute(path string) (text string, err error) {
 		var buffer [256]byte
 		for text = ""; ; {
 			n, err := unix.Read(fd, buffer[:])
-			if text += string(buffer[:max(n, 0)]); n < len(buffer) {
+			text += string(buffer[:max(n, 0)])
+			if n < len(buffer) {
 				return err
 			}
 		}

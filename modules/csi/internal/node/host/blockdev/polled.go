@@ -51,7 +51,8 @@ func (p *Polled) Read(path string) (string, error) {
 		p.files[path] = &polledFile{fd: fd, used: true}
 		return text, nil
 	}
-	if _ = unix.Close(fd); err != nil {
+	_ = unix.Close(fd)
+	if err != nil {
 		return "", &fs.PathError{Op: "read", Path: path, Err: err}
 	}
 	return text, nil
@@ -78,7 +79,8 @@ func (p *Polled) sweep(now time.Time) {
 	p.swept = now
 	maps.DeleteFunc(p.files, func(_ string, f *polledFile) bool {
 		unused := !f.used
-		if f.used = false; unused {
+		f.used = false
+		if unused {
 			_ = unix.Close(f.fd)
 		}
 		return unused

@@ -114,7 +114,8 @@ func (b *Budget) note(pid int, size, own int64) error {
 	b.sizes[pid] = size
 	total := own
 	for _, other := range b.sizes {
-		if total += other; other > size {
+		total += other
+		if other > size {
 			return nil
 		}
 	}

@@ -111,7 +111,8 @@ func visitFile(f *os.File, name string, visit func(Extent)) error {
 			return fmt.Errorf("list the extents of %s: %w", name, errno)
 		}
 		for _, e := range m.extents[:m.mapped] {
-			if start = e.logical + e.length; e.flags&noData == 0 {
+			start = e.logical + e.length
+			if e.flags&noData == 0 {
 				visit(Extent{File: name, Offset: e.physical, Length: e.length})
 			}
 		}

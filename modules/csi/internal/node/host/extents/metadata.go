@@ -42,7 +42,8 @@ func WalkMetadata(dir *os.File, visit func(Extent)) error {
 			return os.NewSyscallError("FS_IOC_GETFSMAP", errno)
 		}
 		for _, r := range m.records[:m.entries] {
-			if m.low = r; r.owner>>32 != 0 { // free space and unknown owners have no type
+			m.low = r
+			if r.owner>>32 != 0 { // free space and unknown owners have no type
 				visit(Extent{File: MetadataName, Offset: r.physical, Length: r.length})
 			}
 		}

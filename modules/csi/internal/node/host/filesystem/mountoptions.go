@@ -78,7 +78,8 @@ func (o *MountOptions) add(t Type, option string) error {
 		o.contexts = append(o.contexts, name+`="`+label[1]+label[2]+`"`)
 		return nil
 	}
-	if option = name; hasValue {
+	option = name
+	if hasValue {
 		if !strings.HasSuffix(name, "jquota") { // whose value is a file's name
 			value = strings.ToLower(value)
 		}

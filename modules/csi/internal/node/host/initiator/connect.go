@@ -142,7 +142,8 @@ func (i *Initiator) write(t Target, p Portal) func() error {
 	return func() error {
 		t.Params = i.wanted(t.Params)
 		instance, err := i.kernel.Connect(connectOptions(t, p, i.cpus))
-		if i.sysfs.invalidate(); err != nil {
+		i.sysfs.invalidate()
+		if err != nil {
 			return err
 		}
 		return i.recordInstance(instance, t, p)

@@ -164,7 +164,8 @@ func (c Layer) Expand(ctx context.Context, st *layer.State, atLeast int64) error
 		return err
 	}
 	now, _, err := c.over(below)
-	if st.Device = plainText(now, below); err == nil && now.Size < atLeast {
+	st.Device = plainText(now, below)
+	if err == nil && now.Size < atLeast {
 		err = fmt.Errorf("%w: %s has %d bytes, want %d", initiator.ErrTooSmall, now.Path, now.Size, atLeast)
 	}
 	return err

@@ -55,7 +55,8 @@ func (f *fabric) askAttachment(ctx context.Context) (a attachment.State, known b
 func (f *fabric) observe(st *layer.State) {
 	var missing error
 	st.Namespace, st.Paths, missing = f.Initiator.Observe(f.Identity())
-	if st.Device = st.Namespace; missing != nil {
+	st.Device = st.Namespace
+	if missing != nil {
 		st.SetAway(reasonOf(missing), missing)
 	} else if down := f.pathsDown(st.Paths); down != "" {
 		st.Find(false, "PathDown", "%s", down)

@@ -56,7 +56,8 @@ func Find(ctx context.Context, reader client.Reader) ([]Drive, error) {
 		claimed[c.Spec.SerialNumber] = c.Namespace + "/" + c.Name
 	}
 	for _, d := range devices.Items {
-		if listed[[2]string{d.Spec.NodeName, d.Spec.SerialNumber}] = true; !eligibility.Absent(&d) {
+		listed[[2]string{d.Spec.NodeName, d.Spec.SerialNumber}] = true
+		if !eligibility.Absent(&d) {
 			present[d.Spec.SerialNumber]++
 		}
 	}

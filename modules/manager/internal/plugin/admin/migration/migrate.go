@@ -105,13 +105,15 @@ func (v *Volume) Plan(s *admin.State, w Wish) (p *Plan, err error) {
 	if after.Spec.Backend, err = v.backendFor(w); err != nil {
 		return nil, err
 	}
-	if p.backend = after.Spec.Backend; w.Backend == "" || w.From != "" || w.To != "" {
+	p.backend = after.Spec.Backend
+	if w.Backend == "" || w.From != "" || w.To != "" {
 		if p.migration, err = v.migrationFor(s, w, backend.Of(after)); err != nil {
 			return nil, err
 		}
 	}
 	if rates := v.Mirror.GetAttributes().RateLimits; backend.Of(v.Mirror) != backend.Of(after) {
-		if p.rates = rates; rates.ReadWriteIOPS+rates.ReadWriteMiBps > 0 {
+		p.rates = rates
+		if rates.ReadWriteIOPS+rates.ReadWriteMiBps > 0 {
 			p.Notes = append(p.Notes, "Its limits of reads and writes together end, because only SPDK has them.")
 		}
 	}
@@ -167,7 +169,8 @@ func (v *Volume) migrationFor(s *admin.State, w Wish, b backend.Backend) (*v1alp
 	var nodes []string
 	var chosen []v1alpha1.Slice
 	for _, r := range v.Replicas {
-		if nodes = append(nodes, r.GetTargetNode()); w.From == "" || model.StorageOf(r).Is(w.From) {
+		nodes = append(nodes, r.GetTargetNode())
+		if w.From == "" || model.StorageOf(r).Is(w.From) {
 			chosen = append(chosen, r)
 		}
 	}

@@ -161,7 +161,8 @@ func (p *planner) round() (moved bool) {
 			continue
 		}
 		reason := p.relocate(s, from, emptier)
-		if moved = moved || reason == ""; reason != "" && p.left[s.GetName()] == nil {
+		moved = moved || reason == ""
+		if reason != "" && p.left[s.GetName()] == nil {
 			p.plan.Skipped = append(p.plan.Skipped, Skipped{replicaOf(s), reason})
 		}
 	}

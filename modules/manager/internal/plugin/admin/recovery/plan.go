@@ -198,7 +198,8 @@ func newPlanner(ctx context.Context, reader client.Reader, o Options) (*planner,
 // follows from its name on the medium, and so is the same in every run.
 func (p *planner) identify(i *Item) *Item {
 	o := i.Orphan
-	if i.Kind = handle.NVMePartition; o.ZFS != nil {
+	i.Kind = handle.NVMePartition
+	if o.ZFS != nil {
 		i.Kind, i.Location = handle.Volume, string(o.ZFS.PoolGUID)
 	}
 	if identity.IsSnapshotID(o.Name) {

@@ -69,7 +69,8 @@ func (p *planner) mirror(i *Item, replica v1alpha1.Slice) *v1alpha1.VolumeMirror
 	}
 	i.Note = "it is a replica; afterwards choose one with: kubectl distort use-replica " + h.Name
 	recorded := ptr.Deref(i.label.Binding, medium.Binding{}).Replicas
-	if p.replicas[h]++; p.replicas[h] > 1 {
+	p.replicas[h]++
+	if p.replicas[h] > 1 {
 		i.parent = p.parents[h]
 		i.parent.Spec.Replicas = max(i.parent.Spec.Replicas, min(cmp.Or(recorded, p.replicas[h]), maxReplicas))
 		return i.parent

@@ -43,7 +43,8 @@ func contentHandles(ctx context.Context, reader client.Reader) (map[handle.Handl
 
 // snapshot plans the objects of a snapshot, after those of all volumes.
 func (p *planner) snapshot(i *Item) {
-	if p.findSource(i); i.source == nil {
+	p.findSource(i)
+	if i.source == nil {
 		i.Refusal = "its volume is not known, or cannot be recovered"
 		return
 	}
@@ -57,7 +58,8 @@ func (p *planner) snapshot(i *Item) {
 	s := &v1alpha1.Snapshot{ObjectMeta: p.metaOf(i), Spec: v1alpha1.SnapshotSpec{Source: i.source.GetReference(), NodeName: i.Node, RequestFingerprint: noRequest}}
 	s.Spec.Encrypted = v1alpha1.SecurityOf(i.source).Encrypted
 	// Whether it was formatted is not known, so a volume that is restored from it never is.
-	if s.Annotations[v1alpha1.FilesystemAnnotation] = v1alpha1.NoFilesystem; i.label.Filesystem != "" {
+	s.Annotations[v1alpha1.FilesystemAnnotation] = v1alpha1.NoFilesystem
+	if i.label.Filesystem != "" {
 		s.Annotations[v1alpha1.FilesystemAnnotation] = string(i.label.Filesystem) + ":" + v1alpha1.AnyFilesystemUUID
 	}
 	i.object, i.Format = s, formatOf(i.source)

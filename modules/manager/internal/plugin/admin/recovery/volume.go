@@ -31,7 +31,8 @@ func (p *planner) volume(i *Item) {
 		p.assume(i, existing)
 	}
 	v := p.newVolume(i)
-	if i.object, i.fronted = v, existing != nil; i.Refusal == "" {
+	i.object, i.fronted = v, existing != nil
+	if i.Refusal == "" {
 		i.Format = formatOf(v)
 	}
 	if i.label.Retired() {
@@ -40,7 +41,8 @@ func (p *planner) volume(i *Item) {
 	}
 	if i.label.ParentUID != "" {
 		// A mirror that exists does not need this replica, and decides by itself whether it has a PersistentVolume.
-		if v = p.mirror(i, v); i.parent == nil {
+		v = p.mirror(i, v)
+		if i.parent == nil {
 			i.fronted = false
 			return
 		}
@@ -66,7 +68,8 @@ func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
 	if p.fronts[front] == nil {
 		p.fronts[front] = p.newPersistentVolume(v, i, p.reserve(i, front.Name))
 		if b := i.label.Binding; b != nil {
-			if binding.Apply(b, p.fronts[front]); b.Partial {
+			binding.Apply(b, p.fronts[front])
+			if b.Partial {
 				i.Note = cmp.Or(i.Note, "its label had no space for the options of its class")
 			}
 		}
@@ -75,7 +78,8 @@ func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
 	pv := p.fronts[front]
 	p.limitDomains(pv, front, i.Node)
 	i.ReservedFor = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
-	if i.front = pv; i.label.Security.Encrypted {
+	i.front = pv
+	if i.label.Security.Encrypted {
 		if pv.Spec.CSI.NodeStageSecretRef = cmp.Or(p.PassphraseSecret, pv.Spec.CSI.NodeStageSecretRef); pv.Spec.CSI.NodeStageSecretRef == nil {
 			i.Refusal = "it is encrypted with LUKS; name it with --passphrase-secret"
 		}
@@ -120,7 +124,8 @@ func (p *planner) assume(i *Item, pv *corev1.PersistentVolume) {
 		l.NFSExport = &v1alpha1.NFSExport{CIDRs: []string{"0.0.0.0/0", "::/0"}}
 	}
 	if pv != nil {
-		if l.AccessMode = v1alpha1.AccessMode(pv.Spec.AccessModes[0]); slices.Contains(pv.Spec.AccessModes, corev1.ReadWriteMany) {
+		l.AccessMode = v1alpha1.AccessMode(pv.Spec.AccessModes[0])
+		if slices.Contains(pv.Spec.AccessModes, corev1.ReadWriteMany) {
 			l.AccessMode = v1alpha1.ReadWriteMany
 		}
 		switch named := pv.Spec.CSI.FSType; {

@@ -128,7 +128,8 @@ func (h *Host) Unfinished(v luks.Volume) (bool, error) { return h.Header(h.mediu
 func (h *Host) Format(_ context.Context, v luks.Volume, p luks.Passphrase, raw bool) error {
 	medium := h.medium(v)
 	err := h.change("begin header", v, func(header *Header) error {
-		if header.Unfinished = true; h.Written != nil {
+		header.Unfinished = true
+		if h.Written != nil {
 			h.Written(medium)
 		}
 		return nil
@@ -137,7 +138,8 @@ func (h *Host) Format(_ context.Context, v luks.Volume, p luks.Passphrase, raw b
 		return err
 	}
 	return h.change("end header", v, func(header *Header) error {
-		if *header = (Header{Passphrase: p.Reveal(), Formats: header.Formats + 1}); !raw {
+		*header = Header{Passphrase: p.Reveal(), Formats: header.Formats + 1}
+		if !raw {
 			header.Zeroed = luks.NotZeroed
 		}
 		return nil
