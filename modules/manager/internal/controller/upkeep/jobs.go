@@ -114,6 +114,9 @@ func verification(m *v1alpha1.VolumeMirror) job {
 	if p := m.Status.VerificationProgress; p != nil && scheduled.TimeOf(p.Found.Request).After(scheduled.TimeOf(last.Request)) {
 		j.unfinished = p.Found.Request // the holder goes on only for the same request
 		j.due = scheduled.TimeOf(j.unfinished)
+		if m.Spec.Verify == j.unfinished {
+			j.expiry = latest(j.expiry, p.Found.Time.Add(verifyPatience)) // it has lately shown that its node works
+		}
 	}
 	return j
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/kube/scheduled"
 )
 
 func TestAVerificationThatYieldsToARebuildGoesOnWithItsRequest(t *testing.T) {
@@ -45,5 +46,18 @@ func TestAVerificationIsOverdueWhenTheNextOneIsDue(t *testing.T) {
 	const want = "The comparison of the replicas was due at 2027-01-03T00:00:00Z; 25% is done, and it waits for rebuilds, clones or other comparisons on its nodes"
 	if got := describeOverdue(j); got != want {
 		t.Errorf("the event says: %s", got)
+	}
+}
+
+func TestAnOldVerificationKeepsItsPlaceWhileItMakesProgress(t *testing.T) {
+	now := time.Now()
+	m := mirror("large", "1", "2")
+	m.Spec.Verify = scheduled.Request(now.Add(-2 * verifyPatience))
+	m.Status.VerificationProgress = &v1alpha1.VerificationProgress{Found: v1alpha1.Verification{Request: m.Spec.Verify}}
+	for ago, keeps := range map[time.Duration]bool{time.Minute: true, verifyPatience + time.Minute: false} {
+		m.Status.VerificationProgress.Found.Time.Time = now.Add(-ago)
+		if expiry := verification(m).expiry; expiry.After(now) != keeps {
+			t.Errorf("with its last progress %s ago, it keeps its place until %s", ago, expiry)
+		}
 	}
 }
