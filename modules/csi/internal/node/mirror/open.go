@@ -84,6 +84,7 @@ func (op opening) run(ctx context.Context) error {
 		s.Complete = policy.Complete(o, members)
 		s.SectorSize = int(v1alpha1.SectorSizeOf(o))
 		s.Absent = intact
+		s.Recovered = policy.RecoveredBeside(o, members, reached)
 		s.Uncounted = new(int64(0)) // a new gate counts from its first write on
 	})
 }

@@ -243,7 +243,7 @@ func (v *volume) advanceJob(ctx context.Context, o *v1alpha1.VolumeMirror) (outc
 		return rebuild{v}.begin(ctx, o, syncing[0])
 	case policy.MustRecover(o):
 		return done, verification{v}.afterCrash(ctx, o)
-	case o.AwaitsVerification() && !hasDamagedReplica && !policy.AwaitsSecondReplica(o, s):
+	case o.AwaitsVerification() && !hasDamagedReplica && !policy.AwaitsRebuild(o):
 		return done, verification{v}.advance(ctx, o)
 	}
 	if err := v.jobs.stop(ctx); err != nil {

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/extents"
@@ -131,6 +133,7 @@ func TestAnAlarmOutlastsWhatHasShownIt(t *testing.T) {
 		b.cut = true
 		m.request(write, 2)
 		m.until("it fails over", m.idle)
+		m.object.Status.Replica("b").AwaySince = new(metav1.Now())
 		got := m.verified()
 		m.expect(got.DifferentBytes == disk.BlockSize && got.Outlier == "b" && len(got.Replicas) == 3 && got.Error != "", "without the replica: %+v", got)
 	})

@@ -17,8 +17,9 @@ func newVerify(o *options) *cobra.Command {
 		Use:   "verify CLAIM|VOLUME",
 		Short: "Compare the replicas of a volume",
 		Long: `Compare the current replicas of a volume, block by block, and wait for the result.
-Pods may use the volume meanwhile. No data is changed. Exit code 1 when they differ,
-other than in blocks that may have been discarded.`,
+Pods may use the volume meanwhile. Exit code 1 when they differ, other than in blocks
+that may have been discarded. No data is changed, unless the last pod's node has
+crashed: the replicas are then first rebuilt from one of them, as for the next pod.`,
 		Args: oneOf("claim or volume"),
 	}
 	output := outputFlag(command)

@@ -17,12 +17,14 @@ type Evidence struct {
 	// counters missed is zero.
 	absence record.Absence
 	missed  devmapper.Writes
+	// recovered is true for a replica of record.State.Recovered.
+	recovered bool
 }
 
 // EvidenceOf collects the evidence about the joining replica of a state. counters are those of the gate, read while no
 // write was in flight. They are zero if they cannot be read. They count only if they prove that they have lost no write.
 func EvidenceOf(s *record.State, counters devmapper.Writes) Evidence {
-	e := Evidence{size: s.Size, joining: *s.Joining}
+	e := Evidence{size: s.Size, joining: *s.Joining, recovered: slices.Contains(s.Recovered, s.Joining.UID)}
 	absence, known := s.Absent[s.Joining.UID]
 	if !known {
 		return e
@@ -62,6 +64,9 @@ func (e Evidence) MaySkip(offset int64, answers []v1alpha1.Holes) bool {
 
 // HasBlock reports whether the joining replica is known to have the right data at an offset that no member can read.
 func (e Evidence) HasBlock(offset int64) bool {
+	if e.recovered {
+		return true
+	}
 	harmless := devmapper.FailedRead
 	if e.joining.WriteCache == "" {
 		harmless = devmapper.FailedWrite // the replica had no cache in which to lose earlier writes

@@ -83,6 +83,9 @@ func IsAbsentMember(s *record.State) bool {
 func BeginJoin(s *record.State, leg record.Leg, r *v1alpha1.Replica, checkpoint *v1alpha1.Checkpoint) {
 	leg.Params = s.Params
 	s.Joining = &record.Joining{Leg: leg}
+	if r.Damaged {
+		s.Recovered = nil
+	}
 	absence, known := s.Absent[leg.UID]
 	wasEqual := known && absence.PartialCopy == nil
 	switch {

@@ -96,6 +96,20 @@ func IntactBeside(o *v1alpha1.VolumeMirror, reached []record.Leg) map[string]rec
 	return intact
 }
 
+// RecoveredBeside returns the value of record.State.Recovered. It leaves out a replica that a comparison has found wrong.
+func RecoveredBeside(o *v1alpha1.VolumeMirror, members, reached []record.Leg) (uids []string) {
+	if o.Status.Holder.Published {
+		return nil
+	}
+	last := cmp.Or(o.Status.Verification, &v1alpha1.Verification{})
+	for _, leg := range reached {
+		if !record.Has(members, leg.Name) && leg.Name != last.Outlier {
+			uids = append(uids, leg.UID)
+		}
+	}
+	return uids
+}
+
 // MarkOpen changes a status to say that writes begin, and that only the members get them.
 func MarkOpen(status *v1alpha1.VolumeMirrorStatus, members, reached []record.Leg, now time.Time) {
 	for i := range status.Replicas {

@@ -12,11 +12,13 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// AwaitsSecondReplica reports whether a comparison should wait, because the volume has one member and another replica is
-// about to be rebuilt.
-func AwaitsSecondReplica(o *v1alpha1.VolumeMirror, s *record.State) bool {
+// unfinished is the error of a result that only raises the alarm of a comparison which has not ended.
+const unfinished = "the comparison has not ended yet"
+
+// AwaitsRebuild reports whether a comparison should wait, because it would leave out a replica that is about to be rebuilt.
+func AwaitsRebuild(o *v1alpha1.VolumeMirror) bool {
 	aboutToBeRebuilt := func(r v1alpha1.Replica) bool { return isMissing(r) && r.AwaySince == nil && !r.Intact }
-	return len(s.Members) == 1 && slices.ContainsFunc(o.Status.Replicas, aboutToBeRebuilt)
+	return !o.Status.NeedsRestart && slices.ContainsFunc(o.Status.Replicas, aboutToBeRebuilt)
 }
 
 // ProgressOf returns the progress that the requested comparison of the members can go on from. It is zero if there is none.
@@ -37,6 +39,20 @@ func MarkProgress(o *v1alpha1.VolumeMirror, s *record.State, p v1alpha1.Verifica
 	p.Found.Time = metav1.NewTime(now)
 	p.Found.Replicas = sortedNames(s.Members)
 	o.Status.VerificationProgress = p.DeepCopy()
+	raiseAlarm(&o.Status, *p.Found.DeepCopy())
+}
+
+// raiseAlarm makes the differences that an unfinished comparison has found the volume's result, so that no rebuild or
+// migration overwrites the right data meanwhile. The request stays unanswered, and the alarm of an earlier comparison stays.
+func raiseAlarm(status *v1alpha1.VolumeMirrorStatus, found v1alpha1.Verification) {
+	last := cmp.Or(status.Verification, &v1alpha1.Verification{})
+	hasEarlierAlarm := last.DifferentBytes > 0 && last.Error != unfinished
+	if hasEarlierAlarm || found.DifferentBytes <= last.DifferentBytes {
+		return
+	}
+	found.Request = last.Request
+	found.Error = unfinished
+	status.Verification = &found
 }
 
 // sortedNames does not depend on the holder, as the order of the members does.

@@ -50,6 +50,9 @@ type State struct {
 
 	// Absent has the replicas since whose loss the gate has counted all writes. The key is the replica's UID.
 	Absent map[string]Absence `json:"absent,omitempty"`
+	// Recovered has the UIDs of the replicas that a node without a pod has made Stale after a holder's crash. They
+	// may differ from the member, but only in writes that were not flushed.
+	Recovered []string `json:"recovered,omitempty"`
 	// Uncounted is the devmapper.Writes.Uncounted of the gate when it began to count for Absent. Counters with another
 	// value have lost a write. It is nil in a state of version 0.2.0, whose counters therefore prove nothing.
 	Uncounted *int64 `json:"uncounted,omitempty"`
@@ -117,6 +120,7 @@ func (s *State) Clone() *State {
 	c.Members = slices.Clone(s.Members)
 	c.Dropped = slices.Clone(s.Dropped)
 	c.Unused = slices.Clone(s.Unused)
+	c.Recovered = slices.Clone(s.Recovered)
 	c.Absent = maps.Clone(s.Absent)
 	if s.Joining != nil {
 		c.Joining = new(*s.Joining)

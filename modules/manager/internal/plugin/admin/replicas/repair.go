@@ -60,6 +60,7 @@ func Repair(ctx context.Context, c client.Client, m *v1alpha1.VolumeMirror, from
 			r.Damaged = true
 		}
 		m.Status.Verification = nil
+		m.Status.VerificationProgress = nil
 		m.Summarize()
 		return write.Status(ctx, c, m, base)
 	})
