@@ -116,8 +116,12 @@ func (l Linux) Reopen(ctx context.Context, v Volume, like Mapping) (Mapping, err
 	return l.find(want)
 }
 
+// openArguments has each processor submit the writes that it has encrypted. Otherwise one thread sorts and submits all of them.
 func openArguments(v Volume, m Mapping) []string {
-	return []string{"--header=" + command.FilePath(0), "--type=luks2", "--disable-keyring", "--allow-discards", "open", "--", v.Device, m.mapperName()}
+	return []string{
+		"--header=" + command.FilePath(0), "--type=luks2", "--disable-keyring", "--allow-discards", "--perf-submit_from_crypt_cpus",
+		"open", "--", v.Device, m.mapperName(),
+	}
 }
 
 // tableOf returns the fields of a mapping's table, with its key.
