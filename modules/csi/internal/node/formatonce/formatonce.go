@@ -102,8 +102,8 @@ type Request struct {
 	Type filesystem.Type
 	// UUID is what a new filesystem gets.
 	UUID string
-	// Zeroed and NoStripes: see filesystem.Format.
-	Zeroed, NoStripes bool
+	// Zeroed: see filesystem.Format.
+	Zeroed bool
 	// Options are further arguments of mkfs for the type; nil means none.
 	Options func(filesystem.Type) ([]string, error)
 	// NeverFormat, when not empty, is why the device may be checked but not
@@ -231,7 +231,7 @@ func (f *Formatter) format(ctx context.Context, r Request, want filesystem.Type,
 			return err
 		}
 	}
-	err := f.filesystems.Format(ctx, filesystem.Format{Device: r.Device, Type: want, UUID: r.UUID, Zeroed: r.Zeroed, NoStripes: r.NoStripes, Force: again, Options: options})
+	err := f.filesystems.Format(ctx, filesystem.Format{Device: r.Device, Type: want, UUID: r.UUID, Zeroed: r.Zeroed, Force: again, Options: options})
 	if err != nil {
 		return err
 	}

@@ -18,8 +18,6 @@ type Format struct {
 	// Zeroed says that unwritten blocks of the device read as zeros, so that
 	// tables need not be written now. Only the backend knows that.
 	Zeroed bool
-	// NoStripes keeps mkfs from taking the device's I/O sizes for the stripes of a RAID. Options can still name stripes.
-	NoStripes bool
 	// Force overwrites what mkfs finds. Only for the remains of an earlier run
 	// of ours that did not finish.
 	Force bool
@@ -32,6 +30,9 @@ type Format struct {
 var xfsStripes = regexp.MustCompile(`(^|,)s[uw]=`)
 
 // Format makes a filesystem. It never discards: the device is fresh.
+//
+// mkfs must not take the device's I/O sizes for the stripes of a RAID. They are those of a thin pool's chunks, a zvol or a
+// guard, and XFS would pad each write of its log to that size. Options can still name stripes.
 func (h *Host) Format(ctx context.Context, f Format) (err error) {
 	ctx, end := step.Begin(ctx, "format")
 	defer func() { end(err) }()
@@ -61,10 +62,7 @@ func (f Format) command() (string, []string, error) {
 			lazy = "1"
 		}
 		// mkfs.ext4 heeds the last -E only.
-		extended := "nodiscard,lazy_itable_init=" + lazy + ",lazy_journal_init=" + lazy
-		if f.NoStripes {
-			extended += ",stride=0,stripe_width=0"
-		}
+		extended := "nodiscard,lazy_itable_init=" + lazy + ",lazy_journal_init=" + lazy + ",stride=0,stripe_width=0"
 		// -F: no question for a whole disk. -m 0: nobody but the pod writes here.
 		args := []string{"-F", "-q", "-m", "0", "-U", f.UUID}
 		for flag := range slices.Chunk(f.Options, 2) {
@@ -80,7 +78,7 @@ func (f Format) command() (string, []string, error) {
 		if f.Force {
 			args = append(args, "-f")
 		}
-		if f.NoStripes && !slices.ContainsFunc(f.Options, xfsStripes.MatchString) {
+		if !slices.ContainsFunc(f.Options, xfsStripes.MatchString) {
 			args = append(args, "-d", "noalign")
 		}
 		args = append(args, f.Options...)

@@ -133,28 +133,32 @@ func TestFormatCommandLines(t *testing.T) {
 	}{
 		"ext4, zeroed backend": {
 			filesystem.Format{Device: disk, Type: filesystem.Ext4, UUID: uuid, Zeroed: true},
-			"mkfs.ext4 -F -q -m 0 -U " + uuid + " -E nodiscard,lazy_itable_init=1,lazy_journal_init=1 -- " + disk,
+			"mkfs.ext4 -F -q -m 0 -U " + uuid + " -E nodiscard,lazy_itable_init=1,lazy_journal_init=1,stride=0,stripe_width=0 -- " + disk,
 		},
 		"ext4, backend with old data": {
 			filesystem.Format{Device: disk, Type: filesystem.Ext4, UUID: uuid},
-			"mkfs.ext4 -F -q -m 0 -U " + uuid + " -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 -- " + disk,
+			"mkfs.ext4 -F -q -m 0 -U " + uuid + " -E nodiscard,lazy_itable_init=0,lazy_journal_init=0,stride=0,stripe_width=0 -- " + disk,
 		},
 		"xfs": {
 			filesystem.Format{Device: disk, Type: filesystem.XFS, UUID: uuid, Zeroed: true},
-			"mkfs.xfs -q -K -m uuid=" + uuid + " -- " + disk,
+			"mkfs.xfs -q -K -m uuid=" + uuid + " -d noalign -- " + disk,
 		},
 		"ext4, with the administrator's options": {
 			filesystem.Format{Device: disk, Type: filesystem.Ext4, UUID: uuid, Zeroed: true, Options: []string{"-m", "5", "-E", "stride=4"}},
 			// mkfs.ext4 heeds the last -E only, so there is one.
-			"mkfs.ext4 -F -q -m 0 -U " + uuid + " -m 5 -E nodiscard,lazy_itable_init=1,lazy_journal_init=1,stride=4 -- " + disk,
+			"mkfs.ext4 -F -q -m 0 -U " + uuid + " -m 5 -E nodiscard,lazy_itable_init=1,lazy_journal_init=1,stride=0,stripe_width=0,stride=4 -- " + disk,
 		},
 		"xfs, with the administrator's options": {
 			filesystem.Format{Device: disk, Type: filesystem.XFS, UUID: uuid, Options: []string{"-d", "agcount=4"}},
-			"mkfs.xfs -q -K -m uuid=" + uuid + " -d agcount=4 -- " + disk,
+			"mkfs.xfs -q -K -m uuid=" + uuid + " -d noalign -d agcount=4 -- " + disk,
+		},
+		"xfs, with the administrator's stripes": {
+			filesystem.Format{Device: disk, Type: filesystem.XFS, UUID: uuid, Options: []string{"-d", "su=65536,sw=4"}},
+			"mkfs.xfs -q -K -m uuid=" + uuid + " -d su=65536,sw=4 -- " + disk,
 		},
 		"xfs, again": {
 			filesystem.Format{Device: disk, Type: filesystem.XFS, UUID: uuid, Force: true},
-			"mkfs.xfs -q -K -m uuid=" + uuid + " -f -- " + disk,
+			"mkfs.xfs -q -K -m uuid=" + uuid + " -f -d noalign -- " + disk,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -76,8 +76,7 @@ func (f Local) format(ctx context.Context, st *layer.State, mounts []filesystem.
 	request := formatonce.Request{
 		Device: st.Device.Path, Type: r.FSType, UUID: p.FilesystemUUID, Zeroed: p.Zeroed, Imported: p.Imported, Adopt: p.Adopt, Attachment: p.Attachment, Recorded: p.Recorded,
 		// xfs would pad each write of its log to the chunk size of the guard's array, for the life of the filesystem.
-		NoStripes: st.Guarded,
-		Options:   func(t filesystem.Type) ([]string, error) { return r.Context.MkfsArguments(string(t)) },
+		Options: func(t filesystem.Type) ([]string, error) { return r.Context.MkfsArguments(string(t)) },
 	}
 	if r.ReadOnly {
 		request.NeverFormat = "the volume is read by many nodes"
