@@ -111,6 +111,9 @@ spec:
             {{- if .Values.agent.keepWriteCaches }}
             - {name: DISTORT_KEEP_WRITE_CACHES, value: "true"}
             {{- end }}
+            {{- if eq (toString .Values.agent.localPath) "false" }}
+            - {name: DISTORT_NO_LOCAL_PATH, value: "true"}
+            {{- end }}
             {{- include "distort.apiServerPings" . | nindent 12 }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}

@@ -95,6 +95,15 @@ func TestWriteCounters(t *testing.T) {
 	})
 }
 
+// TestLocalDevices offers a local device as a storage node does, and withdraws it from a user that keeps it open.
+func TestLocalDevices(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--all", "--", "loop", "dm-multipath", "dm-round-robin")
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "agent", Package: "./internal/export/local", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_DEVMAPPER=1"},
+	})
+}
+
 // TestGuard builds the guard against buffers that are not aligned, also on a kernel that needs none.
 func TestGuard(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])

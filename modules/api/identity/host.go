@@ -25,6 +25,10 @@ func AttachmentHostNQN(nodeID, attachmentID string) string {
 	return hostNQNPrefix + hex32(purposeHost, nodeID, attachmentID)
 }
 
+// LocalDeviceUUID is the device-mapper UUID of the device through which a host reaches a volume on its own node, without
+// the target. hostNQN is an AttachmentHostNQN, so the device belongs to one attachment.
+func LocalDeviceUUID(hostNQN string) string { return "DISTORT-" + hostNQN }
+
 // HostID is the NVMe host identifier that goes with HostNQN.
 func HostID(nodeID string) string { return HostIDOf(HostNQN(nodeID)) }
 

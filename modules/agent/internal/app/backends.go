@@ -35,7 +35,8 @@ type Backends struct {
 // NewBackends registers the storage drivers and the targets that the host has. secrets reads
 // without a cache.
 func NewBackends(host Host, o Options, cache, secrets client.Reader) (Backends, error) {
-	b := Backends{Hardware: host.Hardware, Prober: host.Media, Drivers: storage.Registry{}, Exports: export.NewBackends(export.NewKernel(host.Target).WithKeyring(host.Keyring).WithCounters(host.Counters))}
+	kernel := export.NewKernel(host.Target).WithKeyring(host.Keyring).WithCounters(host.Counters).WithLocalDevices(host.LocalDevices)
+	b := Backends{Hardware: host.Hardware, Prober: host.Media, Drivers: storage.Registry{}, Exports: export.NewBackends(kernel)}
 	if s := host.SPDK; s != nil {
 		drives, err := spdkdrive.New(spdkdrive.Config{Kernel: s.Kernel, Bus: s.Bus, Prober: host.Media, Client: s.Client, Known: objects.KnownDrives(cache)})
 		if err != nil {

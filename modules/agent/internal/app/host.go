@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/agent/internal/endpoint"
 	"github.com/distort-io/distort/modules/agent/internal/export"
 	"github.com/distort-io/distort/modules/agent/internal/export/counters"
+	"github.com/distort-io/distort/modules/agent/internal/export/local"
 	"github.com/distort-io/distort/modules/agent/internal/export/nfs"
 	"github.com/distort-io/distort/modules/agent/internal/export/placeholder"
 	"github.com/distort-io/distort/modules/agent/internal/export/writecache"
@@ -66,6 +67,8 @@ type Host struct {
 	Caches *writecache.Caches
 	// Counters is nil where writes cannot be counted.
 	Counters *counters.Counters
+	// LocalDevices is nil on a node without the device mapper.
+	LocalDevices *local.Devices
 	// Placeholders stand in for missing devices.
 	Placeholders export.Placeholders
 	// LVM, SPDK and NFS are nil on a node without them.
@@ -129,6 +132,7 @@ func OpenHost(ctx context.Context, o Options, logger logr.Logger) (Host, error) 
 	host.Counters = &counters.Counters{Mapper: mapper, Off: o.NoWriteCounters}
 	host.Keyring = nodekey.KernelKeyring{}
 	host.Placeholders = &placeholder.Loops{Sys: o.SysfsRoot, Dev: o.DevRoot}
+	host.LocalDevices = local.New(mapper, host.Placeholders, o.NoLocalPath)
 	if _, err := exec.LookPath("lvm"); err != nil {
 		logger.Info("volume managers lvm and lvm-thin are not available", "reason", err.Error())
 	} else if host.LVM, err = lvm.New(lvm.Config{

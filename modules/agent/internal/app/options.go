@@ -56,6 +56,8 @@ type Options struct {
 	ShutdownMarker string
 	// KeepWriteCaches leaves the write caches of drives and zvols on.
 	KeepWriteCaches bool
+	// NoLocalPath has pods on this node reach its volumes through the target.
+	NoLocalPath bool
 	// NoWriteCounters keeps the writes to replicas from being counted.
 	NoWriteCounters bool
 	// TCPPort, RDMAPort and TLSPort are the ports of the targets.
@@ -121,6 +123,7 @@ func Defaults(getenv func(string) string) Options {
 		StateDir:               getenv("DISTORT_STATE_DIR"),
 		ShutdownMarker:         getenv("DISTORT_SHUTDOWN_MARKER"),
 		KeepWriteCaches:        getenv("DISTORT_KEEP_WRITE_CACHES") == "true",
+		NoLocalPath:            getenv("DISTORT_NO_LOCAL_PATH") == "true",
 		HealthProbeBindAddress: ":8081", MetricsBindAddress: "0",
 		SPDK: SPDKOptions{
 			Socket: getenv("DISTORT_SPDK_SOCKET"), Target: getenv("DISTORT_SPDK_TARGET"),
@@ -161,6 +164,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.Int32Var(&o.RDMAPort, "rdma-port", o.RDMAPort, "port of NVMe/RDMA targets")
 	flags.Int32Var(&o.TLSPort, "tls-port", o.TLSPort, "port of NVMe/TCP targets with TLS")
 	flags.StringVar(&o.ShutdownMarker, "shutdown-marker", o.ShutdownMarker, "file that exists while the node goes down, at which volatile write caches are flushed (DISTORT_SHUTDOWN_MARKER)")
+	flags.BoolVar(&o.NoLocalPath, "no-local-path", o.NoLocalPath, "have pods on this node reach its volumes through the target, as pods on other nodes do (DISTORT_NO_LOCAL_PATH)")
 	flags.BoolVar(&o.NoWriteCounters, "no-write-counters", false, "do not count the writes to replicas; they are then compared as a whole after a crash of their pod's node")
 	flags.BoolVar(&o.KeepWriteCaches, "keep-write-caches", o.KeepWriteCaches, "leave the write caches of drives and zvols on; their pods must then be restarted after a power loss (DISTORT_KEEP_WRITE_CACHES)")
 	flags.StringVar(&o.StateDir, "state-dir", o.StateDir, "folder of the node's key, history and note of an orderly shutdown, which must survive a reboot; without it hosts are not authenticated (DISTORT_STATE_DIR)")

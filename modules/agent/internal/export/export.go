@@ -39,6 +39,8 @@ type Volume struct {
 	// Dedicated are those of the Hosts that have a subsystem of their own
 	// (identity.AttachmentNQN). Only the kernel target has them.
 	Dedicated []string
+	// LocalHost is the one of the Hosts that is on this node and may get a local device, or empty. Only the kernel target has one.
+	LocalHost string
 	// Keys are the secrets of those of the Hosts that must authenticate.
 	Keys map[string]nodekey.Secrets
 	// TLS: the portals accept nothing else. Only the kernel target can.

@@ -152,7 +152,7 @@ func (e *Exporter) Ensure(ctx context.Context, s v1alpha1.Slice, devicePath stri
 // onlyHosts reports whether the volumes differ in their hosts or keys, and in nothing else.
 func onlyHosts(a, b Volume) bool {
 	same := slices.Equal(a.Hosts, b.Hosts) && reflect.DeepEqual(a.Keys, b.Keys)
-	a.Keys, a.Replica = b.Keys, b.Replica
+	a.Keys, a.Replica, a.LocalHost = b.Keys, b.Replica, b.LocalHost
 	a.Hosts, a.Dedicated, a.Share.Clients, a.Share.Blank = b.Hosts, b.Dedicated, b.Share.Clients, b.Share.Blank
 	return !same && reflect.DeepEqual(a, b)
 }
@@ -236,6 +236,7 @@ func (e *Exporter) derive(ctx context.Context, s, now v1alpha1.Slice, attachment
 	}
 	v.Hosts, v.Dedicated = Hosts(s, attachments)
 	_, v.Replica = v1alpha1.ReplicaOf(now)
+	v.LocalHost = localHostOf(s, v.Replica, attachments)
 	v.SPDKDrive, _ = e.caches.SPDKDrive(s)
 	if dataset := datasetOf(s); dataset != nil {
 		v.Share = shareOf(dataset, attachments)

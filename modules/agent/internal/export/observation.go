@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/distort-io/distort/modules/agent/internal/export/local"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/nvmeof"
 )
@@ -17,6 +18,7 @@ type observation struct {
 	foreign []nvmeof.State
 	// hidesHosts: the target does not show who is connected.
 	hidesHosts bool
+	local      local.Observation
 }
 
 func observationOf(states []nvmeof.State) observation {
@@ -42,7 +44,7 @@ func (o observation) Differences(v Volume) ([]string, error) {
 		return nil, err
 	}
 	have := o.ours[nqn(v.UID)]
-	var out []string
+	out := o.local.Differences(v.UID, v.servedLocalHost())
 	for _, want := range wanted {
 		state, exists := have[want.NQN]
 		if !exists {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/agent/internal/export/counters"
+	"github.com/distort-io/distort/modules/agent/internal/export/local"
 	"github.com/distort-io/distort/modules/agent/internal/host/lock"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -26,9 +27,10 @@ type Target struct {
 	fresh  func(context.Context) (bool, error)
 	// names lists all subsystems; nil for a target that has no dedicated ones.
 	names func(context.Context) ([]string, error)
-	// pause and counters are nil except for the kernel's target.
+	// pause, counters and local are nil except for the kernel's target.
 	pause    func(ctx context.Context, nqn string) error
 	counters *counters.Counters
+	local    *local.Devices
 	// keyring is nil for a target without TLS.
 	keyring nodekey.Keyring
 
@@ -100,7 +102,9 @@ func (t *Target) Ensure(ctx context.Context, v Volume) (Result, error) {
 			return r, classify(err)
 		}
 	}
-	if wanted[0].Namespaces[0].DevicePath == v.DevicePath {
+	exported := wanted[0].Namespaces[0].DevicePath
+	t.offerLocalDevice(ctx, v, exported)
+	if exported == v.DevicePath {
 		return r, t.retireFront(ctx, v)
 	}
 	return r, nil
@@ -123,9 +127,12 @@ func (t *Target) EnsureAll(ctx context.Context, each time.Duration, all []Volume
 }
 
 // prepare returns the volume's subsystems, with the former portals that each still listens on, and installs
-// their TLS keys.
+// their TLS keys. It withdraws a local device that those subsystems do not cover.
 func (t *Target) prepare(ctx context.Context, v Volume) (_ []nvmeof.Subsystem, err error) {
 	if v.DevicePath, err = t.front(ctx, v); err != nil {
+		return nil, err
+	}
+	if err := t.local.Restrict(ctx, v.UID, t.grant(v, v.DevicePath)); err != nil {
 		return nil, err
 	}
 	all, err := subsystems(v)
@@ -194,6 +201,9 @@ func (t *Target) Remove(ctx context.Context, volume types.UID) error {
 			return fmt.Errorf("%w to %s: %s", ErrConnected, state.NQN, strings.Join(state.ConnectedHosts, ", "))
 		}
 	}
+	if err := t.local.Restrict(ctx, volume, local.Grant{}); err != nil {
+		return err
+	}
 	for _, name := range names {
 		if _, err := t.target.Remove(ctx, name); err != nil {
 			return err
@@ -204,6 +214,9 @@ func (t *Target) Remove(ctx context.Context, volume types.UID) error {
 
 // Revoke implements Backend. A dedicated subsystem is removed, which no other host notices.
 func (t *Target) Revoke(ctx context.Context, volume types.UID, host Host) (Evidence, error) {
+	if err := t.local.Revoke(ctx, volume, host.NQN); err != nil {
+		return Evidence{}, err
+	}
 	if err := t.dropPSKs(nqn(volume), host.NQN); err != nil {
 		return Evidence{}, err
 	}
@@ -231,6 +244,9 @@ func (t *Target) Revalidate(ctx context.Context, volume types.UID) error {
 	if err := errors.Join(err, t.counters.Expand(volume)); err != nil {
 		return err
 	}
+	if err := t.local.Expand(ctx, volume); err != nil {
+		return err
+	}
 	for _, name := range append(names, nqn(volume)) {
 		if err := t.target.Revalidate(ctx, name, identity.NSID); err != nil {
 			return err
@@ -250,5 +266,7 @@ func (t *Target) Observe(ctx context.Context) (Observation, error) {
 			state.Namespaces[i].DevicePath = t.counters.Behind(ns.DevicePath)
 		}
 	}
-	return observationOf(states), nil
+	o := observationOf(states)
+	o.local, err = t.local.Observe()
+	return o, err
 }

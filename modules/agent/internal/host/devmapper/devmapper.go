@@ -66,11 +66,12 @@ func (h *Host) Lookup(name string) (Device, bool, error) {
 
 // Count returns the number of mappings whose names have this prefix.
 func (h *Host) Count(prefix string) (int, error) {
-	names, err := h.names(prefix)
+	names, err := h.Names(prefix)
 	return len(names), err
 }
 
-func (h *Host) names(prefix string) ([]string, error) {
+// Names returns those of the mappings that have this prefix.
+func (h *Host) Names(prefix string) ([]string, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	err := h.scan()

@@ -45,7 +45,7 @@ func (h *Host) Remove(ctx context.Context, name string) error {
 }
 
 func (h *Host) each(prefix string, command uintptr, verb string) error {
-	names, err := h.names(prefix)
+	names, err := h.Names(prefix)
 	for _, name := range names {
 		if err == nil {
 			if err = h.ioctl(command, name); err != nil {

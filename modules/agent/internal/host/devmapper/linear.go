@@ -16,10 +16,10 @@ import (
 const sectorSize = 512
 
 // Find is Lookup by asking the kernel, which is cheap for a mapping that does not exist too.
-// It is only for mappings that Map has created, and must not run beside a Map of the same one.
+// It is only for mappings that this package has created, and must not run beside a change of the same one.
 func (h *Host) Find(name string) (Device, bool, error) {
 	status, err := h.request(unix.DM_DEV_STATUS, name, unix.DmIoctl{}, nil)
-	if errors.Is(err, unix.ENXIO) || errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENODEV) {
+	if isAbsent(err) {
 		return Device{}, false, nil
 	} else if err != nil {
 		return Device{}, false, fmt.Errorf("find %s: %w", name, err)
@@ -63,25 +63,60 @@ func (h *Host) SizeOf(device string) (int64, error) {
 
 // Map has a mapping pass its I/O to a device, and creates it if necessary. Without a device it fails all I/O.
 func (h *Host) Map(name, device string, size int64) error {
+	if err := h.Create(name, ""); err != nil && !errors.Is(err, unix.EBUSY) {
+		return err
+	}
+	if device == "" {
+		return h.Fail(name, size)
+	}
+	return h.load(name, linear(device, 0, size))
+}
+
+// target is one line of a table. start and size are in bytes.
+type target struct {
+	kind, parameters string
+	start, size      int64
+}
+
+// linear maps a range to the same range of a device.
+func linear(device string, start, size int64) target {
+	return target{kind: "linear", parameters: fmt.Sprint(device, " ", start/sectorSize), start: start, size: size}
+}
+
+func (t target) appendTo(table []byte) ([]byte, error) {
+	const alignment = 8
+	text := t.parameters + strings.Repeat("\x00", alignment-len(t.parameters)%alignment)
+	spec := unix.DmTargetSpec{
+		Sector_start: uint64(t.start / sectorSize), Length: uint64(t.size / sectorSize), Next: uint32(unix.SizeofDmTargetSpec + len(text)),
+	}
+	copy(spec.Target_type[:], t.kind)
+	table, err := binary.Append(table, binary.NativeEndian, spec)
+	return append(table, text...), err
+}
+
+// load replaces the table of a mapping, after the I/O in flight has ended.
+func (h *Host) load(name string, targets ...target) (err error) {
 	// These flags keep udev's rules from reading it, also where those of the agent are not installed.
 	const unread = 0x4e << 16
-	spec, target, parameters := unix.DmTargetSpec{Length: uint64(size / sectorSize)}, "linear", device+" 0"
-	if device == "" {
-		target, parameters = "error", ""
-	}
-	copy(spec.Target_type[:], target)
-	table, err := binary.Append(nil, binary.NativeEndian, spec)
-	if err == nil {
-		_, err = h.request(unix.DM_DEV_CREATE, name, unix.DmIoctl{}, nil)
+	var table []byte
+	for _, t := range targets {
+		if table, err = t.appendTo(table); err != nil {
+			return err
+		}
 	}
 	// A signal interrupts the wait for the I/O in flight.
-	for again := err == nil || errors.Is(err, unix.EBUSY); again; again = errors.Is(err, unix.EINTR) {
-		if _, err = h.request(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: 1}, append(table, parameters...)); err == nil {
+	for again := true; again; again = errors.Is(err, unix.EINTR) {
+		if _, err = h.request(unix.DM_TABLE_LOAD, name, unix.DmIoctl{Target_count: uint32(len(targets))}, table); err == nil {
 			_, err = h.request(unix.DM_DEV_SUSPEND, name, unix.DmIoctl{Flags: unix.DM_SKIP_LOCKFS_FLAG, Event_nr: unread}, nil)
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("give %s the table %q: %w", name, target+" "+parameters, err)
+		return fmt.Errorf("give %s the table %q: %w", name, targets[0].kind+" "+targets[0].parameters, err)
 	}
 	return nil
+}
+
+// isAbsent reports whether a request has failed because there is no such mapping, or no device mapper.
+func isAbsent(err error) bool {
+	return errors.Is(err, unix.ENXIO) || errors.Is(err, fs.ErrNotExist) || errors.Is(err, unix.ENODEV)
 }

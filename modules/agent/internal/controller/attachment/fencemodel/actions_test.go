@@ -42,7 +42,7 @@ const (
 // idle tells of actions that may be left undone for ever: faults, and hosts that
 // want nothing more.
 func idle(action string) bool {
-	for _, begin := range []string{crash, stage, connect, send, rebootHost, land, dieCreating, dieDeleting} {
+	for _, begin := range []string{crash, stage, connect, send, rebootHost, land, dieCreating, dieDeleting, openLocal, closeLocal, sendLocal} {
 		if strings.HasPrefix(action, begin) {
 			return true
 		}
@@ -97,7 +97,7 @@ func (w *world) actions(snapshot []string) []string {
 	}
 	add(has("in flight", ""), complete)
 	add(has("connection of ", "ended true"), teardown)
-	return out
+	return append(out, w.localActions()...)
 }
 
 // next is the node that has the volume next.
@@ -117,6 +117,8 @@ func (w *world) do(action string) {
 	switch {
 	case action == step:
 		w.agent.step(w.running)
+	case isLocal(action):
+		w.doLocal(action)
 	case action == deliver:
 		w.deliver()
 	case strings.HasPrefix(action, run):
@@ -214,6 +216,7 @@ func (w *world) rebootStorage() {
 	for _, h := range w.hosts {
 		h.ctrl, h.lost = nil, nil
 	}
+	w.hosts[storageNode].disk, w.hosts[storageNode].local = nil, nil
 	w.replace(diesBefore)
 }
 

@@ -16,6 +16,8 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/controller/attachment"
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/local"
+	"github.com/distort-io/distort/modules/agent/internal/export/local/localtest"
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -72,7 +74,9 @@ func (w *world) boot() *process {
 	c := &agentClient{p: p}
 	fs := w.bugs.configfs(&configfs{FS: w.kernel, p: p})
 	clock := func() time.Time { return time.Unix(0, 0) }
-	backends := export.NewBackends(w.bugs.backend(export.NewKernel(kernel.New(fs, kernel.WithClock(clock)))))
+	devices := local.New(w.bugs.mapper(mapper{w.mapper, p}), localtest.Scratch{}, false)
+	target := export.NewKernel(kernel.New(fs, kernel.WithClock(clock))).WithLocalDevices(devices)
+	backends := export.NewBackends(w.bugs.backend(target))
 	drivers := storage.Registry{backend.GPT: gpt.NewDriver(c, host{}, host{})}
 	p.exporter = export.NewExporter(c, backends, export.NewHostPortals(host{}, 4420, 4421), host{})
 	p.access = &attachment.Reconciler{

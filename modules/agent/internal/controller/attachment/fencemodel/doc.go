@@ -11,7 +11,8 @@
 // agent may die at each effect, with a request to the API server lost, answered
 // to nobody or still on its way; its cache lags behind by any number of events. The
 // storage node may reboot, which takes exports, connections and the agent, and so
-// may a host, whose connection the target then keeps for a while.
+// may a host, whose connection the target then keeps for a while. A third host is on the
+// storage node, and also writes through its local device, which it opens and closes at any time.
 //
 // Each reachable state is visited once. Versions and identifiers that the API server
 // gives out count by their order alone, since nobody does more than compare them. In every one of them must hold:

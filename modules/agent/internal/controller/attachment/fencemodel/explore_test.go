@@ -92,7 +92,7 @@ func (e *explorer) follow(t todo) {
 	defer func() { w.discard() }()
 	for i, action := range t.path {
 		if i == len(t.path)-1 {
-			w.seen = len(w.kernel.Writes(device)) // those before were checked
+			w.seen, w.seenLocal = len(w.kernel.Writes(device)), len(w.mapper.Writes(device)) // those before were checked
 		}
 		w.do(action)
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/local"
 	"github.com/distort-io/distort/modules/nvmeof/kernel"
 )
 
@@ -19,11 +20,12 @@ const envDeep = "FENCE_MODEL_DEEP"
 // small is what every test run can afford.
 func small() map[string]bounds {
 	return map[string]bounds{
-		"takeover, no faults":                  {publishes: []string{hostA, hostB}, writes: counts(1, 0)},
-		"the same node again, no faults":       {publishes: []string{hostA, hostA}, writes: counts(1, 0)},
-		"revocation, the agent dies once":      {publishes: []string{hostA}, writes: counts(1, 0), crashes: 1},
-		"revocation, the storage node reboots": {publishes: []string{hostA}, writes: counts(1, 0), storageReboots: 1},
-		"revocation, the CSI controller dies":  {publishes: []string{hostA}, writes: counts(1, 0), csiCrashes: 1},
+		"takeover, no faults":                   {publishes: []string{hostA, hostB}, writes: counts(1, 0)},
+		"the same node again, no faults":        {publishes: []string{hostA, hostA}, writes: counts(1, 0)},
+		"revocation, the agent dies once":       {publishes: []string{hostA}, writes: counts(1, 0), crashes: 1},
+		"revocation, the storage node reboots":  {publishes: []string{hostA}, writes: counts(1, 0), storageReboots: 1},
+		"revocation, the CSI controller dies":   {publishes: []string{hostA}, writes: counts(1, 0), csiCrashes: 1},
+		"revocation of a local host, no faults": {publishes: []string{storageNode}, writes: localWrite()},
 	}
 }
 
@@ -37,10 +39,16 @@ func deep() map[string]bounds {
 		"revocation, CSI and the agent die":     {publishes: []string{hostA}, writes: counts(1, 0), csiCrashes: 1, crashes: 1, delays: 1},
 		"revocation, a reboot of each":          {publishes: []string{hostA}, writes: counts(1, 0), storageReboots: 1, hostReboots: 1},
 		"two revocations, the agent dies twice": {publishes: []string{hostA, hostA}, writes: counts(1, 0), crashes: 2, quietly: true, delays: 1},
+		"takeover from a local host, no faults": {publishes: []string{storageNode, hostA}, writes: localWrite()},
+		"a local host again, no faults":         {publishes: []string{storageNode, storageNode}, writes: localWrite()},
+		"a local host, the agent dies once":     {publishes: []string{storageNode}, writes: localWrite(), crashes: 1},
+		"a local host, its node reboots":        {publishes: []string{storageNode}, writes: localWrite(), storageReboots: 1},
 	}
 }
 
 func counts(a, b int) map[string]int { return map[string]int{hostA: a, hostB: b} }
+
+func localWrite() map[string]int { return map[string]int{storageNode: 1} }
 
 // TestFenceModel visits every state of the attachment protocol within the bounds.
 func TestFenceModel(t *testing.T) {
@@ -90,6 +98,28 @@ func TestFenceModelFindsPlantedBugs(t *testing.T) {
 				t.Errorf("%d states, and found %q; want %q", len(e.ids), e.broken, c.finds)
 			}
 			t.Logf("found after %d states:\n%s", len(e.ids), e.broken)
+		})
+	}
+}
+
+func TestFenceModelFindsPlantedBugsOfTheLocalPath(t *testing.T) {
+	for name, c := range map[string]struct {
+		plant func(*bugs)
+		finds string
+	}{
+		"a device that is open is not cut": {
+			func(b *bugs) { b.mapper = func(m local.Mapper) local.Mapper { return &hidesOpenDevices{Mapper: m} } },
+			"the local device DISTORT-",
+		},
+		"an old queue takes the next attachment's device": {func(b *bugs) { b.takesAnyLocalDevice = true }, "sent in its life 0, landed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			planted := noBugs()
+			c.plant(&planted)
+			e := explore(bounds{publishes: []string{storageNode, storageNode}, writes: localWrite()}, planted)
+			if !strings.Contains(e.broken, c.finds) {
+				t.Errorf("%d states, and found %q; want %q", len(e.ids), e.broken, c.finds)
+			}
 		})
 	}
 }

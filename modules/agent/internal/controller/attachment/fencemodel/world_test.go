@@ -12,6 +12,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/agent/internal/export"
+	"github.com/distort-io/distort/modules/agent/internal/export/local"
+	"github.com/distort-io/distort/modules/agent/internal/export/local/localtest"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/nvmeof"
@@ -50,12 +52,16 @@ type bugs struct {
 	// keepsHead: a node connects for a new attachment while it has the old disk, whose queue
 	// native multipath then sends down the new path.
 	keepsHead bool
+	mapper    func(local.Mapper) local.Mapper
+	// takesAnyLocalDevice: the plugin does not ask whose attachment a local device belongs to.
+	takesAnyLocalDevice bool
 }
 
 func noBugs() bugs {
 	return bugs{
 		configfs: func(fs kernel.FS) kernel.FS { return fs },
 		backend:  func(b export.Backend) export.Backend { return b },
+		mapper:   func(m local.Mapper) local.Mapper { return m },
 	}
 }
 
@@ -64,6 +70,7 @@ type world struct {
 	left   bounds
 	bugs   bugs
 	kernel *nvmeoftest.Kernel
+	mapper *localtest.Host
 	api    apiServer
 
 	agent   *process
@@ -74,7 +81,8 @@ type world struct {
 
 	hosts map[string]*consumer
 	names []string
-	seen  int // writes on the medium that were checked
+	// seen and seenLocal count the writes on the medium that were checked.
+	seen, seenLocal int
 	// broken is the first violation.
 	broken string
 }
@@ -90,6 +98,8 @@ type consumer struct {
 	life int
 	// disk is nil until the node has staged the volume.
 	disk *disk
+	// local is the local device that its queue has, or nil.
+	local *localtest.User
 	// nqns are all host NQNs that it has used.
 	nqns []string
 }
@@ -108,6 +118,7 @@ func (c *consumer) stage(a *v1alpha1.NVMeVolumeAttachment, planted bugs) {
 	if planted.keepsHead && c.disk != nil {
 		next.life = c.disk.life
 	}
+	c.releaseLocal()
 	c.disk, c.ctrl, c.nqns = next, nil, append(c.nqns, next.hostNQN)
 }
 
@@ -161,7 +172,7 @@ var (
 func newWorld(limit bounds, planted bugs) *world {
 	w := &world{
 		left: limit, bugs: planted,
-		pending: map[job]bool{rebuild: true}, hosts: map[string]*consumer{}, names: []string{hostA, hostB},
+		pending: map[job]bool{rebuild: true}, hosts: map[string]*consumer{}, names: []string{hostA, hostB, storageNode},
 	}
 	w.left.writes = maps.Clone(limit.writes)
 	w.newKernel()
@@ -182,7 +193,8 @@ func newWorld(limit bounds, planted bugs) *world {
 func (w *world) newKernel() {
 	w.kernel = nvmeoftest.NewKernel(nvmeoftest.WithDevices(device))
 	w.kernel.HoldTeardown()
-	w.seen = 0
+	w.mapper = localtest.New(map[string]int64{device: 1 << 30})
+	w.seen, w.seenLocal = 0, 0
 }
 
 func (w *world) run(j job) {
@@ -219,17 +231,23 @@ func (w *world) holder() string {
 func (w *world) check() {
 	landed := w.kernel.Writes(device)
 	for _, write := range landed[w.seen:] {
-		node, life, _ := strings.Cut(write.Data, " life ")
-		if node != w.holder() || life != fmt.Sprint(w.hosts[node].life) {
-			w.breaks("a write of %s, sent in its life %s, landed while %q holds the volume", node, life, w.holder())
-		}
+		w.checkWrite(write.Data)
 	}
 	w.seen = len(landed)
+	w.checkLocal()
 	writers := w.kernel.Writers(device)
 	for _, h := range append(writers, w.allowed()...) {
 		if w.holder() == "" || h != export.HostOf(w.api.volume, w.api.attachment).NQN {
 			w.breaks("%s can reach the volume while %q holds it", h, w.holder())
 		}
+	}
+}
+
+// checkWrite is for one that has just landed.
+func (w *world) checkWrite(data string) {
+	node, life, _ := strings.Cut(data, " life ")
+	if node != w.holder() || life != fmt.Sprint(w.hosts[node].life) {
+		w.breaks("a write of %s, sent in its life %s, landed while %q holds the volume", node, life, w.holder())
 	}
 }
 
@@ -270,6 +288,7 @@ func (w *world) key(snapshot []string) string {
 	for _, j := range []job{rebuild, attend} {
 		parts = append(parts, fmt.Sprint(j, w.pending[j]))
 	}
+	parts = append(parts, w.mapper.String())
 	parts = append(parts, w.agent.history...)
 	return ranked(strings.Join(parts, "\n"))
 }
