@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsstat"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/tuning"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/uevent"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/utab"
@@ -54,8 +55,9 @@ type Host struct {
 	// Trim and Limits may be nil. The node then does not answer what attachments ask of them.
 	Trim   trim.Kernel
 	Limits limits.Kernel
-	// StableWrites may be nil.
+	// StableWrites and Tuner may be nil.
 	StableWrites func(blockdev.Number) error
+	Tuner        tuning.Tuner
 	// NetworkMounts is nil without --run-dir.
 	NetworkMounts stack.NetworkMounts
 	// Units is nil without --run-dir.
@@ -107,6 +109,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Prepare:     func(ctx context.Context) bool { return prepareLinux(ctx, o, mapper, log) },
 
 		StableWrites:     mapper.StableWrites,
+		Tuner:            tuning.Sysfs("/sys"),
 		NFSStatistics:    nfsstat.Read,
 		WatchConnections: watchConnections,
 		CanAuthenticate:  initiator.CanAuthenticate,

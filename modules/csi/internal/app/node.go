@@ -113,7 +113,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
 		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
-		Quiesce: host.Quiesce, StableWrites: host.StableWrites, Guards: guards, Arrays: host.Arrays,
+		Quiesce: host.Quiesce, StableWrites: host.StableWrites, Tuner: host.Tuner, Guards: guards, Arrays: host.Arrays,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
 	if err != nil {

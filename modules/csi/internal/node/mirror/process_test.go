@@ -255,6 +255,14 @@ func (p *process) Hold(d devmapper.Device) error {
 	return p.message("hold", d.Name, func(d *device) { d.FailedPaths = d.paths() })
 }
 
+// The model's replicas are all on other nodes, so it has no local devices.
+
+func (p *process) FailLocal(devmapper.Device) error { return nil }
+
+func (p *process) Offered(string) (devmapper.Offer, error) { return devmapper.Offer{}, nil }
+
+func (p *process) Pin(devmapper.Offer, func() error) error { return devmapper.ErrWithdrawn }
+
 func (p *process) Remove(name string) error {
 	err := p.change("remove", name, func(d *device) error {
 		if d.removing = true; d.stopped {

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/tuning"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
@@ -61,6 +62,8 @@ type Options struct {
 	Quiesce quiesce.Kernel
 	// StableWrites has a filesystem that is mounted from now on leave each page alone while it is written to the device. It may be nil.
 	StableWrites func(blockdev.Number) error
+	// Tuner may be nil. Devices then keep the kernel's settings.
+	Tuner tuning.Tuner
 	// Keys may be zero: the node then connects to no target that demands authentication.
 	Keys link.Keys
 	// Mirrors has what replicated volumes need besides. Without its Objects, none can be staged.
@@ -117,7 +120,8 @@ func NewHost(o Options) (*Host, error) {
 	}
 	h := &Host{Options: o, luks: luks.New(o.Crypt), formatter: formatonce.New(o.Filesystems, o.Recorder, o.Now)}
 	h.links = &link.Node{
-		NodeID: o.NodeID, Initiator: o.Initiator, Mapper: o.Mapper, Attachments: o.Attachments, Keys: o.Keys, Patience: o.Patience, Now: o.Now, Log: o.Log,
+		NodeID: o.NodeID, Initiator: o.Initiator, Mapper: o.Mapper, Attachments: o.Attachments, Keys: o.Keys, Tuner: o.Tuner,
+		Patience: o.Patience, Now: o.Now, Log: o.Log,
 	}
 	h.recent.From = o.Filesystems
 	h.raws = &raw.Node{Devices: o.Filesystems, Loops: o.Loops, Log: o.Log}

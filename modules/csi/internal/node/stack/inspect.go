@@ -52,6 +52,7 @@ func (s *Stack) Expand(ctx context.Context, path string, atLeast, limit int64) (
 	if err != nil {
 		return 0, err
 	}
+	s.limitReadAhead(st)
 	if limit > 0 && st.Device.Size > limit {
 		return 0, layer.Errorf(layer.ErrTooLarge, "volume %s has %d bytes, limit_bytes is %d", s.ID, st.Device.Size, limit)
 	}

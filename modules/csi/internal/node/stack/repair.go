@@ -36,6 +36,7 @@ func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err 
 	if s.block && st.Away == nil {
 		err = s.expandForReaders(ctx, st)
 	}
+	s.limitReadAhead(st)
 	return st.Failure, errors.Join(err, s.reportIfUnguarded(ctx, st))
 }
 

@@ -193,6 +193,16 @@ func (s *Stack) stabilize(st *layer.State) {
 	}
 }
 
+// limitReadAhead follows each step that may have given the uppermost device a new table.
+func (s *Stack) limitReadAhead(st *layer.State) {
+	if s.Tuner == nil || st.Device.Name == "" {
+		return
+	}
+	if err := s.Tuner.LimitReadAhead(st.Device.Number); err != nil {
+		s.Log.Error(err, "a small read may cause a large one", "volume", s.ID)
+	}
+}
+
 func (s *Stack) upUpper(ctx context.Context, st *layer.State) error {
 	up := func() error {
 		for _, l := range s.upper() {
@@ -200,6 +210,7 @@ func (s *Stack) upUpper(ctx context.Context, st *layer.State) error {
 				return err
 			}
 		}
+		s.limitReadAhead(st)
 		record := s.record
 		record.State, record.Supersedes = staging.Staged, false
 		return s.save(record)

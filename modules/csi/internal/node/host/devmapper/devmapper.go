@@ -53,7 +53,10 @@ type Table struct {
 	Target Target
 	// Backing is zero for the targets Dead and Mirror.
 	Backing blockdev.Number
-	Mirror  MirrorTable
+	// Local may name a further device with the same data for the target Multipath. I/O goes there until it has failed a
+	// request, and to Backing from then on.
+	Local  blockdev.Number
+	Mirror MirrorTable
 	// Size is in bytes.
 	Size int64
 	// AlsoFlushes may name a second device for the target Linear. That device gets every flush too, and its error
@@ -70,8 +73,10 @@ type Device struct {
 	Name, Path string
 	Number     blockdev.Number
 	Table
-	// FailedPaths and Queueing are the state of the targets Multipath and Gate.
+	// FailedPaths and Queueing are the state of the targets Multipath and Gate. FailedPaths counts only those to Backing.
 	FailedPaths int
+	// LocalFailed is true if I/O does not go to Table.Local any more. Only a Load changes that.
+	LocalFailed bool
 	Queueing    bool
 	MirrorStatus
 	// Suspended: it has no I/O in flight, and new I/O waits.
@@ -87,6 +92,9 @@ func (d Device) Works() bool { return d.Target != "" && d.Target != Dead }
 
 // Spins reports whether I/O to the device keeps a processor busy until it is parked.
 func (d Device) Spins() bool { return d.FailedPaths == Paths && d.Queueing && !d.Parked }
+
+// UsesLocal reports whether I/O goes to Table.Local.
+func (d Device) UsesLocal() bool { return d.Local != blockdev.Number{} && !d.LocalFailed }
 
 // Stacked reports whether the backing device is one of the device mapper too.
 func (d Device) Stacked() bool { return d.Works() && d.Backing.Major == d.Number.Major }
@@ -135,6 +143,14 @@ type Mapper interface {
 	Reinstate(d Device) error
 	// Hold fails all paths of a Multipath or Gate, so that new I/O waits in it.
 	Hold(d Device) error
+	// FailLocal sends the new I/O of a Multipath to Backing.
+	FailLocal(d Device) error
+	// Offered returns the device of another program that has this UUID. It is zero if there is none, or if that program
+	// has asked for its removal.
+	Offered(uuid string) (Offer, error)
+	// Pin keeps an offered device from being removed while use runs. It fails if the device is not offered any more, since
+	// its number may be that of another device by now.
+	Pin(o Offer, use func() error) error
 	// Suspend waits for the I/O that a device has begun, and makes all further I/O wait until Resume or Load.
 	// A Multipath without a path is Parked afterwards and not Suspended, since its next change resumes it.
 	Suspend(name string) error
@@ -187,7 +203,13 @@ func (t Table) parameters() string {
 }
 
 func (t Table) queueParameters(paths int) string {
-	return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", paths) + strings.Repeat(" round-robin 0 1 1 "+t.Backing.String()+" 1", paths)
+	group := func(device blockdev.Number) string { return " round-robin 0 1 1 " + device.String() + " 1" }
+	groups := strings.Repeat(group(t.Backing), paths)
+	if t.Local != (blockdev.Number{}) {
+		groups = group(t.Local) + groups
+		paths++
+	}
+	return fmt.Sprintf("3 queue_if_no_path queue_mode bio 0 %d 1", paths) + groups
 }
 
 // parse reads the target's parts of the lines that `dmsetup table` and `dmsetup status` show.
@@ -196,16 +218,26 @@ func (d *Device) parse(table, status string) (err error) {
 		return d.parseMirror(table, status)
 	}
 	fields := strings.Fields(table)
-	at := slices.IndexFunc(fields, func(f string) bool { return strings.Contains(f, ":") })
-	if at < 0 || slices.Contains(fields, deadEndMark) {
+	isDeadEnd := slices.Contains(fields, deadEndMark)
+	queueing := slices.Contains(fields, "queue_if_no_path")
+	devices := slices.DeleteFunc(fields, func(f string) bool { return !strings.Contains(f, ":") })
+	if len(devices) == 0 || isDeadEnd {
 		d.Target = Dead
 		return nil
 	}
-	if strings.Count(table, "round-robin") == 1 {
+	failures := func(device string) int { return strings.Count(status, " "+device+" F ") }
+	switch strings.Count(table, "round-robin") {
+	case 1:
 		d.Target = Gate
+	case Paths + 1:
+		d.LocalFailed = failures(devices[0]) > 0
+		if d.Local, err = blockdev.ParseNumber(devices[0]); err != nil {
+			return err
+		}
+		devices = devices[1:]
 	}
-	d.Queueing = slices.Contains(fields, "queue_if_no_path")
-	d.FailedPaths = strings.Count(status, " "+fields[at]+" F ")
-	d.Backing, err = blockdev.ParseNumber(fields[at])
+	d.Queueing = queueing
+	d.FailedPaths = failures(devices[0])
+	d.Backing, err = blockdev.ParseNumber(devices[0])
 	return err
 }

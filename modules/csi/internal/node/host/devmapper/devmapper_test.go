@@ -95,6 +95,19 @@ func life(t *testing.T, m devmapper.Mapper, first, second blockdev.Number, failP
 	must(t, m.Park(name)) // it has paths, and stays as it is
 	must(t, m.SetQueueing(name, false))
 	want(d.Table, false, 0)
+	d = load(devmapper.Table{Target: devmapper.Multipath, Backing: second, Local: first, Size: size})
+	must(t, m.FailLocal(d))
+	if now := want(d.Table, true, 0); !d.UsesLocal() || now.UsesLocal() {
+		t.Errorf("before and after the local path has failed: %+v and %+v", d, now)
+	}
+	must(t, m.Hold(load(d.Table)))
+	if now := want(d.Table, true, devmapper.Paths); now.UsesLocal() {
+		t.Errorf("it is held, and has a path: %+v", now)
+	}
+	must(t, m.Reinstate(d))
+	if now := want(d.Table, true, 0); now.UsesLocal() {
+		t.Errorf("the local path is back without a load: %+v", now)
+	}
 	for _, size := range []int64{size / 2, size} {
 		d = load(devmapper.Table{Target: devmapper.Gate, Backing: second, Size: size})
 		if _, err := m.ClearWrites(d, 0); !errors.Is(err, devmapper.ErrNotCounted) {

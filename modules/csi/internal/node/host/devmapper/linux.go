@@ -227,7 +227,12 @@ func (l *Linux) Reinstate(d Device) error {
 }
 
 // Hold implements Mapper.
-func (l *Linux) Hold(d Device) error { return l.message(d.Name, "fail_path "+d.Backing.String()) }
+func (l *Linux) Hold(d Device) error {
+	if err := l.FailLocal(d); err != nil {
+		return err
+	}
+	return l.message(d.Name, "fail_path "+d.Backing.String())
+}
 
 func (l *Linux) message(name, text string) error {
 	_, err := l.ask(name, text)

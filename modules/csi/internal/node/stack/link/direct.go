@@ -19,7 +19,7 @@ var _ layer.Link = (*Direct)(nil)
 func (n *Node) Direct(v layer.Volume, c Connection, wantsQueue func() (bool, error)) *Direct {
 	d := &Direct{link: link{fabric: fabric{Node: n, Volume: v, Connection: c}}, wantsQueue: wantsQueue}
 	d.queue = queue{
-		Node: n, Volume: v, own: PrefixOf(v.UID, c.AttachmentID), all: PrefixOf(v.UID),
+		Node: n, Volume: v, own: PrefixOf(v.UID, c.AttachmentID), all: PrefixOf(v.UID), hostNQN: c.HostNQN,
 		waits: c.Params.WaitsForever(), failsRefused: true, retryPause: retryPause, parks: true, mayResume: d.checkSameAttachment,
 	}
 	return d

@@ -45,7 +45,10 @@ func (s Legs) link(leg record.Leg) *link {
 		AttachmentID: leg.AttachmentID, Attachment: leg.Attachment, HostNQN: leg.HostNQN, Namespace: v.Identity(),
 		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
 	}}}
-	l.queue = queue{Node: s.node, Volume: v, own: prefix, all: prefix, waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment}
+	l.queue = queue{
+		Node: s.node, Volume: v, own: prefix, all: prefix, hostNQN: leg.HostNQN, isLeg: true,
+		waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment,
+	}
 	return l
 }
 
@@ -146,6 +149,9 @@ func (s Legs) Grow(ctx context.Context, leg record.Leg, atLeast int64) error {
 // Disconnect implements legs.Links.
 func (s Legs) Disconnect(ctx context.Context, leg record.Leg, parting legs.Parting) error {
 	l := s.link(leg)
+	if err := l.queue.closeLocal(); err != nil {
+		return err
+	}
 	if leg.TooSlow || parting == legs.Fenced {
 		if err := l.Initiator.Interrupt(ctx, l.NQN()); err != nil {
 			l.Log.Error(err, "a disconnect may wait for a timeout", "replica", leg.Name)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"sync"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -19,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/tuning"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
@@ -59,6 +59,8 @@ type Node struct {
 	Mapper      devmapper.Mapper
 	Attachments Attachments
 	Keys        Keys
+	// Tuner may be nil.
+	Tuner tuning.Tuner
 	// Patience is how long storage may take to answer before it counts as away.
 	Patience time.Duration
 	Now      func() time.Time
@@ -66,8 +68,12 @@ type Node struct {
 
 	// calls are those of the Mapper that wait for I/O.
 	calls detach.Group
-	// retries has, by the prefix of its name, the pathFailures of each queue that has failed paths.
-	retries sync.Map
+	// retries has an entry for each queue that has failed paths.
+	retries byQueue[pathFailures]
+	// localSwitches has when a queue last got a table for the sake of its local path.
+	localSwitches byQueue[time.Time]
+	// tuned describes the devices that were below a queue when it was last tuned.
+	tuned byQueue[string]
 }
 
 // apiTimeout is how long a stack waits for an API server that it can do without.

@@ -23,6 +23,10 @@ type queue struct {
 	layer.Volume
 	// own begins the names of this attachment's devices, and all those of the devices that the queue looks after.
 	own, all string
+	// hostNQN is that of the attachment. It is empty for the node's own, which gets no local path.
+	hostNQN string
+	// isLeg: a dm-mirror may be above it.
+	isLeg bool
 	// waits: a new device queues I/O. Otherwise it passes errors on.
 	waits bool
 	// failsRefused: a request that the target fails again and again is failed. Otherwise it stays queued.
@@ -99,8 +103,9 @@ func (q queue) follow(ctx context.Context, st *layer.State) error {
 	if err != nil {
 		return err
 	}
-	if d.Table != want {
-		err = q.Holding(ctx, st.Namespace, func() error { return q.load(ctx, d.Name, want) })
+	offer := q.localOffer(want)
+	if withoutLocal(d) != want || q.shouldSwitchLocal(ctx, st, offer) {
+		err = q.Holding(ctx, st.Namespace, func() error { return q.loadWithLocal(ctx, d.Name, want, offer) })
 	} else if d.Target == devmapper.Multipath {
 		err = q.reinstate(ctx, st)
 	}
@@ -111,15 +116,16 @@ func (q queue) follow(ctx context.Context, st *layer.State) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(all, func(now devmapper.Device) bool { return now.Name == d.Name && now.Table == want })
+	i := slices.IndexFunc(all, func(now devmapper.Device) bool { return now.Name == d.Name && withoutLocal(now) == want })
 	if i < 0 {
 		return fmt.Errorf("%w: %s does not have the table %+v: %+v", initiator.ErrChanged, d.Name, want, all)
 	}
 	st.Queue, st.Device = all[i], st.Over(all[i])
+	q.tune(st)
 	return nil
 }
 
-// table is the one that the device should have now.
+// table is the one that the device should have now, without its local path.
 func (q queue) table(ctx context.Context, st *layer.State) (devmapper.Table, error) {
 	d, want := st.Queue, devmapper.Table{Target: devmapper.Linear, Backing: st.Namespace.Number, Size: st.Namespace.Size}
 	if !d.Works() {
@@ -167,6 +173,8 @@ func (q queue) expand(ctx context.Context, st *layer.State) error {
 
 func (q queue) down(ctx context.Context) error {
 	q.retries.Delete(q.all)
+	q.localSwitches.Delete(q.all)
+	q.tuned.Delete(q.all)
 	all, err := q.Mapper.List(q.all)
 	if err != nil {
 		return err

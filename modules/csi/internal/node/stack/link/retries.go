@@ -42,8 +42,7 @@ type pathFailures struct {
 
 // refuses reports whether the queue holds a request that has failed too often to be tried again.
 func (q queue) refuses(d devmapper.Device) bool {
-	stored, _ := q.retries.Load(q.all)
-	seen, _ := stored.(pathFailures)
+	seen, _ := q.retries.Load(q.all)
 	return d.FailedPaths == devmapper.Paths && seen.retries >= maxRetries && !q.Now().Before(seen.next)
 }
 
@@ -63,8 +62,8 @@ func (q queue) recovered(d devmapper.Device, seen pathFailures) bool {
 // waits. If it serves others and fails one again and again, that error is the pod's to see, and the queue is failed.
 func (q queue) reinstate(ctx context.Context, st *layer.State) error {
 	d := st.Queue
-	stored, _ := q.retries.LoadAndDelete(q.all)
-	seen, _ := stored.(pathFailures)
+	seen, _ := q.retries.Load(q.all)
+	q.retries.Delete(q.all)
 	if seen.paths != d.FailedPaths {
 		if seen.paths == 0 {
 			seen.began = q.Now()

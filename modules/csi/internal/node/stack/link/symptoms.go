@@ -36,7 +36,7 @@ func (n *Node) Survey() (Survey, error) {
 func (s Survey) Direct(uid, hostNQN string) string {
 	prefix := PrefixOf(uid)
 	text := symptoms(s.pathsOf(hostNQN), s.Devices.With(prefix))
-	if stored, found := s.node.retries.Load(prefix); found && stored.(pathFailures).retries > 0 {
+	if seen, _ := s.node.retries.Load(prefix); seen.retries > 0 {
 		text += ", retrying" // until a repair has seen it succeed, or else later errors would add to the count
 	}
 	return text

@@ -33,6 +33,7 @@ type Mapper struct {
 	deferred []blockdev.Number
 	// counted has the size over which a device counts writes. No I/O passes here, so all counts are zero.
 	counted map[string]int64
+	offers  map[string]devmapper.Offer
 }
 
 var _ devmapper.Mapper = (*Mapper)(nil)
@@ -134,6 +135,7 @@ func (m *Mapper) Load(name string, t devmapper.Table) error {
 			return
 		}
 		d.Table, d.FailedPaths, d.Queueing = t, 0, paths(t.Target) > 0
+		d.LocalFailed = false
 	})
 	return cmp.Or(err, refused)
 }
@@ -220,7 +222,10 @@ func (*Mapper) Watch(ctx context.Context, _ func()) error {
 
 // FailPaths is what I/O errors of the backing device do.
 func (m *Mapper) FailPaths(name string, count int) error {
-	return m.change("fail paths", name, func(d *devmapper.Device) { d.FailedPaths = count })
+	return m.change("fail paths", name, func(d *devmapper.Device) {
+		d.LocalFailed = d.Local != blockdev.Number{} // I/O reaches the other paths only then
+		d.FailedPaths = count
+	})
 }
 
 // Remove implements devmapper.Mapper.
