@@ -158,3 +158,18 @@ func failFlush(w *world.World, v *world.Volume) {
 	}
 	w.On(node, "rmmod scsi_debug")
 }
+
+// A request that has bypassed the target could not be taken back.
+func TestALogicalVolumeHangsBesideItsPod(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-failing")
+	w.Provide(suite.LVM)
+	v := raw(w, flow.Claim{Name: "beside", Size: "16Mi"}, class(suite.LVM, nil))
+	w.Start(second, v)
+	w.Await(v, "has all its replicas", flow.Replicated)
+	repair := hang(w, v, second, 4096, 8)
+	w.In(v.Name, writeOne)
+	w.Await(v, "has given up "+second, givenUp(second, "it has completed no request"))
+	repair()
+	w.MustHeal(v)
+	w.Finish(v)
+}

@@ -19,10 +19,13 @@ func (t *Target) WithLocalDevices(d *local.Devices) *Target {
 
 // localHostOf returns the NQN of the host that may bypass the target, or "".
 //
-// A replica on a zvol has none. A request that has bypassed the target cannot be taken back, and a suspended pool holds
-// its requests without a limit, so the volume could not fail over.
+// A replica has one only on a partition. A logical volume stays suspended if lvm is killed while it changes that volume.
+// Its requests could not be taken back, so the failover would have to wait for the next agent.
 func localHostOf(s v1alpha1.Slice, isReplica bool, attachments []v1alpha1.NVMeVolumeAttachment) string {
-	if s.GetTargetBackend() != v1alpha1.BackendKernel || isReplica && backend.Of(s).Name == backend.ZFS {
+	if s.GetTargetBackend() != v1alpha1.BackendKernel {
+		return ""
+	}
+	if isReplica && backend.Of(s).Name != backend.GPT {
 		return ""
 	}
 	for i := range attachments {
@@ -46,18 +49,9 @@ func (v Volume) servedLocalHost() string {
 	return v.LocalHost
 }
 
-// grant is for a volume whose target exports this node.
-func (t *Target) grant(v Volume, exported string) local.Grant {
-	host := v.servedLocalHost()
-	if host == "" || !t.local.Enabled() {
-		return local.Grant{}
-	}
-	return local.Grant{HostNQN: host, Device: exported}
-}
-
 // offerLocalDevice only logs an error, because the host can use its connection.
 func (t *Target) offerLocalDevice(ctx context.Context, v Volume, exported string) {
-	g := t.grant(v, exported)
+	g := t.local.Grant(v.servedLocalHost(), exported)
 	if g == (local.Grant{}) {
 		return
 	}

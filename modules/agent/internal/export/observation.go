@@ -44,7 +44,7 @@ func (o observation) Differences(v Volume) ([]string, error) {
 		return nil, err
 	}
 	have := o.ours[nqn(v.UID)]
-	out := o.local.Differences(v.UID, v.servedLocalHost())
+	out := o.local.Differences(v.UID, v.servedLocalHost(), v.DevicePath)
 	for _, want := range wanted {
 		state, exists := have[want.NQN]
 		if !exists {

@@ -132,7 +132,7 @@ func (t *Target) prepare(ctx context.Context, v Volume) (_ []nvmeof.Subsystem, e
 	if v.DevicePath, err = t.front(ctx, v); err != nil {
 		return nil, err
 	}
-	if err := t.local.Restrict(ctx, v.UID, t.grant(v, v.DevicePath)); err != nil {
+	if err := t.local.Restrict(ctx, v.UID, t.local.Grant(v.servedLocalHost(), v.DevicePath)); err != nil {
 		return nil, err
 	}
 	all, err := subsystems(v)

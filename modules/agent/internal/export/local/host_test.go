@@ -25,17 +25,16 @@ func (f file) Send(data string) error {
 		return err
 	}
 	copy(block, data)
-	_, atStart := f.WriteAt(block, 0)
-	_, atEnd := f.WriteAt(block, int64(size-len(block)))
-	if atStart != nil && atEnd != nil {
-		err = atStart
-	} else if atStart != nil || atEnd != nil {
-		panic(errors.Join(errors.New("only a part of the device works"), atStart, atEnd))
-	}
+	_, err = f.WriteAt(block, int64(size-len(block)))
 	return errors.Join(err, unix.Munmap(block))
 }
 
 func (f file) Flush() error { return f.Sync() }
+
+// onLoops takes loop devices for drives.
+type onLoops struct{ *devmapper.Host }
+
+func (onLoops) TimesOut(string) bool { return true }
 
 func realMachine(t *testing.T) machine {
 	run := func(name string, args ...string) string {
@@ -54,7 +53,7 @@ func realMachine(t *testing.T) machine {
 	}
 	host := &devmapper.Host{Sys: "/sys", Dev: "/dev"}
 	return machine{
-		t: t, mapper: host, scratch: &placeholder.Loops{Sys: "/sys", Dev: "/dev"}, device: newLoop(), other: newLoop(),
+		t: t, mapper: onLoops{host}, scratch: &placeholder.Loops{Sys: "/sys", Dev: "/dev"}, device: newLoop(), other: newLoop(),
 		double: func(loop string) {
 			must(t, os.Truncate(files[loop], 2*size))
 			run("losetup", "--set-capacity", loop)

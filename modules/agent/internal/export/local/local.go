@@ -30,6 +30,7 @@ type Mapper interface {
 	Find(name string) (devmapper.Device, bool, error)
 	NameOf(device string) string
 	SizeOf(device string) (int64, error)
+	TimesOut(device string) bool
 	Create(name, uuid string) error
 	Forward(name, device string, size int64) error
 	Fail(name string, size int64) error
@@ -64,14 +65,25 @@ func New(mapper Mapper, scratch Scratch, off bool) *Devices {
 	return &Devices{mapper: mapper, scratch: scratch, off: off, locks: lock.New("local device of volume")}
 }
 
-// Enabled reports whether local devices are offered.
-func (d *Devices) Enabled() bool { return d != nil && !d.off && d.mapper.Loaded(queueModule) }
-
 // Grant says who may use the local device of a volume, and where it leads. The zero Grant admits nobody.
 type Grant struct {
 	HostNQN string
 	// Device is the node that the target exports.
 	Device string
+}
+
+// Grant returns that of a host which the target serves from a device. It is zero if the host gets no local device.
+//
+// A request that has bypassed the target cannot be taken back. So a device without a timeout could hold up a failover,
+// the end of a pod or a shutdown for ever.
+func (d *Devices) Grant(hostNQN, device string) Grant {
+	if d == nil || d.off || hostNQN == "" {
+		return Grant{}
+	}
+	if !d.mapper.Loaded(queueModule) || !d.mapper.TimesOut(device) {
+		return Grant{}
+	}
+	return Grant{HostNQN: hostNQN, Device: device}
 }
 
 func (g Grant) covers(device devmapper.Device) bool {

@@ -89,7 +89,7 @@ func (m machine) mustDiffer(hostNQN string, want int) {
 	m.t.Helper()
 	o, err := m.devices().Observe()
 	must(m.t, err)
-	if got := o.Differences(volume, hostNQN); len(got) != want {
+	if got := o.Differences(volume, hostNQN, m.device); len(got) != want {
 		m.t.Errorf("the differences for host %q are %q, want %d", hostNQN, got, want)
 	}
 }
@@ -187,6 +187,19 @@ func fakeMachine(t *testing.T) machine {
 func TestOnTheFake(t *testing.T) {
 	for name, test := range suite {
 		t.Run(name, func(t *testing.T) { test(t, fakeMachine(t)) })
+	}
+}
+
+func TestWhoGetsNoLocalDevice(t *testing.T) {
+	m := fakeMachine(t)
+	for name, g := range map[string]local.Grant{
+		"no host":                      m.devices().Grant("", m.device),
+		"a device without a timeout":   m.devices().Grant(first, "/dev/zd0"),
+		"the local path is turned off": local.New(m.mapper, m.scratch, true).Grant(first, m.device),
+	} {
+		if g != (local.Grant{}) {
+			t.Errorf("%s: %+v", name, g)
+		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 // Observation is one reading of all local devices. The zero value has none, and wants none.
 type Observation struct {
-	enabled bool
+	devices *Devices
 	// uuids has the device-mapper UUID of each volume's local device. It is empty for one that was withdrawn.
 	uuids map[types.UID]string
 }
@@ -25,7 +25,7 @@ func (d *Devices) Observe() (Observation, error) {
 	if err != nil {
 		return Observation{}, err
 	}
-	o := Observation{enabled: d.Enabled(), uuids: map[types.UID]string{}}
+	o := Observation{devices: d, uuids: map[types.UID]string{}}
 	for _, name := range names {
 		device, _, err := d.mapper.Lookup(name)
 		if err != nil {
@@ -39,11 +39,11 @@ func (d *Devices) Observe() (Observation, error) {
 	return o, nil
 }
 
-// Differences says how the local device of a volume has drifted. hostNQN is who should have it, or empty.
-func (o Observation) Differences(volume types.UID, hostNQN string) []string {
+// Differences says how the local device of a volume has drifted. hostNQN and device are as for Devices.Grant.
+func (o Observation) Differences(volume types.UID, hostNQN, device string) []string {
 	wanted := ""
-	if o.enabled && hostNQN != "" {
-		wanted = identity.LocalDeviceUUID(hostNQN)
+	if g := o.devices.Grant(hostNQN, device); g.HostNQN != "" {
+		wanted = identity.LocalDeviceUUID(g.HostNQN)
 	}
 	switch uuid, exists := o.uuids[volume]; {
 	case !exists && wanted != "":

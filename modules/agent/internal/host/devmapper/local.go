@@ -5,6 +5,10 @@ import (
 	"fmt"
 	"math/bits"
 	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -65,4 +69,27 @@ func (h *Host) WithDeadEnd(name, scratch string, size int64, use func(node strin
 		return errors.Join(fmt.Errorf("%s: %w", name, os.ErrNotExist), err)
 	}
 	return use(end.Path)
+}
+
+// longestTimeout is the most seconds that count as a limit. Images for clouds set the timeout to years.
+const longestTimeout = 120
+
+// TimesOut reports whether the kernel gives up every request to a device soon. That is known only of NVMe drives, of their
+// partitions, and of mappings onto those.
+func (h *Host) TimesOut(device string) bool {
+	text, err := os.ReadFile(filepath.Join(h.Sys, "module", "nvme_core", "parameters", "io_timeout"))
+	if err != nil {
+		return false
+	}
+	seconds, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	return err == nil && seconds <= longestTimeout && h.isOnNVMe(filepath.Base(device))
+}
+
+func (h *Host) isOnNVMe(name string) bool {
+	if strings.HasPrefix(name, "nvme") {
+		return true
+	}
+	below, _ := os.ReadDir(filepath.Join(h.Sys, "block", name, "slaves"))
+	isElsewhere := func(entry os.DirEntry) bool { return !h.isOnNVMe(entry.Name()) }
+	return len(below) > 0 && !slices.ContainsFunc(below, isElsewhere)
 }

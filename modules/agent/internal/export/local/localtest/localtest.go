@@ -73,6 +73,9 @@ func (h *Host) at(node string) (name string, _ *mapping) {
 // Loaded implements local.Mapper.
 func (*Host) Loaded(string) bool { return true }
 
+// TimesOut implements local.Mapper.
+func (*Host) TimesOut(device string) bool { return strings.HasPrefix(device, "/dev/nvme") }
+
 // Names implements local.Mapper.
 func (h *Host) Names(prefix string) ([]string, error) {
 	h.mu.Lock()
