@@ -130,6 +130,8 @@ agent:
   # Leave the volatile write caches of drives and zvols on. That is faster, and their pods must be
   # restarted after a storage node has lost power.
   keepWriteCaches: false
+  # Let pods on a storage node reach its volumes without the target and the network stack.
+  localPath: true
   # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
   loadModules: true
   resources:

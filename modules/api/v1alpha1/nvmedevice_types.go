@@ -212,6 +212,10 @@ type NVMeDeviceStatus struct {
 	// Zeroing is how the space of volumes is erased: WriteZeroes, DiscardAndVerify or Overwrite. Written by distort-agent.
 	// +optional
 	Zeroing string `json:"zeroing,omitempty"`
+	// VolatileWriteCache is true for an NVMe drive that has one. The agent switches it off when a volume of a partition or
+	// of linear LVM is attached, which makes the writes of some drives slow. Written by distort-agent.
+	// +optional
+	VolatileWriteCache bool `json:"volatileWriteCache,omitempty"`
 	// Reservations are the partitions that were last given space on the drive, in
 	// the order of their UIDs. A reservation is written, under the resourceVersion
 	// that the decision was made with, before the partition is placed; a later write

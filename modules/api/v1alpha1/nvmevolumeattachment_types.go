@@ -87,6 +87,10 @@ type NVMeVolumeAttachmentSpec struct {
 	// NVMe-oF when the node's plugin has the feature unique-nqns.
 	// +optional
 	UniqueNQNs bool `json:"uniqueNQNs,omitempty"`
+	// SameZone is true for a replica whose storage node has the same label topology.kubernetes.io/zone as the host.
+	// The host prefers such a replica for reads.
+	// +optional
+	SameZone bool `json:"sameZone,omitempty"`
 	// Authentication is that of the volume, or the driver's default. Attachments of datasets, and those that an
 	// older version made, have none.
 	// +optional

@@ -487,6 +487,11 @@ spec:
                 - count
                 - digest
                 type: object
+              volatileWriteCache:
+                description: |-
+                  VolatileWriteCache is true for an NVMe drive that has one. The agent switches it off when a volume of a partition or
+                  of linear LVM is attached, which makes the writes of some drives slow. Written by distort-agent.
+                type: boolean
               volumeGroup:
                 description: VolumeGroup is DISTORT's LVM volume group, if the drive
                   has one. Written by distort-agent.

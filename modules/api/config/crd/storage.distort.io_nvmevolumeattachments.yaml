@@ -109,6 +109,11 @@ spec:
                 maxLength: 253
                 minLength: 1
                 type: string
+              sameZone:
+                description: |-
+                  SameZone is true for a replica whose storage node has the same label topology.kubernetes.io/zone as the host.
+                  The host prefers such a replica for reads.
+                type: boolean
               targetNode:
                 description: TargetNode is the storage node whose target admits the
                   host.

@@ -17,25 +17,44 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 )
 
-// holderHealth reads whether the nodes of holders are alive.
-type holderHealth struct {
+// holderNodes reads whether the nodes of holders are alive, and where they are.
+type holderNodes struct {
 	cache client.Reader
 	// watchNodes is Reconciler.WatchNodes.
 	watchNodes bool
 }
 
-func (r *Reconciler) holderHealth() holderHealth {
-	return holderHealth{cache: r.Client, watchNodes: r.WatchNodes}
+func (r *Reconciler) holderNodes() holderNodes {
+	return holderNodes{cache: r.Client, watchNodes: r.WatchNodes}
 }
 
 // lost reports whether the mirror's holder is a node that is unreachable or was deleted.
-func (h holderHealth) lost(ctx context.Context, m *v1alpha1.VolumeMirror) bool {
+func (h holderNodes) lost(ctx context.Context, m *v1alpha1.VolumeMirror) bool {
 	if m.Status.Holder == nil || !h.watchNodes {
 		return false
 	}
 	node := &corev1.Node{}
 	err := h.cache.Get(ctx, client.ObjectKey{Name: m.Status.Holder.NodeID}, node, client.UnsafeDisableDeepCopy)
 	return apierrors.IsNotFound(err) || nodes.Unreachable(node)
+}
+
+// sharesZone reports whether a node is in the zone of the holder, if that has the volume for its pods.
+func (h holderNodes) sharesZone(ctx context.Context, m *v1alpha1.VolumeMirror, node string) bool {
+	holder := m.Status.Holder
+	if holder == nil || !holder.Published || !h.watchNodes {
+		return false
+	}
+	zone := h.zoneOf(ctx, holder.NodeID)
+	return zone != "" && zone == h.zoneOf(ctx, node)
+}
+
+// zoneOf is empty for a node that has no zone, or cannot be read.
+func (h holderNodes) zoneOf(ctx context.Context, name string) string {
+	node := &corev1.Node{}
+	if err := h.cache.Get(ctx, client.ObjectKey{Name: name}, node, client.UnsafeDisableDeepCopy); err != nil {
+		return ""
+	}
+	return node.Labels[corev1.LabelTopologyZone]
 }
 
 // readRebuilder returns the holder that a node would be for a rebuild, according to what the node's plugin has

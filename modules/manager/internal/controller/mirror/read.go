@@ -29,7 +29,7 @@ type loader struct {
 	// cache supplies everything else, and has the indexes.
 	cache         client.Reader
 	bindings      *binding.Cache
-	holders       holderHealth
+	holders       holderNodes
 	clock         func() time.Time
 	namespace     string
 	defaultDomain v1alpha1.DomainName
@@ -40,7 +40,7 @@ func (r *Reconciler) loader(reader client.Reader) loader {
 		reader:        reader,
 		cache:         r.Client,
 		bindings:      r.Bindings,
-		holders:       r.holderHealth(),
+		holders:       r.holderNodes(),
 		clock:         r.Clock,
 		namespace:     r.Namespace,
 		defaultDomain: r.DefaultDomain,
@@ -169,6 +169,7 @@ func (l loader) loadFacts(ctx context.Context, m *v1alpha1.VolumeMirror, name st
 	if object == nil || object.GetTargetNode() == "" {
 		return f, nil
 	}
+	f.InHoldersZone = l.holders.sharesZone(ctx, m, object.GetTargetNode())
 	f.Silent, err = l.nodeSilent(ctx, object.GetTargetNode())
 	if err != nil {
 		return view.Facts{}, err

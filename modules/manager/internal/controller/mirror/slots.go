@@ -85,7 +85,7 @@ func (r *Reconciler) slotUsers(ctx context.Context, node string, request plan.Sl
 	users := r.slots.ahead(node, request)
 	for i := range list.Items {
 		m := &list.Items[i]
-		if r.holderHealth().lost(ctx, m) && m.Status.Holder.NodeID != node {
+		if r.holderNodes().lost(ctx, m) && m.Status.Holder.NodeID != node {
 			users.Delete(m.Name)
 		} else {
 			users.Insert(m.Name)

@@ -50,13 +50,17 @@ func isMissing(r v1alpha1.Replica) bool {
 	return awaitsRebuild || r.State == v1alpha1.ReplicaSyncing
 }
 
-// NearestFirst puts legs in the order of a dm-mirror's table. Reads go to the first leg, and cost least on the holder's own node.
+// NearestFirst puts legs in the order of a dm-mirror's table. Reads go to the first leg, and cost least on the holder's own node,
+// and next in its zone.
 func NearestFirst(all []record.Leg, node string) []record.Leg {
 	distance := func(leg record.Leg) int {
-		if leg.Node == node {
+		switch {
+		case leg.Node == node:
 			return 0
+		case leg.SameZone:
+			return 1
 		}
-		return 1
+		return 2
 	}
 	return slices.SortedStableFunc(slices.Values(all), func(a, b record.Leg) int { return distance(a) - distance(b) })
 }

@@ -13,6 +13,8 @@ type Leg struct {
 	Name string `json:"name"`
 	UID  string `json:"uid"`
 	Node string `json:"node"`
+	// SameZone is true if the replica's node is in this node's zone.
+	SameZone bool `json:"sameZone,omitempty"`
 	// Origin is true if the replica was the volume itself before the volume got a mirror. Both have the same UID.
 	Origin bool `json:"origin,omitempty"`
 

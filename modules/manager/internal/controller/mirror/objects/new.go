@@ -39,6 +39,7 @@ func NewAttachment(r view.Replica, namespace string) *v1alpha1.NVMeVolumeAttachm
 			NodeID:         holder.NodeID,
 			HostNQN:        identity.HostNQN(holder.NodeID),
 			UniqueNQNs:     true,
+			SameZone:       r.Facts().InHoldersZone,
 			Authentication: holder.Authentication,
 			HostPublicKey:  holder.HostPublicKey,
 			AttachmentID:   r.Status.AttachmentID,

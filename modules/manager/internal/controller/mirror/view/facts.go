@@ -16,6 +16,8 @@ type Facts struct {
 	Attachment *v1alpha1.NVMeVolumeAttachment
 	// Silent is true if the heartbeat of the replica's storage node has expired.
 	Silent bool
+	// InHoldersZone is true if the replica's storage node is in the zone of the node that has the volume for its pods.
+	InHoldersZone bool
 	// Domains are the network domains that reach the storage node. They are empty while the replica is not placed.
 	Domains eligibility.Domains
 	// BeingCopied is true if a snapshot or a clone of the replica was requested and is not taken yet.
