@@ -31,6 +31,8 @@ type Drive struct {
 	SizeBytes  int64 // raw
 	BlockBytes int64 // logical block size
 	ReadOnly   bool
+	// VolatileWriteCache is true for an NVMe drive that has one, also while it is switched off.
+	VolatileWriteCache bool
 	// NamespaceID is set for a namespace whose Serial is derived.
 	NamespaceID int64
 	// IsPartition is true for a named partition, which cannot have partitions itself.

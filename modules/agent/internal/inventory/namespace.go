@@ -58,6 +58,8 @@ func (r *Reader) readNamespace(head string, nsid int64, d *Drive) (err error) {
 	}
 	ro, _ := readInt(head, "ro")
 	d.ReadOnly = ro != 0
+	cache, _ := readAttr(head, "queue", "write_cache") // only a warning depends on it
+	d.VolatileWriteCache = cache == "write back"
 	return nil
 }
 

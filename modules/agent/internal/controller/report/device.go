@@ -176,7 +176,11 @@ func (r *Reporter) reportConditions(ctx context.Context, s *observation, have *v
 		want.Status.Orphans, want.Status.OrphanedCapacity = slices.Clone(v.orphans), v.orphanedBytes
 	}
 	want.Status.Zeroing = cmp.Or(r.probes[s.serial].zeroing, have.Status.Zeroing)
-	if !changed && want.Status.Zeroing == have.Status.Zeroing {
+	if len(s.drives) == 1 && s.drives[0].Bdev == "" { // SPDK does not say
+		want.Status.VolatileWriteCache = s.drives[0].VolatileWriteCache
+	}
+	sameAbilities := want.Status.Zeroing == have.Status.Zeroing && want.Status.VolatileWriteCache == have.Status.VolatileWriteCache
+	if !changed && sameAbilities {
 		return nil
 	}
 	if err := r.Client.Status().Patch(ctx, want, client.MergeFrom(have)); err != nil {

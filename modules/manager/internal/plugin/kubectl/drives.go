@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -46,6 +47,7 @@ func newDiscover(o *options) *cobra.Command {
 				"NVMe drives in the chart's agent.blockDevices. kubectl distort preflight checks the agents.\n")
 		default:
 			p.drives(all...)
+			p.warnOfWriteCaches(all)
 		}
 		return err
 	}
@@ -134,4 +136,19 @@ func (p *printer) drives(all ...drives.Drive) {
 		rows = append(rows, []cell{plain(d.Node), plain(d.Serial), plain(d.Location), plain(d.Model), plain(size), {d.State, styles[d.State]}, plain(d.Note)})
 	}
 	p.table("", rows)
+}
+
+func (p *printer) warnOfWriteCaches(all []drives.Drive) {
+	var serials []string
+	for _, d := range all {
+		if d.VolatileWriteCache && d.State != drives.Unusable {
+			serials = append(serials, d.Serial)
+		}
+	}
+	if len(serials) == 0 {
+		return
+	}
+	p.printf("\nThese drives have a volatile write cache: %s.\n", strings.Join(serials, ", "))
+	p.printf("For partitions and linear LVM, DISTORT switches it off unless agent.keepWriteCaches is set.\n" +
+		"Each write of a consumer drive can then take milliseconds.\n")
 }

@@ -23,3 +23,11 @@ func TestANetworkDiskOfACloudIsClaimedOnlyByItsSerialNumber(t *testing.T) {
 		t.Errorf("claim --all would take the network disk:\n%s", all.out)
 	}
 }
+
+func TestDiscoverWarnsOfAVolatileWriteCache(t *testing.T) {
+	consumer := device("SN-CONSUMER", nil).(*v1alpha1.NVMeDevice)
+	consumer.Status.VolatileWriteCache = true
+	create(t, consumer)
+	create(t, device("SN-PROTECTED", nil))
+	open(t, server.viewer).run(t, "discover").ended(t, 0, "These drives have a volatile write cache: SN-CONSUMER.", "agent.keepWriteCaches")
+}

@@ -41,6 +41,8 @@ type Drive struct {
 	Note string `json:"note,omitempty"`
 	// NetworkDisk is set for a network disk of a cloud, which is claimed only when it is named.
 	NetworkDisk bool `json:"networkDisk,omitempty"`
+	// VolatileWriteCache is set for a drive whose writes may be slow once DISTORT has switched that cache off.
+	VolatileWriteCache bool `json:"volatileWriteCache,omitempty"`
 
 	device *v1alpha1.NVMeDevice
 }
@@ -79,7 +81,7 @@ func describe(device *v1alpha1.NVMeDevice, claim string, duplicate bool) Drive {
 	spec := device.Spec
 	d := Drive{
 		Node: spec.NodeName, Serial: spec.SerialNumber, Location: cmp.Or(spec.BlockDevicePath, spec.PCIAddress), Model: spec.Model, Bytes: spec.TotalCapacity,
-		State: Unusable, NetworkDisk: cloud.IsNetworkDisk(spec.Model), device: device,
+		State: Unusable, NetworkDisk: cloud.IsNetworkDisk(spec.Model), VolatileWriteCache: device.Status.VolatileWriteCache, device: device,
 	}
 	if spec.NamespaceID != 0 {
 		d.Location += fmt.Sprint("/n", spec.NamespaceID)
