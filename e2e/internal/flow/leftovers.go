@@ -164,7 +164,7 @@ func (f *Flow) leftOnConsumers(ctx context.Context) (string, []string, error) {
 		for _, mount := range volumeMounts(mounts) {
 			found = append(found, fmt.Sprintf("%s: mount %s", node.Name, mount))
 		}
-		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys /proc/mdstat 2>/dev/null | grep -E '^distort-(luks|queue|mirror|guard)-|^md9[0-9]{5} |NVMe.*distort' || true`)
+		secured, err := guest.Output(ctx, "sh", "-c", `cat /sys/block/dm-*/dm/name /proc/keys /proc/mdstat 2>/dev/null | grep -E '^distort-(luks|queue|mirror|guard)-|^distort_(local|dead_end):|^md9[0-9]{5} |NVMe.*distort' || true`)
 		if err != nil {
 			return "", nil, err
 		}

@@ -29,6 +29,8 @@ type soak struct {
 	stores      []string
 	replicas    uint64
 	podFailover bool
+	// podNodes are the nodes between which the pods move.
+	podNodes [2]string
 	// targets has a mutex for each guest, and for whatever else takes one fault at a time.
 	targets   sync.Map
 	snapshots atomic.Int64
@@ -63,13 +65,11 @@ func (s *soak) count(node string) {
 	s.lost[node]++
 }
 
-func (*soak) consumers() [2]string { return layout.Consumers() }
-
 func (s *soak) otherNode(node string) string {
-	if node == world.NodeA {
-		return world.NodeB
+	if node == s.podNodes[0] {
+		return s.podNodes[1]
 	}
-	return world.NodeA
+	return s.podNodes[0]
 }
 
 // fault heals by itself.
@@ -80,7 +80,7 @@ type fault struct {
 
 // draw takes all that is random about a fault from the seed.
 func (s *soak) draw(random *rand.Rand) fault {
-	consumer, w := s.consumers()[random.IntN(2)], s.writers[random.IntN(len(s.writers))]
+	consumer, w := s.podNodes[random.IntN(2)], s.writers[random.IntN(len(s.writers))]
 	store := s.stores[0]
 	if len(s.stores) > 1 {
 		store = s.stores[random.IntN(len(s.stores))]

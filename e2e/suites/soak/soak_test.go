@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
@@ -23,6 +24,8 @@ const (
 	envSeed, envFaults = "DISTORT_SOAK_SEED", "DISTORT_SOAK_FAULTS"
 	// envPodFailover set to 1 lets the manager move and restart the pods.
 	envPodFailover = "DISTORT_SOAK_POD_FAILOVER"
+	// envLocal set to 1 runs the pods on the first two storage nodes.
+	envLocal = "DISTORT_SOAK_LOCAL"
 	// overlap is how many faults last at the same time.
 	overlap = 3
 )
@@ -40,7 +43,12 @@ func TestSoak(t *testing.T) {
 	seed, count := number(t, envSeed, "1"), number(t, envFaults, "8")
 	s := &soak{World: world.Open(t, "e2e-soak"), replicas: number(t, suite.EnvSoakReplicas, "1")}
 	s.stores = s.UseAllStorageNodes()
-	if s.podFailover = number(t, envPodFailover, "0") > 0; s.podFailover {
+	s.podNodes = layout.Consumers()
+	if number(t, envLocal, "0") > 0 {
+		copy(s.podNodes[:], s.stores)
+	}
+	s.podFailover = number(t, envPodFailover, "0") > 0
+	if s.podFailover {
 		s.Configure("podFailover.enabled=true")
 	}
 	var volumes, filesystems []*world.Volume
@@ -64,7 +72,7 @@ func TestSoak(t *testing.T) {
 	}
 	supervisors, ctx := errgroup.WithContext(t.Context())
 	for i, w := range s.writers {
-		w.Node, w.orders, volumes = s.consumers()[i/2%2], make(chan order), append(volumes, w.Volume)
+		w.Node, w.orders, volumes = s.podNodes[i/2%2], make(chan order), append(volumes, w.Volume)
 		w.began.Store(&crashes{})
 		w.progressed.set()
 		supervisors.Go(func() error { return w.supervise(ctx) })
