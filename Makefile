@@ -103,8 +103,8 @@ e2e-fast: LAB = fast
 e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no kubelet
 
 .PHONY: soak
-soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, POD_FAILOVER=1, CPUS=2, BACKENDS=partition,zvol)
-	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) DISTORT_SOAK_POD_FAILOVER=$(POD_FAILOVER) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
+soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, POD_FAILOVER=1, LOCAL=1, CPUS=2, BACKENDS=partition,zvol)
+	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) DISTORT_SOAK_POD_FAILOVER=$(POD_FAILOVER) DISTORT_SOAK_LOCAL=$(LOCAL) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: walk walk-memory
 walk: preflight $(BIN)/lab ## Take volumes through a seeded sequence of features in the fast lab (SEED=1, STEPS=20)
@@ -323,6 +323,11 @@ bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write d
 .PHONY: bench-data
 bench-data: $(BIN)/lab ## Measure each backend beside the same by hand, in the fast lab; write docs/performance-data.md (RUN=Replicated: some tests; VOLUMES=100)
 	DISTORT_MEASURE=1 DISTORT_BENCH_VOLUMES=$(VOLUMES) $(BIN)/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
+	$(if $(RUN),,$(MAKE) bench-drbd CPUS=1 && $(MAKE) bench-drbd CPUS=2)
+
+.PHONY: bench-drbd
+bench-drbd: $(BIN)/lab ## Measure two replicas beside DRBD, with fio and pgbench; part of bench-data (CPUS=2)
+	DISTORT_MEASURE=1 $(BIN)/lab e2e --fresh --suites=drbd
 
 .PHONY: bench-cluster
 bench-cluster: $(BIN)/lab ## Compare StorageClasses of any driver in the cluster of KUBECONFIG (CLASSES=a,b; SIZE=1Gi, BURST=30, TURNS=3, RUNTIME=15s, FIO_IMAGE=name)

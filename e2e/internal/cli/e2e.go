@@ -143,7 +143,7 @@ func (e *e2e) runAll(tests []suite.Test) error {
 
 func (e *e2e) runInOneLab(tests []suite.Test) (left []suite.Test, err error) {
 	p := plan{storageNodes: tests[0].StorageNodes(), fast: e.labOf(tests[0]) == fastLab, disk: suite.ImageDisk(tests)}
-	p.count = slices.ContainsFunc(tests, suite.Test.IsBenchmark)
+	p.count = slices.ContainsFunc(tests, suite.Test.CountsInstructions)
 	err = withLab(e.cmd, p, func(ctx context.Context, l *lab.Lab) error {
 		return l.UntilPanic(ctx, func(ctx context.Context) (err error) {
 			options := e.options

@@ -16,8 +16,11 @@ const suitesDir = "suites"
 // inFullLab are the suites that test kubelet, the container runtime or the lab itself. All others run in the fast lab.
 var inFullLab = []string{"cluster", "kubelet", "mainflow", "spdk", "teardown", "upgrade"}
 
-// benchmark runs only when it is named.
-const benchmark = "speed"
+// countingBenchmark is the suite whose guests count their instructions, which slows them down.
+const countingBenchmark = "speed"
+
+// benchmarks run only when they are named.
+var benchmarks = []string{countingBenchmark, "drbd"}
 
 // Test is a test function of a suite.
 type Test struct{ Suite, Name string }
@@ -36,7 +39,10 @@ func (t Test) Fast() bool {
 var withSystemd = []Test{{"deadnode", "TestWithKubeletAndSystemd"}, {"deadnode", "TestSystemdRebootsANodeUnderWritingPods"}}
 
 // IsBenchmark reports whether the test measures.
-func (t Test) IsBenchmark() bool { return t.Suite == benchmark }
+func (t Test) IsBenchmark() bool { return slices.Contains(benchmarks, t.Suite) }
+
+// CountsInstructions reports whether the test needs a lab that does.
+func (t Test) CountsInstructions() bool { return t.Suite == countingBenchmark }
 
 // ReplicaNodes is how many storage nodes the tests of replicas need.
 const ReplicaNodes = 3
@@ -66,7 +72,7 @@ func Choose(repo string, wanted []string) ([]Test, error) {
 	var suites, fast, full []string
 	for _, entry := range entries {
 		switch suites = append(suites, entry.Name()); {
-		case entry.Name() == benchmark:
+		case slices.Contains(benchmarks, entry.Name()):
 		case Test{Suite: entry.Name()}.Fast():
 			fast = append(fast, entry.Name())
 		default:

@@ -12,6 +12,7 @@ import (
 
 // steps are what suites or single tests need that the lab does not boot from.
 var steps = map[string][]string{
+	"drbd":    {prepare.StepDRBD, prepare.StepPostgres},
 	"pools":   {prepare.StepZFS},
 	"restore": {prepare.StepZFS},
 	"speed":   {prepare.StepZFS, prepare.StepApplications},
@@ -29,7 +30,7 @@ var steps = map[string][]string{
 }
 
 // ofScenarios are the suites that need ZFS if one of Backends does.
-var ofScenarios = []string{"deadnode", "outage", "soak", "copies", "expansion", "fence", "foreign", "powerloss", "recovery", "replication", "maintenance"}
+var ofScenarios = []string{"deadnode", "outage", "soak", "copies", "expansion", "fence", "foreign", "local", "powerloss", "recovery", "replication", "maintenance"}
 
 // NeedsZFS reports whether the test needs a pool, whichever backends are chosen.
 func (t Test) NeedsZFS() bool { return slices.Contains(steps[t.Suite], prepare.StepZFS) }

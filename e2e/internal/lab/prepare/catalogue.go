@@ -35,6 +35,7 @@ const (
 	StepCounter        = "counter"
 	StepApplications   = "applications"
 	StepPostgres       = "postgres"
+	StepDRBD           = "drbd"
 	StepQEMU           = "qemu"
 	StepVelero         = "velero"
 	StepVeleroImage    = "velero-image"
@@ -63,7 +64,7 @@ func Catalogue(kubernetes string) ([]Step, error) {
 		onDemand(packagesStep("mkdocs", "maker of the site", []string{"mkdocs", "mkdocs-material"})),
 		onDemand(upstreamSuite.step()), onDemand(upstreamImagesStep()),
 		onDemand(velero.step()), onDemand(veleroImageStep()), onDemand(s3Step()), onDemand(qemuStep()),
-		onDemand(postgresStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
+		onDemand(postgresStep()), onDemand(drbdStep()), onDemand(kindRootStep()), onDemand(kindNodeStep()),
 	), nil
 }
 

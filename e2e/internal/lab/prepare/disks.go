@@ -42,8 +42,9 @@ var guestModules = []string{
 	"ip_tables", "iptable_nat", "iptable_filter", "iptable_mangle", "virtio_rng", "9p", "9pnet_virtio",
 }
 
-// guestAlgorithms are modules that others ask for by name. Newer kernels have these algorithms as libraries instead.
-var guestAlgorithms = []string{"ecb", "crc32_generic", "crc32c_generic", "ghash-generic", "chacha_generic", "poly1305_generic", "chacha"}
+// optionalModules are put there if the kernel has them. Only a benchmark needs drbd. The others are algorithms that modules
+// ask for by name, and that newer kernels have as libraries instead.
+var optionalModules = []string{"drbd", "ecb", "crc32_generic", "crc32c_generic", "ghash-generic", "chacha_generic", "poly1305_generic", "chacha"}
 
 // rootDiskStep makes the disk that the fast lab's guests boot from.
 func rootDiskStep() Step {
@@ -73,7 +74,7 @@ func labDiskStep() Step {
 	return Step{
 		Name: "lab-disk", Summary: "disk with kubelet, kube-proxy, tlshd and kernel modules", Needs: []string{"kubernetes", "kernel", "tlshd", "packages"},
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("lab-disk 2").String("size", labDiskSize).Strings("modules", guestModules).Strings("algorithms", guestAlgorithms)
+			key := cache.NewKey("lab-disk 2").String("size", labDiskSize).Strings("modules", guestModules).Strings("optional", optionalModules)
 			if err := w.AddArtifacts(key, "kubernetes", "kernel", "tlshd"); err != nil {
 				return "", err
 			}
@@ -119,7 +120,7 @@ func copyModules(ctx context.Context, w *Workshop, target string) error {
 	if err != nil {
 		return err
 	}
-	modules, err := index.Closure(append(index.Existing(guestAlgorithms), guestModules...))
+	modules, err := index.Closure(append(index.Existing(optionalModules), guestModules...))
 	if err != nil {
 		return err
 	}

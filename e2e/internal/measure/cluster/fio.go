@@ -19,7 +19,7 @@ const fioScript = `{ command -v fio || { apt-get update && apt-get install --yes
 fio --output-format=json --output=/tmp/report "$@"; } >/tmp/log 2>&1 || { tail -n 20 /tmp/log /tmp/report; exit 1; }
 cat /tmp/report`
 
-// maxRuntime keeps all jobs within the time for which a wait lets nothing happen.
+// maxRuntime keeps all jobs together within the time for which a wait lets nothing happen.
 const maxRuntime = 30 * time.Second
 
 // jobs count operations each second, which for blocks of 1 MiB is MiB/s.
@@ -28,6 +28,8 @@ var jobs = []struct{ title, options string }{
 	{"4 KiB random reads, depth 32 (IOPS)", "--rw=randread --bs=4k --iodepth=32"},
 	{"4 KiB random writes, each flushed (IOPS)", "--rw=randwrite --bs=4k --iodepth=1 --fdatasync=1"},
 	{"4 KiB random writes, depth 32 (IOPS)", "--rw=randwrite --bs=4k --iodepth=32"},
+	{"4 KiB, 70 % random reads, depth 32 (IOPS)", "--rw=randrw --rwmixread=70 --bs=4k --iodepth=32"},
+	{"the same in 4 jobs at once (IOPS)", "--rw=randrw --rwmixread=70 --bs=4k --iodepth=32 --numjobs=4 --group_reporting"},
 	{"1 MiB reads, depth 8 (MiB/s)", "--rw=read --bs=1m --iodepth=8"},
 	{"1 MiB writes, depth 8 (MiB/s)", "--rw=write --bs=1m --iodepth=8"},
 }
