@@ -24,7 +24,7 @@ type checker struct {
 }
 
 // machines are programs of the machine, of which the arguments alone are checked.
-var machines = []string{"base64", "blockdev", "e2fsck", "xfs_repair", "head", "cd", "cat", "sed", "export", "git", "grep", "jq", "ls", "sort", "xargs", "velero", "zpool", "lvconvert", "lvextend", "lvremove", "lvs", "modprobe", "systemctl", "journalctl", "mkdir", "printf", "multipathd", "install", "rm", "for", "do", "done"}
+var machines = []string{"base64", "blockdev", "dmsetup", "e2fsck", "xfs_repair", "head", "cd", "cat", "sed", "export", "git", "grep", "jq", "ls", "sort", "xargs", "velero", "zpool", "lvconvert", "lvextend", "lvremove", "lvs", "modprobe", "systemctl", "journalctl", "mkdir", "printf", "multipathd", "install", "rm", "for", "do", "done"}
 
 // plugin is kubectl-distort as TestMain has built it.
 var plugin string
