@@ -33,7 +33,9 @@ func (t Test) Fast() bool {
 }
 
 // withSystemd are the tests that need a full lab with two storage nodes.
-var withSystemd = []Test{{"deadnode", "TestWithKubeletAndSystemd"}, {"deadnode", "TestSystemdRebootsANodeUnderWritingPods"}}
+var withSystemd = []Test{
+	{"deadnode", "TestWithKubeletAndSystemd"}, {"deadnode", "TestSystemdRebootsAStorageNodeWithAPod"}, {"deadnode", "TestSystemdRebootsANodeUnderWritingPods"},
+}
 
 // IsBenchmark reports whether the test measures.
 func (t Test) IsBenchmark() bool { return t.Suite == benchmark }

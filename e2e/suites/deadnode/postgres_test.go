@@ -164,25 +164,19 @@ func TestPostgreSQLKeepsEveryCommit(t *testing.T) {
 	w.Finish(d.Volume)
 }
 
-func TestWithKubeletAndSystemd(t *testing.T) {
-	w := world.Open(t, "e2e-systemd")
+// openWithPodFailover keeps the controllers off the storage nodes, which the tests take down.
+func openWithPodFailover(t *testing.T, namespace string) *world.World {
+	w := world.Open(t, namespace)
 	w.UseAllStorageNodes()
 	const on = `.nodeSelector.kubernetes\.io/hostname=`
 	suite.Upgrade(t, w.Lab, install.Chart{Values: []string{podFailover, "manager" + on + world.NodeA, "csiController" + on + world.NodeB}})
+	return w
+}
+
+func TestWithKubeletAndSystemd(t *testing.T) {
+	w := openWithPodFailover(t, "e2e-systemd")
 	d := startDatabase(w, second, first)
 	w.Part("its node loses its power", func(w *world.World) { d.turn(w, first, cutPower) })
 	d.stop(w)
-
-	stored, held := create(w, suite.Thin, "stored", second), create(w, suite.Thin, "held", first, second)
-	w.Part("systemd reboots a node that stores volumes and runs a pod", func(w *world.World) {
-		startSaver(w, held, second, 1)
-		w.Start(world.NodeA, stored)
-		w.KeepWriting(stored)
-		reboot(w, second)
-		w.MustWriteOn(stored)
-		w.MustHaveEveryWrite(stored)
-		mustHaveSaved(w, held)
-		w.MustHeal(held)
-	})
-	w.Finish(d.Volume, stored, held)
+	w.Finish(d.Volume)
 }

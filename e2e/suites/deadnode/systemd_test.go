@@ -98,6 +98,21 @@ func mustHaveRound(w *world.World, round string, volumes ...*world.Volume) {
 	}
 }
 
+func TestSystemdRebootsAStorageNodeWithAPod(t *testing.T) {
+	w := openWithPodFailover(t, "e2e-storage-reboot")
+	w.Provide(suite.Thin)
+	stored, held := create(w, suite.Thin, "stored", second), create(w, suite.Thin, "held", first, second)
+	startSaver(w, held, second, 1)
+	w.Start(world.NodeA, stored)
+	w.KeepWriting(stored)
+	reboot(w, second)
+	w.MustWriteOn(stored)
+	w.MustHaveEveryWrite(stored)
+	mustHaveSaved(w, held)
+	w.MustHeal(held)
+	w.Finish(stored, held)
+}
+
 func TestSystemdRebootsANodeUnderWritingPods(t *testing.T) {
 	w := world.Open(t, "e2e-reboot")
 	w.UseAllStorageNodes()
