@@ -24,7 +24,8 @@ func startSaver(w *world.World, v *world.Volume, node string, seconds int) {
 	pod := v.Pod(v.Name, node)
 	pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
 		spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(`trap "sleep %d; echo saved >>%s; exit" TERM; while :; do sleep 1; done`, seconds, world.File)}
-		spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}} // a slow reboot must not evict the pod
+		// A slow reboot must not evict the pod. Tolerating NoSchedule too would exempt the pod from pod failover.
+		spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute}}
 	}
 	w.Must(w.CreatePod(w.T.Context(), pod))
 	awaitOn(w, v, node)
