@@ -58,7 +58,7 @@ func Conditions(tree *repo.Tree) ([]string, error) {
 // topics are the headings of the files that declare no kind.
 var topics = map[string]string{
 	"deletion": "Deleted objects", "migration": "Migrations", "security": "Authentication", "upkeep": "Verification of replicas",
-	"verdict": "Diagnosis of a volume", "volumegroup": "Thin pools",
+	"nvmepartition_conditions": "NVMePartition", "verdict": "Diagnosis of a volume", "volumegroup": "Thin pools",
 }
 
 // kindIn is the kind that a file declares, or else its topic: kinds are in files that
