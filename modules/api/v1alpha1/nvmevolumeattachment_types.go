@@ -195,6 +195,10 @@ type NVMeVolumeAttachmentStatus struct {
 	// +kubebuilder:validation:MaxLength=128
 	// +optional
 	WriteCache string `json:"writeCache,omitempty"`
+	// NoWriteCache is true if nothing on the storage node can ever cache a write of this volume or replica, so that
+	// the holder of a mirror sends it no flushes. A drive whose cache is only switched off does not count.
+	// +optional
+	NoWriteCache bool `json:"noWriteCache,omitempty"`
 	// AcceptedLoss is a writeCache that was lost. distort-csi on the node writes it once it has failed all
 	// I/O that relied on that cache, and is then admitted again.
 	// +kubebuilder:validation:MaxLength=128

@@ -15,7 +15,7 @@ const (
 	SpreadOff Spread = "off"
 )
 
-// PlacementRules say where a volume may go. Changing them moves no volume that is placed.
+// PlacementRules say where a volume may go. Only followPodAfterSeconds and moveToExpand move a volume that is placed.
 type PlacementRules struct {
 	// NodeSelector is a label selector, as kubectl takes it, for the Kubernetes nodes that may
 	// store the volume.
@@ -51,6 +51,11 @@ type PlacementRules struct {
 	// MoveToExpand lets a volume that cannot expand in place be migrated to where it can.
 	// +optional
 	MoveToExpand bool `json:"moveToExpand,omitempty"`
+	// FollowPodAfterSeconds is how long pods must have used the volume on another storage node before the volume, or
+	// one of its replicas, is migrated there. Absent means never.
+	// +kubebuilder:validation:Minimum=1
+	// +optional
+	FollowPodAfterSeconds int32 `json:"followPodAfterSeconds,omitempty"`
 }
 
 // DriveLayout is how a drive is divided into volumes: by GPT partitions, by LVM with or without a

@@ -470,6 +470,11 @@ spec:
                 - message
                 - time
                 type: object
+              noWriteCache:
+                description: |-
+                  NoWriteCache is true if nothing on the storage node can ever cache a write of this volume or replica, so that
+                  the holder of a mirror sends it no flushes. A drive whose cache is only switched off does not count.
+                type: boolean
               observedAttachmentID:
                 description: ObservedAttachmentID is the attachment that the conditions
                   speak of.

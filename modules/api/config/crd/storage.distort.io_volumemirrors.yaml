@@ -286,6 +286,13 @@ spec:
                           each node is one.
                         maxLength: 317
                         type: string
+                      followPodAfterSeconds:
+                        description: |-
+                          FollowPodAfterSeconds is how long pods must have used the volume on another storage node before the volume, or
+                          one of its replicas, is migrated there. Absent means never.
+                        format: int32
+                        minimum: 1
+                        type: integer
                       moveToExpand:
                         description: MoveToExpand lets a volume that cannot expand
                           in place be migrated to where it can.
@@ -828,6 +835,13 @@ spec:
                           each node is one.
                         maxLength: 317
                         type: string
+                      followPodAfterSeconds:
+                        description: |-
+                          FollowPodAfterSeconds is how long pods must have used the volume on another storage node before the volume, or
+                          one of its replicas, is migrated there. Absent means never.
+                        format: int32
+                        minimum: 1
+                        type: integer
                       moveToExpand:
                         description: MoveToExpand lets a volume that cannot expand
                           in place be migrated to where it can.
