@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	namespace       = "e2e-local"
-	storage, second = world.Storage, "storage-2"
+	namespace              = "e2e-local"
+	storage, second, third = world.Storage, "storage-2", "storage-3"
 )
 
 // class is that of an ext4 on the first storage node. Its keep-alive leaves an emulated guest time to authenticate.

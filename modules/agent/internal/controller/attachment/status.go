@@ -58,6 +58,7 @@ func admission(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, t terms, f *r
 		st.WriteCache = ""
 	}
 	st.AcceptedLoss = ""
+	st.NoWriteCache = t.cache.None
 	if portals := p.GetPortals(); len(a.Spec.ClientAddresses) == 0 {
 		st.Portals = slices.Clone(portals[:min(len(portals), maxPortals)])
 	}

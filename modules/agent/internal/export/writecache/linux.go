@@ -48,6 +48,15 @@ func (l Linux) Disks(device string) ([]Disk, error) {
 	return slices.Compact(disks), err
 }
 
+func readDisk(dir string) Disk {
+	d := Disk{Name: filepath.Base(dir), Sequence: attribute(dir, "diskseq")}
+	d.Volatile = attribute(dir, "queue/write_cache") != "write through"
+	// An administrator can set write_cache, but not fua, which the NVMe driver sets for exactly the drives with a cache.
+	// Other disks can get a cache while they run.
+	d.Cacheless = !d.Volatile && strings.HasPrefix(d.Name, "nvme") && attribute(dir, "queue/fua") == "0"
+	return d
+}
+
 func disksBelow(link string) (disks []Disk, err error) {
 	dir, err := filepath.EvalSymlinks(link)
 	if err != nil {
@@ -62,7 +71,7 @@ func disksBelow(link string) (disks []Disk, err error) {
 		if strings.HasPrefix(name, "dm-") {
 			return nil, fmt.Errorf("the drive below %s is gone", name)
 		}
-		return []Disk{{Name: name, Sequence: attribute(dir, "diskseq"), Volatile: attribute(dir, "queue/write_cache") != "write through"}}, err
+		return []Disk{readDisk(dir)}, err
 	}
 	for _, link := range below {
 		more, err := disksBelow(link)

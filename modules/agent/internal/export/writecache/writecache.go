@@ -26,6 +26,8 @@ type Disk struct {
 	Sequence string
 	// Volatile: the disk says that it has a volatile write cache.
 	Volatile bool
+	// Cacheless: it is an NVMe drive that has no volatile write cache which could be switched on.
+	Cacheless bool
 }
 
 // Host has the effects; Linux is the real one.
@@ -47,6 +49,8 @@ type Cache struct {
 	ID string
 	// Volatile is false where every acknowledged write is durable.
 	Volatile bool
+	// None is true where nothing can ever cache a write, so that a flush has nothing to do.
+	None bool
 }
 
 // Continues reports whether this cache has, or has written back, all that the one with that ID had.
@@ -117,8 +121,10 @@ func (c *Caches) Prepare(ctx context.Context, v v1alpha1.Slice, device string) C
 	thin := backend.Of(v).Name == backend.LVMThin
 	onPool := backend.Of(v).Name == backend.ZFS
 	cache.Volatile = thin
+	cache.None = !thin && !onPool && len(disks) > 0
 	var sequences strings.Builder
 	for _, d := range disks {
+		cache.None = cache.None && d.Cacheless
 		// A zvol gets a new number with each size, and its pool loses nothing while the node runs.
 		if !onPool {
 			sequences.WriteString(d.Sequence + ".")

@@ -22,6 +22,9 @@ type Tuner interface {
 	Unthrottle(blockdev.Number) error
 	// UseAllPaths has the connections of an NVMe namespace carry I/O together.
 	UseAllPaths(namespace blockdev.Number) error
+	// SkipFlushes has the connections of an NVMe namespace complete flushes without sending them, if it has this UUID.
+	// It waits for their I/O in flight.
+	SkipFlushes(namespace blockdev.Number, uuid string) error
 }
 
 // Sysfs is where sysfs is mounted.
@@ -118,4 +121,31 @@ func (s Sysfs) UseAllPaths(namespace blockdev.Number) error {
 		return err
 	}
 	return write("round-robin", policy)
+}
+
+// SkipFlushes implements Tuner. It changes only the paths, which end with their connection. The namespace and the devices
+// above it keep passing flushes down, so those reach a replica with a cache that the volume gets later.
+// A kernel without native multipath has no devices for paths, and goes on sending flushes.
+func (s Sysfs) SkipFlushes(namespace blockdev.Number, uuid string) error {
+	dir, err := filepath.EvalSymlinks(s.dirOf(namespace))
+	if err != nil {
+		return err
+	}
+	for _, path := range s.below(dir) {
+		err = errors.Join(err, skipFlushes(path, uuid))
+	}
+	return err
+}
+
+// skipFlushes opens the attribute before it checks the UUID, because the kernel reuses the names of paths.
+func skipFlushes(path, uuid string) error {
+	attribute, err := os.OpenFile(filepath.Join(path, "queue", "write_cache"), os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	present, err := read(path, "uuid")
+	if err == nil && present == uuid {
+		_, err = attribute.WriteString("write through\n")
+	}
+	return errors.Join(err, attribute.Close())
 }

@@ -92,3 +92,15 @@ func TestOnlyTheDefaultPolicyIsReplaced(t *testing.T) {
 	s := newTree(t, "nvme1n1", map[string]string{"block/nvme1n1/device/model": "DISTORT"})
 	s.must(tuning.Sysfs(s.root).UseAllPaths(device))
 }
+
+func TestFlushesAreSkippedOnlyByThePathsOfOneNamespace(t *testing.T) {
+	const setting, on, off = "/queue/write_cache", "write back", "write through"
+	s := newTree(t, "nvme1n1", map[string]string{
+		"block/nvme1n1" + setting: on, "block/nvme1c1n1" + setting: on, "block/nvme1c3n1" + setting: on, "block/nvme2c2n1" + setting: on,
+		"block/nvme1c1n1/uuid": "ours", "block/nvme1c3n1/uuid": "another",
+	})
+	s.must(tuning.Sysfs(s.root).SkipFlushes(device, "ours"))
+	for name, want := range map[string]string{"nvme1n1": on, "nvme1c1n1": off, "nvme1c3n1": on, "nvme2c2n1": on} {
+		s.mustRead("block/"+name+setting, want)
+	}
+}

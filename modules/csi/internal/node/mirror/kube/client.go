@@ -92,6 +92,6 @@ func (c *Client) Leg(ctx context.Context, m *v1alpha1.VolumeMirror, r *v1alpha1.
 		Name: r.Name, UID: string(r.UID), Node: r.Node, Origin: string(r.UID) == m.VolumeHandle().UID, Attachment: state.Ref, AttachmentID: a.Spec.AttachmentID,
 		HostNQN: cmp.Or(a.Status.HostNQN, a.Spec.HostNQN), Portals: initiator.PortalTexts(state.Portals),
 		TargetKey: string(a.Status.TargetPublicKey), TLS: v1alpha1.SecurityOf(m).TLS, WriteCache: a.Status.WriteCache,
-		Traceparent: tracing.Traceparent(a), SameZone: a.Spec.SameZone,
+		Traceparent: tracing.Traceparent(a), SameZone: a.Spec.SameZone, NoWriteCache: a.Status.NoWriteCache,
 	}, nil
 }

@@ -27,6 +27,8 @@ type Leg struct {
 	TLS          bool                     `json:"tls,omitempty"`
 	// WriteCache names the volatile cache of the replica's storage node. It is empty where writes are durable.
 	WriteCache string `json:"writeCache,omitempty"`
+	// NoWriteCache is true if nothing on that node can ever cache a write.
+	NoWriteCache bool `json:"noWriteCache,omitempty"`
 	// Traceparent is the attachment's trace context. It names the operation to which the replica's rebuild belongs.
 	Traceparent string `json:"traceparent,omitempty"`
 	// Disconnected is true once a leg that was given up has no NVMe controller.

@@ -46,7 +46,7 @@ func (s Legs) link(leg record.Leg) *link {
 		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
 	}}}
 	l.queue = queue{
-		Node: s.node, Volume: v, own: prefix, all: prefix, hostNQN: leg.HostNQN, isLeg: true,
+		Node: s.node, Volume: v, own: prefix, all: prefix, hostNQN: leg.HostNQN, isLeg: true, noWriteCache: leg.NoWriteCache,
 		waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment,
 	}
 	return l

@@ -27,6 +27,8 @@ type queue struct {
 	hostNQN string
 	// isLeg: a dm-mirror may be above it.
 	isLeg bool
+	// noWriteCache: it is a leg whose storage node can never cache a write.
+	noWriteCache bool
 	// waits: a new device queues I/O. Otherwise it passes errors on.
 	waits bool
 	// failsRefused: a request that the target fails again and again is failed. Otherwise it stays queued.

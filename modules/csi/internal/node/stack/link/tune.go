@@ -26,6 +26,9 @@ func (q queue) tune(st *layer.State) {
 		if severalPaths {
 			err = q.Tuner.UseAllPaths(namespace)
 		}
+		if q.noWriteCache {
+			err = errors.Join(err, q.Tuner.SkipFlushes(namespace, q.Identity().UUID))
+		}
 		if q.isLeg {
 			err = errors.Join(err, q.Tuner.Unthrottle(queue))
 		}

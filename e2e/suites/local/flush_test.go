@@ -1,0 +1,67 @@
+package local
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+// hideCache has the agent of a node take its drive for one without a write cache, which QEMU cannot emulate.
+// The kernel then sends that drive no flushes. Only the attribute fua is replaced by a file.
+func hideCache(w *world.World, node string) (undo func()) {
+	queue := "queue=/sys/block/$(basename " + world.DrivePath(w.DriveOf(node)) + ")/queue; "
+	const restartAgent = "; pkill -x distort-agent"
+	w.On(node, queue+"echo write through >$queue/write_cache; echo 0 >/run/fua; mount --bind /run/fua $queue/fua"+restartAgent)
+	return func() {
+		w.On(node, queue+"umount $queue/fua; rm /run/fua; echo write back >$queue/write_cache"+restartAgent)
+	}
+}
+
+// flushesByNode has the volume's pod flush a few writes, and counts the flushes that its node sends to each replica.
+func flushesByNode(w *world.World, v *world.Volume) map[string]int {
+	count := func(r v1alpha1.Replica) int {
+		n, err := strconv.Atoi(w.On(v.Node, `for path in /sys/block/nvme*c*n*; do
+grep -qs `+string(r.UID)+` $path/device/subsysnqn || continue; awk '{print $16}' $path/stat; done`))
+		w.Must(err)
+		return n
+	}
+	flushes := map[string]int{}
+	for _, r := range v.Mirror.Status.Replicas {
+		flushes[r.Node] = -count(r)
+	}
+	w.In(v.Name, "for i in 1 2 3 4; do dd if=/dev/zero of="+flow.DataDir+"/flushed bs=4k count=1 conv=fsync 2>&1; done")
+	for _, r := range v.Mirror.Status.Replicas {
+		flushes[r.Node] += count(r)
+	}
+	return flushes
+}
+
+func TestReplicatedFlushesGoOnlyToDrivesWithACache(t *testing.T) {
+	w, ctx := world.OpenForReplicas(t, namespace), t.Context()
+	b := w.Backends(suite.Partition.Is)[0]
+	w.Provide(b)
+	undo := []func(){hideCache(w, second), hideCache(w, third)}
+	w.Must(w.Cordon(ctx, w.DriveOf(storage), true))
+	v := w.Bound(w.Request(flow.Claim{Name: "flushes", Size: "32Mi"}, class(b, map[string]string{"replicas": "2", "node-selector": ""})))
+	w.Must(w.Cordon(ctx, w.DriveOf(storage), false))
+	w.Start(world.NodeA, v)
+	w.Await(v, "has all its replicas", flow.Replicated)
+	w.Until("both connections skip flushes", world.NodeA, "cat /sys/block/nvme*c*n*/queue/write_cache | grep -c through || true", "2")
+	if flushes := flushesByNode(w, v); flushes[second]+flushes[third] != 0 {
+		t.Errorf("drives without a cache got flushes: %v", flushes)
+	}
+
+	w.Distort("migrate", "-n", w.Namespace, v.Claim, "--from", second, "--to", storage, "--apply")
+	w.Await(v, "has migrated", besideThePod)
+	if flushes := flushesByNode(w, v); flushes[storage] < 4 || flushes[third] != 0 {
+		t.Errorf("only the drive of %s has a cache, and the flushes were %v", storage, flushes)
+	}
+	w.Finish(v)
+	for _, restore := range undo {
+		restore()
+	}
+}
