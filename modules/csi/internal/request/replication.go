@@ -16,12 +16,13 @@ const (
 	ParameterReplicas     = "replicas"
 	ParameterMinCurrent   = "min-current-replicas"
 	ParameterReplaceAfter = "replace-replica-after"
+	ParameterFollowAfter  = "follow-pod-after"
 )
 
 const (
 	maxReplicas         = 3
 	defaultReplaceAfter = 10 * 60
-	maxReplaceAfter     = 365 * 24 * 60 * 60
+	maxDelay            = 365 * 24 * 60 * 60
 )
 
 // Replication is what a class says about replicas. It is zero for a volume without any.
@@ -41,22 +42,31 @@ func (p *parameters) setReplication(values map[string]string) (faults error) {
 		}
 		return int32(n)
 	}
-	r := Replication{Replicas: number(ParameterReplicas, 1, maxReplicas), ReplaceAfter: number(ParameterReplaceAfter, defaultReplaceAfter, maxReplaceAfter)}
+	r := Replication{Replicas: number(ParameterReplicas, 1, maxReplicas), ReplaceAfter: number(ParameterReplaceAfter, defaultReplaceAfter, maxDelay)}
 	r.MinCurrent = number(ParameterMinCurrent, 1, r.Replicas)
-	if r.Replicas == 1 {
-		return faults
+	if values[ParameterFollowAfter] != "" {
+		p.placement.Rules.FollowPodAfterSeconds = number(ParameterFollowAfter, 0, maxDelay)
+		faults = errors.Join(faults, p.checkMirrorable(ParameterFollowAfter, values[ParameterFollowAfter]))
 	}
+	if r.Replicas > 1 {
+		p.replication = r
+		faults = errors.Join(faults, p.checkMirrorable(ParameterReplicas, values[ParameterReplicas]))
+	}
+	return faults
+}
+
+// checkMirrorable refuses what a volume cannot have if it needs a mirror because of this parameter.
+func (p *parameters) checkMirrorable(name, value string) (faults error) {
 	refuse := func(applies bool, other, why string) {
 		if applies {
-			faults = errors.Join(faults, invalidf("parameters %s %q and %s: %s", ParameterReplicas, values[ParameterReplicas], other, why))
+			faults = errors.Join(faults, invalidf("parameters %s %q and %s: %s", name, value, other, why))
 		}
 	}
-	refuse(p.transport == v1alpha1.TransportNFS, ParameterTransport+` "nfs"`, "only block volumes are replicated, since the node of their pod mirrors them")
+	refuse(p.transport == v1alpha1.TransportNFS, ParameterTransport+` "nfs"`, "only block volumes are replicated or migrated, since the node of their pod mirrors them")
 	refuse(p.allowMultiWriter, ParameterAllowMultiWriter, oneNodeMirrors)
-	refuse(len(p.placement.TogetherBy) > 0, ParameterTogetherBy, "replicas are on different nodes")
+	refuse(len(p.placement.TogetherBy) > 0, ParameterTogetherBy, "replicas and migrations would leave the group's drive")
 	refuse(p.context.Connection.FailsFast(), volumecontext.KeyFastIOFailTimeout, waitsForLastReplica)
 	refuse(!p.context.Connection.WaitsForever(), volumecontext.KeyCtrlLossTimeout, waitsForLastReplica)
-	p.replication = r
 	return faults
 }
 

@@ -38,15 +38,17 @@ func TestOneReplicaIsAPlainVolume(t *testing.T) {
 
 func TestWhatCannotBeReplicatedIsRefusedWithTheReason(t *testing.T) {
 	for want, parameters := range map[string]map[string]string{
-		`replicas "4": want 1 to 3`:             {"replicas": "4"},
-		`replicas "0": want 1 to 3`:             {"replicas": "0"},
-		`min-current-replicas "3": want 1 to 2`: {"replicas": "2", "min-current-replicas": "3"},
-		`min-current-replicas "2": want 1 to 1`: {"min-current-replicas": "2"},
-		"only block volumes are replicated":     {"replicas": "2", "transport": "nfs", "nfs-export-cidrs": "10.0.0.0/8"},
-		"allow-multi-writer: only one node":     {"replicas": "2", "allow-multi-writer": "true"},
-		"ctrl-loss-tmo: I/O leaves":             {"replicas": "2", "ctrl-loss-tmo": "60"},
-		"fast-io-fail-tmo: I/O leaves":          {"replicas": "2", "fast-io-fail-tmo": "5"},
-		"replicas are on different nodes":       {"replicas": "2", "keep-together-by-label": "app"},
+		`replicas "4": want 1 to 3`:                 {"replicas": "4"},
+		`follow-pod-after "0": want 1 to`:           {"follow-pod-after": "0"},
+		`follow-pod-after "60" and transport "nfs"`: {"follow-pod-after": "60", "transport": "nfs", "nfs-export-cidrs": "10.0.0.0/8"},
+		`replicas "0": want 1 to 3`:                 {"replicas": "0"},
+		`min-current-replicas "3": want 1 to 2`:     {"replicas": "2", "min-current-replicas": "3"},
+		`min-current-replicas "2": want 1 to 1`:     {"min-current-replicas": "2"},
+		"only block volumes are replicated":         {"replicas": "2", "transport": "nfs", "nfs-export-cidrs": "10.0.0.0/8"},
+		"allow-multi-writer: only one node":         {"replicas": "2", "allow-multi-writer": "true"},
+		"ctrl-loss-tmo: I/O leaves":                 {"replicas": "2", "ctrl-loss-tmo": "60"},
+		"fast-io-fail-tmo: I/O leaves":              {"replicas": "2", "fast-io-fail-tmo": "5"},
+		"would leave the group's drive":             {"replicas": "2", "keep-together-by-label": "app"},
 	} {
 		if _, err := request.ParseCreateVolume(valid(func(r *create) { r.Parameters = parameters }), defaults); !errors.Is(err, request.ErrInvalid) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v, want %s", parameters, err, want)
@@ -57,5 +59,19 @@ func TestWhatCannotBeReplicatedIsRefusedWithTheReason(t *testing.T) {
 	}), defaults)
 	if !errors.Is(err, request.ErrInvalid) || !strings.Contains(err.Error(), "only one node at a time") {
 		t.Errorf("many readers: %v", err)
+	}
+}
+
+func TestFollowPodAfterBecomesAPlacementRule(t *testing.T) {
+	for _, replicas := range []string{"1", "2"} {
+		parameters := map[string]string{"replicas": replicas, "followPodAfter": "15m"}
+		c, err := request.ParseCreateVolume(valid(func(r *create) { r.Parameters = parameters }), defaults)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := c.Object()
+		if err != nil || v1alpha1.PlacementOf(o).FollowPodAfterSeconds != 900 {
+			t.Errorf("%s replicas: the object is %+v, %v", replicas, o, err)
+		}
 	}
 }

@@ -106,7 +106,7 @@ func TestRespellingNeverChangesTheResult(t *testing.T) {
 			"move-to-expand":         "true",
 			"keep-together-by-label": "a,b", "prefer-pod-node": "true",
 		},
-		{"replicas": "3", "min-current-replicas": "2", "replace-replica-after": "120", "r-ios-per-sec": "20", "w-ios-per-sec": "30"},
+		{"replicas": "3", "min-current-replicas": "2", "follow-pod-after": "120", "replace-replica-after": "120", "r-ios-per-sec": "20", "w-ios-per-sec": "30"},
 		{"pool": "Tank", "type": "block", "transport": "rdma", "blocksize": "8192", "compression": "off", "encryption-secret": "key"},
 		{"type": "filesystem", "transport": "nfs", "nfs-export-cidrs": "fd00::/64", "recordsize": "16384", "nfs-access-mode": "ro", "nfs-root-squash": "false"},
 	} {

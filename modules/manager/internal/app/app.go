@@ -237,7 +237,7 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 		},
 		"mirror": func() error {
 			r := &mirror.Reconciler{
-				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Bindings: bindings, Recorder: recorder, Tracer: tracer, Clock: clock,
+				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Bindings: bindings, Capacity: books, Recorder: recorder, Tracer: tracer, Clock: clock,
 				Namespace: o.Namespace, DefaultDomain: v1alpha1.DomainName(o.DefaultNetworkDomain), MaxRebuilds: o.MaxRebuildsPerNode, WatchNodes: o.watchesNodes(),
 			}
 			return r.SetupWithManager(ctx, mgr)

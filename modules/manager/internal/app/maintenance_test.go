@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -19,20 +20,52 @@ const guardTemplate = "guard"
 
 // onEvacuatedDrive creates a volume "m" without a mirror on drive a, which is being evacuated.
 func onEvacuatedDrive(t *testing.T) {
+	c := onDriveA(t, partition("m", 2), "a")
+	c.Spec.Evacuate = true
+	if err := server.client.Update(t.Context(), c); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// awayFromItsPod creates a volume "m" without a mirror on drive a. It follows its pod, which runs on the storage node b.
+func awayFromItsPod(t *testing.T) {
 	p := partition("m", 2)
+	p.Spec.Placement.FollowPodAfterSeconds = 1
+	onDriveA(t, p, "b")
+	boundDrive(t, "b", 8)
+	a := attachment(identity.AttachmentName(string(p.UID)), "a")
+	a.Spec.VolumeRef, a.Spec.NodeID, a.Spec.HostNQN = p.GetReference(), "b", identity.HostNQN("b")
+	create(t, a)
+	alter(t, a, func(a *v1alpha1.NVMeVolumeAttachment) {
+		a.Status.ObservedAttachmentID = a.Spec.AttachmentID
+		a.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionAccessReady, metav1.ConditionTrue, v1alpha1.ReasonGranted, "granted")}
+	})
+}
+
+// isMigratingToItsPod checks the mirror of awayFromItsPod, which then waits for its node.
+func isMigratingToItsPod(ctx context.Context) error {
+	m := mirror(2)
+	if err := server.client.Get(ctx, client.ObjectKeyFromObject(m), m); err != nil {
+		return err
+	}
+	return conditionIs(m.Status.Conditions, v1alpha1.ConditionMigrating, metav1.ConditionTrue, v1alpha1.ReasonMigrationWaiting, "it follows its pod to node b")
+}
+
+// onDriveA creates an exported volume on drive a, and a node plugin that can migrate it. It returns the drive's claim.
+func onDriveA(t *testing.T, p *v1alpha1.NVMePartition, pluginNode string) *v1alpha1.NVMeDeviceClaim {
 	p.Annotations = map[string]string{v1alpha1.DeletionProtectionAnnotation: "true"}
 	features := map[string]string{v1alpha1.NodeFeaturesAnnotation: v1alpha1.FeatureMirror + "," + v1alpha1.FeatureMigration}
-	create(t, p, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: "a", Annotations: features}})
+	create(t, p, &storagev1.CSINode{ObjectMeta: metav1.ObjectMeta{Name: pluginNode, Annotations: features}})
 	v1alpha1.SetHandle(p, v1alpha1.HandleOf(p))
 	d, c := boundDrive(t, "a", 64, reservation(p, 2*unit))
-	c.Spec.Evacuate = true
-	if err := errors.Join(server.client.Update(t.Context(), onDrive(p, d)), server.client.Update(t.Context(), c)); err != nil {
+	if err := server.client.Update(t.Context(), onDrive(p, d)); err != nil {
 		t.Fatal(err)
 	}
 	alter(t, p, func(p *v1alpha1.NVMePartition) {
 		p.Status.AllocatedCapacity = 2 * unit
 		p.Status.Conditions = []metav1.Condition{condition(v1alpha1.ConditionExported, metav1.ConditionTrue, v1alpha1.ReasonExported, "exported")}
 	})
+	return c
 }
 
 // nodeToGuard creates a replicated volume, the Node of one replica, and a budget that is left of a deleted node.
@@ -80,4 +113,10 @@ func migrationFlows() []flow {
 			})),
 		},
 	}
+}
+
+func TestAVolumeWithoutAMirrorFollowsItsPod(t *testing.T) {
+	start(t)
+	awayFromItsPod(t)
+	eventually(t, "it has a mirror that migrates", isMigratingToItsPod)
 }

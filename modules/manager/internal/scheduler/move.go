@@ -28,6 +28,9 @@ type Place struct {
 	On *Node
 }
 
+// RefusesDestination is why a volume should not move to a place even if it is wanted there; empty if it may.
+func RefusesDestination(r *Request, to Place) Reason { return RefusesMove(r, to, to) }
+
 // RefusesMove is why a volume that may stay where it is should not move to the other place; empty if it may.
 func RefusesMove(r *Request, from, to Place) Reason {
 	if reason := firstRefusal(r, to.On, to.Candidate); reason != "" {

@@ -83,6 +83,9 @@
 - name: prefer-pod-node
   type: boolean
   text: "Prefers the node of the claim's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
+- name: follow-pod-after
+  type: seconds
+  text: "How long a pod must have run on another storage node before the volume, or one of its replicas, is [migrated there](../operations/local-pods.md#let-the-volume-follow-its-pod); default never."
 - name: move-to-expand
   type: boolean
   text: "A block volume that cannot expand in place is [migrated](../operations/migrate.md#expand-beyond-the-drive) to where it can."

@@ -27,6 +27,7 @@ type Reconciler struct {
 	Client   client.Client
 	Live     client.Reader
 	Bindings *binding.Cache
+	Capacity Capacity
 	Recorder events.EventRecorder
 	Tracer   *telemetry.Tracer
 	Clock    func() time.Time
@@ -65,7 +66,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, write.IgnoreLost(err)
 	}
 	if cached == nil {
-		return ctrl.Result{}, write.IgnoreLost(r.reconcileWithoutMirror(ctx, name))
+		retry, err := r.reconcileWithoutMirror(ctx, name)
+		return ctrl.Result{RequeueAfter: retry}, write.IgnoreLost(err)
 	}
 	hasWork := cached.changesStatus() || len(objects.Changes(cached.volume, r.Namespace)) > 0
 	if !hasWork {
@@ -92,14 +94,18 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	return r.finish(live), nil
 }
 
-// reconcileWithoutMirror handles a name that no mirror has. A volume of that name may need one for its evacuation.
-func (r *Reconciler) reconcileWithoutMirror(ctx context.Context, name string) error {
+// reconcileWithoutMirror handles a name that no mirror has. A volume of that name may need one to migrate.
+func (r *Reconciler) reconcileWithoutMirror(ctx context.Context, name string) (retry time.Duration, err error) {
 	r.unfinished.finish(name)
-	if err := r.evacuate(ctx, name); err != nil {
-		return err
-	}
 	r.slots.forget(name)
-	return nil
+	volume, err := findObject(ctx, r.Client, r.Namespace, name, mayGetMirror)
+	if err != nil || volume == nil {
+		return 0, err
+	}
+	if err := r.evacuate(ctx, volume); err != nil {
+		return 0, err
+	}
+	return r.followPod(ctx, volume)
 }
 
 // decide reads a mirror from the reader and decides on its status. It returns nil if there is no such mirror.
@@ -110,7 +116,8 @@ func (r *Reconciler) decide(ctx context.Context, reader client.Reader, name stri
 	}
 	before := volume.Mirror.DeepCopy()
 	result := plan.Decide(volume, plan.Cluster{
-		NewID: newID,
+		NewID:   newID,
+		CanMove: r.follower().canMove,
 		Rebuilder: func(node string) (*v1alpha1.MirrorHolder, bool) {
 			return readRebuilder(ctx, r.Live, volume.Mirror, node)
 		},
@@ -145,8 +152,13 @@ func (r *Reconciler) finish(d *decision) ctrl.Result {
 		waitsFor = nil // An unreachable holder could not use the slot, so no other volume yields to it.
 	}
 	r.slots.record(d.volume.Mirror, waitsFor)
-	if d.result.RequeueAt.IsZero() {
-		return ctrl.Result{}
+	return ctrl.Result{RequeueAfter: until(d.result.RequeueAt, d.volume.Now)}
+}
+
+// until returns how long it is until a recheck, or zero if there is none.
+func until(recheck, now time.Time) time.Duration {
+	if recheck.IsZero() {
+		return 0
 	}
-	return ctrl.Result{RequeueAfter: d.result.RequeueAt.Sub(d.volume.Now)}
+	return recheck.Sub(now)
 }

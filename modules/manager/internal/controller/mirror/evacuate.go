@@ -14,18 +14,14 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/view"
 )
 
-// evacuate gives the volume of this name a mirror, if the volume must leave its drive or pool.
-func (r *Reconciler) evacuate(ctx context.Context, name string) error {
-	volume, err := findObject(ctx, r.Client, r.Namespace, name, mayGetMirror)
-	if err != nil || volume == nil {
-		return err
-	}
+// evacuate gives a volume a mirror, if the volume must leave its drive or pool.
+func (r *Reconciler) evacuate(ctx context.Context, volume v1alpha1.Slice) error {
 	evacuation, err := readEvacuation(ctx, r.Client, volume)
 	if err != nil || evacuation == view.NotEvacuated {
 		return err
 	}
 	if obstacle := v1alpha1.Immovable(volume); obstacle != "" {
-		message := fmt.Sprintf("volume %s stays, although %s: %s", name, evacuation, obstacle)
+		message := fmt.Sprintf("volume %s stays, although %s: %s", volume.GetName(), evacuation, obstacle)
 		r.reporter().record(ctx, volume, corev1.EventTypeWarning, "Immovable", message)
 		return nil
 	}

@@ -53,7 +53,7 @@ func New(states ...v1alpha1.ReplicaState) *Fixture {
 	f := &Fixture{
 		Volume:  &view.Volume{Mirror: m, Facts: map[string]view.Facts{}, Now: Start},
 		Mirror:  m,
-		Cluster: plan.Cluster{NewID: newID, Rebuilder: AnyRebuilder, HasSlot: AnySlot},
+		Cluster: plan.Cluster{NewID: newID, Rebuilder: AnyRebuilder, HasSlot: AnySlot, CanMove: AnyMove},
 	}
 	for i, state := range states {
 		name := string(rune('a' + i))
@@ -70,6 +70,9 @@ func AnyRebuilder(node string) (*v1alpha1.MirrorHolder, bool) {
 
 // NoRebuilder is the plan.Cluster.Rebuilder of a cluster whose nodes cannot mirror.
 func NoRebuilder(string) (*v1alpha1.MirrorHolder, bool) { return nil, false }
+
+// AnyMove is the plan.Cluster.CanMove of a cluster whose nodes all have capacity.
+func AnyMove(view.Replica, string) bool { return true }
 
 // AnySlot is the plan.Cluster.HasSlot of a cluster without other rebuilds.
 func AnySlot(plan.SlotRequest) bool { return true }
@@ -157,6 +160,10 @@ func (f *Fixture) Grant() {
 			continue
 		}
 		a := objects.NewAttachment(r, Namespace)
+		a.CreationTimestamp = metav1.NewTime(f.Volume.Now)
+		if earlier := r.Facts().Attachment; earlier != nil && earlier.Spec.AttachmentID == a.Spec.AttachmentID {
+			a.CreationTimestamp = earlier.CreationTimestamp
+		}
 		a.Status.ObservedAttachmentID = r.Status.AttachmentID
 		a.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAccessReady, Status: metav1.ConditionTrue}}
 		f.With(r.Status.Name, func(facts *view.Facts) { facts.Attachment = a })

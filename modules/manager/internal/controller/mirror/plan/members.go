@@ -97,6 +97,14 @@ func (p memberPhases) recordAbsence(r view.Replica) {
 	}
 }
 
+// followPod chooses the replica that migrates to the node of the volume's pod, if one should.
+func (p memberPhases) followPod(canMove func(r view.Replica, node string) bool) {
+	p.volume.Following = nil // the choice must not go by an earlier one
+	following, recheck := p.volume.MigrationToPod(canMove)
+	p.volume.Following = following
+	p.requeue.at(recheck)
+}
+
 // supply adds the replicas that are missing, and a replacement for each replica that has expired or is misplaced.
 func (p memberPhases) supply() {
 	v := p.volume

@@ -19,6 +19,8 @@ type Cluster struct {
 	Rebuilder func(node string) (*v1alpha1.MirrorHolder, bool)
 	// HasSlot reports whether one more rebuild may begin. It reserves nothing.
 	HasSlot func(SlotRequest) bool
+	// CanMove reports whether a node can take the place of a replica. It reserves nothing.
+	CanMove func(r view.Replica, node string) bool
 }
 
 // Result is what a decision yields besides the new status.
@@ -76,7 +78,9 @@ func Decide(v *view.Volume, cluster Cluster) Result {
 		// 3. Choose the replicas. A clone first gets the replica that supply waits for. Replicas are retired before
 		// others are supplied, so that one which is given up has its successor at once. A clone target is admitted
 		// before step 4 attaches it. The size comes last, because a new volume gets one when no replica is missing.
+		// Whether a replica follows its pod is part of whether it may stay, which retire asks first.
 		followSource(v)
+		members.followPod(cluster.CanMove)
 		retirement.retire()
 		members.supply()
 		admitCloneTarget(v)

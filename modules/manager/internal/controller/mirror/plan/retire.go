@@ -129,21 +129,24 @@ func (p retirementPhases) removeSurplus() {
 	}
 }
 
-// rank returns the sources that count for spec.replicas, with the misplaced ones last. A source does not count
-// if it is temporary, or if its replacement is a source too.
+// rank returns the sources that count for spec.replicas, with one on the pod's node first and the misplaced ones last.
+// A source does not count if it is temporary, or if its replacement is a source too.
 func rank(sources []view.Replica) []view.Replica {
-	var settled, misplaced []view.Replica
+	var local, settled, misplaced []view.Replica
 	for _, r := range sources {
 		next, listed := r.Replacement()
 		superseded := listed && next.IsSource()
 		if superseded || r.Temporary() {
 			continue
 		}
-		if r.MayStay() {
-			settled = append(settled, r)
-		} else {
+		switch {
+		case !r.MayStay():
 			misplaced = append(misplaced, r)
+		case r.Volume.Published() && r.Status.Node == r.Volume.Mirror.Status.Holder.NodeID:
+			local = append(local, r)
+		default:
+			settled = append(settled, r)
 		}
 	}
-	return slices.Concat(settled, misplaced)
+	return slices.Concat(local, settled, misplaced)
 }

@@ -14,11 +14,10 @@ import (
 func (r Replica) Misplaced() (why string, misplaced bool) {
 	m := r.Volume.Mirror
 	f := r.Facts()
-	_, requested := r.Volume.Destination(r.Status.Name)
 	switch {
 	case f.Object == nil, !m.IsCarved(), r.Temporary():
 		return "", false
-	case requested:
+	case migrates(m.Spec.Migration, r.Status.Name):
 		return "its migration was requested", true
 	case backend.Of(f.Object) != backend.Of(m):
 		return "the volume has got another backend", true
@@ -26,8 +25,15 @@ func (r Replica) Misplaced() (why string, misplaced bool) {
 		return "it cannot expand in place", true
 	case f.Evacuation != NotEvacuated:
 		return string(f.Evacuation), true
+	case migrates(r.Volume.Following, r.Status.Name):
+		return "it follows its pod to node " + r.Volume.Following.To, true
 	}
 	return "", false
+}
+
+// migrates reports whether a migration, which may be nil, is that of the named replica.
+func migrates(migration *v1alpha1.Migration, replica string) bool {
+	return migration != nil && migration.Replica == replica
 }
 
 // MayStay reports whether the replica does not have to be migrated.
@@ -83,10 +89,13 @@ func (r Replica) ReplacementUnplaced() (placed *metav1.Condition, unplaced bool)
 }
 
 // Destination returns the v1alpha1.DestinationAnnotation for the replacement of the named replica, if the spec
-// requests the migration of that replica.
+// requests the migration of that replica, or if the replica follows its pod.
 func (v *Volume) Destination(replaced string) (destination string, requested bool) {
 	request := v.Mirror.Spec.Migration
-	if request == nil || request.Replica != replaced {
+	if !migrates(request, replaced) {
+		request = v.Following
+	}
+	if !migrates(request, replaced) {
 		return "", false
 	}
 	if request.To != "" {

@@ -33,6 +33,8 @@ func (v *view) obstacle(s v1alpha1.Slice, from ledger.Store) string {
 	switch {
 	case v1alpha1.Immovable(s) != "" && (!replica || v1alpha1.PlacementOf(s).TogetherGroup != ""):
 		return v1alpha1.Immovable(s)
+	case v.followsPod(s) && user == s.GetTargetNode():
+		return "it follows its pod, which runs on its node"
 	case v.snapshotted[v1alpha1.OriginalUID(s)]:
 		return "it has snapshots, which would stay behind and keep their space"
 	case !v.now.Before(from.On.AliveUntil):
@@ -55,6 +57,14 @@ func (v *view) obstacle(s v1alpha1.Slice, from ledger.Store) string {
 		return "its storage node cannot mirror; see kubectl distort preflight"
 	}
 	return ""
+}
+
+// followsPod reports whether the volume follows its pod. A replica has the rules that its mirror had when it was created.
+func (v *view) followsPod(s v1alpha1.Slice) bool {
+	if m := v.mirrorOf(s); m != nil {
+		s = m
+	}
+	return v1alpha1.PlacementOf(s).FollowPodAfterSeconds > 0
 }
 
 // settled reports whether a volume has its replicas and no others.
