@@ -323,7 +323,11 @@ bench: $(BIN)/lab ## Measure the control plane beside its baselines, and write d
 .PHONY: bench-data
 bench-data: $(BIN)/lab ## Measure each backend beside the same by hand, in the fast lab; write docs/performance-data.md (RUN=Replicated: some tests; VOLUMES=100)
 	DISTORT_MEASURE=1 DISTORT_BENCH_VOLUMES=$(VOLUMES) $(BIN)/lab e2e --suites=speed -- -timeout=8h $(if $(RUN),-run '$(RUN)')
-	$(if $(RUN),,$(MAKE) bench-drbd CPUS=1 && $(MAKE) bench-drbd CPUS=2)
+	$(if $(RUN),,$(MAKE) bench-amplification && $(MAKE) bench-drbd CPUS=1 && $(MAKE) bench-drbd CPUS=2)
+
+.PHONY: bench-amplification
+bench-amplification: $(BIN)/lab ## Count what one request causes on the fabric and at the drives; part of bench-data
+	DISTORT_MEASURE=1 $(BIN)/lab e2e --fresh --suites=amplification
 
 .PHONY: bench-drbd
 bench-drbd: $(BIN)/lab ## Measure two replicas beside DRBD, with fio and pgbench; part of bench-data (CPUS=2)

@@ -20,7 +20,7 @@ var inFullLab = []string{"cluster", "kubelet", "mainflow", "spdk", "teardown", "
 const countingBenchmark = "speed"
 
 // benchmarks run only when they are named.
-var benchmarks = []string{countingBenchmark, "drbd"}
+var benchmarks = []string{countingBenchmark, "amplification", "drbd"}
 
 // Test is a test function of a suite.
 type Test struct{ Suite, Name string }
