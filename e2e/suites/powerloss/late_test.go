@@ -1,7 +1,6 @@
 package powerloss
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -34,14 +33,8 @@ func TestARebootWithTenantsLabelsAndLateHardware(t *testing.T) {
 	for i, v := range inUse {
 		w.Must(w.CreatePod(ctx, v.Pod(v.Name, layout.Consumers()[i%2])))
 	}
-	// Labels as tenants write them, made in files so that the node has never used them. udev
-	// would assemble the array from such a file. dd erases it, since md holds the device for a moment after it has stopped.
-	w.On(storage, fmt.Sprintf(`cd /run; printf 'SKUL\272\276\000\002' | dd of=%s conv=fsync 2>/dev/null
-udevadm control --stop-exec-queue; truncate -s 32M label; loop=$(losetup -f --show label)
-erase() { dd if=/dev/zero of=$loop bs=1M count=2 conv=fsync 2>/dev/null; }
-export DM_DISABLE_UDEV=1 MDADM_NO_UDEV=1; vgcreate -q tenant $loop; lvcreate -q -an -Zn -L 8M -n data tenant; dd if=$loop of=%s bs=1M count=2 conv=fsync 2>/dev/null; erase
-mdadm --create /dev/md9 -q --run --level=1 --raid-devices=1 --force $loop; mdadm -q --stop /dev/md9
-dd if=$loop of=%s bs=1M count=1 conv=fsync 2>/dev/null; erase; losetup -d $loop; rm label; udevadm control --start-exec-queue`, luks.Device(), lvm.Device(), md.Device()))
+	w.On(storage, `printf 'SKUL\272\276\000\002' | dd of=`+luks.Device()+" conv=fsync 2>/dev/null")
+	writeLabels(w, map[*world.Volume]string{lvm: volumeGroupLabel, md: arrayLabel})
 	for i, v := range inUse {
 		w.Must(w.WaitRunning(ctx, v.Name, layout.Consumers()[i%2]))
 		w.KeepWriting(v)
