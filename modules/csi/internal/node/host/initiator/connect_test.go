@@ -93,6 +93,26 @@ func TestConnectWritesTheWholeOptionText(t *testing.T) {
 	}
 }
 
+func TestOnlyAMirrorOverTCPGetsWriteQueues(t *testing.T) {
+	for name, c := range map[string]struct {
+		portal initiator.Portal
+		queues *int
+		want   bool
+	}{
+		"TCP":                         {portalA, nil, true},
+		"RDMA":                        {portalB, nil, false},
+		"a class that has its number": {portalA, number(2), false},
+	} {
+		k, i := onKernel(t, exported())
+		leg := target(c.portal)
+		leg.Mirrored, leg.Params.IOQueues = true, c.queues
+		must(t, i.Connect(t.Context(), leg))
+		if text := k.Written()[0]; strings.Contains(text, ",nr_write_queues=4") != c.want {
+			t.Errorf("%s: written %q", name, text)
+		}
+	}
+}
+
 // The second connect finds the first one's controller.
 func TestConnectTwiceMakesOneController(t *testing.T) {
 	k, i := onKernel(t, exported())

@@ -10,6 +10,8 @@ const (
 	defaultReconnectDelay  = 10
 	defaultFastIOFail      = -1
 	maxDefaultIOQueues     = 8
+	// maxWriteQueues is lower, because a mirror submits one write at a time.
+	maxWriteQueues = 4
 )
 
 // connectOptions is the text that makes the kernel create one controller. Its
@@ -39,6 +41,11 @@ func connectOptions(t Target, p Portal, cpus int) string {
 	number("ctrl_loss_tmo", t.Params.CtrlLossTimeout, defaultCtrlLossTimeout)
 	number("reconnect_delay", t.Params.ReconnectDelay, defaultReconnectDelay)
 	number("nr_io_queues", t.Params.IOQueues, min(cpus, maxDefaultIOQueues))
+	// The pod submits the reads of a mirror, and a kernel thread its writes. If they share a queue and one is preempted while it
+	// sends, the worker of nvme-tcp spins at a high priority until it gives way. Linux 6.12.95 does that, and 6.12.124 does not.
+	if t.Mirrored && p.Transport == TCP && t.Params.IOQueues == nil {
+		add("nr_write_queues", strconv.Itoa(min(cpus, maxWriteQueues)))
+	}
 	number("keep_alive_tmo", t.Params.KeepAliveTimeout)
 	number("fast_io_fail_tmo", t.Params.FastIOFailTimeout)
 	number("queue_size", t.Params.QueueSize)

@@ -107,6 +107,8 @@ type Target struct {
 	Secrets nodekey.Secrets
 	// TLS: the key must be in the kernel's keyring.
 	TLS bool
+	// Mirrored: a dm-mirror submits the writes. Over TCP they then get queues of their own, unless Params names a number of queues.
+	Mirrored bool
 }
 
 // Identity is what a namespace must be to be the volume's. All of NQN, NSID and

@@ -29,6 +29,8 @@ type Connection struct {
 	TargetKey string
 	Params    initiator.Params
 	TLS       bool
+	// Mirrored: it is the connection of a leg.
+	Mirrored bool
 }
 
 func (c Connection) known() bool { return c.Namespace != initiator.Identity{} }

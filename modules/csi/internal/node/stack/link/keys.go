@@ -29,7 +29,7 @@ type Keys struct {
 // target returns what the stage connects to, and gives the kernel its key for TLS.
 func (f *fabric) target() (t initiator.Target, err error) {
 	r, host := f.Connection, f.hostNQN()
-	t = initiator.Target{NQN: r.Namespace.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params, TLS: r.TLS}
+	t = initiator.Target{NQN: r.Namespace.NQN, HostNQN: host, HostID: identity.HostIDOf(host), Portals: r.Portals, Params: r.Params, TLS: r.TLS, Mirrored: r.Mirrored}
 	if f.failAfter != nil {
 		t.Params.FastIOFailTimeout = f.failAfter
 	}

@@ -43,7 +43,7 @@ func (s Legs) link(leg record.Leg) *link {
 	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
 	l := &link{keepsLoss: true, fabric: fabric{Node: s.node, Volume: v, Connection: Connection{
 		AttachmentID: leg.AttachmentID, Attachment: leg.Attachment, HostNQN: leg.HostNQN, Namespace: v.Identity(),
-		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS,
+		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS, Mirrored: true,
 	}}}
 	l.queue = queue{
 		Node: s.node, Volume: v, own: prefix, all: prefix, hostNQN: leg.HostNQN, isLeg: true, noWriteCache: leg.NoWriteCache,

@@ -245,7 +245,7 @@ func (k *Kernel) Connect(text string) (int, error) {
 }
 
 var knownOptions = []string{"nqn", "transport", "traddr", "trsvcid", "hostnqn", "hostid", "ctrl_loss_tmo",
-	"reconnect_delay", "nr_io_queues", "keep_alive_tmo", "fast_io_fail_tmo", "queue_size", "dhchap_secret", "dhchap_ctrl_secret", "tls"}
+	"reconnect_delay", "nr_io_queues", "nr_write_queues", "keep_alive_tmo", "fast_io_fail_tmo", "queue_size", "dhchap_secret", "dhchap_ctrl_secret", "tls"}
 
 func (k *Kernel) connect(text string, options map[string]string) (int, error) {
 	k.mu.Lock()

@@ -29,7 +29,7 @@ func (k *Kernel) parametersOf(options map[string]string) parameters {
 	}
 	p := parameters{
 		delay: number("reconnect_delay", 10), fastFail: number("fast_io_fail_tmo", -1), keepAlive: number("keep_alive_tmo", 5),
-		queues: grant(number("nr_io_queues", 2), k.MaxQueues) + 1, size: grant(number("queue_size", 128), k.MaxQueueSize) - 1,
+		queues: grant(number("nr_io_queues", 2)+number("nr_write_queues", 0), k.MaxQueues) + 1, size: grant(number("queue_size", 128), k.MaxQueueSize) - 1,
 	}
 	p.lose(number("ctrl_loss_tmo", 600))
 	return p
