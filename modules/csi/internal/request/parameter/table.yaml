@@ -116,7 +116,7 @@
   text: After how long without a connection I/O fails, -1 to 86400 and not above `ctrl-loss-tmo`; -1, the default, is never. A class with replicas must keep the default.
 - name: nr-io-queues
   type: integer
-  text: Queues of a connection, 1 to 1024; default one for each CPU, up to 8.
+  text: Queues of a connection, 1 to 1024; default one for each CPU, up to 8. By default the connection to a replica over TCP has up to 4 more, for writes.
 - name: queue-size
   type: integer
   text: Commands in a queue, 16 to 1024; default the kernel's.
