@@ -78,6 +78,7 @@ func TestAmplification(t *testing.T) {
 
 Counts for one direct request of a pod to a raw volume on another node; **lower is better**. Commands and flushes are sent by the pod's node.
 The other columns are those of all drives, or of the pool's disk, where the cache of ZFS hides reads. A write of zeros counts as a write.
+Those columns include what a storage node reads meanwhile for other reasons.
 
 ` + figures.Table(rows)
 	t.Log(text)
