@@ -4,17 +4,10 @@ package maintenance
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
-	"strconv"
 
-	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
@@ -75,19 +68,4 @@ func mustSettleOn(w *world.World, v *world.Volume, nodes ...string) {
 	if w.Await(v, "has migrated", flow.Settled); len(v.Mirror.Status.Replicas) != 1 || !slices.Contains(nodes, v.Mirror.Status.Replicas[0].Node) {
 		w.T.Fatalf("%s should be on one of %v: %s", v.Claim, nodes, flow.Replicas(v.Mirror))
 	}
-}
-
-// setReplicas gives the claim a VolumeAttributesClass, and waits for the replicas.
-func setReplicas(w *world.World, v *world.Volume, count int) {
-	w.T.Helper()
-	ctx := w.T.Context()
-	attributes := &storagev1.VolumeAttributesClass{
-		ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("replicas-", count)}, DriverName: v1alpha1.DriverName, Parameters: map[string]string{"replicas": strconv.Itoa(count)},
-	}
-	w.Must(client.IgnoreAlreadyExists(w.Client().Create(ctx, attributes)))
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: v.Claim}}
-	w.Must(w.Client().Patch(ctx, claim, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"volumeAttributesClassName":%q}}`, attributes.Name))))
-	w.Await(v, "has "+attributes.Name, func(m *v1alpha1.VolumeMirror) bool {
-		return flow.Replicated(m) && len(m.Status.Replicas) == count && int(m.Spec.Replicas) == count
-	})
 }

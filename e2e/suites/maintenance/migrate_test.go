@@ -38,9 +38,9 @@ func TestAVolumeMigratesUnderItsPod(t *testing.T) {
 		mustSettleOn(w, v, second)
 	})
 	w.Part("it gets a replica and loses it", func(w *world.World) {
-		setReplicas(w, v, 2)
+		w.SetReplicas(v, 2)
 		w.MustHeal(v)
-		setReplicas(w, v, 1)
+		w.SetReplicas(v, 1)
 		check(w)
 	})
 	for _, b := range w.Backends(world.Block) {
@@ -146,7 +146,7 @@ func TestAReleasedPartitionBecomesAReplicatedThinVolume(t *testing.T) {
 	w.Must(w.DeletePod(t.Context(), v.Name))
 	w.Start(world.NodeA, v)
 	mustSettleOn(w, v, second, third)
-	setReplicas(w, v, 2)
+	w.SetReplicas(v, 2)
 	w.MustHeal(v)
 	w.MustHave(v, sum)
 	w.MustHaveEveryWrite(v)

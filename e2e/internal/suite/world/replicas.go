@@ -5,9 +5,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+	storagev1 "k8s.io/api/storage/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -106,4 +111,19 @@ func (w *World) ReplaceReplica(v *Volume, old v1alpha1.Replica) v1alpha1.Replica
 	w.DeleteReplica(v, old)
 	w.Await(v, "has a new replica", func(m *v1alpha1.VolumeMirror) bool { return flow.Replicated(m) && m.Status.Replica(old.Name) == nil })
 	return v.Mirror.Status.Replicas[len(v.Mirror.Status.Replicas)-1]
+}
+
+// SetReplicas gives the claim a VolumeAttributesClass, and waits for the replicas.
+func (w *World) SetReplicas(v *Volume, count int) {
+	w.T.Helper()
+	ctx := w.T.Context()
+	attributes := &storagev1.VolumeAttributesClass{
+		ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("replicas-", count)}, DriverName: v1alpha1.DriverName, Parameters: map[string]string{"replicas": strconv.Itoa(count)},
+	}
+	w.Must(client.IgnoreAlreadyExists(w.Client().Create(ctx, attributes)))
+	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: v.Claim}}
+	w.Must(w.Client().Patch(ctx, claim, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"volumeAttributesClassName":%q}}`, attributes.Name))))
+	w.Await(v, "has "+attributes.Name, func(m *v1alpha1.VolumeMirror) bool {
+		return flow.Replicated(m) && len(m.Status.Replicas) == count && int(m.Spec.Replicas) == count
+	})
 }
