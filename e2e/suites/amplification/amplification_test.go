@@ -5,12 +5,10 @@ package amplification
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
-	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
@@ -81,8 +79,5 @@ The other columns are those of all drives, or of the pool's disk, where the cach
 Those columns include what a storage node reads meanwhile for other reasons.
 
 ` + figures.Table(rows)
-	t.Log(text)
-	root, err := repo.Root()
-	w.Must(err)
-	w.Must(figures.WriteSection(filepath.Join(root, "docs", "performance-data.md"), text))
+	w.Publish(text)
 }

@@ -3,17 +3,14 @@
 package drbd
 
 import (
-	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/measure/figures"
-	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
@@ -55,14 +52,14 @@ func (s speeds) String() string {
 }
 
 // measure returns the speeds of all jobs, and last that of pgbench, for a pod on a node.
-func measure(p peer, v *world.Volume, node string) (all []speeds) {
+func measure(p peer, v *world.Volume, node string, jobs []job) (all []speeds) {
 	p.Start(node, v)
 	p.Await(v, "has all its replicas", flow.Replicated)
 	began := time.Now()
 	number := p.In(v.Name, "stat -Lc '0x%t 0x%T' "+flow.DevicePath)
 	ours := p.On(node, "set -- "+number+"; echo /dev/$(basename $(readlink /sys/dev/block/$(($1)):$(($2))))")
 	p.withDevice(node, func(drbd string) {
-		all = append(runFio(p.World, v, ours, drbd), runPgbench(p.World, node, ours, drbd))
+		all = append(runFio(p.World, v, jobs, ours, drbd), runPgbench(p.World, node, ours, drbd))
 	})
 	p.awaitHealthy()
 	p.Await(v, "has all its replicas", flow.Replicated)
@@ -75,36 +72,61 @@ func measure(p peer, v *world.Volume, node string) (all []speeds) {
 	return all
 }
 
-func TestBesideDRBD(t *testing.T) {
+func open(t *testing.T) *world.World {
+	t.Helper()
 	if os.Getenv("DISTORT_MEASURE") == "" {
 		t.Skip("`make bench-drbd` measures")
 	}
-	w := world.Open(t, "e2e-drbd")
+	return world.Open(t, "e2e-drbd")
+}
+
+// compare returns the table of the jobs and of pgbench, for both places of the pod.
+func compare(w *world.World, jobs []job) string {
 	w.Claim(w.DriveOf(primary), w.DriveOf(secondary))
 	class := map[string]string{"transport": "tcp", "replicas": "2", "authentication": "off", "keep-alive-tmo": "15"}
 	v := w.Bound(w.Request(flow.Claim{Name: "ours", Size: size, Block: true}, class))
 	p := startPeer(w)
-	beside, remote := measure(p, v, primary), measure(p, v, world.NodeA)
+	beside := measure(p, v, primary, jobs)
+	remote := measure(p, v, world.NodeA, jobs)
+	p.stop()
+	w.Finish(v)
+
 	rows := [][]string{{"job", "pod beside a replica", "pod on another node"}}
 	for i, j := range jobs {
 		rows = append(rows, []string{j.title, beside[i].String(), remote[i].String()})
 	}
 	rows = append(rows, []string{"pgbench", beside[len(jobs)].String(), remote[len(jobs)].String()})
-	publish(w, rows)
-	p.stop()
-	w.Finish(v)
+	return figures.Table(rows)
 }
 
-func publish(w *world.World, rows [][]string) {
-	processors := map[string]string{"1": "one processor", "2": "two processors"}[cmp.Or(os.Getenv("DISTORT_CPUS"), "1")]
-	text := fmt.Sprintf(`Two replicas beside DRBD, with %s
+func processors() string {
+	if os.Getenv("DISTORT_CPUS") == "2" {
+		return "two processors"
+	}
+	return "one processor"
+}
+
+func TestBesideDRBD(t *testing.T) {
+	w := open(t)
+	w.Publish(fmt.Sprintf(`Two replicas beside DRBD, with %s
 
 DISTORT's speed over that of DRBD 8.4 with protocol C, so **higher is better** ([method](#the-comparison-with-drbd)).
 It is the ratio of the medians of %d turns, with the least and the most of one turn.
 
-%s`, processors, turns, figures.Table(rows))
-	w.T.Log(text)
-	root, err := repo.Root()
-	w.Must(err)
-	w.Must(figures.WriteSection(filepath.Join(root, "docs", "performance-data.md"), text))
+%s`, processors(), turns, compare(w, allJobs)))
+}
+
+func TestBesideDRBDOnDrivesWithoutACache(t *testing.T) {
+	w := open(t)
+	if processors() != "one processor" {
+		t.Skip("it is published for one processor")
+	}
+	for _, node := range []string{primary, secondary} {
+		defer w.HideWriteCache(node)()
+	}
+	w.Publish(`Two replicas beside DRBD, on drives without a write cache
+
+The jobs that flush, with one processor, when both drives report no volatile write cache. DISTORT then sends no flushes to a replica.
+
+` + compare(w, []job{flushedWrite}))
 }

@@ -11,18 +11,23 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-var jobs = []struct{ title, options string }{
+// job is one of fio.
+type job struct{ title, options string }
+
+var flushedWrite = job{"write 4 KiB and fdatasync", "--rw=randwrite --fdatasync=1 --ioengine=psync"}
+
+var allJobs = []job{
 	{"read 4 KiB", "--rw=randread"},
 	{"read 1 MiB, 4 in flight", "--rw=read --bs=1m --iodepth=4"},
 	{"write 4 KiB", "--rw=randwrite"},
-	{"write 4 KiB and fdatasync", "--rw=randwrite --fdatasync=1 --ioengine=psync"},
+	flushedWrite,
 	{"write 4 KiB, 32 in flight", "--rw=randwrite --iodepth=32"},
 	{"70 % reads of 4 KiB, 32 in flight", "--rw=randrw --rwmixread=70 --iodepth=32"},
 	{"write 1 MiB, 4 in flight", "--rw=write --bs=1m --iodepth=4"},
 }
 
 // runFio runs the jobs in the volume's pod, which gets a node for each of the two devices of its host.
-func runFio(w *world.World, v *world.Volume, ours, drbd string) (all []speeds) {
+func runFio(w *world.World, v *world.Volume, jobs []job, ours, drbd string) (all []speeds) {
 	fio := func(device, options string) float64 {
 		out := w.In(v.Name, "fio --name=job --thread --direct=1 --ioengine=libaio --bs=4k --size=32m --disk_util=0 --eta=never --max-jobs=8 "+
 			"--clocksource=clock_gettime --output-format=json --filename="+device+" "+options)

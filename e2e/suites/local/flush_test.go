@@ -10,17 +10,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// hideCache has the agent of a node take its drive for one without a write cache, which QEMU cannot emulate.
-// The kernel then sends that drive no flushes. Only the attribute fua is replaced by a file.
-func hideCache(w *world.World, node string) (undo func()) {
-	queue := "queue=/sys/block/$(basename " + world.DrivePath(w.DriveOf(node)) + ")/queue; "
-	const restartAgent = "; pkill -x distort-agent"
-	w.On(node, queue+"echo write through >$queue/write_cache; echo 0 >/run/fua; mount --bind /run/fua $queue/fua"+restartAgent)
-	return func() {
-		w.On(node, queue+"umount $queue/fua; rm /run/fua; echo write back >$queue/write_cache"+restartAgent)
-	}
-}
-
 // flushesByNode has the volume's pod flush a few writes, and counts the flushes that its node sends to each replica.
 func flushesByNode(w *world.World, v *world.Volume) map[string]int {
 	count := func(r v1alpha1.Replica) int {
@@ -44,7 +33,7 @@ func TestReplicatedFlushesGoOnlyToDrivesWithACache(t *testing.T) {
 	w, ctx := world.OpenForReplicas(t, namespace), t.Context()
 	b := w.Backends(suite.Partition.Is)[0]
 	w.Provide(b)
-	undo := []func(){hideCache(w, second), hideCache(w, third)}
+	undo := []func(){w.HideWriteCache(second), w.HideWriteCache(third)}
 	w.Must(w.Cordon(ctx, w.DriveOf(storage), true))
 	v := w.Bound(w.Request(flow.Claim{Name: "flushes", Size: "32Mi"}, class(b, map[string]string{"replicas": "2", "node-selector": ""})))
 	w.Must(w.Cordon(ctx, w.DriveOf(storage), false))

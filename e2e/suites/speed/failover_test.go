@@ -44,7 +44,7 @@ func TestReplicatedFailover(t *testing.T) {
 		ratio = median(pauses) / single
 		rows = append(rows, []string{fmt.Sprint(count), seconds(pauses), spread(pauses), fmt.Sprintf("%.2f", ratio)})
 	}
-	r.publish(fmt.Sprintf(`The pause of a failover
+	r.Publish(fmt.Sprintf(`The pause of a failover
 
 The node of the pods drops all packets of one storage node, and then writes a block to each volume. The pause ends with the
 last write, and is the median of %d failovers. The keep-alive is the default of %d s, and the node has one emulated processor.
@@ -75,7 +75,7 @@ func TestReplicatedCostOfAFailover(t *testing.T) {
 		firstPlugin, firstNode = cmp.Or(firstPlugin, plugin), cmp.Or(firstNode, node)
 		rows = append(rows, strings.Split(fmt.Sprintf("%d|%.1f|%.2f|%.1f|%.2f|%.1f s", count, plugin, plugin/firstPlugin, node, node/firstNode, pause), "|"))
 	}
-	r.publish(`The cost of a failover
+	r.Publish(`The cost of a failover
 
 Millions of instructions for each volume, from the loss of a storage node until the old mirrors are removed. Those of the plugin
 leave out its system calls. Those of the node include them, and udev and the writers.

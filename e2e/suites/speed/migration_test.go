@@ -32,7 +32,7 @@ func TestReplicatedMigration(t *testing.T) {
 		migrating = append(migrating, r.longestGap(v, func() { r.Distort("migrate", v.Volume, "--apply") }))
 	}
 	r.Finish(v)
-	r.publish(`The pause of a migration
+	r.Publish(`The pause of a migration
 
 A pod writes one block after the other, 50 ms apart. This is the longest time between two writes, over the whole of each of
 three migrations. The first of them also puts the mirror under the volume.

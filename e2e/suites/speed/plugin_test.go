@@ -37,7 +37,7 @@ func TestReplicatedAtRest(t *testing.T) {
 	suite.Upgrade(t, w.Lab, install.Chart{})
 	r.Until("the mirrors are taken over", consumerNode, "dmsetup ls | grep -c members || true", fmt.Sprint(count))
 	now := r.pluginShare(182)
-	r.publish(fmt.Sprintf(`The node plugin at rest
+	r.Publish(fmt.Sprintf(`The node plugin at rest
 
 Its share of one emulated processor, with %d idle volumes of two replicas. A released plugin has the same volumes first.
 
@@ -62,6 +62,6 @@ func TestReplicatedMemory(t *testing.T) {
 			t.Errorf("%s: %+v", v.Name, result)
 		}
 	}
-	r.publish("The memory of the node plugin\n\nWhile it verifies 30 replicated volumes at once, its resident memory stays within " + r.peakMemory() + ". That includes the program's code.\n")
+	r.Publish("The memory of the node plugin\n\nWhile it verifies 30 replicated volumes at once, its resident memory stays within " + r.peakMemory() + ". That includes the program's code.\n")
 	r.Finish(volumes...)
 }

@@ -80,7 +80,7 @@ func TestReplicatedBesideRAID(t *testing.T) {
 		}
 	})
 	r.Finish(volumes...)
-	r.publish(fmt.Sprintf(`Two replicas beside md RAID 1
+	r.Publish(fmt.Sprintf(`Two replicas beside md RAID 1
 
 Thousands of instructions on all three nodes for one direct request of 4 KiB over TCP, as the lowest of %d turns of %d. The md array
 has no bitmap, and its legs are drives of the same two storage nodes, exported by hand.

@@ -48,7 +48,7 @@ func TestReplicatedFilling(t *testing.T) {
 		byHand = append(byHand, size/time.Since(began).Seconds())
 		ratios = append(ratios, ours[turn]/byHand[turn])
 	}
-	r.publish(fmt.Sprintf(`Filling a new replica
+	r.Publish(fmt.Sprintf(`Filling a new replica
 
 A full partition of %d MiB gets a new replica, timed from Syncing to Current. That replica is then discarded, and dd copies between the
 same two exports with direct requests of 1 MiB. These are the medians of %d turns.
@@ -87,7 +87,7 @@ func TestReplicatedRebuilds(t *testing.T) {
 	read, written := r.Transferred(consumerNode, v.Mirror.Status.Replicas[1])
 	rows = append(rows, []string{"returns, of 1Gi", mib(changed<<20) + " changed", mib(read), mib(written), "", ""})
 	r.Finish(v)
-	r.publish(`Rebuilds
+	r.Publish(`Rebuilds
 
 Volumes of lvm-thin with two replicas, one rebuild each. The data of a new replica is in 16 pieces, spread over the volume.
 

@@ -50,12 +50,12 @@ func plotBursts(results []result, burst int) string {
 func (w bench) report(results []result, volumes int) {
 	burst := burstOf(volumes)
 	w.Must(os.WriteFile(w.path("docs", "performance-data.svg"), []byte(plotBursts(results, burst)), 0o644))
-	w.publish(`The life of a volume
+	w.Publish(`The life of a volume
 
 Millions of instructions for one volume of 1 GiB, with ext4 unless it is a dataset.
 
 ` + table(results, million, created, used, released, deleted))
-	w.publish(fmt.Sprintf(`Many volumes at once
+	w.Publish(fmt.Sprintf(`Many volumes at once
 
 Millions of instructions for %d volumes of 4 MiB with their exports. DISTORT gets all calls at once, and the shell makes one
 change after the other. Creations begin and deletions end with one volume; clones are made beside the created ones.
@@ -63,12 +63,12 @@ change after the other. Creations begin and deletions end with one volume; clone
 ![The table below as bars](performance-data.svg)
 
 %s`, burst, table(results, million, creations, clones, deletions)))
-	w.publish(fmt.Sprintf(`Beside many volumes
+	w.Publish(fmt.Sprintf(`Beside many volumes
 
 Millions of instructions to create and export one volume beside %d others. Growth is the ratio to the same beside one.
 
 %s`, min(crowd, volumes), growth(results)))
-	w.publish(fmt.Sprintf(`Reads and writes
+	w.Publish(fmt.Sprintf(`Reads and writes
 
 Thousands of instructions on both nodes for one direct request of 4 KiB to a raw volume, as the lowest of %d turns of %d.
 DISTORT's side includes [the queue](explanation/outages.md) that holds I/O during an outage. No request passes the agent, which
@@ -78,7 +78,7 @@ is stopped meanwhile. Both zvols have %s, and the lab does not flush the file th
 }
 
 func (w bench) reportReboot(results []result, volumes int) {
-	w.publish(fmt.Sprintf(`After a reboot
+	w.Publish(fmt.Sprintf(`After a reboot
 
 Millions of instructions from the start of the agent's container until %d attached volumes are served again. The shell
 activates its volumes, exports each and admits the host. Both nodes were rebooted, and their pools are imported already.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/measure/figures"
 	"github.com/distort-io/distort/e2e/internal/repo"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
@@ -44,12 +43,6 @@ func (w bench) path(dir, file string) string {
 	root, err := repo.Root()
 	w.Must(err)
 	return filepath.Join(root, dir, file)
-}
-
-// publish writes a section of the page.
-func (w bench) publish(text string) {
-	w.T.Log(text)
-	w.Must(figures.WriteSection(w.path("docs", "performance-data.md"), text))
 }
 
 func median(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
