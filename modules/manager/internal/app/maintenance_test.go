@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/app"
 )
 
 const guardTemplate = "guard"
@@ -116,7 +117,8 @@ func migrationFlows() []flow {
 }
 
 func TestAVolumeWithoutAMirrorFollowsItsPod(t *testing.T) {
-	start(t)
-	awayFromItsPod(t)
+	empty(t)
+	awayFromItsPod(t) // a manager that ran already would write the same objects
+	manage(t, func(*app.Options) {})
 	eventually(t, "it has a mirror that migrates", isMigratingToItsPod)
 }
