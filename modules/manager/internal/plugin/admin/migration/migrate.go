@@ -220,6 +220,9 @@ func (p *Plan) Apply(ctx context.Context, c client.Client) error {
 
 // Cancel withdraws what was applied, as far as it has not been carried out.
 func (v *Volume) Cancel(ctx context.Context, c client.Client) error {
+	if err := v.checkNotFollowing(); err != nil {
+		return err
+	}
 	p := &Plan{mirror: v.Mirror, backend: v.Mirror.Spec.Backend}
 	for _, r := range v.Replicas {
 		if backend.Of(r) != backend.Of(v.Mirror) {
@@ -230,4 +233,21 @@ func (v *Volume) Cancel(ctx context.Context, c client.Client) error {
 		return nil
 	}
 	return p.Apply(ctx, c)
+}
+
+// checkNotFollowing fails if a replica may be on its way to the volume's pod. No request can be withdrawn then.
+func (v *Volume) checkNotFollowing() error {
+	m := v.Mirror
+	follows := v1alpha1.PlacementOf(m).FollowPodAfterSeconds > 0
+	requested := m.Spec.Migration != nil && m.Status.Replica(m.Spec.Migration.Replica) != nil
+	otherBackend := slices.ContainsFunc(v.Replicas, func(r v1alpha1.Slice) bool { return backend.Of(r) != backend.Of(m) })
+	if m.UID == "" || !follows || requested || otherBackend {
+		return nil
+	}
+	template := "volume"
+	if m.Spec.Partition != nil {
+		template = "partition"
+	}
+	return fmt.Errorf("no migration of %[1]s was requested, but it follows its pod. To end that, run\n"+
+		`  kubectl patch volumemirror %[1]s --type=merge -p '{"spec":{%[2]q:{"placement":{"followPodAfterSeconds":null}}}}'`, m.Name, template)
 }

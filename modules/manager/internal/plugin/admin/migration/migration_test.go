@@ -105,3 +105,17 @@ func TestEvacuateNamesWhatStays(t *testing.T) {
 		t.Error("an unknown node is evacuated")
 	}
 }
+
+func TestCancelSaysHowToKeepAVolumeFromFollowingItsPod(t *testing.T) {
+	s := cluster()
+	s.Volumes[0].(*v1alpha1.NVMePartition).Spec.Placement.FollowPodAfterSeconds = 5
+	v, err := Find(s, "default", "data")
+	if err != nil {
+		t.Fatal(err)
+	}
+	v.Mirror.UID = "mirror"
+	const patch = `{"spec":{"partition":{"placement":{"followPodAfterSeconds":null}}}}`
+	if err := v.Cancel(t.Context(), nil); err == nil || !strings.Contains(err.Error(), patch) {
+		t.Errorf("got %v", err)
+	}
+}
