@@ -37,6 +37,11 @@ func TestReplicatedAndSingleVolumesFollowTheirPods(t *testing.T) {
 		t.Fatalf("a replica has gone to a cordoned drive: %+v", pair.Mirror.Status.Replicas)
 	}
 
+	for _, v := range volumes {
+		_, err := w.WaitEvent(ctx, "PersistentVolumeClaim", v.Claim, v1alpha1.ReasonNoDestination)
+		w.Must(err)
+	}
+
 	w.Must(w.Cordon(ctx, w.DriveOf(storage), false))
 	for _, v := range volumes {
 		w.Await(v, "has followed its pod", besideThePod)

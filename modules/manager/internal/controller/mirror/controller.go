@@ -69,6 +69,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		retry, err := r.reconcileWithoutMirror(ctx, name)
 		return ctrl.Result{RequeueAfter: retry}, write.IgnoreLost(err)
 	}
+	r.reporter().reportStaying(ctx, cached.before, cached.volume.Following)
 	hasWork := cached.changesStatus() || len(objects.Changes(cached.volume, r.Namespace)) > 0
 	if !hasWork {
 		return r.finish(cached), nil
@@ -116,8 +117,8 @@ func (r *Reconciler) decide(ctx context.Context, reader client.Reader, name stri
 	}
 	before := volume.Mirror.DeepCopy()
 	result := plan.Decide(volume, plan.Cluster{
-		NewID:   newID,
-		CanMove: r.follower().canMove,
+		NewID:       newID,
+		RefusesMove: r.follower().refusesMove,
 		Rebuilder: func(node string) (*v1alpha1.MirrorHolder, bool) {
 			return readRebuilder(ctx, r.Live, volume.Mirror, node)
 		},

@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/tools/events"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/view"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 )
 
@@ -85,13 +86,28 @@ func verificationEvent(was, is *metav1.Condition) (eventType string, due bool) {
 	return corev1.EventTypeWarning, true
 }
 
+// reportStaying tells the claim why its volume does not follow its pod. The recorder merges the repetitions. It could not
+// do so for events on a mirror, whose resource version keeps changing.
+func (r reporter) reportStaying(ctx context.Context, volume v1alpha1.Slice, following view.Following) {
+	if following.Refusal != "" {
+		r.recordOn(r.claimsOf(ctx, volume), corev1.EventTypeNormal, v1alpha1.ReasonNoDestination, following.Refusal)
+	}
+}
+
 // record puts an event on a volume and on its claim.
 func (r reporter) record(ctx context.Context, volume v1alpha1.Slice, eventType, reason, message string) {
-	regarding := []runtime.Object{volume}
+	r.recordOn(append([]runtime.Object{volume}, r.claimsOf(ctx, volume)...), eventType, reason, message)
+}
+
+func (r reporter) claimsOf(ctx context.Context, volume v1alpha1.Slice) (objects []runtime.Object) {
 	claims, _ := r.bindings.Claims(ctx, volume) // Claims fails only before the cache has started.
 	for _, claim := range claims {
-		regarding = append(regarding, claim)
+		objects = append(objects, claim)
 	}
+	return objects
+}
+
+func (r reporter) recordOn(regarding []runtime.Object, eventType, reason, message string) {
 	note := strings.ToValidUTF8(message[:min(len(message), maxNote)], "")
 	for _, o := range regarding {
 		r.recorder.Eventf(o, nil, eventType, reason, "Replicate", "%s", note)

@@ -11,8 +11,8 @@ import (
 
 // Capacity knows where replicas can be placed. The ledger is the real one.
 type Capacity interface {
-	// CanMove reports whether a node can take next in the place of old.
-	CanMove(old, next v1alpha1.Slice, node string) bool
+	// RefusesMove says why a node cannot take next in the place of old. It returns an empty text if the node can.
+	RefusesMove(old, next v1alpha1.Slice, node string) string
 }
 
 // follower decides whether a volume follows its pod.
@@ -25,11 +25,11 @@ func (r *Reconciler) follower() follower {
 	return follower{capacity: r.Capacity, namespace: r.Namespace}
 }
 
-// canMove asks for the replacement that a migration of the replica would create.
-func (f follower) canMove(old view.Replica, node string) bool {
+// refusesMove asks for the replacement that a migration of the replica would create.
+func (f follower) refusesMove(old view.Replica, node string) string {
 	status := &v1alpha1.Replica{State: v1alpha1.ReplicaStale, Replaces: old.Status.Name}
 	next := objects.NewReplica(view.Replica{Volume: old.Volume, Status: status}, f.namespace)
-	return f.capacity.CanMove(old.Facts().Object, next, node)
+	return f.capacity.RefusesMove(old.Facts().Object, next, node)
 }
 
 // followPod gives a volume a mirror, if the volume is to move to the node of its pod now.
@@ -41,11 +41,12 @@ func (r *Reconciler) followPod(ctx context.Context, volume v1alpha1.Slice) (retr
 	if err != nil {
 		return 0, err
 	}
-	migration, recheck := v.MigrationToPod(r.follower().canMove)
-	if migration == nil {
-		return until(recheck, v.Now), nil
+	following := v.FollowPod(r.follower().refusesMove)
+	r.reporter().reportStaying(ctx, volume, following)
+	if following.Migration == nil {
+		return until(following.Recheck, v.Now), nil
 	}
-	if _, canMirror := readRebuilder(ctx, r.Live, v.Mirror, migration.To); !canMirror {
+	if _, canMirror := readRebuilder(ctx, r.Live, v.Mirror, following.Migration.To); !canMirror {
 		return view.FollowRetry, nil
 	}
 	return 0, create(ctx, r.Client, v1alpha1.NewMirrorOver(volume))

@@ -6,7 +6,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-func TestCanMove(t *testing.T) {
+func TestRefusesMove(t *testing.T) {
 	l := cluster(3, 1)
 	rules := v1alpha1.PlacementRules{PreferredNode: "n1"}
 	first, sibling := replica("data-db-0", rules), replica("data-db-1", v1alpha1.PlacementRules{})
@@ -27,8 +27,8 @@ func TestCanMove(t *testing.T) {
 		next := replica("data-db-0", rules)
 		next.SetSize(c.size)
 		next.Spec.Placement.Spread = c.spread
-		if got := l.CanMove(first, next, c.node); got != c.want {
-			t.Errorf("%s: got %t", name, got)
+		if why := l.RefusesMove(first, next, c.node); (why == "") != c.want {
+			t.Errorf("%s: got %q", name, why)
 		}
 	}
 }

@@ -53,7 +53,7 @@ func New(states ...v1alpha1.ReplicaState) *Fixture {
 	f := &Fixture{
 		Volume:  &view.Volume{Mirror: m, Facts: map[string]view.Facts{}, Now: Start},
 		Mirror:  m,
-		Cluster: plan.Cluster{NewID: newID, Rebuilder: AnyRebuilder, HasSlot: AnySlot, CanMove: AnyMove},
+		Cluster: plan.Cluster{NewID: newID, Rebuilder: AnyRebuilder, HasSlot: AnySlot, RefusesMove: AnyMove},
 	}
 	for i, state := range states {
 		name := string(rune('a' + i))
@@ -71,8 +71,8 @@ func AnyRebuilder(node string) (*v1alpha1.MirrorHolder, bool) {
 // NoRebuilder is the plan.Cluster.Rebuilder of a cluster whose nodes cannot mirror.
 func NoRebuilder(string) (*v1alpha1.MirrorHolder, bool) { return nil, false }
 
-// AnyMove is the plan.Cluster.CanMove of a cluster whose nodes all have capacity.
-func AnyMove(view.Replica, string) bool { return true }
+// AnyMove is the plan.Cluster.RefusesMove of a cluster whose nodes all have capacity.
+func AnyMove(view.Replica, string) string { return "" }
 
 // AnySlot is the plan.Cluster.HasSlot of a cluster without other rebuilds.
 func AnySlot(plan.SlotRequest) bool { return true }

@@ -1,6 +1,7 @@
 package plan_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -23,6 +24,8 @@ func following() *mirrortest.Fixture {
 	f.Publish()
 	return f
 }
+
+func noCapacity(view.Replica, string) string { return "no capacity" }
 
 // mustFollow returns the name of the replica that is to take the place of old on the pod's node.
 func mustFollow(t *testing.T, f *mirrortest.Fixture, old string) string {
@@ -52,7 +55,7 @@ func TestAReplicaFollowsItsPodAfterTheDelay(t *testing.T) {
 
 	// The new replica itself may take the last capacity of the node.
 	f.Export(next, "pod")
-	f.Cluster.CanMove = func(view.Replica, string) bool { return false }
+	f.Cluster.RefusesMove = noCapacity
 	f.Grant()
 	f.ExpectMigrating(t, v1alpha1.ReasonCopying)
 	f.SetState(next, v1alpha1.ReplicaCurrent)
@@ -68,7 +71,7 @@ func TestWhichReplicaFollows(t *testing.T) {
 			f.With("b", func(facts *view.Facts) { facts.InHoldersZone = true })
 		},
 		"the one that placement allows": func(f *mirrortest.Fixture) {
-			f.Cluster.CanMove = func(r view.Replica, _ string) bool { return r.Status.Name == "b" }
+			f.Cluster.RefusesMove = func(r view.Replica, _ string) string { return map[string]string{"a": "wrong zone"}[r.Status.Name] }
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -86,7 +89,7 @@ func TestNoReplicaFollows(t *testing.T) {
 		"one is on the pod's node": func(f *mirrortest.Fixture) { f.Partition("b").Spec.NodeName = "pod" },
 		"one is away":              func(f *mirrortest.Fixture) { f.Silence("b", true) },
 		"the node cannot take one": func(f *mirrortest.Fixture) {
-			f.Cluster.CanMove = func(view.Replica, string) bool { return false }
+			f.Cluster.RefusesMove = noCapacity
 		},
 	} {
 		f := following()
@@ -99,6 +102,20 @@ func TestNoReplicaFollows(t *testing.T) {
 	}
 }
 
+func TestAVolumeSaysWhyItStays(t *testing.T) {
+	f := following()
+	f.Cluster.RefusesMove = noCapacity
+	f.Decide()
+	if said := f.Volume.Following.Refusal; said != "" {
+		t.Errorf("before the delay is over it says %q", said)
+	}
+	f.Advance(followDelay)
+	f.Decide()
+	if said := f.Volume.Following.Refusal; !strings.HasSuffix(said, "node pod cannot take it: no capacity") {
+		t.Errorf("it says %q", said)
+	}
+}
+
 func TestFollowingIsCancelled(t *testing.T) {
 	for name, change := range map[string]func(f *mirrortest.Fixture, next string){
 		"the pod moves on": func(f *mirrortest.Fixture, _ string) {
@@ -106,7 +123,7 @@ func TestFollowingIsCancelled(t *testing.T) {
 		},
 		"the other replica is lost": func(f *mirrortest.Fixture, _ string) { f.SetState("b", v1alpha1.ReplicaStale) },
 		"another volume has taken the capacity": func(f *mirrortest.Fixture, next string) {
-			f.Cluster.CanMove = func(view.Replica, string) bool { return false }
+			f.Cluster.RefusesMove = noCapacity
 			f.Partition(next).Spec.NodeName = ""
 			f.Partition(next).Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionPlaced, Status: metav1.ConditionFalse}}
 		},

@@ -98,11 +98,10 @@ func (p memberPhases) recordAbsence(r view.Replica) {
 }
 
 // followPod chooses the replica that migrates to the node of the volume's pod, if one should.
-func (p memberPhases) followPod(canMove func(r view.Replica, node string) bool) {
-	p.volume.Following = nil // the choice must not go by an earlier one
-	following, recheck := p.volume.MigrationToPod(canMove)
-	p.volume.Following = following
-	p.requeue.at(recheck)
+func (p memberPhases) followPod(refuses view.MoveRefuser) {
+	p.volume.Following = view.Following{} // the choice must not go by an earlier one
+	p.volume.Following = p.volume.FollowPod(refuses)
+	p.requeue.at(p.volume.Following.Recheck)
 }
 
 // supply adds the replicas that are missing, and a replacement for each replica that has expired or is misplaced.

@@ -19,8 +19,8 @@ type Cluster struct {
 	Rebuilder func(node string) (*v1alpha1.MirrorHolder, bool)
 	// HasSlot reports whether one more rebuild may begin. It reserves nothing.
 	HasSlot func(SlotRequest) bool
-	// CanMove reports whether a node can take the place of a replica. It reserves nothing.
-	CanMove func(r view.Replica, node string) bool
+	// RefusesMove is asked before a replica follows its pod.
+	RefusesMove view.MoveRefuser
 }
 
 // Result is what a decision yields besides the new status.
@@ -80,7 +80,7 @@ func Decide(v *view.Volume, cluster Cluster) Result {
 		// before step 4 attaches it. The size comes last, because a new volume gets one when no replica is missing.
 		// Whether a replica follows its pod is part of whether it may stay, which retire asks first.
 		followSource(v)
-		members.followPod(cluster.CanMove)
+		members.followPod(cluster.RefusesMove)
 		retirement.retire()
 		members.supply()
 		admitCloneTarget(v)

@@ -9,34 +9,48 @@ import (
 // FollowRetry is how often a volume asks again whether its pod's node can take a replica.
 const FollowRetry = time.Minute
 
-// MigrationToPod returns what Volume.Following should be. canMove reports whether a node can take the place of a replica.
-func (v *Volume) MigrationToPod(canMove func(r Replica, node string) bool) (migration *v1alpha1.Migration, recheck time.Time) {
+// Following says whether a replica moves to the node of the volume's pod.
+type Following struct {
+	// Migration is nil if none does.
+	Migration *v1alpha1.Migration
+	// Refusal says why none does, if the delay is over and the node cannot take one.
+	Refusal string
+	// Recheck is when to decide again, or zero.
+	Recheck time.Time
+}
+
+// MoveRefuser says why a node cannot take the place of a replica. It returns an empty text if the node can, and reserves nothing.
+type MoveRefuser func(r Replica, node string) string
+
+// FollowPod returns what Volume.Following should be.
+func (v *Volume) FollowPod(refuses MoveRefuser) Following {
 	delay := time.Duration(v1alpha1.PlacementOf(v.Mirror).FollowPodAfterSeconds) * time.Second
 	if delay == 0 || !v.Published() {
-		return nil, time.Time{}
+		return Following{}
 	}
 	node := v.Mirror.Status.Holder.NodeID
 	since, settled := v.settledAwayFrom(node)
 	if !settled {
-		return nil, time.Time{}
+		return Following{}
 	}
 	if due := since.Add(delay); v.Now.Before(due) {
-		return nil, due
+		return Following{Recheck: due}
 	}
 	if begun := v.begunMigrationTo(node); begun != nil {
-		return begun, time.Time{}
+		return Following{Migration: begun}
 	}
 	// If a replica is in the pod's zone, no other one moves, so that the volume stays in as many zones as before.
 	candidates := filter(v.Sources(), func(r Replica) bool { return r.Facts().InHoldersZone })
 	if len(candidates) == 0 {
 		candidates = v.Sources()
 	}
+	var why string
 	for _, r := range candidates {
-		if canMove(r, node) {
-			return &v1alpha1.Migration{Replica: r.Status.Name, To: node}, time.Time{}
+		if why = refuses(r, node); why == "" {
+			return Following{Migration: &v1alpha1.Migration{Replica: r.Status.Name, To: node}}
 		}
 	}
-	return nil, v.Now.Add(FollowRetry)
+	return Following{Refusal: "the volume does not follow its pod, because node " + node + " cannot take it: " + why, Recheck: v.Now.Add(FollowRetry)}
 }
 
 // begunMigrationTo returns the migration whose new replica was created for a node, unless placement has refused that replica.

@@ -25,8 +25,8 @@ func (r Replica) Misplaced() (why string, misplaced bool) {
 		return "it cannot expand in place", true
 	case f.Evacuation != NotEvacuated:
 		return string(f.Evacuation), true
-	case migrates(r.Volume.Following, r.Status.Name):
-		return "it follows its pod to node " + r.Volume.Following.To, true
+	case migrates(r.Volume.Following.Migration, r.Status.Name):
+		return "it follows its pod to node " + r.Volume.Following.Migration.To, true
 	}
 	return "", false
 }
@@ -93,7 +93,7 @@ func (r Replica) ReplacementUnplaced() (placed *metav1.Condition, unplaced bool)
 func (v *Volume) Destination(replaced string) (destination string, requested bool) {
 	request := v.Mirror.Spec.Migration
 	if !migrates(request, replaced) {
-		request = v.Following
+		request = v.Following.Migration
 	}
 	if !migrates(request, replaced) {
 		return "", false

@@ -19,8 +19,8 @@ type Volume struct {
 	LostHolder string
 	// Source is the volume that AwaitedSource names, or nil. Nothing changes it.
 	Source *Volume
-	// Following is the migration that brings a replica to the node of the volume's pod, or nil.
-	Following *v1alpha1.Migration
+	// Following is decided anew in each reconcile.
+	Following Following
 	// Now is the time of the reconcile.
 	Now time.Time
 }
