@@ -49,8 +49,16 @@ func TestReplicatedFlushesGoOnlyToDrivesWithACache(t *testing.T) {
 	if flushes := flushesByNode(w, v); flushes[storage] < 4 || flushes[third] != 0 {
 		t.Errorf("only the drive of %s has a cache, and the flushes were %v", storage, flushes)
 	}
+
+	w.Part("new firmware gives a drive a cache", func(w *world.World) {
+		w.KeepWriting(v) // an idle mirror is looked at only every few minutes
+		for _, restore := range undo {
+			restore()
+		}
+		w.Until("no connection skips flushes", world.NodeA, "cat /sys/block/nvme*c*n*/queue/write_cache | grep -c through || true", "0")
+		if flushes := flushesByNode(w, v); flushes[third] < 4 {
+			w.T.Errorf("the drive of %s has a cache now, and the flushes were %v", third, flushes)
+		}
+	})
 	w.Finish(v)
-	for _, restore := range undo {
-		restore()
-	}
 }

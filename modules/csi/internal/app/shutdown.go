@@ -74,7 +74,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		}
 		answers := attachment.Client{Client: c}
 		quiescer := &quiesce.Server{Freezer: freezer, Stacks: s, Answers: answers, Limits: p.limits, Log: log}
-		observers := []attachment.Observer{quiescer}
+		observers := []attachment.Observer{quiescer, s.Caches()}
 		if host.Trim != nil {
 			observers = append(observers, &trim.Server{Kernel: host.Trim, Stacks: s, Answers: answers, Log: log})
 		}

@@ -133,3 +133,6 @@ func NewHost(o Options) (*Host, error) {
 	h.mirrors, err = mirror.New(o.Mirrors)
 	return h, err
 }
+
+// Caches returns what must observe the node's attachments, so that replicas whose drives get a write cache get flushes too.
+func (h *Host) Caches() *link.Caches { return &h.links.Caches }

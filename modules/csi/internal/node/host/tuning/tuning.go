@@ -22,9 +22,9 @@ type Tuner interface {
 	Unthrottle(blockdev.Number) error
 	// UseAllPaths has the connections of an NVMe namespace carry I/O together.
 	UseAllPaths(namespace blockdev.Number) error
-	// SkipFlushes has the connections of an NVMe namespace complete flushes without sending them, if it has this UUID.
-	// It waits for their I/O in flight.
-	SkipFlushes(namespace blockdev.Number, uuid string) error
+	// SkipFlushes sets whether the connections of an NVMe namespace complete flushes without sending them, if it has
+	// this UUID. It waits for their I/O in flight.
+	SkipFlushes(namespace blockdev.Number, uuid string, skip bool) error
 }
 
 // Sysfs is where sysfs is mounted.
@@ -126,26 +126,30 @@ func (s Sysfs) UseAllPaths(namespace blockdev.Number) error {
 // SkipFlushes implements Tuner. It changes only the paths, which end with their connection. The namespace and the devices
 // above it keep passing flushes down, so those reach a replica with a cache that the volume gets later.
 // A kernel without native multipath has no devices for paths, and goes on sending flushes.
-func (s Sysfs) SkipFlushes(namespace blockdev.Number, uuid string) error {
+func (s Sysfs) SkipFlushes(namespace blockdev.Number, uuid string, skip bool) error {
+	mode := "write back"
+	if skip {
+		mode = "write through"
+	}
 	dir, err := filepath.EvalSymlinks(s.dirOf(namespace))
 	if err != nil {
 		return err
 	}
 	for _, path := range s.below(dir) {
-		err = errors.Join(err, skipFlushes(path, uuid))
+		err = errors.Join(err, setCacheMode(path, uuid, mode))
 	}
 	return err
 }
 
-// skipFlushes opens the attribute before it checks the UUID, because the kernel reuses the names of paths.
-func skipFlushes(path, uuid string) error {
+// setCacheMode opens the attribute before it checks the UUID, because the kernel reuses the names of paths.
+func setCacheMode(path, uuid, mode string) error {
 	attribute, err := os.OpenFile(filepath.Join(path, "queue", "write_cache"), os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
 	present, err := read(path, "uuid")
 	if err == nil && present == uuid {
-		_, err = attribute.WriteString("write through\n")
+		_, err = attribute.WriteString(mode + "\n")
 	}
 	return errors.Join(err, attribute.Close())
 }

@@ -99,7 +99,7 @@ func TestFlushesAreSkippedOnlyByThePathsOfOneNamespace(t *testing.T) {
 		"block/nvme1n1" + setting: on, "block/nvme1c1n1" + setting: on, "block/nvme1c3n1" + setting: on, "block/nvme2c2n1" + setting: on,
 		"block/nvme1c1n1/uuid": "ours", "block/nvme1c3n1/uuid": "another",
 	})
-	s.must(tuning.Sysfs(s.root).SkipFlushes(device, "ours"))
+	s.must(tuning.Sysfs(s.root).SkipFlushes(device, "ours", true))
 	for name, want := range map[string]string{"nvme1n1": on, "nvme1c1n1": off, "nvme1c3n1": on, "nvme2c2n1": on} {
 		s.mustRead("block/"+name+setting, want)
 	}

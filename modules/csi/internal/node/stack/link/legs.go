@@ -46,8 +46,11 @@ func (s Legs) link(leg record.Leg) *link {
 		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS, Mirrored: true,
 	}}}
 	l.queue = queue{
-		Node: s.node, Volume: v, own: prefix, all: prefix, hostNQN: leg.HostNQN, isLeg: true, noWriteCache: leg.NoWriteCache,
+		Node: s.node, Volume: v, own: prefix, all: prefix, hostNQN: leg.HostNQN, isLeg: true,
 		waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment,
+	}
+	if leg.NoWriteCache {
+		l.queue.skipsFlushes = new(!s.node.Caches.has(leg.AttachmentID))
 	}
 	return l
 }

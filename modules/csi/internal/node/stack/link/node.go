@@ -61,6 +61,8 @@ type Node struct {
 	Keys        Keys
 	// Tuner may be nil.
 	Tuner tuning.Tuner
+	// Caches must observe the node's attachments.
+	Caches Caches
 	// Patience is how long storage may take to answer before it counts as away.
 	Patience time.Duration
 	Now      func() time.Time

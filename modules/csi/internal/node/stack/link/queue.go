@@ -27,8 +27,8 @@ type queue struct {
 	hostNQN string
 	// isLeg: a dm-mirror may be above it.
 	isLeg bool
-	// noWriteCache: it is a leg whose storage node can never cache a write.
-	noWriteCache bool
+	// skipsFlushes is set for a leg whose storage had no write cache when it was attached. It says whether that still holds.
+	skipsFlushes *bool
 	// waits: a new device queues I/O. Otherwise it passes errors on.
 	waits bool
 	// failsRefused: a request that the target fails again and again is failed. Otherwise it stays queued.

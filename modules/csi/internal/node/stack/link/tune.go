@@ -4,16 +4,18 @@ import (
 	"errors"
 	"fmt"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
-// tune corrects the settings of the devices below a queue, in the background. It does so again when those devices change.
+// tune corrects the settings of the devices below a queue, in the background. It does so again when those devices or the settings change.
 func (q queue) tune(st *layer.State) {
 	severalPaths := len(st.Paths) > 1
 	if q.Tuner == nil || !q.isLeg && !severalPaths {
 		return
 	}
-	devices := fmt.Sprint(st.Queue.Table)
+	devices := fmt.Sprint(st.Queue.Table, ptr.Deref(q.skipsFlushes, false))
 	for _, p := range st.Paths {
 		devices += " " + p.Controller
 	}
@@ -26,8 +28,8 @@ func (q queue) tune(st *layer.State) {
 		if severalPaths {
 			err = q.Tuner.UseAllPaths(namespace)
 		}
-		if q.noWriteCache {
-			err = errors.Join(err, q.Tuner.SkipFlushes(namespace, q.Identity().UUID))
+		if q.skipsFlushes != nil {
+			err = errors.Join(err, q.Tuner.SkipFlushes(namespace, q.Identity().UUID, *q.skipsFlushes))
 		}
 		if q.isLeg {
 			err = errors.Join(err, q.Tuner.Unthrottle(queue))
