@@ -96,6 +96,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		"holes":                 v1alpha1.Holes{Request: "1"},
 		"checkpoint":            v1alpha1.CheckpointAnswer{ID: "1", Counting: true},
 		"writeCache":            "epoch/boot/1.",
+		"noWriteCache":          true,
 		"portals":               []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
 	}
 	mine := attached(t, "node-c")
