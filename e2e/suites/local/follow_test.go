@@ -92,12 +92,13 @@ func TestAMigrationOfAReplicatedVolumeToItsPodCanBeCancelled(t *testing.T) {
 	w := world.OpenForReplicas(t, namespace)
 	b := w.Backends(suite.Partition.Is)[0]
 	w.Provide(b)
-	w.Configure("csiNode.rebuildRate=64Ki")
+	w.Configure("csiNode.rebuildRate=1Mi")
 	v := w.Bound(w.Request(flow.Claim{Name: "cancelled", Size: "96Mi"}, class(b, map[string]string{"replicas": "2", "node-selector": "", "follow-pod-after": "1h"})))
 	w.Await(v, "has all its replicas", flow.Replicated)
 	from := v.Mirror.Status.Replicas[0].Node
 	w.Start(nodeWithout(v), v)
 	sum := w.Write(v)
+	w.In(v.Name, "dd if=/dev/urandom of="+flow.DataDir+"/large bs=1M count=60 conv=fsync 2>&1") // its copy takes a minute
 
 	w.Distort("migrate", "-n", w.Namespace, v.Claim, "--from", from, "--to", v.Node, "--apply", "--wait=false")
 	w.Await(v, "is being copied", func(m *v1alpha1.VolumeMirror) bool { return len(m.Status.In(v1alpha1.ReplicaSyncing)) > 0 })
