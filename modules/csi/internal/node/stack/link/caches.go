@@ -7,25 +7,25 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// Caches knows which attachments have storage that may cache a write now. A leg's record only says how that was when
-// the leg was attached, and new firmware can give a drive a cache. The zero value knows of none.
-type Caches struct{ attachmentIDs sync.Map }
+// Caches knows which attachments have storage without a write cache now. A leg's record only says how that was when
+// the leg was attached, and new firmware can give a drive a cache.
+type Caches struct{ noWriteCache sync.Map }
 
 // Observe implements attachment.Observer.
 func (c *Caches) Observe(_ context.Context, a *v1alpha1.NVMeVolumeAttachment) {
-	if a.Status.NoWriteCache {
-		c.Forget(a)
-	} else {
-		c.attachmentIDs.Store(a.Spec.AttachmentID, true)
-	}
+	c.noWriteCache.Store(a.Spec.AttachmentID, a.Status.NoWriteCache)
 }
 
 // Forget implements attachment.Observer.
 func (c *Caches) Forget(a *v1alpha1.NVMeVolumeAttachment) {
-	c.attachmentIDs.Delete(a.Spec.AttachmentID)
+	c.noWriteCache.Delete(a.Spec.AttachmentID)
 }
 
-func (c *Caches) has(attachmentID string) bool {
-	_, found := c.attachmentIDs.Load(attachmentID)
-	return found
+// absent returns nil for an attachment that was not observed, as when the plugin starts without the API server.
+func (c *Caches) absent(attachmentID string) *bool {
+	stored, _ := c.noWriteCache.Load(attachmentID)
+	if absent, known := stored.(bool); known {
+		return &absent
+	}
+	return nil
 }

@@ -50,7 +50,7 @@ func (s Legs) link(leg record.Leg) *link {
 		waits: leg.Params.WaitsForever(), mayResume: l.checkSameAttachment,
 	}
 	if leg.NoWriteCache {
-		l.queue.skipsFlushes = new(!s.node.Caches.has(leg.AttachmentID))
+		l.queue.skipsFlushes = s.node.Caches.absent(leg.AttachmentID)
 	}
 	return l
 }

@@ -28,6 +28,7 @@ type queue struct {
 	// isLeg: a dm-mirror may be above it.
 	isLeg bool
 	// skipsFlushes is set for a leg whose storage had no write cache when it was attached. It says whether that still holds.
+	// While that is not known it is nil, and the setting stays as it is.
 	skipsFlushes *bool
 	// waits: a new device queues I/O. Otherwise it passes errors on.
 	waits bool

@@ -4,8 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"k8s.io/utils/ptr"
-
+	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
@@ -15,7 +14,10 @@ func (q queue) tune(st *layer.State) {
 	if q.Tuner == nil || !q.isLeg && !severalPaths {
 		return
 	}
-	devices := fmt.Sprint(st.Queue.Table, ptr.Deref(q.skipsFlushes, false))
+	devices := fmt.Sprint(st.Queue.Table)
+	if q.skipsFlushes != nil {
+		devices += fmt.Sprint(" ", *q.skipsFlushes)
+	}
 	for _, p := range st.Paths {
 		devices += " " + p.Controller
 	}
@@ -29,7 +31,7 @@ func (q queue) tune(st *layer.State) {
 			err = q.Tuner.UseAllPaths(namespace)
 		}
 		if q.skipsFlushes != nil {
-			err = errors.Join(err, q.Tuner.SkipFlushes(namespace, q.Identity().UUID, *q.skipsFlushes))
+			err = errors.Join(err, q.setFlushes(namespace, *q.skipsFlushes))
 		}
 		if q.isLeg {
 			err = errors.Join(err, q.Tuner.Unthrottle(queue))
@@ -39,4 +41,13 @@ func (q queue) tune(st *layer.State) {
 		}
 		return err
 	})
+}
+
+// setFlushes has the next repair try again if flushes could not be switched on, because durability depends on them.
+func (q queue) setFlushes(namespace blockdev.Number, skip bool) error {
+	err := q.Tuner.SkipFlushes(namespace, q.Identity().UUID, skip)
+	if err != nil && !skip {
+		q.tuned.Delete(q.all)
+	}
+	return err
 }
