@@ -118,15 +118,12 @@ It is the ratio of the medians of %d turns, with the least and the most of one t
 
 func TestBesideDRBDOnDrivesWithoutACache(t *testing.T) {
 	w := open(t)
-	if processors() != "one processor" {
-		t.Skip("it is published for one processor")
-	}
 	for _, node := range []string{primary, secondary} {
 		defer w.HideWriteCache(node)()
 	}
-	w.Publish(`Two replicas beside DRBD, on drives without a write cache
+	w.Publish(`Two replicas beside DRBD, on drives without a write cache, with ` + processors() + `
 
-The jobs that flush, with one processor, when both drives report no volatile write cache. DISTORT then sends no flushes to a replica.
+The jobs that flush, when both drives report no volatile write cache. DISTORT then sends no flushes to a replica.
 
 ` + compare(w, []job{flushedWrite}))
 }

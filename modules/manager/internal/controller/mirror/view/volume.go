@@ -19,7 +19,7 @@ type Volume struct {
 	LostHolder string
 	// Source is the volume that AwaitedSource names, or nil. Nothing changes it.
 	Source *Volume
-	// Following is decided anew in each reconcile.
+	// Following says whether a replica moves to the node of the volume's pod. Each reconcile computes it.
 	Following Following
 	// Now is the time of the reconcile.
 	Now time.Time
