@@ -13,7 +13,7 @@ import (
 // flushesByNode has the volume's pod flush a few writes, and counts the flushes that its node sends to each replica.
 func flushesByNode(w *world.World, v *world.Volume) map[string]int {
 	count := func(r v1alpha1.Replica) int {
-		n, err := strconv.Atoi(w.On(v.Node, `name=$(grep -ls `+string(r.UID)+"-"+r.AttachmentID+`- /sys/block/dm-*/dm/name)
+		n, err := strconv.Atoi(w.On(v.Node, `name=$(grep -ls `+string(r.UID)+"-"+r.AttachmentID+`- /sys/block/dm-*/dm/name | grep .)
 namespace=$(ls ${name%/dm/name}/slaves); awk '{print $16}' /sys/block/${namespace%n*}c*n1/stat`))
 		w.Must(err)
 		return n
