@@ -49,17 +49,36 @@ type Handle struct {
 	Namespace string
 	Name      string
 	UID       string
+	// Shared is true in the handle of a filesystem that several nodes mount through an NFS server. That server uses
+	// the volume by its Plain handle, so Kubernetes attaches the two independently.
+	Shared bool
 }
 
-// String is the handle's text, `<kind>:<namespace>:<name>:<uid>`.
+// sharedPrefix begins the text of a Shared handle.
+const sharedPrefix = "shared-"
+
+// Plain returns the handle of the object itself, which is never Shared.
+func (h Handle) Plain() Handle {
+	h.Shared = false
+	return h
+}
+
+// String is the handle's text, `[shared-]<kind>:<namespace>:<name>:<uid>`.
 func (h Handle) String() string {
-	return strings.Join([]string{tokens[h.Kind], h.Namespace, h.Name, h.UID}, ":")
+	text := strings.Join([]string{tokens[h.Kind], h.Namespace, h.Name, h.UID}, ":")
+	if h.Shared {
+		return sharedPrefix + text
+	}
+	return text
 }
 
 // Validate reports what is wrong with the handle; its errors are ErrMalformed.
 func (h Handle) Validate() error {
 	if _, known := tokens[h.Kind]; !known {
 		return fmt.Errorf("%w: unknown kind %q", ErrMalformed, h.Kind)
+	}
+	if isVolume := h.Kind == NVMePartition || h.Kind == Volume || h.Kind == VolumeMirror; h.Shared && !isVolume {
+		return fmt.Errorf("%w: a %s cannot be shared", ErrMalformed, h.Kind)
 	}
 	if namespaced := h.Kind == NVMePartition; namespaced != (h.Namespace != "") {
 		return fmt.Errorf("%w: kind %s with namespace %q", ErrMalformed, h.Kind, h.Namespace)
@@ -88,9 +107,10 @@ func Parse(s string) (Handle, error) {
 	if len(parts) != 4 {
 		return Handle{}, fmt.Errorf("%w: %q is not <kind>:<namespace>:<name>:<uid>", ErrMalformed, s)
 	}
-	h := Handle{Namespace: parts[1], Name: parts[2], UID: parts[3]}
+	first, shared := strings.CutPrefix(parts[0], sharedPrefix)
+	h := Handle{Namespace: parts[1], Name: parts[2], UID: parts[3], Shared: shared}
 	for kind, token := range tokens {
-		if token == parts[0] {
+		if token == first {
 			h.Kind = kind
 		}
 	}

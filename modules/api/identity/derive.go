@@ -35,6 +35,7 @@ const (
 	purposeNamespaceSerial purpose = "namespace-serial"
 	purposeSlot            purpose = "slot-serial"
 	purposeDiskSerial      purpose = "disk-serial"
+	purposeShared          purpose = "shared-uid"
 	purposeSpare           purpose = "partition-serial"
 )
 

@@ -142,7 +142,7 @@ type ObjectReference struct {
 }
 
 // VolumeKind is a kind that holds the data of a volume.
-// +kubebuilder:validation:Enum=NVMePartition;Volume
+// +kubebuilder:validation:Enum=NVMePartition;Volume;SharedVolume
 type VolumeKind string
 
 // Volume kinds.

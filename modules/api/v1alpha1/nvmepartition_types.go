@@ -90,6 +90,7 @@ type VolumeSource struct {
 	Snapshot *SnapshotReference `json:"snapshot,omitempty"`
 	// Volume to clone.
 	// +optional
+	// +kubebuilder:validation:XValidation:rule="self.kind != 'SharedVolume'",message="kind must be NVMePartition or Volume"
 	Volume *VolumeReference `json:"volume,omitempty"`
 }
 

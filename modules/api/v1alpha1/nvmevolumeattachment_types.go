@@ -65,10 +65,16 @@ func (t Transport) InitiatorModule() string {
 
 // NVMeVolumeAttachmentSpec is written by distort-csi and never changes.
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the spec of an attachment is immutable"
+// +kubebuilder:validation:XValidation:rule="(self.volumeRef.kind == 'SharedVolume') == has(self.sharedVolume)",message="sharedVolume must be set exactly if volumeRef has the kind SharedVolume"
 type NVMeVolumeAttachmentSpec struct {
 	// VolumeRef is the volume.
 	VolumeRef VolumeReference `json:"volumeRef"`
-	// TargetNode is the storage node whose target admits the host.
+	// SharedVolume is the handle of a shared volume, if the host is one of its NFS clients. The volumeRef then has
+	// the kind SharedVolume and the name of the volume's server.
+	// +kubebuilder:validation:MaxLength=128
+	// +optional
+	SharedVolume string `json:"sharedVolume,omitempty"`
+	// TargetNode is the storage node whose target admits the host, or the name of a shared volume's server.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	TargetNode string `json:"targetNode"`
@@ -151,7 +157,7 @@ type StageWarning struct {
 }
 
 // NVMeVolumeAttachmentStatus is written by distort-agent, but for the fields that name another
-// writer and the reason StorageNodeSilent.
+// writer and the reason StorageNodeSilent. For a client of a shared volume, its server takes the place of the agent.
 type NVMeVolumeAttachmentStatus struct {
 	// ObservedAttachmentID is the attachment that the conditions speak of.
 	// +optional
@@ -186,6 +192,7 @@ type NVMeVolumeAttachmentStatus struct {
 	// +optional
 	HostCannotAuthenticate bool `json:"hostCannotAuthenticate,omitempty"`
 	// Portals are where a volume over NVMe-oF is served now. A node that has lost all paths connects there.
+	// A client of a shared volume has the address of the server's Service, which distort-manager writes.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	// +optional
@@ -237,6 +244,12 @@ type NVMeVolumeAttachmentStatus struct {
 	// Trim is the last one that distort-manager has asked for. Written by distort-csi on the node.
 	// +optional
 	Trim *Trim `json:"trim,omitempty"`
+	// Expansion is the last one that the server's node was asked for. Written by distort-csi on the node.
+	// +optional
+	Expansion *Expansion `json:"expansion,omitempty"`
+	// Server is that of a shared volume, which writes it for each of its clients.
+	// +optional
+	Server *NFSServerStatus `json:"server,omitempty"`
 	// IOLimitsError says why the node does not enforce the volume's ioLimits. Written by distort-csi on the node.
 	// distort-manager repeats it as an event on the claim.
 	// +kubebuilder:validation:MaxLength=512

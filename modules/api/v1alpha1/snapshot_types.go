@@ -30,6 +30,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="self.source == oldSelf.source && has(self.encrypted) == has(oldSelf.encrypted) && self.requestFingerprint == oldSelf.requestFingerprint && has(self.group) == has(oldSelf.group) && (!has(self.group) || self.group == oldSelf.group) && (self.nodeName == oldSelf.nodeName || has(self.movedFrom) && self.movedFrom == oldSelf.nodeName)",message="the spec of a snapshot is immutable"
 type SnapshotSpec struct {
 	// Source is the volume.
+	// +kubebuilder:validation:XValidation:rule="self.kind != 'SharedVolume'",message="kind must be NVMePartition or Volume"
 	Source VolumeReference `json:"source"`
 	// NodeName is the storage node that has the source.
 	// +kubebuilder:validation:MinLength=1

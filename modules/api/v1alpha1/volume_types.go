@@ -237,6 +237,7 @@ type VolumeSpec struct {
 	SourceSnapshot *SnapshotReference `json:"sourceSnapshot,omitempty"`
 	// SourceVolume is what the volume is cloned from.
 	// +optional
+	// +kubebuilder:validation:XValidation:rule="self.kind != 'SharedVolume'",message="kind must be NVMePartition or Volume"
 	SourceVolume *VolumeReference `json:"sourceVolume,omitempty"`
 	// NFSExport says who may mount a volume of type filesystem.
 	// +optional

@@ -57,7 +57,7 @@ func Conditions(tree *repo.Tree) ([]string, error) {
 
 // topics are the headings of the files that declare no kind.
 var topics = map[string]string{
-	"deletion": "Deleted objects", "migration": "Migrations", "security": "Authentication", "upkeep": "Verification of replicas",
+	"deletion": "Deleted objects", "migration": "Migrations", "security": "Authentication", "shared": "Shared volumes", "upkeep": "Verification of replicas",
 	"nvmepartition_conditions": "NVMePartition", "verdict": "Diagnosis of a volume", "volumegroup": "Thin pools",
 }
 

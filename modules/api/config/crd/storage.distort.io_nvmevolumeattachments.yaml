@@ -114,9 +114,15 @@ spec:
                   SameZone is true for a replica whose storage node has the same label topology.kubernetes.io/zone as the host.
                   The host prefers such a replica for reads.
                 type: boolean
+              sharedVolume:
+                description: |-
+                  SharedVolume is the handle of a shared volume, if the host is one of its NFS clients. The volumeRef then has
+                  the kind SharedVolume and the name of the volume's server.
+                maxLength: 128
+                type: string
               targetNode:
                 description: TargetNode is the storage node whose target admits the
-                  host.
+                  host, or the name of a shared volume's server.
                 maxLength: 253
                 minLength: 1
                 type: string
@@ -134,6 +140,7 @@ spec:
                     enum:
                     - NVMePartition
                     - Volume
+                    - SharedVolume
                     type: string
                   name:
                     description: Name is the object's name.
@@ -170,10 +177,13 @@ spec:
             x-kubernetes-validations:
             - message: the spec of an attachment is immutable
               rule: self == oldSelf
+            - message: sharedVolume must be set exactly if volumeRef has the kind
+                SharedVolume
+              rule: (self.volumeRef.kind == 'SharedVolume') == has(self.sharedVolume)
           status:
             description: |-
               NVMeVolumeAttachmentStatus is written by distort-agent, but for the fields that name another
-              writer and the reason StorageNodeSilent.
+              writer and the reason StorageNodeSilent. For a client of a shared volume, its server takes the place of the agent.
             properties:
               acceptedLoss:
                 description: |-
@@ -272,6 +282,21 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              expansion:
+                description: Expansion is the last one that the server's node was
+                  asked for. Written by distort-csi on the node.
+                properties:
+                  error:
+                    description: Error is absent if the filesystem was expanded.
+                    maxLength: 512
+                    type: string
+                  request:
+                    description: Request is the one that it answers.
+                    maxLength: 64
+                    type: string
+                required:
+                - request
+                type: object
               filesystem:
                 description: |-
                   Filesystem is the format record: the volume's as distort-agent knew it when
@@ -486,8 +511,9 @@ spec:
                 pattern: ^[A-Za-z0-9+/]{43}=$
                 type: string
               portals:
-                description: Portals are where a volume over NVMe-oF is served now.
-                  A node that has lost all paths connects there.
+                description: |-
+                  Portals are where a volume over NVMe-oF is served now. A node that has lost all paths connects there.
+                  A client of a shared volume has the address of the server's Service, which distort-manager writes.
                 items:
                   description: Portal is an address where a target listens.
                   properties:
@@ -545,6 +571,27 @@ spec:
                 - observed
                 - observedAt
                 - source
+                type: object
+              server:
+                description: Server is that of a shared volume, which writes it for
+                  each of its clients.
+                properties:
+                  error:
+                    description: Error says why it does not serve. It is absent while
+                      it does.
+                    maxLength: 512
+                    type: string
+                  node:
+                    description: Node is where the server runs.
+                    maxLength: 253
+                    type: string
+                  since:
+                    description: Since is when it began or ceased to serve.
+                    format: date-time
+                    type: string
+                required:
+                - node
+                - since
                 type: object
               subsystemNQN:
                 description: |-

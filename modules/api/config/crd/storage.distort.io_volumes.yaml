@@ -383,6 +383,7 @@ spec:
                     enum:
                     - NVMePartition
                     - Volume
+                    - SharedVolume
                     type: string
                   name:
                     description: Name is the object's name.
@@ -406,6 +407,8 @@ spec:
                 - uid
                 type: object
                 x-kubernetes-validations:
+                - message: kind must be NVMePartition or Volume
+                  rule: self.kind != 'SharedVolume'
                 - message: namespace must be set for an NVMePartition and absent for
                     a Volume, which has cluster scope
                   rule: (self.kind == 'NVMePartition') == has(self.__namespace__)
