@@ -39,7 +39,7 @@ func Recipes() []Recipe {
 	return []Recipe{
 		{Module: "manager", User: "65532:65532"},
 		{Module: "agent", User: "0:0", Packages: []string{"dmsetup", "fdisk", "kmod", "lvm2", "thin-provisioning-tools", "util-linux", "zfsutils-linux"}},
-		{Module: "csi", User: "0:0", Packages: []string{"cryptsetup-bin", "dmsetup", "e2fsprogs", "kmod", "mount", "util-linux", "xfsprogs"}},
+		{Module: "csi", User: "0:0", Packages: []string{"cryptsetup-bin", "dmsetup", "e2fsprogs", "kmod", "mount", "nfs-kernel-server", "sqlite3", "util-linux", "xfsprogs"}},
 	}
 }
 

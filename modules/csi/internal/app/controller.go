@@ -44,6 +44,7 @@ func (p *parts) newController(ctx context.Context, o Options, config *rest.Confi
 		Defaults:       defaults,
 		DefaultDomain:  v1alpha1.DomainName(o.DefaultNetworkDomain),
 		Authentication: v1alpha1.Authentication(o.Authentication),
+		SharedVolumes:  o.SharedVolumes,
 		Cache:          informers, Client: reader, Live: live,
 	})
 	if err != nil {

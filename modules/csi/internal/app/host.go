@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/loop"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsmount"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsstat"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/tuning"
@@ -30,6 +31,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/raw"
@@ -62,7 +64,8 @@ type Host struct {
 	NetworkMounts stack.NetworkMounts
 	// Units is nil without --run-dir.
 	Units nodeshutdown.Units
-	// NFSStatistics may be nil.
+	// NFSStatistics and NFSMounts may be nil.
+	NFSMounts     files.NFSMounts
 	NFSStatistics stack.NFSStatistics
 	// Prepare readies the host for volumes, after its modules were loaded. It reports whether the Mapper can be used.
 	Prepare func(ctx context.Context) (mapper bool)
@@ -111,6 +114,7 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		StableWrites:     mapper.StableWrites,
 		Tuner:            tuning.Sysfs("/sys"),
 		NFSStatistics:    nfsstat.Read,
+		NFSMounts:        nfsmount.Sysfs("/sys"),
 		WatchConnections: watchConnections,
 		CanAuthenticate:  initiator.CanAuthenticate,
 		Commands:         command.Exec{},

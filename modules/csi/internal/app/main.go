@@ -71,6 +71,9 @@ func run(ctx context.Context, o Options, log logr.Logger) error {
 	if err != nil {
 		return fmt.Errorf("configuration of the Kubernetes client: %w", err)
 	}
+	if o.Mode == ModeNFSServer {
+		return runNFSServer(ctx, o, config, log)
+	}
 	return Run(ctx, o, config, LinuxHost(o, log), log)
 }
 

@@ -49,6 +49,9 @@ func moduleFeatures(ctx context.Context, host Host) []string {
 	if !host.HasModule(ctx, "nvmet") {
 		found = append(found, v1alpha1.FeatureNoTarget)
 	}
+	if !host.HasModule(ctx, "nfsd") {
+		found = append(found, v1alpha1.FeatureNoNFSServer)
+	}
 	return found
 }
 

@@ -103,7 +103,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
 	}
 	if host.Quiesce != nil {
-		can = append(can, v1alpha1.FeatureQuiesce)
+		can = append(can, v1alpha1.FeatureQuiesce, v1alpha1.FeatureSharedVolumes)
 	}
 	p.announcer = features.NewAnnouncer(c, o.NodeID, public, can...)
 	p.group.Go(func() error {
@@ -112,7 +112,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	})
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
-		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
+		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, NFSMounts: host.NFSMounts, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
 		Quiesce: host.Quiesce, StableWrites: host.StableWrites, Tuner: host.Tuner, Guards: guards, Arrays: host.Arrays,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})

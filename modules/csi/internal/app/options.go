@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -34,6 +35,8 @@ const (
 	ModeNode Mode = "node"
 	// ModeAll serves all three, for tests and single-node trials.
 	ModeAll Mode = "all"
+	// ModeNFSServer serves a shared volume over NFS, and no CSI service.
+	ModeNFSServer Mode = "nfs-server"
 )
 
 func (m Mode) controller() bool { return m == ModeController || m == ModeAll }
@@ -74,6 +77,8 @@ type Options struct {
 	ShutdownMarker       string
 	ShutdownPatience     time.Duration
 	ShutdownGracePeriod  time.Duration
+	SharedVolumes        bool
+	NFSThreads           int
 }
 
 // AddFlags declares the flags; getenv provides the defaults that Kubernetes'
@@ -85,7 +90,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 		}
 		return value
 	}
-	f.StringVar((*string)(&o.Mode), "mode", string(ModeAll), "which services to serve: controller, node or all")
+	f.StringVar((*string)(&o.Mode), "mode", string(ModeAll), "which services to serve: controller, node or all; nfs-server is for the pod of a shared volume's server")
 	f.StringVar(&o.Endpoint, "endpoint", "", "CSI socket as unix:///path, in a directory that is made or closed to others (0700); default unix://"+defaultControllerSocket+" for mode controller, unix://<kubelet-dir>/plugins/"+v1alpha1.DriverName+"/csi.sock else")
 	f.StringVar(&o.NodeID, "node-id", getenv("NODE_NAME"), "name of this Kubernetes node; default $NODE_NAME (modes node and all)")
 	f.StringVar(&o.KubeletDir, "kubelet-dir", "/var/lib/kubelet", "kubelet's root directory, mounted at the same path (modes node and all)")
@@ -107,6 +112,8 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.StringVar(&o.ShutdownMarker, "shutdown-marker", "/run/nologin", "file that exists while the host goes down; \"none\" for no such file (modes node and all)")
 	f.DurationVar(&o.ShutdownPatience, "shutdown-patience", 3*time.Second, "how long after SIGTERM the shutdown marker may appear (modes node and all)")
 	f.DurationVar(&o.ShutdownGracePeriod, "shutdown-grace-period", 90*time.Second, "how long pods with volumes may take after SIGTERM when systemd shuts the host down; 0 installs no systemd unit (modes node and all)")
+	f.BoolVar(&o.SharedVolumes, "shared-volumes", getenv("DISTORT_SHARED_VOLUMES") == "true", "accept ReadWriteMany filesystems on block classes, for which distort-manager runs NFS servers; default $DISTORT_SHARED_VOLUMES (modes controller and all)")
+	f.IntVar(&o.NFSThreads, "nfs-threads", 16, "how many requests the server works on at a time (mode nfs-server)")
 	f.StringVar(&o.HealthAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz, 0 for none")
 	f.StringVar(&o.MetricsAddress, "metrics-bind-address", "0", "address of /metrics, 0 for none")
 	f.StringVar(&o.Kubeconfig, "kubeconfig", "", "path of a kubeconfig; default the pod's service account")
@@ -148,15 +155,18 @@ func (o Options) Validate() error {
 	wrong := func(flag, value, rule string) {
 		errs = append(errs, fmt.Errorf("--%s %q: %s", flag, value, rule))
 	}
-	if !slices.Contains([]Mode{ModeController, ModeNode, ModeAll}, o.Mode) {
-		wrong("mode", string(o.Mode), "want controller, node or all")
+	if !slices.Contains([]Mode{ModeController, ModeNode, ModeAll, ModeNFSServer}, o.Mode) {
+		wrong("mode", string(o.Mode), "want controller, node or all, or nfs-server")
+	}
+	if o.Mode == ModeNFSServer && o.NFSThreads < 1 {
+		wrong("nfs-threads", strconv.Itoa(o.NFSThreads), "want 1 or more")
 	}
 	if _, err := rpc.SocketPath(o.Endpoint); err != nil {
 		errs = append(errs, fmt.Errorf("--endpoint: %w", err))
 	}
 	if problems := validation.IsDNS1123Label(o.Namespace); len(problems) > 0 {
 		wrong("namespace", o.Namespace, strings.Join(problems, "; "))
-	} else if err := longestHandle(o.Namespace).Validate(); err != nil {
+	} else if err := longestHandle(o.Namespace, o.SharedVolumes).Validate(); err != nil {
 		wrong("namespace", o.Namespace, "is too long for the handles of its volumes: "+err.Error())
 	}
 	if o.DefaultBackend != string(v1alpha1.BackendKernel) {
@@ -232,7 +242,7 @@ func (o Options) rebuildRate() (bytesPerSecond int64, _ error) {
 
 // longestHandle is the handle of a volume with the longest name that
 // identity.VolumeName gives.
-func longestHandle(namespace string) handle.Handle {
+func longestHandle(namespace string, shared bool) handle.Handle {
 	const uid = "00000000-0000-0000-0000-000000000000"
-	return handle.Handle{Kind: handle.NVMePartition, Namespace: namespace, Name: identity.VolumeName("pvc-" + uid), UID: uid}
+	return handle.Handle{Kind: handle.NVMePartition, Namespace: namespace, Name: identity.VolumeName("pvc-" + uid), UID: uid, Shared: shared}
 }

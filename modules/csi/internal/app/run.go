@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller"
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
 	"github.com/distort-io/distort/modules/csi/internal/features"
+	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/registration"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -94,7 +95,7 @@ type parts struct {
 	ready      *readiness
 	tracer     *telemetry.Tracer
 	controller *controller.Server
-	node       csi.NodeServer
+	node       *node.Server
 	announcer  *features.Announcer
 	limits     *limits.Keeper
 }
@@ -154,14 +155,13 @@ func (p *parts) serve(ctx context.Context, o Options, log logr.Logger) error {
 
 // origin asks the services to which trace a call belongs.
 func (p *parts) origin(ctx context.Context, call any) telemetry.Origin {
-	for _, service := range []any{p.controller, p.node} {
-		if s, ok := service.(interface {
-			Origin(context.Context, any) telemetry.Origin
-		}); ok {
-			if o := s.Origin(ctx, call); o != (telemetry.Origin{}) {
-				return o
-			}
+	if p.controller != nil {
+		if o := p.controller.Origin(ctx, call); o != (telemetry.Origin{}) {
+			return o
 		}
+	}
+	if p.node != nil {
+		return p.node.Origin(ctx, call)
 	}
 	return telemetry.Origin{}
 }

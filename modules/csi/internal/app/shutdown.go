@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node"
 	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 	"github.com/distort-io/distort/modules/csi/internal/node/listwatch"
@@ -74,7 +75,7 @@ func (p *parts) startNode(ctx context.Context, o Options, config *rest.Config, h
 		}
 		answers := attachment.Client{Client: c}
 		quiescer := &quiesce.Server{Freezer: freezer, Stacks: s, Answers: answers, Limits: p.limits, Log: log}
-		observers := []attachment.Observer{quiescer, s.Caches()}
+		observers := []attachment.Observer{quiescer, s.Caches(), &node.Expansions{Server: p.node, Answers: answers, Log: log}, &node.Reconnects{Stacks: s}}
 		if host.Trim != nil {
 			observers = append(observers, &trim.Server{Kernel: host.Trim, Stacks: s, Answers: answers, Log: log})
 		}

@@ -25,6 +25,9 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 	if err != nil {
 		return nil, toStatus(err)
 	}
+	if want.Shared && !s.sharedVolumes {
+		return nil, toStatus(errSharingOff)
+	}
 	release, err := s.guard(want.ObjectName)
 	if err != nil {
 		return nil, toStatus(err)
@@ -45,6 +48,10 @@ func (s *Server) CreateVolume(ctx context.Context, r *csi.CreateVolumeRequest) (
 		return nil, toStatus(refusef(errConflict, "volume %q is reachable from the network domains %v, requested are %v", want.Name, domains, want.Topology.Requisite))
 	}
 	volume := s.described(p, domains)
+	if want.Shared {
+		volume.VolumeId = sharedHandleOf(p).String()
+		shares{s}.warnOfPlainText(ctx, want)
+	}
 	volume.VolumeContext = want.Context.Encode()
 	if want.Source != nil {
 		volume.ContentSource = want.Source.Content

@@ -33,6 +33,12 @@ func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerEx
 	if err != nil {
 		return nil, toStatus(fmt.Errorf("expand volume %s: %w", want.Volume, err))
 	}
+	if request.IsShared(r.GetVolumeId()) {
+		if err := (shares{s}).expandFilesystem(ctx, p); err != nil {
+			return nil, toStatus(err)
+		}
+		return &csi.ControllerExpandVolumeResponse{CapacityBytes: capacityOf(p)}, nil
+	}
 	onNode, err := s.nodeExpands(ctx, p)
 	if err != nil {
 		return nil, toStatus(err)

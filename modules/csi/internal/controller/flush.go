@@ -108,10 +108,23 @@ func errorOf(text string) error {
 func (s *Server) flush(ctx context.Context, volume handle.Handle, by requester) string {
 	patience, cancel := within(ctx, flushPatience)
 	defer cancel()
-	all, err := s.writers(patience, volume)
-	err = errors.Join(append(each(len(all), func(i int) error {
+	// What the clients of a shared volume write out is in the page cache of its server's node at first.
+	clients, unlisted := shares{s}.clients(patience, volume)
+	forClients, stop := within(patience, flushPatience)
+	defer stop()
+	err := errors.Join(unlisted, s.flushAll(forClients, clients))
+	writers, unlisted := s.writers(patience, volume)
+	if err = errors.Join(err, unlisted, s.flushAll(patience, writers)); err == nil {
+		return v1alpha1.ConsistencyFlushed
+	}
+	s.warn(ctx, by, v1alpha1.ConsistencyCrash, fmt.Sprintf("The copy of volume %s is only crash-consistent, and may lack writes that the pod had not flushed: %v", volume.Name, err))
+	return v1alpha1.ConsistencyCrash
+}
+
+func (s *Server) flushAll(ctx context.Context, all []v1alpha1.NVMeVolumeAttachment) error {
+	return errors.Join(each(len(all), func(i int) error {
 		var number int64
-		return s.ask(patience, &all[i], v1alpha1.FlushRequestAnnotation, func(last string) string {
+		return s.ask(ctx, &all[i], v1alpha1.FlushRequestAnnotation, func(last string) string {
 			number, _ = strconv.ParseInt(last, 10, 64)
 			number++
 			return strconv.FormatInt(number, 10)
@@ -121,12 +134,7 @@ func (s *Server) flush(ctx context.Context, volume handle.Handle, by requester) 
 			}
 			return false, nil
 		})
-	}), err)...)
-	if err == nil {
-		return v1alpha1.ConsistencyFlushed
-	}
-	s.warn(ctx, by, v1alpha1.ConsistencyCrash, fmt.Sprintf("The copy of volume %s is only crash-consistent, and may lack writes that the pod had not flushed: %v", volume.Name, err))
-	return v1alpha1.ConsistencyCrash
+	})...)
 }
 
 // requester is the object that a call is made for. Its key is "namespace/name", or empty if the sidecar does not say.

@@ -24,6 +24,7 @@ func (s *Server) ControllerGetVolumeHealth(ctx context.Context, r *csi.Controlle
 	if err != nil {
 		return nil, toStatus(err)
 	}
+	health.VolumeId = r.GetVolumeId() // which may be that of a shared volume
 	return &csi.ControllerGetVolumeHealthResponse{VolumeHealth: health}, nil
 }
 

@@ -32,16 +32,31 @@ func (s *Server) ListVolumes(ctx context.Context, r *csi.ListVolumesRequest) (*c
 		return nil, toStatus(err)
 	}
 	response := &csi.ListVolumesResponse{NextToken: next}
-	for _, p := range listed {
+	for i, p := range listed {
 		volume, nodes, err := s.describe(ctx, p)
 		if err != nil {
 			return nil, toStatus(err)
 		}
-		response.Entries = append(response.Entries, &csi.ListVolumesResponse_Entry{
-			Volume: volume, Status: &csi.ListVolumesResponse_VolumeStatus{PublishedNodeIds: nodes},
-		})
+		entries := []*csi.ListVolumesResponse_Entry{listEntry(volume, nodes)}
+		// external-attacher repeats the publish of each node that is not listed under the ID of its PersistentVolume.
+		shared, clients, err := shares{s}.describe(ctx, p, volume)
+		if err != nil {
+			return nil, toStatus(err)
+		}
+		if len(clients) > 0 {
+			entries = append(entries, listEntry(shared, clients))
+		}
+		if overflows := page.Max > 0 && len(response.Entries)+len(entries) > page.Max; overflows && i > 0 {
+			response.NextToken = position(listed[i-1]).String()
+			break
+		}
+		response.Entries = append(response.Entries, entries...)
 	}
 	return response, nil
+}
+
+func listEntry(volume *csi.Volume, nodes []string) *csi.ListVolumesResponse_Entry {
+	return &csi.ListVolumesResponse_Entry{Volume: volume, Status: &csi.ListVolumesResponse_VolumeStatus{PublishedNodeIds: nodes}}
 }
 
 // ControllerGetVolume describes one volume as ListVolumes does.
@@ -51,6 +66,9 @@ func (s *Server) ControllerGetVolume(ctx context.Context, r *csi.ControllerGetVo
 		return nil, toStatus(err)
 	}
 	volume, nodes, err := s.describe(ctx, p)
+	if err == nil && request.IsShared(r.GetVolumeId()) {
+		volume, nodes, err = shares{s}.describe(ctx, p, volume)
+	}
 	if err != nil {
 		return nil, toStatus(err)
 	}

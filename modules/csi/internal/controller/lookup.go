@@ -104,7 +104,7 @@ func (s *Server) existingVolume(ctx context.Context, h handle.Handle) (v1alpha1.
 // persistentVolume returns the one with this handle, or nil. It usually has the volume's name.
 func (s *Server) persistentVolume(ctx context.Context, h handle.Handle) (*corev1.PersistentVolume, error) {
 	matches := func(pv corev1.PersistentVolume) bool {
-		return pv.Spec.CSI != nil && pv.Spec.CSI.VolumeHandle == h.String()
+		return pv.Spec.CSI != nil && slices.Contains([]string{h.String(), asShared(h).String()}, pv.Spec.CSI.VolumeHandle)
 	}
 	var named corev1.PersistentVolume
 	if err := s.live.Get(ctx, client.ObjectKey{Name: h.Name}, &named); client.IgnoreNotFound(err) != nil {
@@ -129,7 +129,7 @@ func (s *Server) persistentVolume(ctx context.Context, h handle.Handle) (*corev1
 // registeredNode is what a CSINode says of this driver.
 type registeredNode struct {
 	storagev1.CSINodeDriver
-	uniqueNQNs, mirrors, migrates, quiesces bool
+	uniqueNQNs, mirrors, migrates, quiesces, shares bool
 	// publicKey is empty for a node that cannot authenticate.
 	publicKey v1alpha1.PublicKey
 }
@@ -149,6 +149,7 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 	}
 	return &registeredNode{
 		CSINodeDriver: n.Spec.Drivers[i], publicKey: features.PublicKey(&n), quiesces: features.Has(&n, v1alpha1.FeatureQuiesce),
+		shares:     features.Has(&n, v1alpha1.FeatureSharedVolumes),
 		uniqueNQNs: features.Has(&n, v1alpha1.FeatureUniqueNQNs), mirrors: features.Has(&n, v1alpha1.FeatureMirror), migrates: features.Has(&n, v1alpha1.FeatureMigration),
 	}, nil
 }

@@ -25,7 +25,7 @@ func (s *Server) ControllerPublishVolume(ctx context.Context, r *csi.ControllerP
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	release, err := s.guard(want.Volume.Name)
+	release, err := s.guard(attachKey(want.Volume.Name, want.Shared, want.NodeID))
 	if err != nil {
 		return nil, toStatus(err)
 	}
@@ -57,6 +57,8 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 		return nil, refusef(errNotYet, "the volume is not placed yet")
 	case model.Of(p).Filling():
 		return nil, refusef(errNotYet, "%s", progress(p))
+	case want.Shared:
+		return shares{s}.publish(ctx, p, node)
 	case isMirror(p):
 		return s.publishMirror(ctx, want, node)
 	}
@@ -66,7 +68,7 @@ func (s *Server) publish(ctx context.Context, want request.Publish) (map[string]
 	}
 	sub := s.attachments.Subscribe(s.key(name))
 	defer sub.Close()
-	a, err := s.attach(ctx, sub, name, p, node)
+	a, err := s.attach(ctx, sub, s.newAttachmentFor(name, p, node.NodeID), p, node)
 	if err != nil {
 		return nil, err
 	}
@@ -135,27 +137,18 @@ func (s *Server) attachmentName(ctx context.Context, p v1alpha1.Slice, nodeID st
 // attach returns the node's attachment, made now or before. One of the same
 // node that is being revoked goes first, and so does another node's that an administrator
 // permits to be taken over; any other is that node's.
-func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.NVMeVolumeAttachment], name string, p v1alpha1.Slice, node *registeredNode) (*v1alpha1.NVMeVolumeAttachment, error) {
-	key, nodeID := s.key(name), node.NodeID
+func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.NVMeVolumeAttachment], wanted *v1alpha1.NVMeVolumeAttachment,
+	p v1alpha1.Slice, node *registeredNode,
+) (*v1alpha1.NVMeVolumeAttachment, error) {
+	key, nodeID := client.ObjectKeyFromObject(wanted), node.NodeID
 	for {
 		a, cached := newAttachment(), true
 		err := s.client.Get(ctx, key, a)
 		if apierrors.IsNotFound(err) {
-			if err := s.hasSlot(ctx, node); err != nil {
+			a = wanted.DeepCopy()
+			if err := s.completeAttachment(ctx, a, p, node); err != nil {
 				return nil, err
 			}
-			a = s.newAttachmentFor(name, p, nodeID)
-			a.Spec.UniqueNQNs = node.uniqueNQNs && p.GetTransport() != v1alpha1.TransportNFS
-			if err := s.askForKeys(a, p, node); err != nil {
-				return nil, err
-			}
-			if a.Spec.ClientAddresses, err = s.clientAddresses(ctx, p, nodeID); err != nil {
-				return nil, err
-			}
-			v1alpha1.CreateFor(a, p)
-			a.SetIOLimits(v1alpha1.IOLimitsOf(p))
-			telemetry.Mark(ctx, a)
-			s.protection.Protect(a)
 			if err = s.client.Create(ctx, a); apierrors.IsAlreadyExists(err) {
 				a, cached = newAttachment(), false
 				if err = s.live.Get(ctx, key, a); apierrors.IsNotFound(err) {
@@ -167,7 +160,7 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 			return nil, fmt.Errorf("create NVMeVolumeAttachment %s: %w", key, err)
 		}
 		switch {
-		case a.Spec.VolumeRef.UID != v1alpha1.OriginalUID(p):
+		case a.Spec.VolumeRef.UID != wanted.Spec.VolumeRef.UID:
 			return nil, refusef(errFailed, "NVMeVolumeAttachment %s is of volume %s", key, a.Spec.VolumeRef.UID)
 		case a.Annotations[v1alpha1.ReplicaOfAnnotation] != "":
 			return nil, refusef(errBusy, "NVMeVolumeAttachment %s belongs to a VolumeMirror", key)
@@ -191,15 +184,36 @@ func (s *Server) attach(ctx context.Context, sub *await.Subscription[*v1alpha1.N
 	}
 }
 
+// completeAttachment adds what depends on the node, and a new ID. It refuses a node that cannot have the volume.
+func (s *Server) completeAttachment(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, node *registeredNode) (err error) {
+	if err := s.hasSlot(ctx, node); err != nil {
+		return err
+	}
+	if err := s.askForKeys(a, p, node); err != nil {
+		return err
+	}
+	if a.Spec.ClientAddresses, err = s.clientAddresses(ctx, p, node.NodeID); err != nil {
+		return err
+	}
+	if !a.IsClient() {
+		a.Spec.UniqueNQNs = node.uniqueNQNs && p.GetTransport() != v1alpha1.TransportNFS
+		a.SetIOLimits(v1alpha1.IOLimitsOf(p))
+	}
+	a.Spec.AttachmentID = s.newAttachmentID()
+	v1alpha1.CreateFor(a, p)
+	telemetry.Mark(ctx, a)
+	s.protection.Protect(a)
+	return nil
+}
+
 func (s *Server) newAttachmentFor(name string, p v1alpha1.Slice, nodeID string) *v1alpha1.NVMeVolumeAttachment {
 	return &v1alpha1.NVMeVolumeAttachment{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name, Finalizers: []string{v1alpha1.AccessFinalizer}},
 		Spec: v1alpha1.NVMeVolumeAttachmentSpec{
-			VolumeRef:    p.GetReference(),
-			TargetNode:   p.GetTargetNode(),
-			NodeID:       nodeID,
-			HostNQN:      identity.HostNQN(nodeID),
-			AttachmentID: s.newAttachmentID(),
+			VolumeRef:  p.GetReference(),
+			TargetNode: p.GetTargetNode(),
+			NodeID:     nodeID,
+			HostNQN:    identity.HostNQN(nodeID),
 		},
 	}
 }

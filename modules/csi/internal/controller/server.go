@@ -21,7 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/rpc"
 )
 
-// Options configure a Server. Every field is required but Authentication and NewAttachmentID.
+// Options configure a Server. Every field is required but Authentication, SharedVolumes and NewAttachmentID.
 type Options struct {
 	// Namespace holds the objects of volumes and attachments that have one.
 	Namespace string
@@ -32,6 +32,8 @@ type Options struct {
 	DefaultDomain v1alpha1.DomainName
 	// Authentication is that of volumes which name none; empty means preferred.
 	Authentication v1alpha1.Authentication
+	// SharedVolumes is true if distort-manager runs NFS servers.
+	SharedVolumes bool
 	// Cache holds the informers of NVMePartition, Volume, VolumeMirror, NVMeVolumeAttachment,
 	// CSINode and of the inventory; CacheOptions says how to make it.
 	Cache cache.Cache
@@ -51,6 +53,7 @@ type Server struct {
 	namespace       string
 	defaults        request.Defaults
 	authentication  v1alpha1.Authentication
+	sharedVolumes   bool
 	client          client.Client
 	live            client.Reader
 	inventory       *inventory.Inventory
@@ -74,7 +77,7 @@ func New(ctx context.Context, o Options) (*Server, error) {
 	o.Defaults.Namespace = o.Namespace
 	s := &Server{
 		namespace: o.Namespace, defaults: o.Defaults, authentication: cmp.Or(o.Authentication, v1alpha1.AuthenticationPreferred),
-		client: o.Client, live: o.Live, newAttachmentID: o.NewAttachmentID,
+		client: o.Client, live: o.Live, newAttachmentID: o.NewAttachmentID, sharedVolumes: o.SharedVolumes,
 	}
 	if s.newAttachmentID == nil {
 		s.newAttachmentID = newUUID

@@ -40,7 +40,9 @@ func (s *Server) CreateSnapshot(ctx context.Context, r *csi.CreateSnapshotReques
 	if err != nil {
 		return nil, toStatus(fmt.Errorf("create snapshot %q: %w", want.Name, err))
 	}
-	return &csi.CreateSnapshotResponse{Snapshot: describeSnapshot(snapshot)}, nil
+	described := describeSnapshot(snapshot)
+	nameSourcesAs([]string{r.GetSourceVolumeId()}, described)
+	return &csi.CreateSnapshotResponse{Snapshot: described}, nil
 }
 
 func (s *Server) takeSnapshot(ctx context.Context, want request.CreateSnapshot) (*v1alpha1.Snapshot, error) {

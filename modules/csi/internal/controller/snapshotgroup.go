@@ -43,7 +43,9 @@ func (s *Server) CreateVolumeGroupSnapshot(ctx context.Context, r *csi.CreateVol
 	defer release()
 	members, err := s.takeGroup(ctx, want)
 	if err == nil {
-		return &csi.CreateVolumeGroupSnapshotResponse{GroupSnapshot: describeGroup(members)}, nil
+		group := describeGroup(members)
+		nameSourcesAs(r.GetSourceVolumeIds(), group.GetSnapshots()...)
+		return &csi.CreateVolumeGroupSnapshotResponse{GroupSnapshot: group}, nil
 	}
 	if code := codeOf(err); code == codes.FailedPrecondition || code == codes.NotFound {
 		err = withdrawn(err, s.deleteMembers(ctx, members))

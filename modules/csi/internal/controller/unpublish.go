@@ -32,7 +32,7 @@ func (s *Server) ControllerUnpublishVolume(ctx context.Context, r *csi.Controlle
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	release, err := s.guard(want.Volume.Name)
+	release, err := s.guard(attachKey(want.Volume.Name, want.Volume.Shared, want.NodeID))
 	if err != nil {
 		return nil, toStatus(err)
 	}
@@ -44,10 +44,12 @@ func (s *Server) ControllerUnpublishVolume(ctx context.Context, r *csi.Controlle
 }
 
 func (s *Server) unpublish(ctx context.Context, want request.Unpublish) error {
-	if mirrored, err := s.mirrored(ctx, want.Volume); err != nil {
-		return err
-	} else if mirrored {
-		return s.unpublishMirror(ctx, want)
+	if !want.Volume.Shared {
+		if mirrored, err := s.mirrored(ctx, want.Volume); err != nil {
+			return err
+		} else if mirrored {
+			return s.unpublishMirror(ctx, want)
+		}
 	}
 	held, cached, err := s.holders(ctx, want)
 	if err != nil {
@@ -103,6 +105,9 @@ func (s *Server) revoked(ctx context.Context, sub *await.Subscription[*v1alpha1.
 // missingProof says what keeps an attachment from going: what its agent has said
 // of the revocation, or why it says nothing.
 func (s *Server) missingProof(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) string {
+	if a.IsClient() {
+		return awaitedServer(a)
+	}
 	c := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionAccessReady)
 	if c != nil && c.Reason == v1alpha1.ReasonStorageNodeSilent {
 		return describe(c)
@@ -127,7 +132,8 @@ func (s *Server) missingProof(ctx context.Context, a *v1alpha1.NVMeVolumeAttachm
 // reports whether they come from the cache. That there is none is only believed
 // of the API server.
 func (s *Server) holders(ctx context.Context, want request.Unpublish) (held []v1alpha1.NVMeVolumeAttachment, cached bool, err error) {
-	known, err := s.cachedAttachments(ctx, want.Volume.UID)
+	uid := v1alpha1.AttachedUID(want.Volume)
+	known, err := s.cachedAttachments(ctx, uid)
 	if err != nil {
 		return nil, false, err
 	}
@@ -141,7 +147,7 @@ func (s *Server) holders(ctx context.Context, want request.Unpublish) (held []v1
 		}
 		return only(list.Items, want), false, nil
 	}
-	for _, name := range []string{identity.AttachmentName(want.Volume.UID), identity.SharedAttachmentName(want.Volume.UID, want.NodeID)} {
+	for _, name := range []string{identity.AttachmentName(uid), identity.SharedAttachmentName(uid, want.NodeID)} {
 		var a v1alpha1.NVMeVolumeAttachment
 		switch err := s.live.Get(ctx, s.key(name), &a); {
 		case err == nil:
@@ -157,7 +163,7 @@ func (s *Server) holders(ctx context.Context, want request.Unpublish) (held []v1
 func only(all []v1alpha1.NVMeVolumeAttachment, want request.Unpublish) []v1alpha1.NVMeVolumeAttachment {
 	var kept []v1alpha1.NVMeVolumeAttachment
 	for _, a := range all {
-		if string(a.Spec.VolumeRef.UID) == want.Volume.UID && (want.NodeID == "" || a.Spec.NodeID == want.NodeID) {
+		if string(a.Spec.VolumeRef.UID) == v1alpha1.AttachedUID(want.Volume) && (want.NodeID == "" || a.Spec.NodeID == want.NodeID) {
 			kept = append(kept, a)
 		}
 	}

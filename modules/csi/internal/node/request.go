@@ -55,6 +55,15 @@ func (s *Server) parseStage(req stageFields, needsSecret bool) (v layer.Volume, 
 	if r.Context, err = volumecontext.Decode(req.GetVolumeContext()); err != nil {
 		return v, r, invalidf("volume_context: %w", err)
 	}
+	if at.Handle().Shared {
+		r.MountFlags = filesystem.ClientOptions(r.MountFlags)
+	} else if r.Context.ForNFSServer {
+		r.MountFlags = filesystem.ServerOptions(r.MountFlags)
+	}
+	// Checked again when the filesystem turns out to be another.
+	if _, err := filesystem.ParseMountOptions(cmp.Or(r.FSType, r.Publish.Recorded.Type, filesystem.Ext4), r.MountFlags); err != nil {
+		return v, r, invalidf("mount_flags: %w", err)
+	}
 	if r.Publish.Encrypted {
 		if r.Passphrases, err = luks.ParsePassphrases(req.GetSecrets()); err != nil && needsSecret {
 			return v, r, err
@@ -100,7 +109,7 @@ func checkContext(nodeID string, v layer.Volume, c publishcontext.Context) error
 		{"namespace UUID", c.Namespace.UUID, identity.NamespaceUUID(v.UID)},
 	}
 	switch {
-	case v.CreatedAsMirror() && !c.Attachment.Mirror:
+	case v.CreatedAsMirror() && !c.Attachment.Mirror, v.Handle().Shared && !c.IsNFS():
 		return refusef(codes.FailedPrecondition, "publish_context: it is not for the kind of volume %s", v.ID)
 	case c.IsNFS():
 		checks = checks[:1]
@@ -138,7 +147,7 @@ func parseVolume(id string) (layer.Volume, error) {
 	if h.Kind != handle.NVMePartition && h.Kind != handle.Volume && h.Kind != handle.VolumeMirror {
 		return layer.Volume{}, invalidf("volume_id %q is the handle of a %s", id, h.Kind)
 	}
-	return layer.Volume{ID: id, UID: h.UID}, nil
+	return layer.VolumeOf(h), nil
 }
 
 // parsePlace reads the volume and the path of a request about a volume that is
@@ -203,10 +212,6 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (layer.Request
 	u.FSType = cmp.Or(u.FSType, u.Publish.Filesystem)
 	if u.Publish.IsNFS() {
 		u.FSType = filesystem.NFS
-	}
-	// Checked again when the filesystem turns out to be another.
-	if _, err := filesystem.ParseMountOptions(cmp.Or(u.FSType, u.Publish.Recorded.Type, filesystem.Ext4), u.MountFlags); err != nil {
-		return layer.Request{}, invalidf("mount_flags: %w", err)
 	}
 	return u, nil
 }

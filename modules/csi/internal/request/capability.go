@@ -73,10 +73,28 @@ func (a Access) Over(nfs bool) (Access, error) {
 	case a.Filesystem == nfsFilesystem:
 		return Access{}, errNFSOnBlock
 	case a.Type == v1alpha1.AccessMount && a.Mode == v1alpha1.ReadWriteMany:
-		return Access{}, invalidf("access mode %s with access type mount: on a block device a filesystem has one writer; use access type block, or %s %q",
-			csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER, ParameterTransport, transportNFS)
+		return Access{}, invalidf("access mode %s with access type mount: the filesystem has one writer, since the volume was not created as a shared one",
+			csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER)
 	}
 	return a, nil
+}
+
+// ofServer is how the NFS server of a shared volume uses it, when its clients ask for this access.
+func (a Access) ofServer() (Access, error) {
+	if a.Type != v1alpha1.AccessMount {
+		return Access{}, invalidf("access type %s: a shared volume is a filesystem", a.Type)
+	}
+	a.Mode = v1alpha1.ReadWriteOnce
+	return a, nil
+}
+
+// parseAccessTo reads a capability as the access to the object of the volume with this ID.
+func parseAccessTo(id string, all ...*csi.VolumeCapability) (Access, error) {
+	a, err := parseCapabilities(all)
+	if err != nil || !IsShared(id) {
+		return a, err
+	}
+	return a.ofServer()
 }
 
 // parseCapabilities reads what a volume must be able to do: one access type, one filesystem,

@@ -38,7 +38,7 @@ func CheckClass(all map[string]string, mountOptions []string, d Defaults) v1alph
 	if p.backend.VolumeGroup {
 		check.VolumeManager = p.backend.VolumeManager
 	}
-	if err := checkMountFlags(access.Filesystem, [][]string{mountOptions}); err != nil {
+	if err := checkMountFlags(access.Filesystem, [][]string{mountOptions}, false); err != nil {
 		check.MountOptionError = err.Error()
 	}
 	return check

@@ -61,6 +61,8 @@ type CreateVolume struct {
 	Security    v1alpha1.Security
 	// Access has a filesystem exactly if a block device is mounted.
 	Access Access
+	// Shared is true for a filesystem on a block device that several nodes mount. Access is then that of its NFS server.
+	Shared bool
 	// Source is nil for a volume that begins empty.
 	Source *Source
 	// Topology is nil when any domain will do.
@@ -98,6 +100,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	if err != nil {
 		return CreateVolume{}, err
 	}
+	shared := p.shares(access)
 	open := access.Filesystem == "" && p.filesystem == ""
 	if access, err = p.complete(access); err != nil {
 		return CreateVolume{}, err
@@ -109,7 +112,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 	}
 	// Those of a copy wait for its source's filesystem.
 	if !open || r.GetVolumeContentSource() == nil {
-		if err := checkMountFlags(access.Filesystem, flags); err != nil {
+		if err := checkMountFlags(access.Filesystem, flags, shared); err != nil {
 			return CreateVolume{}, err
 		}
 	}
@@ -143,7 +146,7 @@ func ParseCreateVolume(r *csi.CreateVolumeRequest, d Defaults) (CreateVolume, er
 		Kind: p.backend.Kind, Backend: p.backend.Target, VolumeManager: p.backend.VolumeManager, BlockSize: p.blockSize, Transport: p.transport,
 		OnPool: p.onPool, Thin: p.thin, RateLimits: p.attributes.RateLimits, IOLimits: p.attributes.IOLimits, Compression: p.attributes.Compression,
 		Access: access, Topology: topology, Placement: p.placement, Rules: p.placement.Rules, Context: p.context, filesystemOpen: open, mountFlags: flags,
-		Replication: p.replication,
+		Replication: p.replication, Shared: shared,
 	}, nil
 }
 
@@ -153,7 +156,7 @@ func (c *CreateVolume) Inherit(source v1alpha1.FilesystemType) error {
 	switch asked := c.Access.Filesystem; {
 	case c.filesystemOpen:
 		c.inherited = source
-		return checkMountFlags(cmp.Or(source, asked), c.mountFlags)
+		return checkMountFlags(cmp.Or(source, asked), c.mountFlags, c.Shared)
 	case source != "" && asked != "" && asked != source:
 		return invalidf("the source has filesystem %s, asked for is %s", source, asked)
 	}
@@ -166,17 +169,30 @@ func (c *CreateVolume) PadTo(size int64) {
 }
 
 // checkMountFlags takes an empty filesystem for NFS.
-func checkMountFlags(f v1alpha1.FilesystemType, all [][]string) error {
+func checkMountFlags(f v1alpha1.FilesystemType, all [][]string, shared bool) (err error) {
 	for _, flags := range all {
-		if _, err := filesystem.ParseMountOptions(cmp.Or(filesystem.Type(f), filesystem.NFS), flags); err != nil {
+		if shared {
+			err = filesystem.CheckSharedOptions(filesystem.Type(f), flags)
+		} else {
+			_, err = filesystem.ParseMountOptions(cmp.Or(filesystem.Type(f), filesystem.NFS), flags)
+		}
+		if err != nil {
 			return invalidf("mount_flags: %w", err)
 		}
 	}
 	return nil
 }
 
+// shares reports whether a volume with this access needs an NFS server of its own.
+func (p parameters) shares(a Access) bool {
+	return p.transport != v1alpha1.TransportNFS && a.Type == v1alpha1.AccessMount && a.Mode == v1alpha1.ReadWriteMany
+}
+
 // complete joins what the parameters and the capabilities say about the use.
 func (p parameters) complete(a Access) (Access, error) {
+	if p.shares(a) {
+		a.Mode = v1alpha1.ReadWriteOnce // only its server mounts the filesystem
+	}
 	nfs := p.transport == v1alpha1.TransportNFS
 	a, err := a.Over(nfs)
 	if err != nil || nfs {
@@ -276,12 +292,13 @@ func (c CreateVolume) Fingerprint() (string, error) {
 		Security      v1alpha1.Security       `json:"security,omitzero"`
 		Placement     Placement               `json:"placement,omitzero"`
 		Replication   Replication             `json:"replication,omitzero"`
+		Shared        bool                    `json:"shared,omitempty"`
 	}{
 		Size: c.Size - c.Padding, Backend: c.Backend, VolumeManager: c.VolumeManager, Transport: c.Transport,
 		AccessType: c.Access.Type, AccessMode: c.Access.Mode, Filesystem: c.Access.Filesystem,
 		BlockSize: c.BlockSize, Compression: c.Compression, OnPool: c.OnPool,
 		Thin: c.Thin, RateLimits: c.RateLimits, Source: c.sourceID(), Context: c.Context.Encode(), Security: c.Security, Placement: c.Placement,
-		Replication: c.Replication, IOLimits: c.IOLimits,
+		Replication: c.Replication, IOLimits: c.IOLimits, Shared: c.Shared,
 	})
 }
 

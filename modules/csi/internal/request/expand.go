@@ -53,7 +53,7 @@ func ParseExpand(r *csi.ControllerExpandVolumeRequest, namespace string) (Expand
 		e.Size = size
 	}
 	if c := r.GetVolumeCapability(); c != nil {
-		access, err := ParseCapability(c)
+		access, err := parseAccessTo(r.GetVolumeId(), c)
 		if err != nil {
 			return Expand{}, err
 		}

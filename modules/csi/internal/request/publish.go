@@ -12,6 +12,8 @@ type Publish struct {
 	Volume handle.Handle
 	NodeID string
 	Access Access
+	// Shared is true if the node is to be a client of the volume's NFS server.
+	Shared bool
 }
 
 // ParsePublish validates the request; its errors are ErrInvalid or ErrNoVolume.
@@ -24,7 +26,7 @@ func ParsePublish(r *csi.ControllerPublishVolumeRequest, namespace string) (Publ
 	if err != nil {
 		return Publish{}, err
 	}
-	access, err := ParseCapability(r.GetVolumeCapability())
+	access, err := parseAccessTo(r.GetVolumeId(), r.GetVolumeCapability())
 	if err != nil {
 		return Publish{}, err
 	}
@@ -38,11 +40,12 @@ func ParsePublish(r *csi.ControllerPublishVolumeRequest, namespace string) (Publ
 	if _, err := volumecontext.Decode(r.GetVolumeContext()); err != nil {
 		return Publish{}, invalidf("volume_context: %w", err)
 	}
-	return Publish{Volume: volume, NodeID: node, Access: access}, nil
+	return Publish{Volume: volume, NodeID: node, Access: access, Shared: IsShared(r.GetVolumeId())}, nil
 }
 
 // Unpublish is a valid ControllerUnpublishVolumeRequest.
 type Unpublish struct {
+	// Volume is a shared handle if the node is a client of the volume's NFS server.
 	Volume handle.Handle
 	// NodeID is empty for all nodes.
 	NodeID string
@@ -55,6 +58,7 @@ func ParseUnpublish(r *csi.ControllerUnpublishVolumeRequest, namespace string) (
 	if err != nil {
 		return Unpublish{}, err
 	}
+	volume.Shared = IsShared(r.GetVolumeId())
 	u := Unpublish{Volume: volume}
 	if r.GetNodeId() != "" {
 		if u.NodeID, err = parseNodeID(r.GetNodeId()); err != nil {
@@ -86,7 +90,7 @@ func ParseValidate(r *csi.ValidateVolumeCapabilitiesRequest, namespace string) (
 // Confirm reports why a volume made for one use does not have the capabilities,
 // context and parameters that a ValidateVolumeCapabilitiesRequest names.
 func (Validate) Confirm(r *csi.ValidateVolumeCapabilitiesRequest, defaults Defaults, suits func(Access) error) error {
-	access, err := parseCapabilities(r.GetVolumeCapabilities())
+	access, err := parseAccessTo(r.GetVolumeId(), r.GetVolumeCapabilities()...)
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ var handleLike = regexp.MustCompile(`^[a-z][a-z0-9-]*:[-a-z0-9]*:[-a-z0-9.]+:[0-
 // ParseVolumeID reads the handle of an NVMePartition in the driver's namespace, or
 // of a Volume or VolumeMirror. The error is ErrNoVolume for text that no version of the driver
 // returned; ErrInvalid for a handle that exists but is not served here, since
-// nothing is known about such a volume.
+// nothing is known about such a volume. The result is a plain handle, also for a shared volume: see IsShared.
 func ParseVolumeID(id, namespace string) (handle.Handle, error) {
 	if id == "" {
 		return handle.Handle{}, invalidf("volume_id is missing")
@@ -34,7 +34,13 @@ func ParseVolumeID(id, namespace string) (handle.Handle, error) {
 	case h.Kind == handle.NVMePartition && h.Namespace != namespace:
 		return handle.Handle{}, invalidf("volume_id %q: this driver serves namespace %q, not %q", id, namespace, h.Namespace)
 	}
-	return h, nil
+	return h.Plain(), nil
+}
+
+// IsShared reports whether a volume ID is that of a shared volume. Only the calls about its clients and its ID have to ask.
+func IsShared(id string) bool {
+	h, err := handle.Parse(id)
+	return err == nil && h.Shared
 }
 
 // parseNodeID reads a CSI node ID, which is the name of a Kubernetes node.

@@ -98,6 +98,12 @@ func (c Client) AnswerTrim(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"trim": t})
 }
 
+// AnswerExpansion implements node.ExpansionAnswers.
+func (c Client) AnswerExpansion(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, e v1alpha1.Expansion) error {
+	e.Error = clip(e.Error)
+	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"expansion": e})
+}
+
 // AnswerLimits implements limits.Answers.
 func (c Client) AnswerLimits(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, failure string) error {
 	if failure = clip(failure); failure == a.Status.IOLimitsError {

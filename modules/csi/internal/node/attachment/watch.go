@@ -5,7 +5,6 @@ import (
 
 	toolscache "k8s.io/client-go/tools/cache"
 
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -44,13 +43,4 @@ func Watch(ctx context.Context, attachments toolscache.ListerWatcher, observers 
 		Handler: toolscache.ResourceEventHandlerFuncs{AddFunc: observe, UpdateFunc: update, DeleteFunc: forget},
 	})
 	informer.RunWithContext(ctx)
-}
-
-// VolumeOf returns the handle by which the node stages the volume of an attachment.
-func VolumeOf(a *v1alpha1.NVMeVolumeAttachment) handle.Handle {
-	if h, replica := v1alpha1.ReplicaOf(a); replica {
-		return h
-	}
-	ref := a.Spec.VolumeRef
-	return handle.Handle{Kind: handle.Kind(ref.Kind), Namespace: ref.Namespace, Name: ref.Name, UID: string(ref.UID)}
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
@@ -90,7 +89,7 @@ func (k *Keeper) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	h := attachment.VolumeOf(a)
+	h := a.VolumeHandle()
 	v := k.volumes[h]
 	if v == nil {
 		if k.volumes == nil {
@@ -115,7 +114,7 @@ func (k *Keeper) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 func (k *Keeper) Forget(a *v1alpha1.NVMeVolumeAttachment) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if v := k.volumes[attachment.VolumeOf(a)]; v != nil {
+	if v := k.volumes[a.VolumeHandle()]; v != nil {
 		delete(v.attachments, a.UID)
 		if len(v.attachments) == 0 {
 			v.stop()

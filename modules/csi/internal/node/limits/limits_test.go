@@ -13,7 +13,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
@@ -94,7 +93,7 @@ func TestLimitsFollowThePublishAndEachChange(t *testing.T) {
 		n.staged = false
 		a := n.attach("a", some)
 		n.set(func() { n.staged = true })
-		n.Apply(n.t.Context(), attachment.VolumeOf(a))
+		n.Apply(n.t.Context(), a.VolumeHandle())
 		n.want("after a publish", some, "")
 		n.attach("b", some)
 		n.Forget(a)
@@ -105,7 +104,7 @@ func TestLimitsFollowThePublishAndEachChange(t *testing.T) {
 
 func TestTheStatisticsHaveTheLimitAndWhatWaitsForIt(t *testing.T) {
 	run(t, func(n *node) {
-		name := attachment.VolumeOf(n.attach("a", some)).Name
+		name := n.attach("a", some).VolumeHandle().Name
 		got := n.Annotate([]metrics.IO{{Volume: name}, {Volume: "other"}})
 		if got[0].Write.MaxOperations != some.WriteIOPS || got[0].Writeback != 4096 || got[1] != (metrics.IO{Volume: "other"}) {
 			n.t.Errorf("%+v", got)
@@ -115,7 +114,7 @@ func TestTheStatisticsHaveTheLimitAndWhatWaitsForIt(t *testing.T) {
 
 func TestAVolumeWithoutLimitsCostsNothing(t *testing.T) {
 	run(t, func(n *node) {
-		volume := attachment.VolumeOf(n.attach("a", v1alpha1.IOLimits{}))
+		volume := n.attach("a", v1alpha1.IOLimits{}).VolumeHandle()
 		n.Apply(n.t.Context(), volume)
 		n.Lift(n.t.Context(), volume)()
 		if synctest.Wait(); n.calls > 0 {
@@ -126,7 +125,7 @@ func TestAVolumeWithoutLimitsCostsNothing(t *testing.T) {
 
 func TestLimitsReturnAfterTheLastFlush(t *testing.T) {
 	run(t, func(n *node) {
-		volume := attachment.VolumeOf(n.attach("a", some))
+		volume := n.attach("a", some).VolumeHandle()
 		first, second := n.Lift(n.t.Context(), volume), n.Lift(n.t.Context(), volume)
 		first()
 		n.want("during a flush", v1alpha1.IOLimits{}, "")

@@ -41,6 +41,11 @@ func Attachments(config *rest.Config, scheme *runtime.Scheme, namespace, node st
 	return selected[v1alpha1.NVMeVolumeAttachment](config, scheme, namespace, "nvmevolumeattachments", fields.Set{"spec.nodeID": node})
 }
 
+// Clients are the attachments that the server of a shared volume answers.
+func Clients(config *rest.Config, scheme *runtime.Scheme, namespace, server string) (*toolscache.ListWatch, error) {
+	return selected[v1alpha1.NVMeVolumeAttachment](config, scheme, namespace, "nvmevolumeattachments", fields.Set{"spec.targetNode": server})
+}
+
 func selected[T any, P object[T]](config *rest.Config, scheme *runtime.Scheme, namespace, resource string, by fields.Set) (*toolscache.ListWatch, error) {
 	config = rest.CopyConfig(config)
 	config.Wrap(managedfields.Drop)

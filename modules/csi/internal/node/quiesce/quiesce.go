@@ -22,7 +22,6 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/limits"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 )
@@ -126,16 +125,16 @@ func (s *Server) flush(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r 
 		return
 	}
 	r.flushed = request
-	t, err := s.locateAfterFailover(ctx, attachment.VolumeOf(a))
+	t, err := s.locateAfterFailover(ctx, a.VolumeHandle())
 	if err == nil && t != (Target{}) {
-		restore := s.Limits.Lift(ctx, attachment.VolumeOf(a))
+		restore := s.Limits.Lift(ctx, a.VolumeHandle())
 		err = s.Freezer.Flush(t)
 		restore()
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
 	if err := s.Answers.AnswerFlush(ctx, a, v1alpha1.Flush{Request: request, Error: textOf(err)}); err != nil {
-		s.Log.Error(err, "a flush was not reported", "volume", attachment.VolumeOf(a).Name)
+		s.Log.Error(err, "a flush was not reported", "volume", a.VolumeHandle().Name)
 	}
 }
 
@@ -153,11 +152,11 @@ func (s *Server) locateAfterFailover(ctx context.Context, volume handle.Handle) 
 
 // freeze returns nil only if nothing was written between its first answer and the withdrawal of the request.
 func (s *Server) freeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, answer v1alpha1.Freeze) error {
-	t, err := s.Stacks.Locate(ctx, attachment.VolumeOf(a))
+	t, err := s.Stacks.Locate(ctx, a.VolumeHandle())
 	if err = cmp.Or(err, context.Cause(ctx)); err != nil {
 		return err
 	}
-	defer s.Limits.Lift(ctx, attachment.VolumeOf(a))()
+	defer s.Limits.Lift(ctx, a.VolumeHandle())()
 	ctx, cancel := context.WithTimeoutCause(ctx, v1alpha1.MaxFreezeSeconds*time.Second, fmt.Errorf("the freeze has reached its limit of %d s", v1alpha1.MaxFreezeSeconds))
 	defer cancel()
 	err = s.Freezer.while(t, answer.ID, func() error {
@@ -173,7 +172,7 @@ func (s *Server) freeze(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, a
 	if err != nil {
 		return err
 	}
-	if now, err := s.Stacks.Locate(context.WithoutCancel(ctx), attachment.VolumeOf(a)); err != nil || now != t {
+	if now, err := s.Stacks.Locate(context.WithoutCancel(ctx), a.VolumeHandle()); err != nil || now != t {
 		return cmp.Or(err, errors.New("the volume was staged or unstaged meanwhile"))
 	}
 	return nil
@@ -184,7 +183,7 @@ func (s *Server) answerEnd(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment
 	defer cancel()
 	answer.Ended, answer.Error = true, textOf(failure)
 	if err := errors.Join(failure, s.Answers.AnswerFreeze(ctx, a, answer)); err != nil {
-		s.Log.Error(err, "a freeze has failed", "volume", attachment.VolumeOf(a).Name)
+		s.Log.Error(err, "a freeze has failed", "volume", a.VolumeHandle().Name)
 	}
 }
 

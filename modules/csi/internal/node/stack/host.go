@@ -56,7 +56,8 @@ type Options struct {
 	Recorder formatonce.Recorder
 	// NetworkMounts may be nil.
 	NetworkMounts NetworkMounts
-	// NFSStatistics may be nil.
+	// NFSStatistics and NFSMounts may be nil.
+	NFSMounts     files.NFSMounts
 	NFSStatistics NFSStatistics
 	// Quiesce may be nil. A verification then knows nothing of what is above a mirror.
 	Quiesce quiesce.Kernel

@@ -42,7 +42,11 @@ func patient(p initiator.Params) initiator.Params {
 
 // underMirror removes the connection from the record of a stack that has a mirror.
 func (s *Stack) underMirror(r staging.Record) staging.Record {
-	if r.Mirrored = r.Mirrored || s.CreatedAsMirror() || s.mirrors.Front(s.Handle(), r.AttachmentID) != ""; r.Mirrored {
+	if s.Handle().Shared {
+		return r // a mirror of this name is below its server
+	}
+	r.Mirrored = r.Mirrored || s.CreatedAsMirror() || s.mirrors.Front(s.Handle(), r.AttachmentID) != ""
+	if r.Mirrored {
 		r.Identity, r.Portals, r.TargetKey, r.TLS, r.Params = initiator.Identity{}, nil, "", false, patient(r.Params)
 	}
 	return r

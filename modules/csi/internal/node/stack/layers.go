@@ -42,11 +42,15 @@ func (s *Stack) upper() []layer.Layer {
 func (s *Stack) top() layer.Top {
 	switch {
 	case s.dataset:
-		return files.NFS{Mounted: s.mounted()}
+		return s.nfs()
 	case s.block:
 		return s.raw()
 	}
 	return files.Local{Mounted: s.mounted(), Link: s.link(), Formatter: s.formatter, Recorder: s.Recorder, Now: s.Now}
+}
+
+func (s *Stack) nfs() files.NFS {
+	return files.NFS{Mounted: s.mounted(), NodeID: s.NodeID, Keys: s.Keys, Settings: s.NFSMounts}
 }
 
 func (s *Stack) direct() *link.Direct {

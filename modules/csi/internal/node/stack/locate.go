@@ -12,7 +12,7 @@ import (
 
 // Locate implements quiesce.Stacks. It asks the storage first, since a flush that waits for it cannot be interrupted.
 func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.Target, _ error) {
-	s, err := h.Open(layer.Volume{ID: volume.String(), UID: volume.UID})
+	s, err := h.Open(layer.VolumeOf(volume))
 	if err != nil {
 		return none, err
 	}
@@ -44,7 +44,7 @@ func (h *Host) Locate(ctx context.Context, volume handle.Handle) (none quiesce.T
 
 // WithDevice implements limits.Stacks.
 func (h *Host) WithDevice(ctx context.Context, volume handle.Handle, do func(blockdev.Number) error) error {
-	v := layer.Volume{ID: volume.String(), UID: volume.UID}
+	v := layer.VolumeOf(volume)
 	unlock, err := h.linkLocks.lock(ctx, v.ID)
 	if err != nil {
 		return err

@@ -19,12 +19,18 @@ import (
 func (h *Host) FailFast(ctx context.Context) {
 	var replicated []*Stack
 	var plain []string
+	var datasets sync.WaitGroup
+	defer datasets.Wait()
 	records, _ := h.Records.List() // the last step reaches the volumes whose record cannot be read
 	for _, r := range records {
 		parsed, _ := handle.Parse(r.VolumeHandle)
-		if s, err := h.Open(layer.Volume{ID: r.VolumeHandle, UID: parsed.UID}); err == nil && s.replicated {
+		switch s, err := h.Open(layer.VolumeOf(parsed)); {
+		case err != nil:
+		case s.dataset:
+			datasets.Go(func() { s.nfs().FailIfSilent(ctx) })
+		case s.replicated:
 			replicated = append(replicated, s)
-		} else if err == nil {
+		default:
 			plain = append(plain, link.PrefixOf(s.UID))
 		}
 	}

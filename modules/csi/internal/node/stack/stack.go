@@ -17,7 +17,7 @@ type Stack struct {
 	// record is zero unless found. unreadable: there is a file, which is no record.
 	record            staging.Record
 	found, unreadable bool
-	// path, block and dataset come from the record, or else from the call.
+	// path, block and dataset come from the record, or else from the call. A client has a shared volume as a dataset.
 	path           string
 	block, dataset bool
 	// replicated: its link is a mirror.
@@ -39,6 +39,8 @@ func (h *Host) Open(v layer.Volume) (*Stack, error) {
 	}
 	if found {
 		s.use(record)
+	} else if v.Handle().Shared {
+		s.dataset = true
 	} else {
 		s.replicated = v.CreatedAsMirror() || h.mirrors.Has(v.Handle())
 	}

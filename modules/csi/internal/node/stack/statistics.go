@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
@@ -16,6 +17,17 @@ import (
 
 // NFSStatistics returns those of the node's NFS mounts by the exported path; nfsstat.Read is one.
 type NFSStatistics func() (map[string]metrics.IO, error)
+
+func (read NFSStatistics) of(volume handle.Handle) ([]metrics.IO, error) {
+	if read == nil {
+		return nil, nil
+	}
+	all, err := read()
+	if io, mounted := all[identity.ExportPath(layer.VolumeOf(volume).UID)]; mounted {
+		return []metrics.IO{io}, nil
+	}
+	return nil, err
+}
 
 // Statistics returns what the kernel has counted for each staged volume and each of its replicas. It takes no volume's lock and
 // sends no I/O, so it answers during an outage too. What cannot be read is logged and left out.
@@ -28,15 +40,19 @@ func (h *Host) Statistics() (all []metrics.IO) {
 	seen := map[string]bool{} // a deleted volume may still be staged beside a new one of its name
 	for _, r := range records {
 		volume, err := handle.Parse(r.VolumeHandle)
+		name := volume.Name
+		if volume.Shared { // the volume's own name has what its server does to it
+			name = identity.NFSServerName(volume.Name, volume.UID)
+		}
 		var found []metrics.IO
-		if err == nil && r.State == staging.Staged && !seen[volume.Name] {
+		if err == nil && r.State == staging.Staged && !seen[name] {
 			found, err = h.statisticsOf(volume, r, datasets)
 		}
 		if !errors.Is(err, fs.ErrNotExist) { // else its device was just removed
 			failures = errors.Join(failures, err)
 		}
 		for _, io := range found {
-			io.Volume, seen[volume.Name] = volume.Name, true
+			io.Volume, seen[name] = name, true
 			all = append(all, io)
 		}
 	}
@@ -47,18 +63,12 @@ func (h *Host) Statistics() (all []metrics.IO) {
 }
 
 func (h *Host) statisticsOf(volume handle.Handle, r staging.Record, datasets NFSStatistics) (found []metrics.IO, err error) {
+	if r.Identity.NQN == "" && !r.Mirrored {
+		return datasets.of(volume)
+	}
 	top, queues, err := h.mirrors.Devices(volume)
-	switch {
-	case err != nil, top.Works():
-	case r.Identity.NQN != "":
+	if err == nil && !top.Works() && r.Identity.NQN != "" {
 		top, err = h.plainDevice(volume, r)
-	case r.Mirrored, datasets == nil:
-	default:
-		all, err := datasets()
-		if io, mounted := all[identity.ExportPath(volume.UID)]; mounted {
-			found = append(found, io)
-		}
-		return found, err
 	}
 	if err != nil || top.Name == "" {
 		return nil, err

@@ -73,10 +73,10 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 				s.Urgency = Outage
 			}
 		}
-		all[layer.Volume{ID: r.VolumeHandle, UID: parsed.UID}] = s
+		all[layer.VolumeOf(parsed)] = s
 	}
 	for m, found := range h.mirrors.Symptoms(links.Devices, links.Leg) {
-		v := layer.Volume{ID: m.String(), UID: m.UID}
+		v := layer.VolumeOf(m)
 		s := all[v]
 		s.Use = Use{Settled: found.Settled, Requests: found.Requests}
 		s.Text += found.Text

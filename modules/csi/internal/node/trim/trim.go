@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/node/attachment"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
 )
 
@@ -89,7 +88,7 @@ func (s *Server) answer(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r
 	_ = wait.PollUntilContextCancel(ctx, pause, true, func(ctx context.Context) (bool, error) {
 		err := s.Answers.AnswerTrim(ctx, a, answer)
 		if err != nil && ctx.Err() == nil {
-			s.Log.Error(err, "a trim is not reported yet", "volume", attachment.VolumeOf(a).Name)
+			s.Log.Error(err, "a trim is not reported yet", "volume", a.VolumeHandle().Name)
 		}
 		return err == nil, nil
 	})
@@ -99,7 +98,7 @@ func (s *Server) answer(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, r
 func (s *Server) trim(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) error {
 	for offset := int64(0); ; offset += stepSize {
 		err := wait.PollUntilContextCancel(ctx, pause, true, func(ctx context.Context) (bool, error) {
-			t, err := s.Stacks.Locate(ctx, attachment.VolumeOf(a))
+			t, err := s.Stacks.Locate(ctx, a.VolumeHandle())
 			if err != nil || t == (quiesce.Target{}) || ctx.Err() != nil {
 				return false, ctx.Err()
 			}

@@ -60,7 +60,7 @@ const (
 
 // Context is a publish context.
 type Context struct {
-	// NFSServer is where a dataset is mounted from. With it there is nothing of a device:
+	// NFSServer is where a dataset or a shared volume is mounted from. With it there is nothing of a device:
 	// no namespace, portals or filesystem.
 	NFSServer netip.Addr
 	// Namespace is what the device must be.
@@ -70,7 +70,7 @@ type Context struct {
 	// HostNQN is the host that the target admits; a node with another one must
 	// not connect.
 	HostNQN string
-	// TargetKey is the storage node's public key, if the target demands authentication.
+	// TargetKey is the public key of the storage node or of a shared volume's server, if that demands authentication.
 	TargetKey string
 	// TLS: the portals accept nothing else.
 	TLS bool
@@ -138,10 +138,10 @@ func (c Context) Validate() error {
 	if a := c.NFSServer; a.Zone() != "" || a.IsUnspecified() || a.IsMulticast() {
 		return fmt.Errorf("%w: %s %q is not the address of a host", ErrMalformed, keyNFSServer, a)
 	}
-	return nil
+	return c.validateKey()
 }
 
-// IsNFS reports whether the volume is a dataset.
+// IsNFS reports whether the volume is a dataset or a shared volume.
 func (c Context) IsNFS() bool { return c.NFSServer.IsValid() }
 
 func (c Context) validateTarget() error {
@@ -156,6 +156,10 @@ func (c Context) validateTarget() error {
 			return fmt.Errorf("%w: %w", ErrMalformed, err)
 		}
 	}
+	return c.validateKey()
+}
+
+func (c Context) validateKey() error {
 	if err := nodekey.CheckPublic(c.TargetKey); (c.TargetKey != "" || c.TLS) && err != nil {
 		return fmt.Errorf("%w: %s: %w", ErrMalformed, keyTargetKey, err)
 	}
@@ -200,6 +204,9 @@ func (c Context) Encode() (map[string]string, error) {
 	if !c.AttachedAt.IsZero() {
 		m[keyAttachedAt] = c.AttachedAt.UTC().Format(time.RFC3339)
 	}
+	if c.TargetKey != "" {
+		m[keyTargetKey] = c.TargetKey
+	}
 	if c.IsNFS() {
 		m[keyNFSServer] = c.NFSServer.String()
 		return m, nil
@@ -214,9 +221,6 @@ func (c Context) Encode() (map[string]string, error) {
 	}
 	if c.Filesystem != "" {
 		m[keyFilesystem] = string(c.Filesystem)
-	}
-	if c.TargetKey != "" {
-		m[keyTargetKey] = c.TargetKey
 	}
 	for key, set := range c.flags() {
 		if *set {
@@ -241,7 +245,7 @@ func keysOf(m map[string]string) (required, optional []string) {
 	required = []string{keyVersion, keyHostNQN, keyAttachmentNamespace, keyAttachmentName, keyAttachmentUID, keyAttachmentID}
 	optional = []string{keyTraceparent, keyAttachedAt}
 	if m[keyNFSServer] != "" {
-		return append(required, keyNFSServer), optional
+		return append(required, keyNFSServer), append(optional, keyTargetKey)
 	}
 	optional = append(optional, keyFilesystem, keyAdopt, keyEncrypted, keyRecordedType, keyRecordedUUID, keyRecordedAt)
 	if m[keyMirror] != "" {
@@ -266,6 +270,7 @@ func Decode(m map[string]string) (Context, error) {
 		FilesystemUUID: m[keyFilesystemUUID],
 		Zeroed:         m[keyZeroed] == "true",
 		Traceparent:    m[keyTraceparent],
+		TargetKey:      m[keyTargetKey],
 	}
 	var err error
 	if at := m[keyAttachedAt]; at != "" {
@@ -303,7 +308,7 @@ func decodeDevice(c Context, m map[string]string) (Context, error) {
 	if err != nil || strconv.FormatUint(nsid, 10) != m[keyNSID] {
 		return Context{}, fmt.Errorf("%w: %s %q is not a number", ErrMalformed, keyNSID, m[keyNSID])
 	}
-	c.Namespace.NSID, c.TargetKey = uint32(nsid), m[keyTargetKey]
+	c.Namespace.NSID = uint32(nsid)
 	if c.Portals, err = initiator.ParsePortals(strings.Split(m[keyPortals], " ")); err != nil {
 		return Context{}, fmt.Errorf("%w: %s: %w", ErrMalformed, keyPortals, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mkfsoptions"
 )
@@ -44,6 +45,8 @@ type Context struct {
 	MkfsOptions string
 	// CheckFilesystem is KeyCheckFilesystem.
 	CheckFilesystem bool
+	// ForNFSServer is true in the PersistentVolume of a shared volume's server. No class sets it.
+	ForNFSServer bool
 }
 
 // Keys lists every key that Decode knows.
@@ -85,6 +88,8 @@ func Decode(values map[string]string) (Context, error) {
 				return Context{}, fmt.Errorf("%w: %s %q, want \"true\" or \"false\"", ErrInvalid, key, clip(value))
 			}
 			c.CheckFilesystem = value == "true"
+		case key == v1alpha1.NFSServerLabel && value == "true":
+			c.ForNFSServer = true
 		case slices.ContainsFunc(foreign, func(p string) bool { return strings.HasPrefix(key, p) }):
 		default:
 			return Context{}, fmt.Errorf("%w: unknown key %q", ErrInvalid, clip(key))
@@ -118,6 +123,9 @@ func (c Context) Encode() map[string]string {
 	}
 	if c.CheckFilesystem {
 		values[KeyCheckFilesystem] = "true"
+	}
+	if c.ForNFSServer {
+		values[v1alpha1.NFSServerLabel] = "true"
 	}
 	return values
 }

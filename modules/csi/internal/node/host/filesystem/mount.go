@@ -13,6 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
+	"github.com/distort-io/distort/modules/csi/internal/share/layout"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
@@ -142,6 +144,20 @@ func describe(mounts []Mount) string {
 // Bind mounts what is mounted at source also at target, an existing directory.
 // However often it is called there is one mount.
 func (h *Host) Bind(ctx context.Context, source, target string, readOnly bool) error {
+	return h.bindDir(ctx, source, ".", target, readOnly)
+}
+
+// BindFiles is Bind for the directory that has the user's files. That is the root, unless the filesystem was shared
+// once, or is a copy of a shared one.
+func (h *Host) BindFiles(ctx context.Context, source, target string, readOnly bool) error {
+	dir, err := detach.Join(ctx, &h.calls, "find the files in "+source, func() (string, error) { return layout.Files(source) })
+	if err != nil {
+		return err
+	}
+	return h.bindDir(ctx, source, dir, target, readOnly)
+}
+
+func (h *Host) bindDir(ctx context.Context, source, dir, target string, readOnly bool) error {
 	from, err := h.MountsAt(source)
 	if err != nil {
 		return err
@@ -153,8 +169,8 @@ func (h *Host) Bind(ctx context.Context, source, target string, readOnly bool) e
 	if err != nil {
 		return err
 	}
-	same := func(m Mount) bool { return m.Number == from[0].Number && m.Root == from[0].Root }
-	if err := h.bind(ctx, source, to, same); err != nil {
+	same := func(m Mount) bool { return m.Number == from[0].Number && m.Root == filepath.Join(from[0].Root, dir) }
+	if err := h.bind(ctx, filepath.Join(source, dir), to, same); err != nil {
 		return err
 	}
 	mounts, err := h.mountsAt(to)

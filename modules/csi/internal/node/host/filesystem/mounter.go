@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 
 	"golang.org/x/sys/unix"
 )
@@ -15,6 +16,8 @@ type Mounter interface {
 	Mount(source, target, fsType string, flags uintptr, data string) error
 	// Unmount is umount2(2) of exactly target, symbolic links not followed.
 	Unmount(target string) error
+	// AsHost calls do in a thread that has this host name.
+	AsHost(hostname string, do func() error) error
 	// Abandon is Unmount that fails what waits for a server, and waits for nobody.
 	Abandon(target string) error
 	// RemoveMountpoint is rmdir(2), which also detaches what other mount namespaces have
@@ -50,6 +53,23 @@ func (LinuxMounter) Mount(source, target, fsType string, flags uintptr, data str
 // without a name would write after the volume was handed on.
 func (LinuxMounter) Unmount(target string) error {
 	return unix.Unmount(target, unix.UMOUNT_NOFOLLOW)
+}
+
+// AsHost implements Mounter.
+func (LinuxMounter) AsHost(hostname string, do func() error) error {
+	result := make(chan error)
+	go func() {
+		runtime.LockOSThread() // the thread ends with this goroutine, and its namespace with it
+		err := os.NewSyscallError("unshare", unix.Unshare(unix.CLONE_NEWUTS))
+		if err == nil {
+			err = os.NewSyscallError("sethostname", unix.Sethostname([]byte(hostname)))
+		}
+		if err == nil {
+			err = do()
+		}
+		result <- err
+	}()
+	return <-result
 }
 
 // Abandon implements Mounter.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
+	"github.com/distort-io/distort/modules/csi/internal/share"
 )
 
 // Mount is one line of /proc/self/mountinfo (proc_pid_mountinfo(5)).
@@ -67,7 +68,7 @@ func parseMountinfo(text string) ([]Mount, error) {
 	for _, m := range all {
 		mounts = append(mounts, Mount{
 			Number: blockdev.Number{Major: uint32(m.Major), Minor: uint32(m.Minor)}, Root: m.Root, Path: m.Mountpoint,
-			Options: strings.Split(m.Options, ","), FSType: m.FSType, Source: m.Source, SuperOptions: strings.Split(m.VFSOptions, ","),
+			Options: strings.Split(m.Options, ","), FSType: m.FSType, Source: share.WithoutKey(m.Source), SuperOptions: strings.Split(m.VFSOptions, ","),
 		})
 	}
 	return mounts, nil

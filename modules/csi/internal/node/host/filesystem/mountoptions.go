@@ -21,6 +21,8 @@ type MountOptions struct {
 	contexts []string
 	// nfsVersion is empty for the default.
 	nfsVersion string
+	// hostname is the name under which NFS is mounted. It is empty for the node's own.
+	hostname string
 }
 
 // ParseMountOptions reads options as mount(8) does: an element may hold several, joined by

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/distort-io/distort/modules/api/errortext"
+	"github.com/distort-io/distort/modules/csi/internal/share"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/step"
 )
 
@@ -41,7 +42,7 @@ func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target s
 	if err != nil {
 		return err
 	}
-	same := func(m Mount) bool { return m.Export() == export }
+	same := func(m Mount) bool { return m.Export() == share.WithoutKey(export) }
 	if mounted, err := h.only(resolved, same); err != nil || mounted {
 		return err
 	}
@@ -50,9 +51,15 @@ func (h *Host) MountNFS(ctx context.Context, server netip.Addr, export, target s
 	if err != nil {
 		return err
 	}
-	err = h.calls.Do(ctx, "mount at "+resolved, func() error { return h.mounter.Mount(source, resolved, string(NFS), o.flags, data) })
+	err = h.calls.Do(ctx, "mount at "+resolved, func() error {
+		mount := func() error { return h.mounter.Mount(source, resolved, string(NFS), o.flags, data) }
+		if o.hostname == "" {
+			return mount()
+		}
+		return h.mounter.AsHost(o.hostname, mount)
+	})
 	if err != nil {
-		return fmt.Errorf("%w: %s at %s: %w", ErrServer, source, target, err)
+		return fmt.Errorf("%w: %s at %s: %w", ErrServer, share.WithoutKey(source), target, err)
 	}
 	return h.verify(resolved, same)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"github.com/distort-io/distort/modules/csi/internal/share"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry/metrics"
 )
 
@@ -24,7 +25,7 @@ func Read() (map[string]metrics.IO, error) {
 	found := map[string]metrics.IO{}
 	for _, m := range mounts {
 		stats, isNFS := m.Stats.(*procfs.MountStatsNFS)
-		_, path, hasPath := strings.Cut(m.Device, ":/")
+		_, path, hasPath := strings.Cut(share.WithoutKey(m.Device), ":/")
 		if !isNFS || !hasPath {
 			continue
 		}

@@ -27,6 +27,7 @@ type Filesystems interface {
 	MountDevice(ctx context.Context, device string, is func(blockdev.Number) bool, target string, t filesystem.Type, o filesystem.MountOptions) error
 	MountNFS(ctx context.Context, server netip.Addr, export, target string, o filesystem.MountOptions) error
 	Bind(ctx context.Context, source, target string, readOnly bool) error
+	BindFiles(ctx context.Context, source, target string, readOnly bool) error
 	SetReadOnly(ctx context.Context, device string, readOnly bool) error
 	Abandon(ctx context.Context, path string) error
 	Unmount(ctx context.Context, target string) error
@@ -109,7 +110,10 @@ func (m Mounted) Publish(ctx context.Context, st *layer.State, t layer.Target) e
 	if err := m.Filesystems.MakeDir(t.Path); err != nil {
 		return err
 	}
-	return m.Filesystems.Bind(ctx, m.Path, t.Path, t.ReadOnly)
+	if m.ServedAt(st.Mount) || m.Request.Context.ForNFSServer {
+		return m.Filesystems.Bind(ctx, m.Path, t.Path, t.ReadOnly)
+	}
+	return m.Filesystems.BindFiles(ctx, m.Path, t.Path, t.ReadOnly)
 }
 
 // Ask adds what a filesystem says of itself. It tries a write if the kernel has counted errors, or if thorough.

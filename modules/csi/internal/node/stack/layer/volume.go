@@ -7,6 +7,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/formatonce"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
@@ -15,8 +16,11 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/request/volumecontext"
 )
 
-// Volume is the CSI volume ID, and the UID in it. A replica has its name as ID.
+// Volume is the CSI volume ID, and the UID by which its attachments know it. A replica has its name as ID.
 type Volume struct{ ID, UID string }
+
+// VolumeOf returns the volume with this handle.
+func VolumeOf(h handle.Handle) Volume { return Volume{ID: h.String(), UID: v1alpha1.AttachedUID(h)} }
 
 // NQN is that of the volume's own subsystem.
 func (v Volume) NQN() string { return identity.VolumeNQN(identity.ExternalID(v.UID)) }
@@ -33,9 +37,12 @@ func (v Volume) Handle() handle.Handle {
 }
 
 // CreatedAsMirror reports whether the volume has had a VolumeMirror from the start. Any other may get one later.
-func (v Volume) CreatedAsMirror() bool { return v.Handle().Kind == handle.VolumeMirror }
+func (v Volume) CreatedAsMirror() bool {
+	h := v.Handle()
+	return h.Kind == handle.VolumeMirror && !h.Shared
+}
 
-// ServedAt reports whether a mount shows the volume's dataset, or a part of it.
+// ServedAt reports whether a mount shows the volume over NFS, or a part of it.
 func (v Volume) ServedAt(m filesystem.Mount) bool {
 	return strings.HasPrefix(m.Export()+"/", identity.ExportPath(v.UID)+"/")
 }

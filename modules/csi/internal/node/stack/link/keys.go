@@ -26,6 +26,27 @@ type Keys struct {
 	Keyring  nodekey.Keyring
 }
 
+// Secrets returns those of an attachment whose publish context has this key of the target. They are zero if the attachment
+// goes without keys. If the API server does not answer, the keys of the publish context count.
+func (k Keys) Secrets(ctx context.Context, ref formatonce.AttachmentRef, attachmentID, targetKey string) (none nodekey.Secrets, _ error) {
+	if targetKey == "" {
+		return none, nil
+	}
+	own := ""
+	if k.Own != nil {
+		own = k.Own.Public()
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	if _, known, err := k.Exchange.Exchange(ctx, ref, own); err == nil && !known {
+		return none, fmt.Errorf("%w: this node's key has changed, and the server has not noticed that yet", initiator.ErrRefused)
+	}
+	if k.Own == nil {
+		return none, nil
+	}
+	return k.Own.AsHost(targetKey, attachmentID)
+}
+
 // target returns what the stage connects to, and gives the kernel its key for TLS.
 func (f *fabric) target() (t initiator.Target, err error) {
 	r, host := f.Connection, f.hostNQN()

@@ -126,6 +126,9 @@ func (h *Host) remount(target string, flags uintptr) error {
 // Unmount implements filesystem.Mounter.
 func (h *Host) Unmount(target string) error { return h.unmount("unmount ", target) }
 
+// AsHost implements filesystem.Mounter. The mount table does not show the name.
+func (h *Host) AsHost(_ string, do func() error) error { return do() }
+
 // Abandon implements filesystem.Mounter.
 func (h *Host) Abandon(target string) error { return h.unmount("abandon ", target) }
 
