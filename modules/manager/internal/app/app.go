@@ -12,6 +12,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"go.opentelemetry.io/otel/attribute"
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
@@ -40,6 +41,7 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/controller/imports"
 	"github.com/distort-io/distort/modules/manager/internal/controller/iolimits"
 	"github.com/distort-io/distort/modules/manager/internal/controller/mirror"
+	"github.com/distort-io/distort/modules/manager/internal/controller/nfsserver"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodeguard"
 	"github.com/distort-io/distort/modules/manager/internal/controller/nodehealth"
 	"github.com/distort-io/distort/modules/manager/internal/controller/placement"
@@ -126,7 +128,7 @@ type informerFactory func(toolscache.ListerWatcher, runtime.Object, time.Duratio
 func newManager(cfg *rest.Config, o Options, informers informerFactory) (manager.Manager, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		v1alpha1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, policyv1.AddToScheme, storagev1.AddToScheme,
+		v1alpha1.AddToScheme, appsv1.AddToScheme, coordinationv1.AddToScheme, corev1.AddToScheme, eventsv1.AddToScheme, policyv1.AddToScheme, storagev1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
 			return nil, fmt.Errorf("create the scheme: %w", err)
@@ -253,6 +255,16 @@ func addControllers(ctx context.Context, mgr manager.Manager, o Options, clock f
 			return r.SetupWithManager(ctx, mgr)
 		},
 		"node guard": func() error { return addNodeGuards(ctx, mgr, o, recorder) },
+		"NFS server": func() error {
+			if o.NFSServerTemplate == "" {
+				return nil
+			}
+			r := &nfsserver.Reconciler{
+				Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Bindings: bindings, Recorder: recorder, Clock: clock,
+				Template: client.ObjectKey{Namespace: o.Namespace, Name: o.NFSServerTemplate},
+			}
+			return r.SetupWithManager(ctx, mgr)
+		},
 		"stuck plugin": func() error {
 			if !o.ReplaceStuckPlugins {
 				return nil

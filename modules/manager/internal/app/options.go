@@ -28,6 +28,8 @@ type Options struct {
 	MaxRebuildsPerNode int
 	// DrainGuardTemplate names the PodTemplate of drain guards; empty means that there are none.
 	DrainGuardTemplate string
+	// NFSServerTemplate names the PodTemplate of the servers of shared volumes; empty means that there are none.
+	NFSServerTemplate string
 	// AnnotateNodes keeps autoscalers away from the nodes that store volumes.
 	AnnotateNodes bool
 	// ReplaceStuckPlugins deletes the pods of node plugins that cannot end.
@@ -74,6 +76,7 @@ func Defaults(getenv func(string) string) Options {
 		DrainGuardTemplate: getenv("DISTORT_DRAIN_GUARD_TEMPLATE"), AnnotateNodes: getenv("DISTORT_ANNOTATE_NODES") == "true",
 		WatchNodes: getenv("DISTORT_WATCH_NODES") == "true", PodFailoverDelay: 10 * time.Second,
 		ReplaceStuckPlugins: getenv("DISTORT_REPLACE_STUCK_PLUGINS") == "true",
+		NFSServerTemplate:   getenv("DISTORT_NFS_SERVER_TEMPLATE"),
 		TrimSchedule:        getenv("DISTORT_TRIM_SCHEDULE"), VerifySchedule: getenv("DISTORT_VERIFY_SCHEDULE"), MaxUpkeepPerNode: 2,
 	}
 	if o.Namespace == "" {
@@ -91,6 +94,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.TopologyKey, "topology-key", o.TopologyKey, "node label by which PersistentVolumes name network domains; as for distort-csi")
 	flags.IntVar(&o.MaxRebuildsPerNode, "max-rebuilds-per-node", o.MaxRebuildsPerNode, "how many rebuilds of replicas one node may carry out, receive or migrate away at a time")
 	flags.StringVar(&o.DrainGuardTemplate, "drain-guard-template", o.DrainGuardTemplate, "PodTemplate of the pods that make a drain wait for replicas; default none (DISTORT_DRAIN_GUARD_TEMPLATE)")
+	flags.StringVar(&o.NFSServerTemplate, "nfs-server-template", o.NFSServerTemplate, "PodTemplate of the NFS servers of shared volumes; default none (DISTORT_NFS_SERVER_TEMPLATE)")
 	flags.BoolVar(&o.AnnotateNodes, "annotate-nodes", o.AnnotateNodes, "keep autoscalers from removing nodes that store volumes (DISTORT_ANNOTATE_NODES)")
 	flags.BoolVar(&o.ReplaceStuckPlugins, "replace-stuck-plugins", o.ReplaceStuckPlugins, "delete the pods of node plugins that no longer answer or cannot end (DISTORT_REPLACE_STUCK_PLUGINS)")
 	flags.BoolVar(&o.WatchNodes, "watch-nodes", o.WatchNodes, "free the rebuild slots of unreachable nodes, and follow the annotation force-detach-node (DISTORT_WATCH_NODES)")

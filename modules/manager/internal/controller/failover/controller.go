@@ -167,8 +167,7 @@ func (v *visit) readHeld(ctx context.Context) error {
 	for i := range attachments.Items {
 		a := &attachments.Items[i]
 		if volume, leg := v1alpha1.ReplicaOf(a); !leg {
-			ref := a.Spec.VolumeRef
-			add(handle.Handle{Kind: handle.Kind(ref.Kind), Namespace: ref.Namespace, Name: ref.Name, UID: string(ref.UID)}, a, a.Status.LastStageFailure)
+			add(a.VolumeHandle(), a, a.Status.LastStageFailure)
 		} else if _, published := v.held[volume]; published {
 			add(volume, a, nil)
 		}

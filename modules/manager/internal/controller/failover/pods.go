@@ -46,9 +46,9 @@ func (v *visit) listPods(ctx context.Context) (found []pod, _ error) {
 				return nil, err
 			}
 			for _, record := range bound {
-				p.volumes, p.persistent = append(p.volumes, record.Handle), append(p.persistent, record.Name)
-				if s := v.volume(ctx, record.Handle); s == nil || s.GetAccessMode() != v1alpha1.ReadOnlyMany {
-					p.written = append(p.written, record.Handle)
+				p.volumes, p.persistent = append(p.volumes, record.Attached), append(p.persistent, record.Name)
+				if s := v.volume(ctx, record.Attached); s == nil || s.GetAccessMode() != v1alpha1.ReadOnlyMany {
+					p.written = append(p.written, record.Attached)
 				}
 			}
 			if len(bound) == 0 && outlivesPod(volume) && writes(p.Pod, volume) {

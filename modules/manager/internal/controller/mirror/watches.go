@@ -105,7 +105,7 @@ func requestForPlace(_ context.Context, o client.Object) []ctrl.Request {
 
 // namedBy returns the volume of a PersistentVolume that has network domains.
 func namedBy(_ context.Context, o client.Object) []ctrl.Request {
-	if record := o.(*binding.Record); len(record.Domains) > 0 {
+	if record := o.(*binding.Record); len(record.Domains) > 0 && record.Handle.Name != "" {
 		return []ctrl.Request{requestFor(record.Handle.Name)}
 	}
 	return nil

@@ -110,7 +110,7 @@ func (r *RevocationReconciler) Reconcile(ctx context.Context, request reconcile.
 	if err := r.Client.Get(ctx, request.NamespacedName, a); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
-	if !v1alpha1.Deleting(a) {
+	if !v1alpha1.Deleting(a) || a.IsClient() { // no storage node answers a client
 		return reconcile.Result{}, nil
 	}
 	node := &v1alpha1.RDMAStorageNode{}

@@ -63,7 +63,7 @@ func (r *Claims) SetupWithManager(ctx context.Context, mgr ctrl.Manager) error {
 
 func (r *Claims) ofPersistentVolume(ctx context.Context, o client.Object) (requests []handle.Handle) {
 	pv := o.(*binding.Record)
-	if !pv.Bound {
+	if !pv.Bound || pv.Handle == (handle.Handle{}) {
 		return nil
 	}
 	// A volume that was migrated has a mirror of the same name.

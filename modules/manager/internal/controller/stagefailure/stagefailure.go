@@ -54,7 +54,12 @@ type reports struct {
 func reportsOf(o client.Object) reports {
 	switch o := o.(type) {
 	case *v1alpha1.NVMeVolumeAttachment:
-		return reports{o.Spec.VolumeRef, o.Spec.NodeID, o.Status.LastStageFailure, o.Status.LastStageWarning}
+		volume := o.Spec.VolumeRef
+		if o.IsClient() {
+			h := o.VolumeHandle()
+			volume = v1alpha1.VolumeReference{Kind: v1alpha1.VolumeKind(h.Kind), Namespace: h.Namespace, Name: h.Name}
+		}
+		return reports{volume, o.Spec.NodeID, o.Status.LastStageFailure, o.Status.LastStageWarning}
 	case v1alpha1.Slice:
 		if v := model.Of(o); v.Holder != nil {
 			return reports{o.GetReference(), v.Holder.NodeID, v.Mirror.Status.LastStageFailure, v.Mirror.Status.LastStageWarning}

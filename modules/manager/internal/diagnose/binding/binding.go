@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // Grace is how long a volume may be without a PersistentVolume: external-provisioner creates one as
@@ -24,15 +25,6 @@ const Grace = 15 * time.Minute
 func nameIn(h handle.Handle) string {
 	h.UID = ""
 	return h.String()
-}
-
-// HandleOf is the handle of a PersistentVolume; false for one of another driver.
-func HandleOf(pv *corev1.PersistentVolume) (handle.Handle, bool) {
-	if csi := pv.Spec.CSI; csi != nil && csi.Driver == v1alpha1.DriverName {
-		h, err := handle.Parse(csi.VolumeHandle)
-		return h, err == nil
-	}
-	return handle.Handle{}, false
 }
 
 // Matches reports whether one of the Handles is the volume's, or may turn out to be.
@@ -68,7 +60,7 @@ func ListOnce(reader client.Reader) Finder {
 			}
 			named = map[string][]handle.Handle{}
 			for i := range all.Items {
-				if h, ours := HandleOf(&all.Items[i]); ours {
+				if h, ours := pvhandle.Of(&all.Items[i]); ours {
 					named[nameIn(h)] = append(named[nameIn(h)], h)
 				}
 			}

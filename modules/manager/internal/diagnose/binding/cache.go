@@ -18,6 +18,7 @@ import (
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/network"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // Record is what the manager's cache keeps in the place of a PersistentVolume. It has a type of its own,
@@ -25,9 +26,9 @@ import (
 type Record struct {
 	// PartialObjectMetadata has only what an informer needs: name, UID and resourceVersion.
 	metav1.PartialObjectMetadata
-	// Handle is zero for a volume of another driver.
-	Handle handle.Handle
-	Claim  *corev1.ObjectReference
+	// Handle is that of pvhandle.Of, and Attached that of pvhandle.Attached. Each is zero where that returns false.
+	Handle, Attached handle.Handle
+	Claim            *corev1.ObjectReference
 	// Bound is true while that claim has the volume.
 	Bound bool
 	// Binding has what the PersistentVolume says while it is bound. It is never modified.
@@ -38,7 +39,7 @@ type Record struct {
 
 // DeepCopyObject implements runtime.Object.
 func (r *Record) DeepCopyObject() runtime.Object {
-	return &Record{*r.DeepCopy(), r.Handle, r.Claim.DeepCopy(), r.Bound, r.Binding, r.Domains}
+	return &Record{*r.DeepCopy(), r.Handle, r.Attached, r.Claim.DeepCopy(), r.Bound, r.Binding, r.Domains}
 }
 
 // BoundTo is the claim that has the volume, as "namespace/name", or "".
@@ -62,8 +63,9 @@ func Transform(settings network.Settings) toolscache.TransformFunc {
 func recordOf(pv *corev1.PersistentVolume, settings network.Settings) *Record {
 	r := &Record{}
 	r.Name, r.UID, r.ResourceVersion = pv.Name, pv.UID, pv.ResourceVersion
-	if h, ours := HandleOf(pv); ours {
-		r.Handle, r.Claim, r.Bound = h, pv.Spec.ClaimRef, pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound
+	if h, ours := pvhandle.Attached(pv); ours {
+		r.Handle, _ = pvhandle.Of(pv)
+		r.Attached, r.Claim, r.Bound = h, pv.Spec.ClaimRef, pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound
 		r.Domains = settings.Promised(pv)
 	}
 	if r.Bound {
@@ -108,6 +110,12 @@ func (c *Cache) naming(ctx context.Context, s v1alpha1.Slice) ([]*Record, error)
 // OfClaim returns the records that are bound to a claim, which is given as "namespace/name". Callers must not modify them.
 func (c *Cache) OfClaim(ctx context.Context, claim string) ([]*Record, error) {
 	return c.find(ctx, byClaim, claim)
+}
+
+// Attaching returns the records by which Kubernetes attaches exactly this handle for users. Callers must not modify them.
+func (c *Cache) Attaching(ctx context.Context, h handle.Handle) ([]*Record, error) {
+	records, err := c.find(ctx, byName, nameIn(h.Plain()))
+	return slices.DeleteFunc(records, func(r *Record) bool { return r.Attached != h }), err
 }
 
 // Bound returns the record by which a claim has the volume now, or nil. Of several it returns the latest.

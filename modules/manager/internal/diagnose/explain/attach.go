@@ -50,7 +50,7 @@ func (s *Snapshot) revocation() *Finding {
 		if !v1alpha1.Deleting(a) {
 			continue
 		}
-		owner := Owner{Component: Agent, Node: a.Spec.TargetNode}
+		owner := admitter(a)
 		object := name(KindAttachment, a.Namespace, a.Name)
 		f := s.waiting(owner, a.DeletionTimestamp.Time, fmt.Sprintf("access of node %s is being withdrawn", a.Spec.NodeID))
 		if e := falseCondition(object, a.Status.Conditions, v1alpha1.ConditionAccessReady); e != nil && e.Reason == v1alpha1.ReasonRevoking {
@@ -96,7 +96,7 @@ func (s *Snapshot) accessOf(pod *corev1.Pod) Finding {
 
 // admission is the finding on an attachment that is not granted, nil when it is.
 func (s *Snapshot) admission(a *v1alpha1.NVMeVolumeAttachment) *Finding {
-	owner := Owner{Component: Agent, Node: a.Spec.TargetNode}
+	owner := admitter(a)
 	object := name(KindAttachment, a.Namespace, a.Name)
 	observed := a.Status.ObservedAttachmentID == a.Spec.AttachmentID
 	var f Finding
@@ -146,7 +146,7 @@ func (s *Snapshot) attached(pod *corev1.Pod) *Finding {
 }
 
 func (s *Snapshot) singleWriter() bool {
-	if s.Slice() == nil {
+	if _, shared := s.ServerName(); shared || s.Slice() == nil {
 		return false
 	}
 	switch s.Slice().GetAccessMode() {

@@ -20,7 +20,7 @@ var judges = []struct {
 	{Placement, withDomains(withReplicas(judgePlacement))},
 	{Storage, judgeStorage},
 	{Export, judgeExport},
-	{Access, judgeAccess},
+	{Access, withServer(judgeAccess)},
 	{Connection, judgeConnection},
 	{Mount, judgeMount},
 }

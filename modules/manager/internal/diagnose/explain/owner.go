@@ -17,6 +17,7 @@ const (
 	Agent         Component = "agent"
 	CSIController Component = "csi-controller"
 	CSINode       Component = "csi-node"
+	NFSServer     Component = "nfs-server"
 	Kubelet       Component = "kubelet"
 	Scheduler     Component = "scheduler"
 	AttachDetach  Component = "attach-detach-controller"
@@ -31,7 +32,7 @@ const (
 	ComponentLabel = "app.kubernetes.io/component"
 )
 
-var titles = map[Component]string{CSIController: "csi controller", CSINode: "csi node", AttachDetach: "attach-detach controller of Kubernetes"}
+var titles = map[Component]string{CSIController: "csi controller", CSINode: "csi node", NFSServer: "NFS server", AttachDetach: "attach-detach controller of Kubernetes"}
 
 // Owner is who must do something next.
 type Owner struct {
@@ -71,6 +72,9 @@ func (o Owner) perNode() bool { return o.Component == Agent || o.Component == CS
 
 // podOf is the pod of one of DISTORT's components: one that is ready, else any.
 func (s *Snapshot) podOf(o Owner) *corev1.Pod {
+	if o.Component == NFSServer {
+		return s.ServerPod()
+	}
 	var found *corev1.Pod
 	for i := range s.Components {
 		p := &s.Components[i]

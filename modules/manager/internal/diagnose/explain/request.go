@@ -168,12 +168,13 @@ func judgeReleased(s *Snapshot) Finding {
 	return s.waiting(owner, since, fmt.Sprintf("PersistentVolume %s is %s and is to be deleted", v.Name, v.Status.Phase))
 }
 
-// handle is the volume's handle as its PersistentVolume has it.
+// handle is the volume's plain handle as its PersistentVolume has it.
 func (s *Snapshot) handle() (handle.Handle, error) {
 	if s.Volume.Spec.CSI == nil {
 		return handle.Handle{}, fmt.Errorf("%w: the volume is not of a CSI driver", handle.ErrMalformed)
 	}
-	return handle.Parse(s.Volume.Spec.CSI.VolumeHandle)
+	h, err := handle.Parse(s.Volume.Spec.CSI.VolumeHandle)
+	return h.Plain(), err
 }
 
 // volumeName is the name of the PersistentVolume; empty when there is none.

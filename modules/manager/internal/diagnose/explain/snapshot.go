@@ -46,6 +46,8 @@ type Snapshot struct {
 	// volume.
 	Attachments       []v1alpha1.NVMeVolumeAttachment
 	VolumeAttachments []storagev1.VolumeAttachment
+	// ServerAttachments are those of the partition if the volume is shared. Attachments are then those of its clients.
+	ServerAttachments []v1alpha1.NVMeVolumeAttachment
 	// Pods use the claim.
 	Pods []corev1.Pod
 	// Nodes are the pods' and the target's.

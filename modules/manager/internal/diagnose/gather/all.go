@@ -34,6 +34,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 	if err := g.Reader.List(ctx, &claims, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("list PersistentVolumeClaims: %w", err)
 	}
+	claims.Items = usersClaims(claims.Items)
 	var all []explain.Snapshot
 	claimed := map[types.UID]bool{}
 	for i := range claims.Items {

@@ -27,6 +27,9 @@ func (g *Gatherer) Events(ctx context.Context, s explain.Snapshot) ([]corev1.Eve
 	for i := range s.Attachments {
 		objects = append(objects, &s.Attachments[i])
 	}
+	if server := s.ServerPod(); server != nil {
+		objects = append(objects, server)
+	}
 	for i := range s.Pods {
 		objects = append(objects, &s.Pods[i])
 	}

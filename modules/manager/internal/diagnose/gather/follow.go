@@ -33,6 +33,7 @@ func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 		v.readVolumeObject(ctx)
 	}
 	v.followVolumeObject(ctx)
+	v.followClients(ctx)
 	v.readStorageNodes(ctx)
 	var components corev1.PodList
 	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})

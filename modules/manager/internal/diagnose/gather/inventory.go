@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // Inventory is everything that holds volumes and everything that uses them.
@@ -132,11 +133,16 @@ func (i *Inventory) Claimable() []v1alpha1.Slice {
 
 // VolumeOf is the PersistentVolume of a volume, nil when none is known.
 func (i *Inventory) VolumeOf(p v1alpha1.Slice) *corev1.PersistentVolume {
-	id := handleOf(p)
+	id, shared := handleOf(p), model.HandleOf(p)
+	if id == "" {
+		return nil
+	}
+	shared.Shared = true
+	ids := []string{id, shared.String()} // comparing texts is much faster than parsing each handle
 	for j := range i.Volumes {
-		csi := i.Volumes[j].Spec.CSI
-		if csi != nil && csi.Driver == v1alpha1.DriverName && id != "" && csi.VolumeHandle == id {
-			return &i.Volumes[j]
+		pv := &i.Volumes[j]
+		if csi := pv.Spec.CSI; csi != nil && slices.Contains(ids, csi.VolumeHandle) && csi.Driver == v1alpha1.DriverName && !pvhandle.OfServer(pv) {
+			return pv
 		}
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/preflight"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // Preflight reads what preflight checks. All of it but the volumes must be readable, and DISTORT's kinds need
@@ -59,8 +60,8 @@ func (g *Gatherer) stored(ctx context.Context) (map[string][]*corev1.PersistentV
 	}
 	byHandle, byNode := map[string]*corev1.PersistentVolume{}, map[string][]*corev1.PersistentVolume{}
 	for i := range persistent.Items {
-		if pv := &persistent.Items[i]; pv.Spec.CSI != nil && pv.Spec.CSI.Driver == v1alpha1.DriverName {
-			byHandle[pv.Spec.CSI.VolumeHandle] = pv
+		if h, ours := pvhandle.Of(&persistent.Items[i]); ours {
+			byHandle[h.String()] = &persistent.Items[i]
 		}
 	}
 	for _, r := range replicas {

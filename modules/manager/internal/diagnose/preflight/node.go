@@ -58,6 +58,7 @@ func (c *Cluster) checkPlugin(s subject, node *corev1.Node) {
 		s.pass(folder, "kubelet has registered the plugin from "+dir)
 		checkModules(s, node, registered)
 		checkHostLVM(s, node)
+		c.checkSharing(s, node, registered)
 		if slices.Contains(features(registered), v1alpha1.FeatureNoAlignmentGuard) {
 			s.add(Failed, "direct I/O", "this kernel does not check the alignment of direct I/O, and has no module raid0 loaded for the guard that does; so a pod can crash the node",
 				"install and load the module raid0, and restart the node's CSI plugin")

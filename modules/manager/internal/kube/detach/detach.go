@@ -42,7 +42,8 @@ func UseOf(ctx context.Context, reader client.Reader, namespace string, volume h
 		}
 		return Use{}, nil
 	}
-	for _, name := range []string{identity.AttachmentName(volume.UID), identity.SharedAttachmentName(volume.UID, node)} {
+	uid := v1alpha1.AttachedUID(volume)
+	for _, name := range []string{identity.AttachmentName(uid), identity.SharedAttachmentName(uid, node)} {
 		a := &v1alpha1.NVMeVolumeAttachment{}
 		if err := reader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, a); client.IgnoreNotFound(err) != nil {
 			return Use{}, err

@@ -16,9 +16,9 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 	"github.com/distort-io/distort/modules/manager/internal/kube/network"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // State is the objects that those commands decide by.
@@ -88,7 +88,7 @@ func (s *State) Needed(replica v1alpha1.Slice, settings network.Settings) eligib
 // PersistentVolume is the one with this handle, or nil.
 func (s *State) PersistentVolume(h handle.Handle) *corev1.PersistentVolume {
 	for i := range s.PersistentVolumes {
-		if has, ours := binding.HandleOf(&s.PersistentVolumes[i]); ours && has == h {
+		if has, ours := pvhandle.Of(&s.PersistentVolumes[i]); ours && has == h {
 			return &s.PersistentVolumes[i]
 		}
 	}

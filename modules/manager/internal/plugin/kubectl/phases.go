@@ -58,8 +58,8 @@ func phasesOf(s explain.Snapshot) []phase {
 			add("attach to "+h.NodeID, m, tracing.Attach(h.ID))
 		}
 	}
-	for i := range s.Attachments {
-		a := &s.Attachments[i]
+	for _, attachment := range slices.Concat(s.ServerAttachments, s.Attachments) {
+		a := &attachment
 		add("attach to "+a.Spec.NodeID, a, tracing.Begin)
 		if v1alpha1.Deleting(a) {
 			add("detach from "+a.Spec.NodeID, a, tracing.End)

@@ -117,20 +117,29 @@ func (m *meter) measure(ctx context.Context, interval time.Duration) (all []top.
 	if len(unread) == len(m.last) {
 		return nil, nil, errors.Join(append([]error{errors.New("no node plugin can be read")}, unread...)...)
 	}
+	all = m.names.GroupClients(all)
 	for i := range all {
 		m.names.Describe(&all[i])
 	}
 	return all, unread, nil
 }
 
-// loads writes a row for each volume and each replica. On a terminal, a table that is repeated replaces the last one.
+// loads writes a row for each volume, replica and client. On a terminal, a table that is repeated replaces the last one.
 func (p *printer) loads(all []top.Volume, repeated bool) {
 	rows := [][]cell{titles("CLAIM / REPLICA", "NODE", "READS/S", "READ/S", "LATENCY", "WRITES/S", "WRITTEN/S", "LATENCY", "IN FLIGHT", "STATE")}
 	for _, v := range all {
-		rows = append(rows, loadRow(cmp.Or(v.Claim, v.Name), v.Node, "", v.Load))
+		role, below := "", len(v.Replicas)+len(v.Clients)
+		if len(v.Clients) > 0 {
+			role = "Server"
+		}
+		rows = append(rows, loadRow(cmp.Or(v.Claim, v.Name), v.Node, role, v.Load))
 		for i, r := range v.Replicas {
-			branch, _ := fork(i, len(v.Replicas))
+			branch, _ := fork(i, below)
 			rows = append(rows, loadRow(branch+r.Name, r.Node, r.State, r.Load))
+		}
+		for i, c := range v.Clients {
+			branch, _ := fork(len(v.Replicas)+i, below)
+			rows = append(rows, loadRow(branch+"NFS client", c.Node, "", c.Load))
 		}
 	}
 	if repeated && p.colour {

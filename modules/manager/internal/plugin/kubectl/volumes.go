@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,7 +27,11 @@ func newVolumes(o *options) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		all := slices.DeleteFunc(overview.Volumes(inventory), func(e overview.Entry) bool {
+		clients, err := s.gatherer.Clients(command.Context(), inventory)
+		if err != nil {
+			return err
+		}
+		all := slices.DeleteFunc(overview.Volumes(inventory, clients), func(e overview.Entry) bool {
 			return command.Flags().Changed("namespace") && !strings.HasPrefix(e.Claim, s.namespace+"/")
 		})
 		newPrinter(command.ErrOrStderr()).unreadable(inventory.Unreadable)
@@ -34,19 +39,31 @@ func newVolumes(o *options) *cobra.Command {
 		if output.json() {
 			return p.json(all)
 		}
-		rows := [][]cell{{{"CLAIM", head}, {"SIZE", head}, {"BACKEND", head}, {"PLACE", head}, {"REPLICAS", head}, {"HEALTH", head}, {"VOLUME", head}, {"REBUILD", head}}}
-		for _, e := range all {
-			health := cell{e.Health, bad}
-			if e.Health == overview.Healthy {
-				health.style = good
-			}
-			rows = append(rows, []cell{
-				plain(cmp.Or(e.Claim, "<none>")), plain(capacity.Text(e.Bytes)), plain(string(e.Backend)), plain(strings.Join(e.Places, ",")), plain(e.Replicas), health, {e.Name, faint},
-				plain(e.Rebuild.Text(o.clock())),
-			})
-		}
-		p.table("", rows)
+		p.table("", entryRows(all, o.clock()))
 		return nil
 	}
 	return command
+}
+
+// entryRows has columns for servers and clients only if a volume is shared.
+func entryRows(all []overview.Entry, now time.Time) [][]cell {
+	rows := [][]cell{titles("CLAIM", "SIZE", "BACKEND", "PLACE", "REPLICAS", "HEALTH", "VOLUME", "REBUILD")}
+	if slices.ContainsFunc(all, func(e overview.Entry) bool { return e.Shared != nil }) {
+		rows[0] = append(rows[0], titles("SERVER", "CLIENTS")...)
+	}
+	for _, e := range all {
+		health := cell{e.Health, bad}
+		if e.Health == overview.Healthy {
+			health.style = good
+		}
+		row := []cell{
+			plain(cmp.Or(e.Claim, "<none>")), plain(capacity.Text(e.Bytes)), plain(string(e.Backend)), plain(strings.Join(e.Places, ",")), plain(e.Replicas), health, {e.Name, faint},
+			plain(e.Rebuild.Text(now)),
+		}
+		if shared := e.Shared; shared != nil {
+			row = append(row, plain(cmp.Or(shared.Server, "<none>")), plain(strings.Join(shared.Clients, ",")))
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }

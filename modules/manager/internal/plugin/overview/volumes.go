@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/duration"
+	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/handle"
@@ -37,6 +38,30 @@ type Entry struct {
 	Health string `json:"health"`
 	// Rebuild is absent unless a replica is being rebuilt, as in a migration.
 	Rebuild *Rebuild `json:"rebuild,omitempty"`
+	// Shared is absent unless the volume has an NFS server when it is in use.
+	Shared *Shared `json:"shared,omitempty"`
+}
+
+// Shared says who uses a shared volume.
+type Shared struct {
+	// Server is the node on which the NFS server last ran for the present clients.
+	Server string `json:"server,omitempty"`
+	// Clients are the nodes that mount the volume.
+	Clients []string `json:"clients,omitempty"`
+}
+
+// share adds the server and the clients. A server that does not serve counts for more than a missing replica.
+func (e *Entry) share(clients []v1alpha1.NVMeVolumeAttachment) {
+	e.Shared = &Shared{}
+	for _, a := range clients {
+		e.Shared.Clients = append(e.Shared.Clients, a.Spec.NodeID)
+		server := ptr.Deref(a.Status.Server, v1alpha1.NFSServerStatus{})
+		e.Shared.Server = cmp.Or(e.Shared.Server, server.Node)
+		if server.Error != "" || meta.IsStatusConditionFalse(a.Status.Conditions, v1alpha1.ConditionAccessReady) {
+			e.Health = v1alpha1.ReasonServerNotReady
+		}
+	}
+	slices.Sort(e.Shared.Clients)
 }
 
 // Rebuild is the progress of one.
@@ -57,8 +82,8 @@ func (r *Rebuild) Text(now time.Time) string {
 	return fmt.Sprintf("%d%%, ends in %s", r.Percent, duration.HumanDuration(r.EstimatedEnd.Sub(now)))
 }
 
-// Volumes lists all volumes by their claim.
-func Volumes(i *gather.Inventory) []Entry {
+// Volumes lists all volumes by their claim. It takes the result of gather.Gatherer.Clients.
+func Volumes(i *gather.Inventory, clients map[handle.Handle][]v1alpha1.NVMeVolumeAttachment) []Entry {
 	places, down := map[handle.Handle][]string{}, map[string]bool{}
 	for _, s := range i.Slices() {
 		if front := model.HandleOf(s); s.GetTargetNode() != "" {
@@ -79,6 +104,9 @@ func Volumes(i *gather.Inventory) []Entry {
 			if r.State == v1alpha1.ReplicaSyncing {
 				e.Rebuild = &Rebuild{Percent: r.Progress, EstimatedEnd: r.EstimatedEnd}
 			}
+		}
+		if attached, shared := clients[model.HandleOf(s)]; shared {
+			e.share(attached)
 		}
 		if down[s.GetTargetNode()] {
 			e.Health = v1alpha1.ReasonStorageNodeSilent

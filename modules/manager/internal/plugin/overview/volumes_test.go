@@ -19,7 +19,7 @@ func TestARebuildShowsItsEstimatedEnd(t *testing.T) {
 		}}}
 		inventory := &gather.Inventory{}
 		inventory.Mirrors = append(inventory.Mirrors, m)
-		if got := overview.Volumes(inventory)[0].Rebuild.Text(now); got != want {
+		if got := overview.Volumes(inventory, nil)[0].Rebuild.Text(now); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

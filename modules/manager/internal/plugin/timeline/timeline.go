@@ -48,10 +48,12 @@ func Of(s explain.Snapshot, events []corev1.Event) []Entry {
 		l.life(kind, slice)
 		l.conditions(kind, slice.GetName(), slice.GetConditions())
 	}
-	for i := range s.Attachments {
-		a := &s.Attachments[i]
-		l.life(explain.KindAttachment, a)
+	for _, a := range slices.Concat(s.ServerAttachments, s.Attachments) {
+		l.life(explain.KindAttachment, &a)
 		l.conditions(explain.KindAttachment, a.Name, a.Status.Conditions)
+	}
+	if server := s.ServerPod(); server != nil {
+		l.pod(server)
 	}
 	for i := range s.Pods {
 		l.pod(&s.Pods[i])

@@ -9,14 +9,17 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // Names has what the nodes do not know of their volumes.
 type Names struct {
 	claims   map[string]string
 	replicas map[string][]v1alpha1.Replica
+	// served has the names of the shared volumes by those of their servers, under which clients count their I/O.
+	served map[string]string
 }
 
 // ReadNames lists the PersistentVolumes and the VolumeMirrors.
@@ -28,17 +31,38 @@ func ReadNames(ctx context.Context, reader client.Reader) (Names, error) {
 			return Names{}, fmt.Errorf("list the volumes: %w", err)
 		}
 	}
-	n := Names{claims: map[string]string{}, replicas: map[string][]v1alpha1.Replica{}}
+	n := Names{claims: map[string]string{}, replicas: map[string][]v1alpha1.Replica{}, served: map[string]string{}}
 	for i := range volumes.Items {
 		pv := &volumes.Items[i]
-		if h, ours := binding.HandleOf(pv); ours && pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound {
+		if h, ours := pvhandle.Of(pv); ours && pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound {
 			n.claims[h.Name] = pv.Spec.ClaimRef.Namespace + "/" + pv.Spec.ClaimRef.Name
+		}
+		if h, _ := pvhandle.Attached(pv); h.Shared {
+			n.served[identity.NFSServerName(h.Name, h.UID)] = h.Name
 		}
 	}
 	for _, m := range mirrors.Items {
 		n.replicas[m.Name] = m.Status.Replicas
 	}
 	return n, nil
+}
+
+// GroupClients puts the clients of each shared volume below it. A volume whose server was not read gets an entry without a node.
+func (n Names) GroupClients(all []Volume) []Volume {
+	isClient := func(v Volume) bool { return n.served[v.Name] != "" }
+	grouped := slices.DeleteFunc(slices.Clone(all), isClient)
+	for _, v := range all {
+		if !isClient(v) {
+			continue
+		}
+		i := slices.IndexFunc(grouped, func(server Volume) bool { return server.Name == n.served[v.Name] })
+		if i < 0 {
+			i = len(grouped)
+			grouped = append(grouped, Volume{Name: n.served[v.Name]})
+		}
+		grouped[i].Clients = append(grouped[i].Clients, Client{Node: v.Node, Load: v.Load})
+	}
+	return grouped
 }
 
 // Describe adds a volume's claim, the nodes and states of its replicas, and the replicas that get no I/O.

@@ -33,6 +33,14 @@ type Volume struct {
 	Node  string `json:"node"`
 	Load
 	Replicas []Replica `json:"replicas,omitempty"`
+	// Clients are those of a shared volume. Node and Load are then those of its NFS server.
+	Clients []Client `json:"clients,omitempty"`
+}
+
+// Client is the load that a node puts on an NFS server.
+type Client struct {
+	Node string `json:"node"`
+	Load
 }
 
 // Replica is the load that a mirror puts on one.

@@ -14,9 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 	"github.com/distort-io/distort/modules/manager/internal/kube/write"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
@@ -38,7 +38,7 @@ func Find(ctx context.Context, reader client.Reader, key client.ObjectKey, node 
 	if err == nil && claim.Spec.VolumeName != "" {
 		err = reader.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv)
 	}
-	volume, ours := binding.HandleOf(pv)
+	volume, ours := pvhandle.Attached(pv)
 	if !ours {
 		return nil, cmp.Or(client.IgnoreNotFound(err), fmt.Errorf("claim %q: must be one of namespace %s that is bound to a volume of DISTORT", key.Name, key.Namespace))
 	}

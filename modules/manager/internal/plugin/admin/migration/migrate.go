@@ -14,8 +14,8 @@ import (
 	"github.com/distort-io/distort/modules/api/backend"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/network"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -77,7 +77,7 @@ func objectName(s *admin.State, namespace, name string) string {
 		}
 	}
 	for i := range s.PersistentVolumes {
-		if h, ours := binding.HandleOf(&s.PersistentVolumes[i]); ours && s.PersistentVolumes[i].Name == name {
+		if h, ours := pvhandle.Of(&s.PersistentVolumes[i]); ours && s.PersistentVolumes[i].Name == name {
 			return h.Name
 		}
 	}

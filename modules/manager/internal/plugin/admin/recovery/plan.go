@@ -18,8 +18,8 @@ import (
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/medium"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
 	"github.com/distort-io/distort/modules/manager/internal/kube/network"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
@@ -176,7 +176,7 @@ func newPlanner(ctx context.Context, reader client.Reader, o Options) (*planner,
 		p.owners[medium.Name(&p.Snapshots[i])] = &p.Snapshots[i]
 	}
 	for _, pv := range p.PersistentVolumes {
-		if h, ours := binding.HandleOf(&pv); ours {
+		if h, ours := pvhandle.Of(&pv); ours {
 			p.handles[identity.ExternalID(h.UID)] = h
 		}
 		if ref := pv.Spec.ClaimRef; ref != nil && ref.UID == "" {

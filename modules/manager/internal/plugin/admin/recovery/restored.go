@@ -45,15 +45,24 @@ func (p *planner) restoredItems() (items []*Item) {
 	return items
 }
 
-// fitToClaim gives a new PersistentVolume the access modes and the attributes class of its claim, if that exists.
+// fitToClaim gives a PersistentVolume a shared handle if its access modes need an NFS server. It also
+// gives a new PersistentVolume the access modes and the attributes class of its claim, if that exists.
 // Kubernetes would otherwise provision an empty volume for the claim.
-func (p *planner) fitToClaim(pv *corev1.PersistentVolume) {
+func (p *planner) fitToClaim(pv *corev1.PersistentVolume, v v1alpha1.Slice) {
+	mounted := ptr.Deref(pv.Spec.VolumeMode, "") != corev1.PersistentVolumeBlock && v.GetAccessType() == v1alpha1.AccessMount
+	needsServer := func(modes []corev1.PersistentVolumeAccessMode) bool {
+		return mounted && v.GetTransport() != v1alpha1.TransportNFS && slices.Contains(modes, corev1.ReadWriteMany)
+	}
 	for _, c := range p.PersistentVolumeClaims {
-		if ref := pv.Spec.ClaimRef; c.Namespace == ref.Namespace && c.Name == ref.Name && slices.Contains(c.Spec.AccessModes, pv.Spec.AccessModes[0]) {
+		named := c.Namespace == pv.Spec.ClaimRef.Namespace && c.Name == pv.Spec.ClaimRef.Name
+		if named && (slices.Contains(c.Spec.AccessModes, pv.Spec.AccessModes[0]) || needsServer(c.Spec.AccessModes)) {
 			pv.Spec.AccessModes = c.Spec.AccessModes
 			if ptr.Deref(c.Spec.VolumeAttributesClassName, "") != "" {
 				pv.Spec.VolumeAttributesClassName = c.Spec.VolumeAttributesClassName
 			}
 		}
 	}
+	h := model.HandleOf(v)
+	h.Shared = needsServer(pv.Spec.AccessModes)
+	pv.Spec.CSI.VolumeHandle = h.String()
 }

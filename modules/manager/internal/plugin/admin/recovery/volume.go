@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/binding"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 const raw, nfs = "raw", "nfs"
@@ -73,7 +74,7 @@ func (p *planner) planPersistentVolume(i *Item, v v1alpha1.Slice) {
 				i.Note = cmp.Or(i.Note, "its label had no space for the options of its class")
 			}
 		}
-		p.fitToClaim(p.fronts[front])
+		p.fitToClaim(p.fronts[front], v)
 	}
 	pv := p.fronts[front]
 	p.limitDomains(pv, front, i.Node)
@@ -127,6 +128,9 @@ func (p *planner) assume(i *Item, pv *corev1.PersistentVolume) {
 		l.AccessMode = v1alpha1.AccessMode(pv.Spec.AccessModes[0])
 		if slices.Contains(pv.Spec.AccessModes, corev1.ReadWriteMany) {
 			l.AccessMode = v1alpha1.ReadWriteMany
+		}
+		if h, _ := pvhandle.Attached(pv); h.Shared {
+			l.AccessMode = v1alpha1.ReadWriteOnce // of its NFS server
 		}
 		switch named := pv.Spec.CSI.FSType; {
 		case l.NFSExport != nil, ptr.Deref(pv.Spec.VolumeMode, "") == corev1.PersistentVolumeBlock:
