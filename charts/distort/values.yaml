@@ -319,6 +319,25 @@ podFailover:
   # How long Kubernetes must have marked a node as unreachable before that.
   delaySeconds: 10
 
+sharedVolumes:
+  # Let a claim with ReadWriteMany have a filesystem on any block class. Each such volume in use gets an NFS server,
+  # which is a privileged pod in this namespace.
+  enabled: false
+  # The nodes on which the servers may run, among those of csiNode.nodeSelector.
+  nodeSelector: {}
+  # The taints that the servers tolerate. Pod failover leaves a pod alone that tolerates every taint.
+  tolerations: []
+  # A graceful shutdown of a node ends the servers after the pods that use them.
+  priorityClassName: system-cluster-critical
+  # How many requests one server works on at a time.
+  threads: 16
+  # Resources of each server's program. The threads of nfsd belong to the kernel, and do not count.
+  resources:
+    # What the scheduler reserves.
+    requests: {cpu: 10m, memory: 32Mi}
+    # What the program may use.
+    limits: {memory: 128Mi}
+
 upkeep:
   # When the filesystems of thin volumes are trimmed. The syntax is that of a CronJob, in UTC unless it
   # begins with a zone such as "CRON_TZ=Europe/Berlin ". Empty means never.

@@ -113,6 +113,16 @@ tolerations:
 {{- if (.Values.podFailover).enabled }}true{{ end -}}
 {{- end -}}
 
+{{/* Not empty if claims may share a filesystem on a block class. */}}
+{{- define "distort.sharedVolumes" -}}
+{{- if (.Values.sharedVolumes).enabled }}true{{ end -}}
+{{- end -}}
+
+{{/* The arguments of an NFS server as JSON, for its pod and for the policy that pins that. */}}
+{{- define "distort.nfsServerArgs" -}}
+{{- list "--mode=nfs-server" (print "--namespace=" .Release.Namespace) (print "--nfs-threads=" (.Values.sharedVolumes.threads | default 16)) | toJson -}}
+{{- end -}}
+
 {{/* How many pods a Deployment has. Pod failover needs one that outlives any node. */}}
 {{- define "distort.replicas" -}}
 {{- if and (include "distort.podFailover" .root) (eq (int .values.replicas) 1) (not (hasKey (.values.nodeSelector | default dict) "kubernetes.io/hostname")) }}2{{ else }}{{ .values.replicas }}{{ end -}}

@@ -48,6 +48,9 @@ spec:
             - {name: SPDK_CORE_MASK, value: {{ .Values.spdk.coreMask | quote }}}
             {{- /* YAML reads a bare off as false. */}}
             - {name: DISTORT_AUTHENTICATION, value: {{ eq (toString .Values.authentication) "false" | ternary "off" (.Values.authentication | default "preferred") | quote }}}
+            {{- if include "distort.sharedVolumes" . }}
+            - {name: DISTORT_SHARED_VOLUMES, value: "true"}
+            {{- end }}
             {{- include "distort.apiServerPings" . | nindent 12 }}
             {{- with include "distort.otel" . }}
             {{- . | trim | nindent 12 }}

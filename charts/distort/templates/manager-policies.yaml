@@ -62,6 +62,10 @@ spec:
         || request.operation == 'DELETE' && request.namespace == '{{ .Release.Namespace }}' &&
         dyn(oldObject).spec.?serviceAccountName.orValue('') == '{{ include "distort.name" "csi-node" }}'
         {{- end }}
+        {{- if include "distort.sharedVolumes" . }}
+        || request.operation == 'DELETE' && request.namespace == '{{ .Release.Namespace }}' &&
+        dyn(oldObject).spec.?serviceAccountName.orValue('') == '{{ include "distort.name" "nfs-server" }}'
+        {{- end }}
         {{- if include "distort.podFailover" . }}
         || (request.operation == 'DELETE' || request.operation == 'UPDATE' && dyn(object).status.phase == 'Failed' &&
         object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?annotations == oldObject.metadata.?annotations) &&
@@ -69,7 +73,7 @@ spec:
         oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) &&
         dyn(oldObject).spec.?volumes.orValue([]).exists(v, has(v.persistentVolumeClaim) || has(v.ephemeral)))
         {{- end }}
-      message: the manager creates and deletes only drain guards, and deletes node plugins and what fails over
+      message: the manager creates and deletes only drain guards, and deletes node plugins, NFS servers and what fails over
       reason: Forbidden
 {{ include "distort.policyBinding" (dict "root" . "component" "manager" "name" $name) }}
 ---

@@ -56,6 +56,9 @@ spec:
             {{- if .Values.drainGuard }}
             - {name: DISTORT_DRAIN_GUARD_TEMPLATE, value: {{ include "distort.name" "drain-guard" }}}
             {{- end }}
+            {{- if include "distort.sharedVolumes" . }}
+            - {name: DISTORT_NFS_SERVER_TEMPLATE, value: {{ include "distort.name" "nfs-server" }}}
+            {{- end }}
             {{- if .Values.replaceStuckPlugins }}
             - {name: DISTORT_REPLACE_STUCK_PLUGINS, value: "true"}
             {{- end }}

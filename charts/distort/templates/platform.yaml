@@ -6,6 +6,9 @@
 {{- if eq .Values.spdk.mode "external" }}
 {{- $privileged = append $privileged "default" }}
 {{- end }}
+{{- if include "distort.sharedVolumes" . }}
+{{- $privileged = append $privileged (include "distort.name" "nfs-server") }}
+{{- end }}
 {{- $unprivileged := list (include "distort.name" "manager") (include "distort.name" "csi-controller") }}
 {{- range $constraints, $accounts := dict "privileged" $privileged "nonroot-v2" $unprivileged }}
 ---

@@ -78,6 +78,12 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [list, watch]
+  {{- if include "distort.sharedVolumes" . }}
+  # The volumes of NFS servers. A policy refuses any other.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get, create, delete]
+  {{- end }}
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
@@ -118,6 +124,24 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list, watch, create, delete]
+  {{- end }}
+  {{- if include "distort.sharedVolumes" . }}
+  # NFS servers, and the events that say why one does not start. Policies refuse any other object.
+  - apiGroups: [""]
+    resources: [podtemplates]
+    verbs: [list, watch]
+  - apiGroups: [""]
+    resources: [services, persistentvolumeclaims]
+    verbs: [get, list, watch, create, delete]
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    verbs: [list, watch, create, patch, delete]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch, delete]
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list]
   {{- end }}
   {{- if .Values.replaceStuckPlugins }}
   # Node plugins that cannot end. A policy refuses the pods of the other components.
