@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -142,6 +143,7 @@ func (l *Lab) RunStandIn(ctx context.Context) error {
 		guest := guestexec.NewClient(node.Name, func(ctx context.Context) (net.Conn, error) { return dial(ctx, guestspec.ExecPort) })
 		machines = append(machines, standin.Machine{
 			Name: node.Name, Address: node.Address(), Labels: node.Labels(), Guest: guest, Boot: l.bootOf(node.Name, guest),
+			PodCIDR: netip.MustParsePrefix(node.PodCIDR()),
 			Answers: func(ctx context.Context) bool {
 				ctx, cancel := context.WithTimeout(ctx, guestProbe)
 				defer cancel()

@@ -34,7 +34,7 @@ func baseStep() Step {
 	return Step{
 		Name: StepBaseImages, Summary: "images of sidecars, pause and workloads", Needs: []string{"guest-tree", StepSidecars, StepApplications}, Lane: LaneCompile, Keep: 3,
 		Key: func(_ context.Context, w *Workshop) (string, error) {
-			key := cache.NewKey("base-images 5").Strings("applications", applications)
+			key := cache.NewKey("base-images 6").Strings("applications", applications)
 			for _, dir := range []string{"cmd/pause", "cmd/fenceio", "internal/flow/fenceio", "cmd/workload", "internal/workload"} {
 				key.Tree(filepath.Join(w.Repo, "e2e", dir), "*.go")
 			}

@@ -3,6 +3,7 @@ package standin
 import (
 	"context"
 	"fmt"
+	"net/netip"
 
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 )
@@ -10,7 +11,14 @@ import (
 // nextNetwork returns an address and the name of a network namespace for a pod. The caller holds the mutex.
 func (n *node) nextNetwork() (address, name string) {
 	n.networks++
-	return layout.ControllerAddress(n.networks), fmt.Sprint("pod", n.networks)
+	name = fmt.Sprint("pod", n.networks)
+	if n.Bridge != "" {
+		return layout.ControllerAddress(n.networks), name
+	}
+	const first, count = 2, 240
+	octets := n.PodCIDR.Addr().As4()
+	octets[3] = byte(first + n.networks%count)
+	return netip.AddrFrom4(octets).String(), name
 }
 
 func (p *pod) networkFile() string {
@@ -20,15 +28,27 @@ func (p *pod) networkFile() string {
 	return "/run/netns/" + p.network
 }
 
-// createNetwork gives the pod a port of the bridge, since the controllers all listen on the same ports.
-func (p *pod) createNetwork(boot context.Context) error {
-	const script = `ip netns add "$1"
+const (
+	bridgedNetwork = `ip netns add "$1"
 ip link add "$1" master "$2" up type veth peer name eth0 netns "$1"
 nsenter --net="/run/netns/$1" sh -ec 'ip addr add "$0" dev eth0; ip link set eth0 up; ip link set lo up' "$3"`
+	// udev would later change a MAC address that was not given.
+	routedNetwork = `echo 1 >/proc/sys/net/ipv4/ip_forward
+printf '%s\n' "netns add $1" "link add $1 address 02:77:00:00:00:01 up type veth peer name eth0 netns $1" "route replace $2 dev $1" | ip -batch -
+printf '%s\n' "link set lo up" "link set eth0 up" "addr add $2/32 dev eth0" "route add default via $3 dev eth0 onlink" |
+	nsenter --net="/run/netns/$1" ip -batch -`
+)
+
+// createNetwork gives the pod its own, since the controllers all listen on the same ports, and so do the NFS servers.
+func (p *pod) createNetwork(boot context.Context) error {
 	if err := p.deleteNetwork(boot); err != nil || p.network == "" {
 		return err
 	}
-	_, err := p.node.Guest.Output(boot, "sh", "-ec", script, "sh", p.network, p.node.Bridge, fmt.Sprintf("%s/%d", p.address, layout.PrefixLength))
+	command := []string{"sh", "-ec", routedNetwork, "sh", p.network, p.address, p.node.Address}
+	if p.node.Bridge != "" {
+		command = []string{"sh", "-ec", bridgedNetwork, "sh", p.network, p.node.Bridge, fmt.Sprintf("%s/%d", p.address, layout.PrefixLength)}
+	}
+	_, err := p.node.Guest.Output(boot, command...)
 	return err
 }
 

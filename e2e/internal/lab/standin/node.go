@@ -3,6 +3,7 @@ package standin
 import (
 	"context"
 	"maps"
+	"net/netip"
 	"strings"
 	"sync"
 	"time"
@@ -33,8 +34,10 @@ type Machine struct {
 	Boot func(context.Context) (context.Context, error)
 	// Answers reports whether it can be reached now.
 	Answers func(context.Context) bool
-	// Bridge gets a port for each pod that wants a network of its own. Without one, all pods use the node's.
-	Bridge string
+	// Bridge gets a port for each pod that wants a network of its own. A machine without one routes PodCIDR instead.
+	// That costs an emulated guest time, so there only pods that declare a port get a network.
+	Bridge  string
+	PodCIDR netip.Prefix
 }
 
 // node is the state of one Machine.
@@ -62,6 +65,9 @@ func (n *node) run(ctx context.Context) {
 		}
 		if retry(boot, "register node "+n.Name, func() error { return n.register(boot) }) {
 			n.change(func() { n.boot, n.silent = boot, false })
+		}
+		if n.Bridge == "" {
+			go n.keepProxying(boot)
 		}
 		for ; boot.Err() == nil; pause(boot, heartbeat) {
 			retry(boot, "report node "+n.Name, func() error { return n.beat(boot) })

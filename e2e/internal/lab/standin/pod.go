@@ -35,7 +35,8 @@ func newPod(n *node, object *corev1.Pod) *pod {
 	for i := range object.Spec.Containers {
 		p.containers = append(p.containers, newProcess(p, &object.Spec.Containers[i]))
 	}
-	if n.Bridge != "" && !object.Spec.HostNetwork {
+	hasPort := slices.ContainsFunc(object.Spec.Containers, func(c corev1.Container) bool { return len(c.Ports) > 0 })
+	if !object.Spec.HostNetwork && (n.Bridge != "" || hasPort) {
 		p.address, p.network = n.nextNetwork()
 	}
 	return p

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
 const (
@@ -36,16 +37,24 @@ func (c *process) keepProbing(life context.Context, probe *corev1.Probe) {
 	}
 }
 
-func (c *process) probe(life context.Context, probe *corev1.Probe) error {
-	get := probe.HTTPGet
-	port := get.Port.IntVal
+func (c *process) portOf(port intstr.IntOrString) int32 {
 	for _, p := range c.spec.Ports {
-		if p.Name == get.Port.StrVal {
-			port = p.ContainerPort
+		if p.Name == port.StrVal {
+			return p.ContainerPort
 		}
 	}
+	return port.IntVal
+}
+
+func (c *process) probe(life context.Context, probe *corev1.Probe) error {
 	ctx, cancel := context.WithTimeout(life, time.Duration(probe.TimeoutSeconds)*time.Second)
 	defer cancel()
+	if socket := probe.TCPSocket; socket != nil {
+		_, err := c.pod.node.Guest.Output(ctx, "busybox", "nc", "-w", fmt.Sprint(probe.TimeoutSeconds+1), c.pod.address, fmt.Sprint(c.portOf(socket.Port)), "-e", "true")
+		return cmp.Or(ctx.Err(), err)
+	}
+	get := probe.HTTPGet
+	port := c.portOf(get.Port)
 	dial := func(_ context.Context, network, address string) (net.Conn, error) {
 		return c.pod.node.Guest.Dial(ctx, network, address), nil
 	}

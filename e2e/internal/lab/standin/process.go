@@ -154,7 +154,7 @@ func (c *process) runOnce(boot, ctx context.Context) error {
 func (c *process) attend(ctx context.Context, run *instance) {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
-	if probe := c.spec.ReadinessProbe; probe != nil && probe.HTTPGet != nil {
+	if probe := c.spec.ReadinessProbe; probe != nil && (probe.HTTPGet != nil || probe.TCPSocket != nil) {
 		helpers.Go(func() { c.keepProbing(run.ctx, probe) })
 	}
 	if slices.ContainsFunc(run.Mounts, func(m container.Mount) bool { return m.Source == kubeletDir && m.Shared }) {

@@ -21,6 +21,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 	listers "k8s.io/client-go/listers/core/v1"
+	discoverylisters "k8s.io/client-go/listers/discovery/v1"
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/record"
 
@@ -47,11 +48,13 @@ type Config struct {
 // cluster is what the nodes share.
 type cluster struct {
 	Config
-	events  record.EventRecorder
-	nodes   listers.NodeLister
-	pods    listers.PodLister
-	claims  listers.PersistentVolumeClaimLister
-	volumes listers.PersistentVolumeLister
+	events    record.EventRecorder
+	nodes     listers.NodeLister
+	pods      listers.PodLister
+	claims    listers.PersistentVolumeClaimLister
+	volumes   listers.PersistentVolumeLister
+	services  listers.ServiceLister
+	endpoints discoverylisters.EndpointSliceLister
 
 	// mutex guards the fields that change, also those of nodes and pods.
 	mutex   sync.Mutex
@@ -64,11 +67,12 @@ func Run(ctx context.Context, config Config) error {
 	broadcaster := record.NewBroadcaster(record.WithContext(ctx))
 	broadcaster.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: config.Client.CoreV1().Events("")})
 	factory := informers.NewSharedInformerFactory(config.Client, 0)
-	core := factory.Core().V1()
+	core, endpoints := factory.Core().V1(), factory.Discovery().V1().EndpointSlices()
 	c := &cluster{
 		Config: config, changed: make(chan struct{}), workers: map[types.UID]*pod{},
 		events: broadcaster.NewRecorder(scheme.Scheme, corev1.EventSource{Component: "kubelet"}),
 		nodes:  core.Nodes().Lister(), pods: core.Pods().Lister(), claims: core.PersistentVolumeClaims().Lister(), volumes: core.PersistentVolumes().Lister(),
+		services: core.Services().Lister(), endpoints: endpoints.Lister(),
 	}
 	nodes := map[string]*node{}
 	for _, machine := range config.Machines {
@@ -85,6 +89,7 @@ func Run(ctx context.Context, config Config) error {
 	handler := cache.ResourceEventHandlerFuncs{AddFunc: changed, UpdateFunc: func(_, object any) { changed(object) }, DeleteFunc: func(any) { changed(nil) }}
 	for _, informer := range []cache.SharedIndexInformer{
 		core.Nodes().Informer(), core.Pods().Informer(), core.PersistentVolumeClaims().Informer(), core.PersistentVolumes().Informer(),
+		core.Services().Informer(), endpoints.Informer(),
 	} {
 		if _, err := informer.AddEventHandler(handler); err != nil {
 			return err
