@@ -74,6 +74,7 @@ func (f *Flow) leftObjects(ctx context.Context) (string, []string, error) {
 			attachment, ok := o.(*storagev1.VolumeAttachment)
 			return ok && attachment.Spec.Attacher == v1alpha1.DriverName
 		}},
+		{"NFS server's Service", &corev1.ServiceList{}, func(o client.Object) bool { return o.GetLabels()[v1alpha1.NFSServerLabel] != "" }},
 		{"PersistentVolume", &corev1.PersistentVolumeList{}, func(o client.Object) bool {
 			volume, ok := o.(*corev1.PersistentVolume)
 			return ok && volume.Spec.CSI != nil && volume.Spec.CSI.Driver == v1alpha1.DriverName

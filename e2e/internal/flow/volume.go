@@ -258,7 +258,7 @@ func (f *Flow) WaitDetached(ctx context.Context, name string) error {
 			return "", err
 		}
 		for _, attachment := range list.Items {
-			if of := attachment.Spec.Source.PersistentVolumeName; of != nil && *of == claim.Spec.VolumeName {
+			if of := attachment.Spec.Source.PersistentVolumeName; of != nil && strings.Contains(*of, claim.Spec.VolumeName) { // as does that of its NFS server
 				return "attached to " + attachment.Spec.NodeName, nil
 			}
 		}

@@ -38,6 +38,7 @@ func (t Test) Fast() bool {
 // withSystemd are the tests that need a full lab with two storage nodes.
 var withSystemd = []Test{
 	{"deadnode", "TestWithKubeletAndSystemd"}, {"deadnode", "TestSystemdRebootsAStorageNodeWithAPod"}, {"deadnode", "TestSystemdRebootsANodeUnderWritingPods"},
+	{"shared", "TestWithKubeProxy"},
 }
 
 // IsBenchmark reports whether the test measures.
@@ -57,7 +58,7 @@ func (t Test) StorageNodes() int {
 	if slices.Contains(withSystemd, t) {
 		return 2
 	}
-	if slices.Contains([]string{"alignment", "deadnode", "replication", "maintenance", "runbooks", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
+	if slices.Contains([]string{"alignment", "deadnode", "replication", "maintenance", "runbooks", "shared", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
 		return ReplicaNodes
 	}
 	return 1

@@ -22,7 +22,7 @@ func (v *volume) useFiles(ctx context.Context, done func()) error {
 		return err
 	}
 	path, _ := v.locate("database")
-	db, err := startDatabase(ctx, path)
+	db, err := startDatabase(ctx, path, withoutLocks)
 	if err != nil {
 		return err
 	}

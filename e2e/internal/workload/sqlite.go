@@ -31,10 +31,12 @@ type database struct {
 	said    strings.Builder
 }
 
-// startDatabase takes no locks, which on NFS would outlive a node's power.
-func startDatabase(ctx context.Context, path string) (*database, error) {
+// These are layers of SQLite. A database of one pod takes no locks, which on NFS would outlive a node's power.
+const withLocks, withoutLocks = "unix", "unix-none"
+
+func startDatabase(ctx context.Context, path, layer string) (*database, error) {
 	d := &database{path: path}
-	d.cmd = child(ctx, &d.said, "sqlite3", "-batch", "-bail", "-init", os.DevNull, "-vfs", "unix-none", path)
+	d.cmd = child(ctx, &d.said, "sqlite3", "-batch", "-bail", "-init", os.DevNull, "-vfs", layer, path)
 	in, noIn := d.cmd.StdinPipe()
 	out, noOut := d.cmd.StdoutPipe()
 	if err := errors.Join(noIn, noOut); err != nil {

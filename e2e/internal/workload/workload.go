@@ -9,7 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -24,6 +27,10 @@ type part func(ctx context.Context, done func()) error
 
 // onlyMisaligned is the argument for one request from each buffer that is not aligned, and no other I/O.
 const onlyMisaligned = "--misaligned"
+
+// These come with the pod's name among those that share a directory. With onlyTurns it does only what needs locks.
+// With shared it also does all else, in a subdirectory of that name.
+const onlyTurns, shared = "--turns=", "--shared="
 
 // Main takes a directory or a device, and the number of the pod. It runs until its first error, prints that, and
 // returns the exit code. With onlyMisaligned before the path it ends by itself, and prints "ok".
@@ -41,8 +48,19 @@ func Main(args []string, out io.Writer) int {
 }
 
 func run(args []string, out io.Writer) error {
+	parts := map[string]part{}
+	if len(args) == 3 && strings.HasPrefix(args[0], shared) {
+		s := sharer{dir: args[1], name: strings.TrimPrefix(args[0], shared), out: out}
+		parts, args = s.parts(), []string{filepath.Join(s.dir, s.name), args[2]}
+		if err := os.MkdirAll(args[0], 0o755); err != nil {
+			return err
+		}
+	}
 	if len(args) != 2 {
-		return errors.New("usage: workload DIRECTORY|DEVICE POD, or workload " + onlyMisaligned + " DIRECTORY|DEVICE")
+		return errors.New("usage: workload [" + shared + "NAME] DIRECTORY|DEVICE POD, or workload " + onlyMisaligned + "|" + onlyTurns + "NAME DIRECTORY|DEVICE")
+	}
+	if name, found := strings.CutPrefix(args[0], onlyTurns); found {
+		return inRounds(sharer{dir: args[1], name: name, out: out}.parts(), out)
 	}
 	if args[0] == onlyMisaligned {
 		v, err := newVolume(args[1], 0, out)
@@ -59,9 +77,9 @@ func run(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	parts := map[string]part{
+	maps.Copy(parts, map[string]part{
 		"ledger": v.keepLedger, "cold reads": v.readCold, "reads of changed data": v.readChanged, "fio": v.fio, "misaligned buffers": v.useMisaligned,
-	}
+	})
 	if v.raw {
 		parts["discards"] = v.discardBlocks
 	} else {

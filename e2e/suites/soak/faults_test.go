@@ -26,9 +26,9 @@ type soak struct {
 	*world.World
 	writers []*writer
 	// stores are the storage nodes, and replicas is how many of them each volume is on.
-	stores      []string
-	replicas    uint64
-	podFailover bool
+	stores              []string
+	replicas            uint64
+	podFailover, shared bool
 	// podNodes are the nodes between which the pods move.
 	podNodes [2]string
 	// targets has a mutex for each guest, and for whatever else takes one fault at a time.
@@ -100,6 +100,9 @@ func (s *soak) draw(random *rand.Rand) fault {
 	}
 	if len(s.stores) > int(s.replicas) && random.IntN(5) == 0 && w.backend.Block {
 		return on(w.Claim, "migrate "+w.Claim, func(ctx context.Context) error { return s.migrate(ctx, w) })
+	}
+	if s.shared && random.IntN(6) == 0 {
+		return on(w.Claim, "delete the server of "+w.Claim, func(ctx context.Context) error { return s.deleteServer(ctx, w) })
 	}
 	switch kind := random.IntN(16); {
 	case kind < 3:

@@ -9,10 +9,12 @@ import (
 	"math/rand/v2"
 	"os"
 	"strconv"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
@@ -26,6 +28,8 @@ const (
 	envPodFailover = "DISTORT_SOAK_POD_FAILOVER"
 	// envLocal set to 1 runs the pods on the first two storage nodes.
 	envLocal = "DISTORT_SOAK_LOCAL"
+	// envShared set to 1 gives each block backend one shared volume with two writers, in the place of its two volumes.
+	envShared = "DISTORT_SOAK_SHARED"
 	// overlap is how many faults last at the same time.
 	overlap = 3
 )
@@ -51,8 +55,12 @@ func TestSoak(t *testing.T) {
 	if s.podFailover {
 		s.Configure("podFailover.enabled=true")
 	}
+	s.shared = number(t, envShared, "0") > 0
+	if s.shared {
+		s.Configure(world.SharedVolumes)
+	}
 	var volumes, filesystems []*world.Volume
-	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 }) {
+	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 && !s.shared }) {
 		s.Provide(b)
 		transports := []string{"tcp", "rdma", "tcp"}[i%2:]
 		filesystem, mib := "ext4", int64(32)
@@ -60,19 +68,31 @@ func TestSoak(t *testing.T) {
 			// A rebuild of this smallest xfs copies only its data. Over soft-RoCE, mkfs would miss the I/O timeout.
 			filesystem, mib, transports = "xfs", 304, []string{"tcp", "rdma"}
 		}
-		files := s.add(b, b.Name+"-files", transports[0], filesystem, mib)
-		if b.Block {
-			filesystems = append(filesystems, files)
-			s.Bound(s.add(b, b.Name+"-raw", transports[1], "", 16))
+		if s.shared {
+			mib += 32
 		}
-		s.Bound(files)
+		files := s.add(b, b.Name+"-files", transports[0], filesystem, mib)
+		volumes = append(volumes, files.Volume)
+		if b.Block {
+			filesystems = append(filesystems, files.Volume)
+		}
+		if b.Block && !s.shared {
+			volumes = append(volumes, s.Bound(s.add(b, b.Name+"-raw", transports[1], "", 16).Volume))
+		}
+		s.Bound(files.Volume)
+		if s.shared {
+			s.addPartner(files)
+		}
 		if b.Snapshots {
 			s.EnableSnapshots()
 		}
 	}
 	supervisors, ctx := errgroup.WithContext(t.Context())
 	for i, w := range s.writers {
-		w.Node, w.orders, volumes = s.podNodes[i/2%2], make(chan order), append(volumes, w.Volume)
+		w.Node, w.orders = s.podNodes[i/2%2], make(chan order)
+		if s.shared {
+			w.Node = s.podNodes[i%2]
+		}
 		w.began.Store(&crashes{})
 		w.progressed.set()
 		supervisors.Go(func() error { return w.supervise(ctx) })
@@ -86,6 +106,7 @@ func TestSoak(t *testing.T) {
 	if err := supervisors.Wait(); err != nil {
 		t.Fatalf("with SEED=%d FAULTS=%d: %v", seed, count, err)
 	}
+	s.Must(s.checkTurns())
 	t.Log("the pods have ended; checking replicas and filesystems")
 	if s.replicas > 1 {
 		s.MustHeal(volumes...)
@@ -103,7 +124,7 @@ func TestSoak(t *testing.T) {
 
 // add requests the volume of a new writer. Its keep-alive is three times the kernel's. That is also the time that the target allows
 // for each step of an authentication, which an emulated guest with several connects at once exceeds.
-func (s *soak) add(b suite.Backend, name, transport, filesystem string, mib int64) *world.Volume {
+func (s *soak) add(b suite.Backend, name, transport, filesystem string, mib int64) *writer {
 	class := b.Class(transport, filesystem)
 	if b.Block {
 		class["keep-alive-tmo"], class["replicas"] = "15", strconv.FormatUint(s.replicas, 10)
@@ -111,10 +132,14 @@ func (s *soak) add(b suite.Backend, name, transport, filesystem string, mib int6
 	if b.Is(suite.Partition) && filesystem != "" {
 		class = s.Encrypted(class)
 	}
-	w := &writer{soak: s, backend: b, Volume: s.Request(flow.Claim{Name: name, Size: fmt.Sprint(mib, "Mi"), Block: filesystem == ""}, class)}
+	claim := flow.Claim{Name: name, Size: fmt.Sprint(mib, "Mi"), Block: filesystem == ""}
+	if s.shared {
+		claim.AccessMode = corev1.ReadWriteMany
+	}
+	w := &writer{soak: s, backend: b, Volume: s.Request(claim, class), role: "a", sizeMiB: &atomic.Int64{}}
 	w.sizeMiB.Store(mib)
 	s.writers = append(s.writers, w)
-	return w.Volume
+	return w
 }
 
 // run lets the faults happen, and then has one more pod read each volume.

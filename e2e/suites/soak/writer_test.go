@@ -38,7 +38,10 @@ type writer struct {
 	*world.Volume
 	backend suite.Backend
 	orders  chan order
-	sizeMiB atomic.Int64
+	sizeMiB *atomic.Int64
+	// role tells the two writers of a shared volume apart. logs are those of its pods that have ended.
+	role string
+	logs []ledger.Log
 
 	// pod is the number of the present one, and began the count of crashes before it was created.
 	pod   atomic.Int64
@@ -106,6 +109,9 @@ func (w *writer) start(ctx context.Context) error {
 	}
 	pod := w.Pod(w.Name, w.Node)
 	pod.Command = []string{"workload", path, strconv.Itoa(number)}
+	if w.shared {
+		pod.Command = slices.Insert(pod.Command, 1, "--shared="+w.role)
+	}
 	if w.podFailover {
 		// This writer is the pod's controller, and its scheduler.
 		owner := &corev1.PersistentVolumeClaim{}
@@ -122,7 +128,7 @@ func (w *writer) start(ctx context.Context) error {
 
 // podName is that of no earlier run, whose logs the lab still has.
 func (w *writer) podName(number int) string {
-	return fmt.Sprintf("%s-%.4s-%d", w.Claim, strings.TrimPrefix(w.Bound.Volume, "pvc-"), number)
+	return fmt.Sprintf("%s-%.4s-%s%d", w.Claim, strings.TrimPrefix(w.Bound.Volume, "pvc-"), w.role, number)
 }
 
 // lostCache reports whether a power loss may have taken acknowledged writes, which only a thin pool allows.
@@ -203,6 +209,7 @@ func (w *writer) stop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	w.logs = append(w.logs, log)
 	now, began := w.crashes(), *w.began.Load()
 	if w.lostCache(began) {
 		w.failed.set()

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -26,14 +27,17 @@ type cluster struct {
 	*world.World
 	// attributeClasses counts them. Each change has a new one, since a restore can undo what a claim's class says.
 	attributeClasses int
+	// shared has the volumes that pods reach through an NFS server, by name. Two of three new ones do, whatever their source.
+	shared  map[string]*world.Volume
+	created int
 }
 
 func TestWalk(t *testing.T) {
-	c := &cluster{World: world.OpenForReplicas(t, "e2e-walk")}
+	c := &cluster{World: world.OpenForReplicas(t, "e2e-walk"), shared: map[string]*world.Volume{}}
 	nodes := c.UseAllStorageNodes()
 	c.Must(c.Lab.ServeSnapshots(t.Context()))
 	// With these intervals, orphans are reported after seconds.
-	c.Configure("snapshots.enabled=true", "agent.nfs=true", "agent.extraArgs={--check-interval=15s,--scan-interval=15s}")
+	c.Configure("snapshots.enabled=true", "agent.nfs=true", "agent.extraArgs={--check-interval=15s,--scan-interval=15s}", world.SharedVolumes, world.ServersOnConsumers)
 	c.ProvideApart(suite.LVM, suite.Thin)
 	c.Provide(suite.Zvol)
 	walk.Run(t, c, walk.Options{Nodes: map[string][]string{"lvm": nodes, "lvm-thin": nodes, "zfs": nodes}, Consumers: [2]string{world.NodeA, world.NodeB}, Steps: 20})
@@ -58,11 +62,19 @@ func (c *cluster) Create(v *walk.Volume, r walk.Request) {
 	} else if r.Clone != nil {
 		claim.From = flow.FromClaim(r.Clone.Name)
 	}
+	c.created++
+	if c.created%3 != 0 {
+		claim.AccessMode = corev1.ReadWriteMany
+		c.T.Log("  shared")
+	}
 	r.Parameters["keep-alive-tmo"] = "15" // an emulated guest needs seconds to authenticate
 	if requested := c.Request(claim, r.Parameters); r.Refusal == "" {
-		var err error
-		v.Handle, err = handle.Parse(c.Bound(requested).Handle)
+		h, err := handle.Parse(c.Bound(requested).Handle)
 		c.Must(err)
+		v.Handle = h.Plain()
+		if h.Shared {
+			c.shared[v.Name] = requested
+		}
 		return
 	}
 	c.awaitText(r.Refusal, "events", "--field-selector=involvedObject.name="+v.Name)
@@ -136,9 +148,15 @@ func (c *cluster) Write(v *walk.Volume, file string) {
 }
 
 func (c *cluster) Read(v *walk.Volume) (found walk.Content) {
-	out := strings.Fields(c.In(v.Name, `cd `+flow.DataDir+`
-awk '$5 == "`+flow.DataDir+`" {device = $3} $1 ":" $2 == device {print $3 / 1024}' /proc/self/mountinfo /proc/partitions
-for f in file-*; do dd if=$f iflag=direct bs=64k status=none; done | uniq -c`))
+	const sizeOf = `awk '$5 == "%s" {device = $3} $1 ":" $2 == device {print $3 / 1024}' /proc/%s/mountinfo /proc/partitions; `
+	script := "cd " + flow.DataDir + "; for f in file-*; do dd if=$f iflag=direct bs=64k status=none; done | uniq -c"
+	var out []string
+	if shared := c.shared[v.Name]; shared != nil {
+		out = append(out, c.On(c.Server(shared).Spec.NodeName, fmt.Sprintf(sizeOf, "/volume", "$(pgrep -nf '[-]-mode=nfs-server')")))
+	} else {
+		script = fmt.Sprintf(sizeOf, flow.DataDir, "self") + script
+	}
+	out = append(out, strings.Fields(c.In(v.Name, script))...)
 	var err error
 	found.MiB, err = strconv.ParseInt(out[0], 10, 64)
 	for run := range slices.Chunk(out[1:], 2) {

@@ -35,6 +35,8 @@ type Log struct {
 	// Recovered is the last transaction that SQLite found, nil if it did not get so far. Committed is the last that it made.
 	Recovered *int
 	Committed int
+	// Turns are the values that it gave the counter of a shared volume, and Rows those that it added to the shared database.
+	Turns, Rows []int
 	// Rounds counts how often every kind of I/O has made a step, and Longest is the most time that this took after the first.
 	Rounds  int
 	Longest time.Duration
@@ -76,6 +78,10 @@ func Parse(pod int, text string) (Log, error) {
 			l.Recovered = &n
 		case word == "committed":
 			l.Committed = n
+		case word == "turn":
+			l.Turns = append(l.Turns, n)
+		case word == "row":
+			l.Rows = append(l.Rows, n)
 		case word == "round":
 			if l.Rounds++; l.Rounds > 1 {
 				l.Longest = max(l.Longest, time.Duration(n)*time.Millisecond)
@@ -114,4 +120,22 @@ func Check(before, now Log, orderly bool) (violations []string) {
 		}
 	}
 	return violations
+}
+
+// CheckTurns takes the logs of pods that have shared a volume. A number that was given twice shows that two pods had a lock at
+// once, or that a flushed write was lost.
+func CheckTurns(logs ...Log) error {
+	var turns, rows []int
+	for _, l := range logs {
+		turns, rows = append(turns, l.Turns...), append(rows, l.Rows...)
+	}
+	for what, numbers := range map[string][]int{"turn": turns, "row": rows} {
+		slices.Sort(numbers)
+		for i := 1; i < len(numbers); i++ {
+			if numbers[i] == numbers[i-1] {
+				return fmt.Errorf("%s %d was given twice", what, numbers[i])
+			}
+		}
+	}
+	return nil
 }

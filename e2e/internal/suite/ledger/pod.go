@@ -12,7 +12,16 @@ const logFile = "/tmp/workload.log"
 
 // Start runs the workload on the filesystem of a pod that waits for commands.
 func Start(ctx context.Context, f *flow.Flow, pod string) error {
-	_, err := f.Exec(ctx, pod, "sh", "-c", fmt.Sprintf(`: >%[1]s; (workload %[2]s 1; echo error exit status $?) >>%[1]s 2>&1 &`, logFile, flow.DataDir))
+	return start(ctx, f, pod, flow.DataDir+" 1")
+}
+
+// StartTurns is Start for the parts that take locks on a shared volume.
+func StartTurns(ctx context.Context, f *flow.Flow, pod string) error {
+	return start(ctx, f, pod, "--turns="+pod+" "+flow.DataDir)
+}
+
+func start(ctx context.Context, f *flow.Flow, pod, args string) error {
+	_, err := f.Exec(ctx, pod, "sh", "-c", fmt.Sprintf(`: >%[1]s; (workload %[2]s; echo error exit status $?) >>%[1]s 2>&1 &`, logFile, args))
 	return err
 }
 

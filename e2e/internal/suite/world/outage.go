@@ -1,12 +1,14 @@
 package world
 
 import (
+	"fmt"
 	"maps"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/e2e/internal/lab/guest/guestspec"
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
 	"github.com/distort-io/distort/e2e/internal/suite"
 )
@@ -27,6 +29,17 @@ func (w *World) Cut(node, storage string) (heal func()) {
 	}
 	atStorage, atNode := drop(storage, node), drop(node, storage)
 	return func() { atStorage(); atNode() }
+}
+
+// Isolate cuts a node and its pods off from all other nodes and from the API server, until heal is called. Commands of the test still
+// reach it.
+func (w *World) Isolate(node string) (heal func()) {
+	w.T.Helper()
+	rules := func(action string) string {
+		return fmt.Sprintf("iptables -w -t mangle %s PREROUTING -i eth0 -j DROP; iptables -w -t mangle %[1]s PREROUTING -i eth0 -p tcp --dport %d -j ACCEPT", action, guestspec.ExecPort)
+	}
+	w.On(node, rules("-I"))
+	return func() { w.On(node, rules("-D")) }
 }
 
 // Encrypted adds LUKS to the parameters of a class.
