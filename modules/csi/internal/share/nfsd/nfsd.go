@@ -87,6 +87,9 @@ func (s *Server) Export(all []share.Export) error { return s.exports.set(all) }
 func (s *Server) Start(ctx context.Context, clients []string) (<-chan struct{}, error) {
 	s.lifecycle.Lock()
 	defer s.lifecycle.Unlock()
+	if err := disableDelegations(); err != nil {
+		return nil, err
+	}
 	ended, err := s.tracker.start(ctx, clients)
 	if err != nil {
 		return nil, err

@@ -43,7 +43,7 @@ func CheckSharedOptions(t Type, options []string) error {
 // reaches the next server within the grace period. Its new connection has a new port, which no old NAT entry leads astray.
 func (o MountOptions) AsClient(hostname string) MountOptions {
 	o.hostname = hostname
-	o.data = append([]string{"timeo=50", "retrans=1", "noresvport"}, o.data...)
+	o.data = append([]string{"timeo=50", "retrans=0", "noresvport"}, o.data...)
 	return o
 }
 
