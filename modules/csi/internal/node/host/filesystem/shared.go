@@ -39,7 +39,7 @@ func CheckSharedOptions(t Type, options []string) error {
 	return err
 }
 
-// AsClient adds what the client of a shared volume needs. It gives up a connection after ten seconds of silence, so that it
+// AsClient adds what the client of a shared volume needs. It gives up a connection after five seconds of silence, so that it
 // reaches the next server within the grace period. Its new connection has a new port, which no old NAT entry leads astray.
 func (o MountOptions) AsClient(hostname string) MountOptions {
 	o.hostname = hostname
