@@ -146,7 +146,7 @@ func furnishForUpstream(ctx context.Context, out io.Writer, l *lab.Lab, root, ba
 	if err := installCrictl(ctx, l, root); err != nil {
 		return err
 	}
-	values := install.Chart{Values: []string{fewVolumes}}
+	values := install.Chart{Values: []string{fewVolumes, "sharedVolumes.enabled=true"}}
 	if state.Fast {
 		// Most pods of the suite have an fsGroup, and this lab has no kubelet to apply it.
 		values.Values = append(values.Values, "csiNode.fsGroup=Always")

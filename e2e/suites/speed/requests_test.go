@@ -13,18 +13,23 @@ const (
 
 // request returns the cost of one request of dd. That of starting it is measured and taken off, which would not
 // work with fio: it calibrates its clock by spinning.
-func (w bench) request(guests []string, operands string) (c cost) {
+func (w bench) request(guests []string, operands string) cost {
+	return w.repetition(guests, jobTurns, requests, "dd bs=4k count=$n "+operands)
+}
+
+// repetition returns what each further repetition costs in a script of the consumer that does something $n times.
+func (w bench) repetition(guests []string, measurements, times int, script string) (c cost) {
 	run := func(n int) float64 {
 		before := w.instructions(guests)
-		w.On(w.consumer, fmt.Sprintf("dd bs=4k count=%d %s", n, operands))
+		w.On(w.consumer, fmt.Sprintf("n=%d; %s", n, script))
 		return w.instructions(guests) - before
 	}
 	var start cost
 	for range turns {
 		start = append(start, run(1))
 	}
-	for range jobTurns {
-		c = append(c, (run(1+requests)-start.least())/requests)
+	for range measurements {
+		c = append(c, (run(1+times)-start.least())/float64(times))
 	}
 	return c
 }

@@ -15,6 +15,7 @@ DriverInfo:
     fsGroup: true
     exec: true
     multipods: true
+    RWX: true
     capReadOnlyMany: true
     readWriteOncePod: true
     snapshotDataSource: true
