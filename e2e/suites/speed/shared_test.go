@@ -25,7 +25,7 @@ var fileSteps = []struct {
 }
 
 func TestSharedVolume(t *testing.T) {
-	const server = world.NodeA
+	server := world.NodeA
 	w := open(t)
 	w.Configure(world.SharedVolumes, `sharedVolumes.nodeSelector.kubernetes\.io/hostname=`+server)
 	w.Provide(suite.Partition)
