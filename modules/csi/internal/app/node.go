@@ -69,12 +69,14 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		return nil, err
 	}
 	keys, public := link.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
+	key, err := nodekey.Open(filepath.Join(o.pluginDir(), "node.key"))
+	if err != nil {
+		return nil, err
+	}
 	if host.CanAuthenticate() {
-		if keys.Own, err = nodekey.Open(filepath.Join(o.pluginDir(), "node.key")); err != nil {
-			return nil, err
-		}
-		public = keys.Own.Public()
+		keys.Own, public = key, key.Public()
 	} else {
+		keys.ForNFS = key
 		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH")
 	}
 	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)

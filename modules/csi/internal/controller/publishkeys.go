@@ -20,6 +20,9 @@ func (s *Server) askForKeys(a *v1alpha1.NVMeVolumeAttachment, p v1alpha1.Slice, 
 	if a.Spec.Authentication != v1alpha1.AuthenticationOff && node.uniqueNQNs {
 		a.Spec.HostPublicKey = node.publicKey
 	}
+	if a.IsClient() {
+		return nil // a node that has published no key gives it to the NFS server when it stages the volume
+	}
 	if a.Spec.Authentication == v1alpha1.AuthenticationRequired && a.Spec.HostPublicKey == "" {
 		return refusef(errState, "authentication is required, and node %s has published no key (annotation %s of its CSINode): "+
 			"it needs Linux 6.0 or later with CONFIG_NVME_HOST_AUTH, and a plugin that knows authentication", node.NodeID, v1alpha1.PublicKeyAnnotation)

@@ -154,12 +154,20 @@ func export(parts Parts, living []*v1alpha1.NVMeVolumeAttachment) (clients []str
 	return clients, parts.NFS.Export(exports)
 }
 
+// errNoKeyYet is for a node that has published no key. It adds one to the attachment when it stages the volume.
+var errNoKeyYet = errors.New("the node has not given its key yet")
+
+func usesKeys(attachment *v1alpha1.NVMeVolumeAttachment) bool {
+	asked := attachment.Spec.Authentication
+	return attachment.HostPublicKey() != "" || asked == v1alpha1.AuthenticationPreferred || asked == v1alpha1.AuthenticationRequired
+}
+
 func exportOf(attachment *v1alpha1.NVMeVolumeAttachment, key *nodekey.Key) (_ share.Export, err error) {
 	var secrets nodekey.Secrets
 	if hostKey := attachment.HostPublicKey(); hostKey != "" {
 		secrets, err = key.AsTarget(string(hostKey), attachment.Spec.AttachmentID)
-	} else if attachment.Spec.Authentication == v1alpha1.AuthenticationRequired {
-		err = errors.New("authentication is required, and the node has no key")
+	} else if usesKeys(attachment) {
+		err = errNoKeyYet
 	}
 	return share.ExportOf(string(attachment.Spec.VolumeRef.UID), attachment.Spec.AttachmentID, secrets), err
 }
@@ -185,13 +193,15 @@ func grant(status *v1alpha1.NVMeVolumeAttachmentStatus, attachment *v1alpha1.NVM
 		Type: v1alpha1.ConditionAccessReady, Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonGranted,
 		Message: "the NFS server has an export for this attachment", ObservedGeneration: attachment.Generation,
 	}
-	if _, err := exportOf(attachment, key); err != nil {
+	if _, err := exportOf(attachment, key); errors.Is(err, errNoKeyYet) {
+		ready.Message = "the NFS server adds an export when the node gives its key"
+	} else if err != nil {
 		ready.Status, ready.Reason, ready.Message = metav1.ConditionFalse, v1alpha1.ReasonGrantFailed, err.Error()
 	}
 	meta.SetStatusCondition(&status.Conditions, ready)
 	status.ObservedAttachmentID = attachment.Spec.AttachmentID
 	status.ObservedHostPublicKey, status.TargetPublicKey = attachment.HostPublicKey(), ""
-	if status.ObservedHostPublicKey != "" {
+	if usesKeys(attachment) {
 		status.TargetPublicKey = v1alpha1.PublicKey(key.Public())
 	}
 }

@@ -1,9 +1,13 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/nodekey"
@@ -21,7 +25,9 @@ type KeyExchange interface {
 // Keys are what a node authenticates with.
 type Keys struct {
 	// Own is nil on a node that cannot authenticate.
-	Own      *nodekey.Key
+	Own *nodekey.Key
+	// ForNFS is the key of such a node. Shared volumes need no support of the kernel for it.
+	ForNFS   *nodekey.Key
 	Exchange KeyExchange
 	Keyring  nodekey.Keyring
 }
@@ -32,19 +38,28 @@ func (k Keys) Secrets(ctx context.Context, ref formatonce.AttachmentRef, attachm
 	if targetKey == "" {
 		return none, nil
 	}
-	own := ""
-	if k.Own != nil {
-		own = k.Own.Public()
+	key, public := cmp.Or(k.Own, k.ForNFS), ""
+	if key != nil {
+		public = key.Public()
 	}
-	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
-	defer cancel()
-	if _, known, err := k.Exchange.Exchange(ctx, ref, own); err == nil && !known {
+	if !k.announce(ctx, ref, public) {
 		return none, fmt.Errorf("%w: this node's key has changed, and the server has not noticed that yet", initiator.ErrRefused)
 	}
-	if k.Own == nil {
+	if key == nil {
 		return none, nil
 	}
-	return k.Own.AsHost(targetKey, attachmentID)
+	return key.AsHost(targetKey, attachmentID)
+}
+
+// announce gives the server a moment to take a key that is new to it. It returns false if the server is known to lack it.
+func (k Keys) announce(ctx context.Context, ref formatonce.AttachmentRef, public string) bool {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	attempts := wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 5}
+	return wait.ExponentialBackoff(attempts, func() (bool, error) {
+		_, known, err := k.Exchange.Exchange(ctx, ref, public)
+		return known || err != nil, nil
+	}) == nil
 }
 
 // target returns what the stage connects to, and gives the kernel its key for TLS.
