@@ -13,7 +13,9 @@ import (
 
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 	"github.com/distort-io/distort/modules/csi/internal/node/listwatch"
+	"github.com/distort-io/distort/modules/csi/internal/node/nodeshutdown"
 	"github.com/distort-io/distort/modules/csi/internal/share/layout"
 	"github.com/distort-io/distort/modules/csi/internal/share/nfsd"
 	"github.com/distort-io/distort/modules/csi/internal/share/server"
@@ -53,8 +55,21 @@ func runNFSServer(ctx context.Context, o Options, config *rest.Config, log logr.
 		Attachments: server.Kube{Client: c, Changes: changes, Namespace: o.Namespace, Server: name},
 		Open:        (&serverParts{name: name, threads: o.NFSThreads, log: log}).open,
 	}
-	s.Run(ctx)
+	s.Run(outlastClients(ctx, log))
 	return nil
+}
+
+// outlastClients returns a context that ends after ctx, when the pods of a host that shuts down have saved their data.
+func outlastClients(ctx context.Context, log logr.Logger) context.Context {
+	const hostRunDir = "/proc/1/root/run"
+	serving, stop := context.WithCancel(context.WithoutCancel(ctx))
+	context.AfterFunc(ctx, func() {
+		defer stop()
+		if err := nodeshutdown.AwaitClients(serving, systemd.Dir(filepath.Join(hostRunDir, "systemd")), hostRunDir); err != nil {
+			log.Error(err, "the server may end before its clients on this node")
+		}
+	})
+	return serving
 }
 
 // serverParts keeps what an earlier attempt has opened, so that nothing is mounted twice.

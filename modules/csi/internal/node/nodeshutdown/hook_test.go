@@ -99,10 +99,10 @@ func (h *host) mapVolume(pod, driver string) {
 }
 
 // start runs a process with that name in a cgroup. It runs atTerm when it gets SIGTERM. The channel is closed at its end.
-func (h *host) start(name, cgroup, atTerm string) <-chan struct{} {
+func (h *host) start(name, cgroup, atTerm string, args ...string) <-chan struct{} {
 	h.t.Helper()
 	h.write("bin/"+name, "#!/bin/sh\ntrap '"+atTerm+"' TERM\necho ready\nwhile :; do sleep 0.1; done\n")
-	process := exec.CommandContext(h.t.Context(), h.path("bin/"+name))
+	process := exec.CommandContext(h.t.Context(), h.path("bin/"+name), args...)
 	process.Env = append(os.Environ(), "LOG="+h.path("log"))
 	out, err := process.StdoutPipe()
 	h.must(err)
@@ -118,6 +118,7 @@ func (h *host) start(name, cgroup, atTerm string) <-chan struct{} {
 	pid := strconv.Itoa(process.Process.Pid)
 	h.write("proc/"+pid+"/cgroup", "0::/"+cgroup+"\n")
 	h.must(os.Symlink("/proc/"+pid+"/comm", h.path("proc/"+pid+"/comm")))
+	h.must(os.Symlink("/proc/"+pid+"/cmdline", h.path("proc/"+pid+"/cmdline")))
 	h.write("sys/fs/cgroup/"+cgroup+"/cgroup.procs", pid+"\n")
 	return ended
 }
@@ -139,7 +140,7 @@ func (h *host) stopUnit(state string, want ...string) {
 	stop := exec.CommandContext(h.t.Context(), unit.Command[0], unit.Command[1:]...)
 	stop.Env = []string{
 		"PATH=" + h.path("bin") + ":" + os.Getenv("PATH"), "LOG=" + h.path("log"), "ROOT=" + h.root,
-		"DISTORT_SYS=" + h.path("sys"), "DISTORT_PROC=" + h.path("proc"),
+		"DISTORT_SYS=" + h.path("sys"), "DISTORT_PROC=" + h.path("proc"), "DISTORT_RUN=" + h.root,
 	}
 	out, err := stop.CombinedOutput()
 	h.t.Logf("the script printed:\n%s", out)
@@ -203,6 +204,30 @@ func TestThePluginOutlastsThePods(t *testing.T) {
 	if _, err := os.Stat(h.path("kubelet/plugins/" + v1alpha1.DriverName + "/pods-stopped")); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the next plugin finds the file of the last shutdown: %v", err)
 	}
+}
+
+func TestTheServerOfASharedVolumeOutlastsItsClients(t *testing.T) {
+	h := newHost(t)
+	h.mountVolume(podA, v1alpha1.DriverName)
+	h.mapVolume(podB, v1alpha1.DriverName)
+	ended := h.start("database", systemdCgroupA, "sleep 1; echo database >>$LOG; exit")
+	h.start("distort-csi", cgroupfsCgroupB, "echo server >>$LOG; exit", "--mode=nfs-server")
+	h.must(nodeshutdown.AwaitClients(t.Context(), &h.units, h.path("missing"))) // as in a drain
+	h.units.ShutsDown = true
+	waited := make(chan error)
+	go func() {
+		err := nodeshutdown.AwaitClients(t.Context(), &h.units, h.root)
+		select {
+		case <-ended:
+		default:
+			err = errors.Join(err, errors.New("the server has ended before its client"))
+		}
+		waited <- err
+	}()
+	h.stopUnit("stopping", "database", unmountA, "sync", "server", "sync", "sync")
+	h.must(<-waited)
+	_, err := os.Stat(h.path("distort-clients-stopped"))
+	h.must(err)
 }
 
 func TestThePodOfARawVolumeEndsWithoutAPlugin(t *testing.T) {

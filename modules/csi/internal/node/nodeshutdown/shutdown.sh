@@ -8,6 +8,7 @@ grace_seconds=@GRACE_SECONDS@
 kubelet=${0%/plugins/*}
 sys=${DISTORT_SYS:-/sys}
 proc=${DISTORT_PROC:-/proc}
+run=${DISTORT_RUN:-/run}
 
 # ours reports whether kubelet's file about a volume names DISTORT's driver.
 ours() {
@@ -66,6 +67,25 @@ processes_named() {
   for dir in "$proc"/[0-9]*; do
     if name_of "${dir##*/}" && [ "$name" = "$1" ]; then
       echo "${dir##*/}"
+    fi
+  done
+}
+
+# nfs_servers prints the IDs of the servers of shared volumes.
+nfs_servers() {
+  processes_named distort-csi | while read -r pid; do
+    if grep -qsa -e --mode=nfs-server "$proc/$pid/cmdline"; then
+      echo "$pid"
+    fi
+  done
+}
+
+# without_nfs_servers copies the names of the process lists that have no such server.
+without_nfs_servers() {
+  servers=$(nfs_servers)
+  while read -r list; do
+    if [ -z "$servers" ] || ! grep -qsxF "$servers" "$list"; then
+      echo "$list"
     fi
   done
 }
@@ -162,9 +182,17 @@ if [ "$(systemctl is-system-running)" != stopping ]; then
 fi
 
 echo "Stopping the pods that use DISTORT volumes"
-process_lists=$(pod_process_lists)
+process_lists=$(pod_process_lists | without_nfs_servers)
 terminate "$grace_seconds" pod_processes || kill_pods
 in_background 30 unmount_and_flush
+
+# The pods of this node needed these servers for their last writes.
+if [ -n "$(nfs_servers)" ]; then
+  echo "Stopping the servers of shared volumes"
+  touch "$run/distort-clients-stopped" # a server that systemd is stopping already waits for this file
+  terminate 20 nfs_servers
+  in_background 10 sync
+fi
 
 # From now on, I/O to unreachable storage fails, and so the next flush ends.
 echo "Stopping the node plugin"
