@@ -3,7 +3,6 @@ package shared
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -41,12 +40,9 @@ func mustWriteSoon(w *world.World, user *world.Volume) {
 	}
 }
 
-// useAllSpace waits until the server has its reserve, and then takes every other block.
+// useAllSpace leaves no block, not even those that ext4 reserves for root.
 func useAllSpace(w *world.World, v *world.Volume) {
 	w.T.Helper()
-	const reserve = "for id in $(pgrep -f '[-]-mode=nfs-server'); do stat -c %%s /proc/$id/root/volume/.distort-*/%s/reserve 2>/dev/null || true; done"
-	server := w.Server(v)
-	w.Until("the server has its reserve", server.Spec.NodeName, fmt.Sprintf(reserve, strings.TrimSuffix(server.Name, "-0")), "1048576")
 	mustPrint(w, v, "for size in 1M 64k 1k; do dd if=/dev/zero of=fill-$size bs=$size oflag=direct 2>&1 | grep -c 'No space'; done | xargs", "1 1 1")
 }
 

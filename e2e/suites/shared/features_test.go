@@ -19,7 +19,6 @@ func TestItIsAVolumeLikeAnyOther(t *testing.T) {
 	w.Provide(suite.Thin)
 	w.Part("copies", copyBothWays)
 	w.Part("LUKS, expansion and migration", expandAndMigrate)
-	w.Part("a full volume", fill)
 	w.Part("limits", limit)
 	w.Part("retain and recover", retainAndRecover)
 	w.Finish()
@@ -113,19 +112,6 @@ func mustShowOneClaim(w *world.World, v *world.Volume, server string) {
 			}
 		}
 	}
-}
-
-// fill leaves no block for the records of nfsdcld, not even those that ext4 reserves for root.
-func fill(w *world.World) {
-	v := w.Share(flow.Claim{Name: "full", Size: "16Mi"}, thinOn(first))
-	w.Start(first, v)
-	server := w.Server(v)
-	w.Until("the server has its reserve", server.Spec.NodeName, "stat -c %s "+inServer+"/var/lib/nfs/state/reserve || true", "1048576")
-	mustPrint(w, v, "for size in 1M 64k 1k; do dd if=/dev/zero of=fill-$size bs=$size oflag=direct 2>&1 | grep -c 'No space'; done | xargs", "1 1 1")
-	w.Must(w.Client().Delete(w.T.Context(), server))
-	w.Server(v, server)
-	mustPrint(w, v, "rm fill-1M; echo again | dd of=file conv=fsync 2>/dev/null; cat file", "again")
-	w.Remove(v)
 }
 
 // limit gives the nodes the controller io, which the fast lab leaves off.

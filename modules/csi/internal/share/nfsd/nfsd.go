@@ -122,11 +122,12 @@ func (s *Server) Start(ctx context.Context, clients []string) (<-chan struct{}, 
 // Silence keeps all answers from the clients until the next Start. It does not wait for the volume.
 func (s *Server) Silence() error {
 	// The leases run out now. nfsdcld must not record that, or the clients could not claim their locks again.
-	s.tracker.kill()
+	s.tracker.killWhenIdle()
 	return blockPort()
 }
 
-// Stop returns when all threads have ended. It waits for the volume, and for no client.
+// Stop returns when all threads have ended. It waits for the volume, and for no client. Meanwhile the kernel
+// holds a lock that all servers of the node need.
 func (s *Server) Stop() error {
 	s.lifecycle.Lock()
 	defer s.lifecycle.Unlock()

@@ -14,8 +14,11 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"k8s.io/apimachinery/pkg/util/wait"
 )
+
+const pollInterval = 20 * time.Millisecond
 
 // tracker runs nfsdcld, which records on the volume which clients may claim their locks from the next server.
 type tracker struct {
@@ -28,10 +31,7 @@ type tracker struct {
 
 // start returns when nfsdcld waits for the kernel. The channel is closed when it ends.
 func (t *tracker) start(ctx context.Context, clients []string) (<-chan struct{}, error) {
-	if err := releaseReserve(t.state); err != nil {
-		return nil, err
-	}
-	if err := forgetClients(ctx, t.state, clients); err != nil {
+	if err := prepareRecords(ctx, t.state, clients); err != nil {
 		return nil, err
 	}
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), "nfsdcld", "--foreground", "--pipefsdir", t.pipes, "--storagedir", t.state)
@@ -52,13 +52,12 @@ func (t *tracker) start(ctx context.Context, clients []string) (<-chan struct{},
 	t.mutex.Lock()
 	t.process, t.ended = cmd.Process, ended
 	t.mutex.Unlock()
-	go renewReserve(t.state, ended)
 	return ended, awaitWatch(ctx, cmd.Process.Pid, ended)
 }
 
 // awaitWatch waits until nfsdcld has opened its database. It then watches for the kernel's pipe with inotify.
 func awaitWatch(ctx context.Context, pid int, ended <-chan struct{}) error {
-	return wait.PollUntilContextCancel(ctx, 20*time.Millisecond, true, func(context.Context) (bool, error) {
+	return wait.PollUntilContextCancel(ctx, pollInterval, true, func(context.Context) (bool, error) {
 		select {
 		case <-ended:
 			return false, errors.New("nfsdcld has ended; the log of the server's pod says why")
@@ -80,18 +79,46 @@ func (t *tracker) checkInUse() error {
 	return nil
 }
 
-// kill returns the channel that is closed when nfsdcld has ended, or nil if it never ran.
-func (t *tracker) kill() <-chan struct{} {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	if t.process != nil {
-		_ = t.process.Kill() // it may have ended
+// killWhenIdle returns at once. The kernel would wait for ever for the answer to a question that nfsdcld has read,
+// and no nfsd of the node could start or stop any more.
+func (t *tracker) killWhenIdle() {
+	process, ended := t.running()
+	if process == nil {
+		return
 	}
-	return t.ended
+	go func() {
+		for !isIdle(process.Pid) {
+			select {
+			case <-ended:
+				return
+			case <-time.After(pollInterval):
+			}
+		}
+		_ = process.Kill() // it may have ended
+	}()
 }
 
+// isIdle reports whether a process sleeps and does not wait for a disk.
+func isIdle(pid int) bool {
+	process, err := procfs.NewProc(pid)
+	if err != nil {
+		return false
+	}
+	stat, err := process.Stat()
+	return err == nil && stat.State == "S"
+}
+
+// stop is for the time when nfsd has stopped.
 func (t *tracker) stop() {
-	if ended := t.kill(); ended != nil {
+	if process, ended := t.running(); process != nil {
+		_ = process.Kill() // it may have ended
 		<-ended
 	}
+}
+
+// running returns nil if nfsdcld never ran. The channel is closed when it has ended.
+func (t *tracker) running() (*os.Process, <-chan struct{}) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	return t.process, t.ended
 }

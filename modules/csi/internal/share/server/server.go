@@ -97,14 +97,20 @@ func (s *Server) serve(ctx context.Context, parts Parts) error {
 	defer stop()
 	select {
 	case <-ctx.Done():
-		return parts.NFS.Stop()
+		return stopNFS(parts)
 	case <-trackerEnded:
 		err = errors.New("nfsdcld has ended")
 	case err = <-watchDisk(watching, parts.Disk):
 	}
 	err = errors.Join(err, parts.NFS.Silence())
 	s.report(err) // the stop may wait for the volume
-	return errors.Join(err, parts.NFS.Stop())
+	return errors.Join(err, stopNFS(parts))
+}
+
+// stopNFS first waits until the volume completes or fails a write. A stop that waited for it would block the servers of the node's other volumes.
+func stopNFS(parts Parts) error {
+	_ = parts.Disk.Write() // a volume that has failed holds up no thread
+	return parts.NFS.Stop()
 }
 
 // report tells the clients' attachments that the server serves, or why it does not.
