@@ -142,21 +142,21 @@
 - name: r-mbytes-per-sec
   type: integer
   mutable: true
-  text: "[Limits](../operations/limit-io.md) the MiB read per second; 0 is no limit. Not for NFS."
+  text: "[Limits](../operations/limit-io.md) the MiB read per second; 0 is no limit. Not for datasets."
 - name: w-mbytes-per-sec
   type: integer
   mutable: true
-  text: Limits the MiB written per second; 0 is no limit. Not for NFS.
+  text: Limits the MiB written per second; 0 is no limit. Not for datasets.
 - name: r-ios-per-sec
   aliases: [riops, read-iops]
   type: integer
   mutable: true
-  text: Limits the reads per second, to 2 or more; 0 is no limit. Not for NFS.
+  text: Limits the reads per second, to 2 or more; 0 is no limit. Not for datasets.
 - name: w-ios-per-sec
   aliases: [wiops, write-iops]
   type: integer
   mutable: true
-  text: Limits the writes per second, to 2 or more; 0 is no limit. Not for NFS.
+  text: Limits the writes per second, to 2 or more; 0 is no limit. Not for datasets.
 
 - name: pool
   type: text
