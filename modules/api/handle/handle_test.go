@@ -10,9 +10,12 @@ const uid = "7b1c36c5-3a4f-4a0b-9d5e-2f6c1d7e8a90"
 
 func TestHandleTextNeverChanges(t *testing.T) {
 	cases := map[string]Handle{
-		"partition:distort-system:pvc-1:" + uid: {NVMePartition, "distort-system", "pvc-1", uid},
-		"volume::pvc-2:" + uid:                  {Volume, "", "pvc-2", uid},
-		"snapshot::snap.1:" + uid:               {Snapshot, "", "snap.1", uid},
+		"partition:distort-system:pvc-1:" + uid:        {NVMePartition, "distort-system", "pvc-1", uid, false},
+		"volume::pvc-2:" + uid:                         {Volume, "", "pvc-2", uid, false},
+		"snapshot::snap.1:" + uid:                      {Snapshot, "", "snap.1", uid, false},
+		"shared-partition:distort-system:pvc-1:" + uid: {NVMePartition, "distort-system", "pvc-1", uid, true},
+		"shared-volume::pvc-2:" + uid:                  {Volume, "", "pvc-2", uid, true},
+		"shared-mirror::pvc-3:" + uid:                  {VolumeMirror, "", "pvc-3", uid, true},
 	}
 	for text, handle := range cases {
 		t.Run(text, func(t *testing.T) {
@@ -22,6 +25,9 @@ func TestHandleTextNeverChanges(t *testing.T) {
 			got, err := Parse(text)
 			if err != nil || got != handle {
 				t.Errorf("Parse = %+v, %v, want %+v", got, err, handle)
+			}
+			if got, want := handle.Plain().String(), strings.TrimPrefix(text, "shared-"); got != want {
+				t.Errorf("Plain() = %q, want %q", got, want)
 			}
 		})
 	}
@@ -35,6 +41,10 @@ func TestParseRefuses(t *testing.T) {
 		"unknown kind":                     {"disk::pvc:" + uid, `unknown kind "disk"`},
 		"a kind by its Go name":            {"Volume::pvc:" + uid, `unknown kind "Volume"`},
 		"no kind":                          {"::pvc:" + uid, `unknown kind ""`},
+		"a shared snapshot":                {"shared-snapshot::s:" + uid, "cannot be shared"},
+		"shared twice":                     {"shared-shared-volume::pvc:" + uid, "unknown kind"},
+		"shared without a kind":            {"shared-::pvc:" + uid, "unknown kind"},
+		"too long only when shared":        {"shared-volume::" + strings.Repeat("a", MaxLength-len("volume:::")-len(uid)) + ":" + uid, "at most 128"},
 		"a partition without namespace":    {"partition::pvc:" + uid, "with namespace"},
 		"a volume with namespace":          {"volume:default:pvc:" + uid, "with namespace"},
 		"namespace with a dot":             {"partition:a.b:pvc:" + uid, "not a DNS label"},
@@ -65,19 +75,19 @@ func TestParseRefuses(t *testing.T) {
 }
 
 func TestLongestHandleFits(t *testing.T) {
-	longest := Handle{Volume, "", strings.Repeat("a", MaxLength-len("volume:::")-len(uid)), uid}
+	longest := Handle{Volume, "", strings.Repeat("a", MaxLength-len("volume:::")-len(uid)), uid, false}
 	if err := longest.Validate(); err != nil || len(longest.String()) != MaxLength {
 		t.Errorf("handle of %d bytes: %v", len(longest.String()), err)
 	}
 	// A partition's name has at most 40 bytes, so its namespace may have 40.
-	partition := Handle{NVMePartition, strings.Repeat("n", 40), strings.Repeat("a", 40), uid}
+	partition := Handle{NVMePartition, strings.Repeat("n", 40), strings.Repeat("a", 40), uid, false}
 	if err := partition.Validate(); err != nil {
 		t.Errorf("partition in a namespace of 40 bytes: %v", err)
 	}
 }
 
 func TestValidateKnowsTheKinds(t *testing.T) {
-	if err := (Handle{"Disk", "", "pvc", uid}).Validate(); !errors.Is(err, ErrMalformed) {
+	if err := (Handle{"Disk", "", "pvc", uid, false}).Validate(); !errors.Is(err, ErrMalformed) {
 		t.Errorf("unknown kind: %v, want ErrMalformed", err)
 	}
 }
@@ -85,7 +95,7 @@ func TestValidateKnowsTheKinds(t *testing.T) {
 func FuzzParseIsTheInverseOfString(f *testing.F) {
 	for _, seed := range []string{
 		"", ":::", "partition:distort-system:pvc-1:" + uid, "volume::pvc-2:" + uid, "snapshot::s.1:" + uid,
-		"volume::a..b:" + uid, "partition:a.b:c:" + uid, "volume::pvc:" + uid + "\n", strings.Repeat(":", 200),
+		"volume::a..b:" + uid, "partition:a.b:c:" + uid, "volume::pvc:" + uid + "\n", strings.Repeat(":", 200), "shared-volume::pvc-2:" + uid,
 	} {
 		f.Add(seed)
 	}

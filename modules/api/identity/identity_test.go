@@ -33,6 +33,9 @@ func TestIdentitiesNeverChange(t *testing.T) {
 		"LoopSerial":           {LoopSerial("storage-a", "/var/lib/drive.img"), "loop-d1f58a4b38c574a"},
 		"PathSerial":           {PathSerial("storage-a", "/dev/disk/by-path/x"), "path-7f76e192fc4bb9d"},
 		"AttachmentName":       {AttachmentName(uid), "att-102fe33bcdfb5bc5fd9a3a17c7586ae2"},
+		"SharedUID":            {SharedUID(uid), "de338d2d-e39e-85c1-9248-3fd9fe03ef7b"},
+		"NFSServerName":        {NFSServerName("pvc-1", uid), "nfs-pvc-1-de338d"},
+		"NFSServerName, long":  {NFSServerName(strings.Repeat("a.", 30), uid), "nfs-" + strings.Repeat("a-", 20) + "de338d"},
 		"SharedAttachmentName": {SharedAttachmentName(uid, "consumer-a"), "att-1f8cab690befe2eeb3284a518b3a75dd"},
 	}
 	for name, tc := range cases {
@@ -52,7 +55,7 @@ func TestIdentitiesOfOneVolumeDiffer(t *testing.T) {
 	for name, id := range map[string]string{
 		"NamespaceUUID": NamespaceUUID(uid), "NamespaceNGUID": NamespaceNGUID(uid), "PartitionUUID": PartitionUUID(uid),
 		"FilesystemUUID": FilesystemUUID(uid), "DiskGUID": DiskGUID(uid), "NamespaceUUID of another": NamespaceUUID(other),
-		"PartitionUUID of another": PartitionUUID(other),
+		"PartitionUUID of another": PartitionUUID(other), "SharedUID": SharedUID(uid), "SharedUID of another": SharedUID(other), "the UID": uid,
 	} {
 		if twin, taken := seen[id]; taken {
 			t.Errorf("%s and %s are both %s", name, twin, id)
