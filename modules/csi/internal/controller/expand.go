@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -28,12 +29,14 @@ func (s *Server) ControllerExpandVolume(ctx context.Context, r *csi.ControllerEx
 	if err != nil {
 		return nil, toStatus(err)
 	}
+	release = sync.OnceFunc(release)
 	defer release()
 	p, err := s.expand(ctx, want)
 	if err != nil {
 		return nil, toStatus(fmt.Errorf("expand volume %s: %w", want.Volume, err))
 	}
 	if request.IsShared(r.GetVolumeId()) {
+		release() // if the server's node is dead, its unpublish must not wait for this call
 		if err := (shares{s}).expandFilesystem(ctx, p); err != nil {
 			return nil, toStatus(err)
 		}

@@ -46,7 +46,10 @@ func (s *Server) ListVolumes(ctx context.Context, r *csi.ListVolumesRequest) (*c
 		if len(clients) > 0 {
 			entries = append(entries, listEntry(shared, clients))
 		}
-		if overflows := page.Max > 0 && len(response.Entries)+len(entries) > page.Max; overflows && i > 0 {
+		if page.Max == 1 {
+			entries = entries[len(entries)-1:] // a token cannot point between the two IDs of a volume
+		}
+		if overflows := page.Max > 0 && len(response.Entries)+len(entries) > page.Max; overflows {
 			response.NextToken = position(listed[i-1]).String()
 			break
 		}

@@ -52,7 +52,9 @@ func (s *Server) ListSnapshots(ctx context.Context, r *csi.ListSnapshotsRequest)
 		response.NextToken = at(listed[most-1]).String()
 	}
 	for _, o := range listed {
-		response.Entries = append(response.Entries, &csi.ListSnapshotsResponse_Entry{Snapshot: describeSnapshot(o)})
+		described := describeSnapshot(o)
+		nameSourcesAs([]string{r.GetSourceVolumeId()}, described)
+		response.Entries = append(response.Entries, &csi.ListSnapshotsResponse_Entry{Snapshot: described})
 	}
 	return response, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/go-logr/logr"
+	"google.golang.org/grpc/status"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -32,7 +33,7 @@ type Expansions struct {
 func (e *Expansions) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) {
 	request := a.Annotations[v1alpha1.ExpandRequestAnnotation]
 	answered := a.Status.Expansion != nil && a.Status.Expansion.Request == request
-	if answered || request == e.begun[a.UID] {
+	if request == "" || answered || request == e.begun[a.UID] {
 		return
 	}
 	if e.begun == nil {
@@ -42,7 +43,7 @@ func (e *Expansions) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachme
 	go func() {
 		answer := v1alpha1.Expansion{Request: request}
 		if err := e.expand(ctx, layer.VolumeOf(a.VolumeHandle()), request); err != nil {
-			answer.Error = err.Error()
+			answer.Error = status.Convert(err).Message()
 		}
 		if err := e.Answers.AnswerExpansion(ctx, a, answer); err != nil {
 			e.Log.Error(err, "an expansion was not reported", "volume", a.VolumeHandle().Name)
