@@ -143,6 +143,8 @@ func TestFlagsAreRefusedByName(t *testing.T) {
 		"endpoint":         {func(o *app.Options) { o.Endpoint = "tcp://0.0.0.0:1" }, "--endpoint"},
 		"long namespace":   {func(o *app.Options) { o.Namespace = strings.Repeat("n", 41) }, "too long for the handles of its volumes"},
 		"namespace":        {func(o *app.Options) { o.Namespace = "a/b" }, "--namespace \"a/b\""},
+		"long for shared":  {func(o *app.Options) { o.Namespace, o.SharedVolumes = strings.Repeat("n", 34), true }, "too long for the handles of its volumes"},
+		"threads":          {func(o *app.Options) { o.Mode, o.NFSThreads = app.ModeNFSServer, 0 }, "--nfs-threads"},
 		"backend":          {func(o *app.Options) { o.DefaultBackend = "spdk" }, "--default-backend \"spdk\""},
 		"topology key":     {func(o *app.Options) { o.TopologyKey = "a b" }, "--topology-key \"a b\""},
 		"domain":           {func(o *app.Options) { o.NetworkDomain = "a b" }, "--network-domain"},

@@ -109,10 +109,10 @@ func (h *harness) serve(change ...option) {
 }
 
 // replica is another process of the service.
-func (h *harness) replica() *harness {
+func (h *harness) replica(change ...option) *harness {
 	h.t.Helper()
 	r := &harness{t: h.t, namespace: h.namespace, stub: h.stub, requests: &controlplanetest.Requests{}}
-	r.serve()
+	r.serve(change...)
 	return r
 }
 

@@ -133,7 +133,7 @@ func TestPublishRefusesAUseThatTheVolumeWasNotMadeFor(t *testing.T) {
 		"block":                {sharedBlockCapability(), "the volume was created for"},
 		"xfs":                  {xfs, "the volume was created for"},
 		"readers":              {readers, "the volume was created for ReadWriteOnce"},
-		"writers of one mount": {writers, "a filesystem has one writer"},
+		"writers of one mount": {writers, "the filesystem has one writer"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := h.publish(h.within(enough), id, nodeA, c.capability)

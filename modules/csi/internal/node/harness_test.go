@@ -76,6 +76,7 @@ type host struct {
 	api      api
 	marked   marked
 	keys     link.Keys
+	nfs      nfsMounts
 	recorder *formatoncetest.Recorder
 	records  *records
 	dir      string
@@ -287,7 +288,7 @@ func (h *host) stacks() *stack.Host {
 	s, err := stack.NewHost(stack.Options{
 		Guards: h.guards, Arrays: &h.arrays,
 		NodeID: nodeID, Initiator: h.initiator(), Mapper: &h.mapper, Crypt: &h.crypt, Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops,
-		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, Keys: h.keys, Queue: !h.noQueue,
+		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, NFSMounts: &h.nfs, Keys: h.keys, Queue: !h.noQueue,
 		Patience: time.Minute, Now: func() time.Time { return noon.Add(h.elapsed) },
 	})
 	h.must(err)

@@ -188,7 +188,6 @@ func TestParseCreateVolumeRefusesAndNamesTheRule(t *testing.T) {
 		"no capability":           {capabilities(), []string{"volume_capabilities are missing"}},
 		"an empty capability":     {capabilities(&capability{}), []string{"access mode UNKNOWN"}},
 		"no access type":          {capabilities(&capability{AccessMode: &csi.VolumeCapability_AccessMode{Mode: writer}}), []string{"neither"}},
-		"a filesystem for many":   {capabilities(mount(writers, "")), []string{"a filesystem has one writer"}},
 		"shared without asking":   {capabilities(block(writers)), []string{"allow-multi-writer"}},
 		"an empty volume to read": {capabilities(mount(readers, "")), []string{"no node could ever write"}},
 		"a raw volume to read":    {capabilities(block(readers)), []string{"no node could ever write"}},

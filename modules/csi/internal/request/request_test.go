@@ -50,10 +50,11 @@ func TestVolumeIDsAreHandlesOrNothing(t *testing.T) {
 
 func FuzzParseVolumeID(f *testing.F) {
 	f.Add(ours.String())
+	f.Add("shared-" + ours.String())
 	f.Add("partition:a:b:c")
 	f.Fuzz(func(t *testing.T, id string) {
 		h, err := request.ParseVolumeID(id, namespace)
-		if err == nil && (h.String() != id || strings.ContainsAny(id, "/,\x00\n ")) {
+		if err == nil && (h.String() != strings.TrimPrefix(id, "shared-") || strings.ContainsAny(id, "/,\x00\n ")) {
 			t.Errorf("%q became %q", id, h)
 		}
 		if err != nil && !errors.Is(err, request.ErrInvalid) && !errors.Is(err, request.ErrNoVolume) {

@@ -58,6 +58,8 @@ type Behaviour struct {
 	// Erasing makes HoldDelete say that the volume's space is being zeroed.
 	Erasing    bool
 	HoldRevoke string
+	// HoldServer, when set, says why the clients of shared volumes are neither admitted nor released.
+	HoldServer string
 	// GrantReason, when set, is the reason of AccessReady=False instead of
 	// access.
 	GrantReason string

@@ -106,6 +106,9 @@ func (s *Stub) removeVolume(ctx context.Context, b Behaviour, v v1alpha1.Slice) 
 
 // attachment grants or revokes access.
 func (s *Stub) attachment(ctx context.Context, b Behaviour, a *v1alpha1.NVMeVolumeAttachment) error {
+	if a.IsClient() {
+		return s.nfsClient(ctx, b, a)
+	}
 	v := v1alpha1.NewSlice(a.Spec.VolumeRef.Kind)
 	if err := s.client.Get(ctx, client.ObjectKey{Namespace: a.Spec.VolumeRef.Namespace, Name: a.Spec.VolumeRef.Name}, v); err != nil {
 		return err

@@ -15,7 +15,8 @@ func ptr(n int) *int { return &n }
 
 func TestDecodeReadsWhatEncodeWrites(t *testing.T) {
 	for name, want := range map[string]volumecontext.Context{
-		"nothing": {},
+		"nothing":      {},
+		"for a server": {ForNFSServer: true},
 		"everything": {
 			Connection: initiator.Params{
 				CtrlLossTimeout: ptr(-1), ReconnectDelay: ptr(1), KeepAliveTimeout: ptr(5),

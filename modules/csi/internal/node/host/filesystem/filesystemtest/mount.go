@@ -3,6 +3,7 @@ package filesystemtest
 import (
 	"hash/crc32"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,14 +28,7 @@ func (h *Host) Mount(source, target, fsType string, flags uintptr, data string) 
 			h.add(target, filesystem.Mount{Number: devNumber, Root: "/" + filepath.Base(source), FSType: "devtmpfs", Source: "udev"}, flags, device.Number)
 			return nil
 		case flags&unix.MS_BIND != 0:
-			from := h.at(source)
-			if from < 0 {
-				return unix.ENOENT // nothing else of the host can be bound here
-			}
-			copied := h.mounts[from]
-			copied.Path = filepath.Clean(target)
-			h.mounts = append(h.mounts, copied) // flags of a bind are ignored
-			return nil
+			return h.bindDir(source, target)
 		case fsType == string(filesystem.NFS):
 			if server, _, err := net.SplitHostPort(source); err != nil || !slices.Contains(strings.Split(data, ","), "addr="+server) {
 				return unix.EINVAL
@@ -59,6 +53,21 @@ func (h *Host) Mount(source, target, fsType string, flags uintptr, data string) 
 		h.add(target, filesystem.Mount{Number: device.Number, Root: "/", FSType: fsType, Source: source}, flags, blockdev.Number{})
 		return nil
 	})
+}
+
+// bindDir binds a mount, or a directory that exists below it. The flags of a bind are ignored.
+func (h *Host) bindDir(source, target string) error {
+	mountpoint, dir := filepath.Clean(source), ""
+	for h.at(mountpoint) < 0 {
+		if _, err := os.Stat(mountpoint); err != nil || mountpoint == filepath.Dir(mountpoint) {
+			return unix.ENOENT // nothing else of the host can be bound here
+		}
+		mountpoint, dir = filepath.Dir(mountpoint), filepath.Join(filepath.Base(mountpoint), dir)
+	}
+	copied := h.mounts[h.at(mountpoint)]
+	copied.Path, copied.Root = filepath.Clean(target), filepath.Join(copied.Root, dir)
+	h.mounts = append(h.mounts, copied)
+	return nil
 }
 
 // replay is what ext4 and xfs do first, also when they are mounted for reading.
@@ -126,8 +135,13 @@ func (h *Host) remount(target string, flags uintptr) error {
 // Unmount implements filesystem.Mounter.
 func (h *Host) Unmount(target string) error { return h.unmount("unmount ", target) }
 
-// AsHost implements filesystem.Mounter. The mount table does not show the name.
-func (h *Host) AsHost(_ string, do func() error) error { return do() }
+// AsHost implements filesystem.Mounter. The mount table does not show the name, but Fault gets it.
+func (h *Host) AsHost(hostname string, do func() error) error {
+	if err := h.fault("hostname " + hostname); err != nil {
+		return err
+	}
+	return do()
+}
 
 // Abandon implements filesystem.Mounter.
 func (h *Host) Abandon(target string) error { return h.unmount("abandon ", target) }
