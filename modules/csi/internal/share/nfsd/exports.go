@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/go-logr/logr"
 	"golang.org/x/sys/unix"
@@ -103,16 +104,20 @@ func (e *exports) serve(ctx context.Context, channel *os.File, answer answerer, 
 	buffer := make([]byte, 2*unix.PathMax)
 	for err == nil {
 		var length int
-		var unread error
+		var failure error
 		err = raw.Read(func(fd uintptr) bool {
-			length, unread = unix.Read(int(fd), buffer)
+			length, failure = unix.Read(int(fd), buffer)
 			return length != 0
 		})
-		if err = errors.Join(err, unread); err != nil {
+		if err != nil {
 			break
 		}
-		if err := e.reply(channel, string(buffer[:length]), answer); err != nil {
-			log.Error(err, "a client waits for an answer")
+		if failure == nil {
+			failure = e.reply(channel, string(buffer[:length]), answer)
+		}
+		if failure != nil {
+			log.Error(failure, "a client waits for an answer")
+			time.Sleep(pollInterval)
 		}
 	}
 	if ctx.Err() == nil {

@@ -93,24 +93,30 @@ func (s *Server) serve(ctx context.Context, parts Parts) error {
 		return errors.Join(fmt.Errorf("start nfsd: %w", err), parts.NFS.Stop())
 	}
 	s.report(nil)
-	watching, stop := context.WithCancel(ctx)
-	defer stop()
-	select {
-	case <-ctx.Done():
-		return stopNFS(parts)
-	case <-trackerEnded:
-		err = errors.New("nfsdcld has ended")
-	case err = <-watchDisk(watching, parts.Disk):
+	if err = awaitEnd(ctx, parts.Disk, trackerEnded); err != nil {
+		err = errors.Join(err, parts.NFS.Silence())
+		s.report(err)
+		_ = parts.Disk.Write() // a volume that has failed holds up no thread
 	}
-	err = errors.Join(err, parts.NFS.Silence())
-	s.report(err) // the stop may wait for the volume
-	return errors.Join(err, stopNFS(parts))
+	return errors.Join(err, parts.NFS.Stop())
 }
 
-// stopNFS first waits until the volume completes or fails a write. A stop that waited for it would block the servers of the node's other volumes.
-func stopNFS(parts Parts) error {
-	_ = parts.Disk.Write() // a volume that has failed holds up no thread
-	return parts.NFS.Stop()
+// awaitEnd returns why the server must go silent, or nil when ctx has ended and the volume has answered a write since.
+// nfsd is stopped only after such an answer, because a stop that waits for the volume blocks the node's other servers.
+func awaitEnd(ctx context.Context, disk Disk, trackerEnded <-chan struct{}) error {
+	watching, stop := context.WithCancel(context.WithoutCancel(ctx))
+	defer stop()
+	lastWrite := make(chan error, 1)
+	forget := context.AfterFunc(ctx, func() { lastWrite <- disk.Write() })
+	defer forget()
+	select {
+	case <-trackerEnded:
+		return errors.New("nfsdcld has ended")
+	case err := <-lastWrite:
+		return err
+	case err := <-watchDisk(watching, disk):
+		return err
+	}
 }
 
 // report tells the clients' attachments that the server serves, or why it does not.

@@ -1,10 +1,13 @@
 package server
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -225,4 +228,20 @@ func TestAClientThatAuthenticatesHasOnlyTheExportOfItsKey(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAServerThatIsAskedToEndDuringAStallGoesSilent(t *testing.T) {
+	simulate(t, func(w *world) {
+		ctx, cancel := context.WithCancel(w.t.Context())
+		s := &Server{Node: "server-node", Attachments: w, Open: func(context.Context) (Parts, error) { return Parts{NFS: w, Disk: w, Key: w.key}, nil }}
+		var running sync.WaitGroup
+		running.Go(func() { s.Run(ctx) })
+		synctest.Wait()
+		w.set(func() { w.stall = make(chan struct{}) })
+		cancel()
+		w.pass(stallLimit)
+		w.wantListening(false, 1)
+		w.resume()
+		running.Wait()
+	}, "a")
 }
