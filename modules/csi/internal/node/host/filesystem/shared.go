@@ -35,6 +35,11 @@ func CheckSharedOptions(t Type, options []string) error {
 	if client.nfsVersion == "4.0" || slices.Contains(client.data, "minorversion=0") {
 		return fmt.Errorf("%w: mount option for NFS 4.0: shared volumes are served by NFS 4.1 and 4.2", ErrInvalid)
 	}
+	for _, option := range client.data {
+		if name, _, _ := strings.Cut(option, "="); name == "timeo" || name == "retrans" {
+			return fmt.Errorf("%w: mount option %q: DISTORT sets it for shared volumes, so that clients keep their locks when the server moves", ErrInvalid, option)
+		}
+	}
 	_, err = ParseMountOptions(t, ServerOptions(options))
 	return err
 }

@@ -33,7 +33,7 @@ func TestEachOptionOfASharedVolumeReachesTheMountThatItSuits(t *testing.T) {
 }
 
 func TestAnOptionThatSuitsNoMountOfASharedVolumeIsRefused(t *testing.T) {
-	for _, option := range []string{"soft", "nobarrier", "vers=3", "vers=4.0", "minorversion=0", "addr=10.0.0.2", "bind", "logbufs=8", "context=x", "unknown"} {
+	for _, option := range []string{"soft", "nobarrier", "vers=3", "vers=4.0", "minorversion=0", "addr=10.0.0.2", "bind", "logbufs=8", "context=x", "unknown", "timeo=600", "retrans=2"} {
 		if err := filesystem.CheckSharedOptions(filesystem.Ext4, []string{"noatime", option}); !errors.Is(err, filesystem.ErrInvalid) {
 			t.Errorf("%s: got %v, want ErrInvalid", option, err)
 		}
