@@ -77,6 +77,7 @@ func begin(root string) error {
 	if home, _, err := readMarker(root); err != nil || home != "" {
 		return err
 	}
+	removeUnmarked(root)
 	var random [4]byte
 	_, _ = rand.Read(random[:]) // it never fails
 	home := fmt.Sprintf(".distort-%x", random)
@@ -92,6 +93,16 @@ func begin(root string) error {
 		return errors.Join(err, os.RemoveAll(filepath.Join(root, home)))
 	}
 	return writeMarker(root, home+movingSuffix)
+}
+
+// removeUnmarked removes the empty directories of a begin that was interrupted.
+func removeUnmarked(root string) {
+	all, _ := filepath.Glob(filepath.Join(root, ".distort-????????", filesDir)) // the pattern is valid
+	for _, files := range all {
+		if checkDir("", filepath.Dir(files)) == nil && unix.Rmdir(files) == nil {
+			_ = unix.Rmdir(filepath.Dir(files)) // it stays if it has more
+		}
+	}
 }
 
 func removeOtherStates(home, server string) error {

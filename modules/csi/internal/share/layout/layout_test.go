@@ -213,3 +213,13 @@ func TestADamagedLayoutIsRefused(t *testing.T) {
 		})
 	}
 }
+
+func TestABeginWithoutItsMarkerLeavesNothingAmongTheFiles(t *testing.T) {
+	root := newVolume(t)
+	must(t, os.MkdirAll(filepath.Join(root, ".distort-0123abcd", filesDir), 0o700))
+	dirs, err := Prepare(root, "server")
+	must(t, err)
+	if _, err := os.Stat(filepath.Join(dirs.Files, ".distort-0123abcd")); !os.IsNotExist(err) {
+		t.Errorf("clients get the directory: %v", err)
+	}
+}
