@@ -71,6 +71,11 @@ func TestNodeWritesItsFormatRecord(t *testing.T) {
 	denied(t, nodePolicy, func(ctx context.Context) error {
 		return c.Status().Patch(ctx, theirs.DeepCopy(), newKey, client.DryRunAll)
 	})
+	expansion := set("/status/expansion", v1alpha1.Expansion{Request: "1/a"})
+	denied(t, nodePolicy, func(ctx context.Context) error {
+		return c.Status().Patch(ctx, theirs.DeepCopy(), expansion, client.DryRunAll)
+	})
+	own(t, "an expansion", c.Status().Patch(t.Context(), mine, expansion))
 	own(t, "a new key", c.Status().Patch(t.Context(), mine, newKey))
 	own(t, "format record", c.Status().Patch(t.Context(), mine, record))
 	if mine.Status.Filesystem == nil || mine.Status.ObservedAttachmentID == "" {
@@ -96,6 +101,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		"holes":                 v1alpha1.Holes{Request: "1"},
 		"checkpoint":            v1alpha1.CheckpointAnswer{ID: "1", Counting: true},
 		"writeCache":            "epoch/boot/1.",
+		"server":                v1alpha1.NFSServerStatus{Node: "node-c", Since: metav1.Now()},
 		"noWriteCache":          true,
 		"portals":               []v1alpha1.Portal{{Transport: v1alpha1.TransportTCP, Address: "10.0.0.1", Port: 4420}},
 	}
@@ -106,7 +112,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
 		if slices.Contains([]string{
 			"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "lastStageWarning", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze",
-			"trim", "ioLimitsError",
+			"trim", "expansion", "ioLimitsError",
 		}, name) {
 			continue
 		}

@@ -21,8 +21,9 @@
       (printf "%s.serviceAccountName == '%s'" $pod (include "distort.name" "nfs-server"))
       (printf "%s.all(k, k in %s)" $container (toJson $containerFields))
       (printf "%s.image == '%s' && %s.args == %s" $container (include "distort.image" (dict "root" . "name" "csi")) $container (include "distort.nfsServerArgs" .))
-      (printf "%s.env.all(e, e.name == 'NODE_NAME' || e.name.startsWith('HTTP2_')) && has(%s.readinessProbe.tcpSocket)" $container $container)
-      (printf "%s.volumeMounts.all(m, m.mountPath == '/volume') && %s.terminationMessagePath == '/dev/termination-log'" $container $container)
+      (printf "%s.env.all(e, e.name == 'NODE_NAME' && has(e.valueFrom.fieldRef) || e.name.startsWith('HTTP2_') && !has(e.valueFrom))" $container)
+      (printf "has(%s.readinessProbe.tcpSocket) && %s.ports.all(p, !has(p.hostPort))" $container $container)
+      (printf "%s.volumeMounts.all(m, size(m) == 2 && m.mountPath == '/volume') && %s.terminationMessagePath == '/dev/termination-log'" $container $container)
       "object.spec.template.spec.volumes.all(v, has(v.persistentVolumeClaim) && v.persistentVolumeClaim.claimName == object.metadata.name)"
       "object.spec.template.metadata.annotations.all(k, k == 'storage.distort.io/shared-volume')"
       "object.spec.template.metadata.labels['app.kubernetes.io/component'] == 'nfs-server'")
@@ -33,7 +34,7 @@
     "message" "the Service of an NFS server leads only to that server, and only from within the cluster")
   (dict "name" "nfs-claims" "component" "manager" "operations" (list "CREATE")
     "groups" (list "") "version" "v1" "resources" (list "persistentvolumeclaims")
-    "rules" (list (printf "object.spec.storageClassName == '' && !has(object.spec.volumeName) && object.spec.selector.matchLabels == %s" $selector)
+    "rules" (list (printf "object.spec.storageClassName == '' && !has(object.spec.volumeName) && object.spec.?selector.?matchLabels.orValue({}) == %s" $selector)
       "object.metadata.annotations.all(k, k == 'storage.distort.io/shared-volume')")
     "message" "the claim of an NFS server selects only that server's PersistentVolume")
   (dict "name" "nfs-volumes" "component" "manager" "operations" (list "CREATE")
@@ -44,7 +45,7 @@
   (dict "name" "attachments" "component" "nfs-server" "operations" (list "UPDATE")
     "groups" (list "storage.distort.io") "version" "v1alpha1" "resources" (list "nvmevolumeattachments" "nvmevolumeattachments/status")
     "rules" (list
-      "has(oldObject.spec.sharedVolume) && request.userInfo.extra[?'authentication.kubernetes.io/pod-name'].orValue([]) == [oldObject.spec.targetNode + '-0']"
+      "has(oldObject.spec.sharedVolume) && request.userInfo.?extra[?'authentication.kubernetes.io/pod-name'].orValue([]) == [oldObject.spec.targetNode + '-0']"
       "object.metadata.?labels == oldObject.metadata.?labels && object.metadata.?annotations == oldObject.metadata.?annotations"
       "object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences && object.?status.?portals == oldObject.?status.?portals")
     "message" "an NFS server only answers the attachments of its own clients")
