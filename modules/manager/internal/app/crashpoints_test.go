@@ -89,6 +89,8 @@ type flow struct {
 	failsOver bool
 	// replacesPlugins is true if it deletes node plugins that are stuck.
 	replacesPlugins bool
+	// shares is true if it runs the servers of shared volumes.
+	shares bool
 	// schedule is that of trims and verifications.
 	schedule string
 	// within limits the crash points to one controller, where other flows have those of the rest.
@@ -105,6 +107,9 @@ func within(controller string, flows ...flow) []flow {
 func (f flow) configure(o *app.Options) {
 	o.AutoClaim = `[{"model":"wanted"}]`
 	o.ReplaceStuckPlugins = f.replacesPlugins
+	if f.shares {
+		withServers(o)
+	}
 	o.TrimSchedule, o.VerifySchedule, o.MaxUpkeepPerNode = f.schedule, f.schedule, 1
 	if o.PodFailover = f.failsOver; f.guards {
 		o.AnnotateNodes, o.DrainGuardTemplate = true, guardTemplate
@@ -389,7 +394,7 @@ func TestCrashPoints(t *testing.T) {
 	for range rounds {
 		for _, f := range slices.Concat(
 			flows(), within("mirror", mirrorFlows()...), within("mirror", migrationFlows()...), within("nodeguard", guardFlow),
-			within("stuckplugin", stuckPluginFlow), failoverFlows(), upkeepFlows(),
+			within("stuckplugin", stuckPluginFlow), within("nfsserver", serverFlows()...), failoverFlows(), upkeepFlows(),
 		) {
 			t.Run(f.name, func(t *testing.T) { f.crash(t, reached) })
 		}

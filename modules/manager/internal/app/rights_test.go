@@ -35,7 +35,7 @@ func rights() []client.Object {
 			{APIGroups: []string{"storage.k8s.io"}, Verbs: []string{"delete"}, Resources: []string{"volumeattachments"}},
 			{APIGroups: group, Verbs: []string{"patch"}, Resources: []string{"volumemirrors/status"}},
 			{APIGroups: []string{"storage.k8s.io"}, Verbs: []string{"get"}, Resources: []string{"csinodes"}},
-			{APIGroups: []string{""}, Verbs: []string{"list", "watch"}, Resources: []string{"persistentvolumes"}},
+			{APIGroups: []string{""}, Verbs: []string{"get", "list", "watch", "create", "delete"}, Resources: []string{"persistentvolumes"}},
 			{APIGroups: []string{"events.k8s.io"}, Verbs: []string{"create", "patch"}, Resources: []string{"events"}},
 		}},
 		&rbacv1.ClusterRoleBinding{
@@ -48,6 +48,9 @@ func rights() []client.Object {
 			{APIGroups: group, Resources: []string{"nvmepartitions"}, Verbs: []string{"create", "delete"}},
 			{APIGroups: group, Resources: []string{"nvmevolumeattachments/status"}, Verbs: []string{"patch"}},
 			{APIGroups: []string{""}, Resources: []string{"podtemplates"}, Verbs: []string{"list", "watch"}},
+			{APIGroups: []string{""}, Resources: []string{"services", "persistentvolumeclaims"}, Verbs: []string{"get", "list", "watch", "create", "delete"}},
+			{APIGroups: []string{"apps"}, Resources: []string{"statefulsets"}, Verbs: []string{"list", "watch", "create", "patch", "delete"}},
+			{APIGroups: []string{""}, Resources: []string{"events"}, Verbs: []string{"list"}},
 			{APIGroups: []string{"", "policy"}, Resources: []string{"pods", "poddisruptionbudgets"}, Verbs: []string{"list", "watch", "create", "delete"}},
 			{APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}, Verbs: []string{"get", "list", "watch", "create"}},
 			{

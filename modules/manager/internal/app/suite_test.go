@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
@@ -48,7 +49,7 @@ func TestMain(m *testing.M) { apitest.Main(m, prepare) }
 func prepare(env *envtest.Environment, config *rest.Config) (err error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
-		v1alpha1.AddToScheme, corev1.AddToScheme, coordinationv1.AddToScheme, eventsv1.AddToScheme, rbacv1.AddToScheme, policyv1.AddToScheme, storagev1.AddToScheme,
+		v1alpha1.AddToScheme, appsv1.AddToScheme, corev1.AddToScheme, coordinationv1.AddToScheme, eventsv1.AddToScheme, rbacv1.AddToScheme, policyv1.AddToScheme, storagev1.AddToScheme,
 	} {
 		if err := add(scheme); err != nil {
 			return err
@@ -96,7 +97,7 @@ func changesOurs(request *http.Request) bool {
 	return request.Method != http.MethodGet && ours.MatchString(request.URL.Path)
 }
 
-var ours = regexp.MustCompile(`/(storage\.distort\.io|nodes|volumeattachments|pods|poddisruptionbudgets)(/|$)`)
+var ours = regexp.MustCompile(`/(storage\.distort\.io|nodes|volumeattachments|pods|poddisruptionbudgets|services|statefulsets|persistentvolumes|persistentvolumeclaims)(/|$)`)
 
 // to lists the writes whose path contains the text.
 func (w *writes) to(text string) []string {
@@ -183,7 +184,7 @@ func empty(t *testing.T) {
 			&v1alpha1.VolumeMirrorList{},
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
 			&v1alpha1.RDMAStorageNodeList{}, &v1alpha1.StorageNodeList{}, &v1alpha1.VolumeImportList{}, &v1alpha1.VolumeList{}, &coordinationv1.LeaseList{},
-			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{},
+			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &appsv1.StatefulSetList{},
 			&corev1.PodTemplateList{}, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &corev1.NodeList{}, &storagev1.CSINodeList{}, &storagev1.VolumeAttachmentList{},
 		} {
 			if err := server.client.List(ctx, list); err != nil {
@@ -209,9 +210,14 @@ func empty(t *testing.T) {
 func objectsOf(list client.ObjectList) (objects []client.Object) {
 	items, _ := meta.ExtractList(list) // fails only for what is no list
 	for _, item := range items {
-		if lease, ok := item.(*coordinationv1.Lease); !ok || lease.Namespace == namespace {
-			objects = append(objects, item.(client.Object))
+		o := item.(client.Object)
+		switch o.(type) {
+		case *coordinationv1.Lease, *corev1.Service:
+			if o.GetNamespace() != namespace {
+				continue // it is the API server's own
+			}
 		}
+		objects = append(objects, o)
 	}
 	return objects
 }

@@ -55,10 +55,12 @@ const patience = 30 * time.Second
 func (a answerer) diagnose(ctx context.Context, refusal error) (string, error) {
 	s := a.s
 	switch {
-	case len(s.clients) == 0 || s.serves():
+	case len(s.clients) == 0, s.serves() && s.service != nil:
 		return "", nil
 	case refusal != nil:
 		return refusal.Error(), nil
+	case s.serves(): // its Service has just been created
+		return "", nil
 	case s.podRuns() && s.failure() != "":
 		return s.failure(), nil
 	case a.r.Clock().Sub(s.startedWaiting()) < patience:

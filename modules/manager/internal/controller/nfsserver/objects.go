@@ -1,8 +1,6 @@
 package nfsserver
 
 import (
-	"maps"
-
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -52,8 +50,7 @@ func (s *state) newClaim(namespace string, user *corev1.PersistentVolume) *corev
 
 // newPersistentVolume has the plain handle, and all that the user's says about how to stage the volume.
 func (s *state) newPersistentVolume(user *corev1.PersistentVolume) *corev1.PersistentVolume {
-	attributes := map[string]string{v1alpha1.NFSServerLabel: "true"}
-	maps.Copy(attributes, user.Spec.CSI.VolumeAttributes)
+	attributes := labels.Merge(user.Spec.CSI.VolumeAttributes, labels.Set{v1alpha1.NFSServerLabel: "true"})
 	return &corev1.PersistentVolume{ObjectMeta: s.metadata(""), Spec: corev1.PersistentVolumeSpec{
 		AccessModes: s.claim.Spec.AccessModes, Capacity: user.Spec.Capacity, PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimRetain,
 		ClaimRef:     &corev1.ObjectReference{APIVersion: "v1", Kind: "PersistentVolumeClaim", Namespace: s.claim.Namespace, Name: s.claim.Name, UID: s.claim.UID},

@@ -54,12 +54,7 @@ type reports struct {
 func reportsOf(o client.Object) reports {
 	switch o := o.(type) {
 	case *v1alpha1.NVMeVolumeAttachment:
-		volume := o.Spec.VolumeRef
-		if o.IsClient() {
-			h := o.VolumeHandle()
-			volume = v1alpha1.VolumeReference{Kind: v1alpha1.VolumeKind(h.Kind), Namespace: h.Namespace, Name: h.Name}
-		}
-		return reports{volume, o.Spec.NodeID, o.Status.LastStageFailure, o.Status.LastStageWarning}
+		return reports{o.Spec.VolumeRef, o.Spec.NodeID, o.Status.LastStageFailure, o.Status.LastStageWarning}
 	case v1alpha1.Slice:
 		if v := model.Of(o); v.Holder != nil {
 			return reports{o.GetReference(), v.Holder.NodeID, v.Mirror.Status.LastStageFailure, v.Mirror.Status.LastStageWarning}
@@ -110,21 +105,38 @@ func (r *Reconciler) watch(mgr ctrl.Manager, name string, kind client.Object, no
 		if err := r.Client.Get(ctx, request.NamespacedName, o); err != nil {
 			return ctrl.Result{}, client.IgnoreNotFound(err)
 		}
-		return ctrl.Result{}, r.record(ctx, noticeOf(o))
+		return ctrl.Result{}, r.record(ctx, o, noticeOf(o))
 	}))
 }
 
-func (r *Reconciler) record(ctx context.Context, n notice) error {
-	volume := v1alpha1.NewSlice(n.volume.Kind)
-	if n.reason == "" || volume == nil {
+func (r *Reconciler) record(ctx context.Context, reporter client.Object, n notice) error {
+	if n.reason == "" {
 		return nil
 	}
-	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: n.volume.Namespace, Name: n.volume.Name}, volume); err != nil {
-		return client.IgnoreNotFound(err)
-	}
-	claims, err := r.Bindings.Claims(ctx, volume)
+	claims, err := r.claimsOf(ctx, reporter, n.volume)
 	for _, claim := range claims {
 		r.Recorder.Eventf(claim, nil, corev1.EventTypeWarning, n.reason, "Monitor", "%s", n.message)
 	}
 	return err
+}
+
+// claimsOf finds those of a client by its handle, whose object may be gone after a migration.
+func (r *Reconciler) claimsOf(ctx context.Context, reporter client.Object, ref v1alpha1.VolumeReference) (claims []*corev1.ObjectReference, _ error) {
+	if a, ok := reporter.(*v1alpha1.NVMeVolumeAttachment); ok && a.IsClient() {
+		records, err := r.Bindings.Attaching(ctx, a.VolumeHandle())
+		for _, record := range records {
+			if record.Claim != nil {
+				claims = append(claims, record.Claim.DeepCopy())
+			}
+		}
+		return claims, err
+	}
+	volume := v1alpha1.NewSlice(ref.Kind)
+	if volume == nil {
+		return nil, nil
+	}
+	if err := r.Client.Get(ctx, client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}, volume); err != nil {
+		return nil, client.IgnoreNotFound(err)
+	}
+	return r.Bindings.Claims(ctx, volume)
 }
