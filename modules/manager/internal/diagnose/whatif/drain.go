@@ -10,10 +10,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/drain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
+	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
 )
 
 // lossTimeout is the volume attribute that says how long an initiator tries to
@@ -21,7 +24,7 @@ import (
 const lossTimeout = "ctrl-loss-tmo"
 
 // DrainNode foretells a drain of a node and the time that it is down: for the
-// volumes stored there, and for those that its pods use.
+// volumes stored there, for those that its pods use, and for those whose NFS server it runs.
 func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 	if !known(i, node) {
 		return nil, fmt.Errorf("node %s: %w: no Node, storage node or attachment has this name", node, ErrNotFound)
@@ -36,19 +39,23 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 	moved := map[*corev1.Pod]bool{}
 	for j := range i.Attachments {
 		a := &i.Attachments[j]
-		v := sliceOf(i, a)
-		if a.Spec.NodeID != node || v == nil {
+		if a.Spec.NodeID != node {
 			continue
 		}
-		if m := i.MirrorOf(v); m != nil {
-			// One replica that is fenced is enough for a pod to move.
-			if h := m.Status.Holder; h == nil || !h.Published || explain.Representative(m) != v.GetName() {
-				continue
-			}
-			v = m
+		v := usedBy(i, a)
+		if v == nil {
+			continue
 		}
 		pods := podsOn(i.PodsOf(v), node)
-		p.affect(i, v, Used, pods, "stops, and starts elsewhere once access from here is proven revoked")
+		switch attached, _ := pvhandle.Attached(i.VolumeOf(v)); {
+		case a.IsClient():
+			p.affect(i, v, Used, pods, "stops, and starts elsewhere as another client of the NFS server")
+		case attached.Shared:
+			p.affect(i, v, Served, i.PodsOf(v), "I/O pauses while the NFS server moves to another node, and goes on with its open files and locks")
+			pods = podsOn(serverPods(i, attached), node)
+		default:
+			p.affect(i, v, Used, pods, "stops, and starts elsewhere once access from here is proven revoked")
+		}
 		if since, gone := silent(i, now, a.Spec.TargetNode); gone {
 			p.refuse("NVMeVolumeAttachment "+a.Namespace+"/"+a.Name, "cannot be revoked: the agent on %s is silent since %s", a.Spec.TargetNode, since.UTC().Format(time.RFC3339))
 		}
@@ -65,6 +72,37 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 		p.Notes = append(p.Notes, "draining moves no data: volumes stored on "+node+" stay there and are served until the node goes down")
 	}
 	return p.sorted(), nil
+}
+
+// usedBy returns the volume that an attachment gives to pods. It is nil for all but one replica of a mirror, since
+// one replica that is fenced is enough for a pod to move.
+func usedBy(i *gather.Inventory, a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Slice {
+	if a.IsClient() {
+		return claimable(i, a.VolumeHandle().Plain())
+	}
+	v := sliceOf(i, a)
+	if v == nil {
+		return nil
+	}
+	m := i.MirrorOf(v)
+	if m == nil {
+		return v
+	}
+	if h := m.Status.Holder; h == nil || !h.Published || explain.Representative(m) != v.GetName() {
+		return nil
+	}
+	return m
+}
+
+// serverPods returns those of a shared volume's NFS server.
+func serverPods(i *gather.Inventory, volume handle.Handle) (pods []*corev1.Pod) {
+	server := identity.NFSServerName(volume.Name, volume.UID)
+	for j := range i.Pods {
+		if i.Pods[j].Labels[v1alpha1.NFSServerLabel] == server {
+			pods = append(pods, &i.Pods[j])
+		}
+	}
+	return pods
 }
 
 func known(i *gather.Inventory, node string) bool {

@@ -10,6 +10,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
@@ -41,6 +42,8 @@ const (
 	Stored Role = "stored"
 	// Used: a pod there has it.
 	Used Role = "used"
+	// Served: the NFS server of a shared volume runs there.
+	Served Role = "served"
 )
 
 // Impact is what becomes of one volume.
@@ -112,6 +115,16 @@ func target(i *gather.Inventory, node string) *v1alpha1.RDMAStorageNode {
 func sliceOf(i *gather.Inventory, a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Slice {
 	for _, s := range i.Slices() {
 		if v1alpha1.OriginalUID(s) == a.Spec.VolumeRef.UID {
+			return s
+		}
+	}
+	return nil
+}
+
+// claimable returns the volume that a plain handle stands for, or nil.
+func claimable(i *gather.Inventory, h handle.Handle) v1alpha1.Slice {
+	for _, s := range i.Claimable() {
+		if model.HandleOf(s) == h {
 			return s
 		}
 	}

@@ -177,18 +177,22 @@ func TestPlans(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var volumes, refusals []string
-			for _, v := range plan.Volumes {
-				volumes = append(volumes, string(v.Role)+" "+v.Claim+" ["+strings.Join(v.Pods, " ")+"]: "+v.Outage)
-			}
-			for _, r := range plan.Refusals {
-				refusals = append(refusals, r.Object+": "+r.Message)
-			}
+			volumes, refusals := linesOf(plan)
 			say(t, "volumes", volumes, tc.volumes)
 			say(t, "refusals", refusals, tc.refusals)
 			say(t, "notes", plan.Notes, tc.notes)
 		})
 	}
+}
+
+func linesOf(plan *whatif.Plan) (volumes, refusals []string) {
+	for _, v := range plan.Volumes {
+		volumes = append(volumes, string(v.Role)+" "+v.Claim+" ["+strings.Join(v.Pods, " ")+"]: "+v.Outage)
+	}
+	for _, r := range plan.Refusals {
+		refusals = append(refusals, r.Object+": "+r.Message)
+	}
+	return volumes, refusals
 }
 
 // say checks that there are as many texts as wanted, and each has its part.

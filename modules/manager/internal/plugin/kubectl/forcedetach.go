@@ -36,6 +36,9 @@ what they have not written to the volume yet is lost. The volume keeps its data.
 		for i := range plan.Pods {
 			p.printf("Pod %s is deleted.\n", plan.Pods[i].Name)
 		}
+		if plan.Server != nil {
+			p.printf("The volume's NFS server is on that node, and is moved. The clients on other nodes pause meanwhile.\n")
+		}
 		if !plan.Dead {
 			p.printf("The node is not marked as unreachable, so its kubelet must end the pods. If it has just died, run this command again in a minute.\n")
 		}

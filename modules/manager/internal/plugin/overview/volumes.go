@@ -50,14 +50,17 @@ type Shared struct {
 	Clients []string `json:"clients,omitempty"`
 }
 
-// share adds the server and the clients. A server that does not serve counts for more than a missing replica.
-func (e *Entry) share(clients []v1alpha1.NVMeVolumeAttachment) {
+// share adds the server and the clients. A server that does not serve counts for more than a missing replica, and
+// for less than a volume that is not exported, which is then the cause.
+func (e *Entry) share(volume v1alpha1.Slice, clients []v1alpha1.NVMeVolumeAttachment) {
+	exported := meta.IsStatusConditionTrue(volume.GetConditions(), v1alpha1.ConditionExported)
 	e.Shared = &Shared{}
 	for _, a := range clients {
 		e.Shared.Clients = append(e.Shared.Clients, a.Spec.NodeID)
 		server := ptr.Deref(a.Status.Server, v1alpha1.NFSServerStatus{})
 		e.Shared.Server = cmp.Or(e.Shared.Server, server.Node)
-		if server.Error != "" || meta.IsStatusConditionFalse(a.Status.Conditions, v1alpha1.ConditionAccessReady) {
+		waits := server.Error != "" || meta.IsStatusConditionFalse(a.Status.Conditions, v1alpha1.ConditionAccessReady)
+		if waits && exported {
 			e.Health = v1alpha1.ReasonServerNotReady
 		}
 	}
@@ -106,7 +109,7 @@ func Volumes(i *gather.Inventory, clients map[handle.Handle][]v1alpha1.NVMeVolum
 			}
 		}
 		if attached, shared := clients[model.HandleOf(s)]; shared {
-			e.share(attached)
+			e.share(s, attached)
 		}
 		if down[s.GetTargetNode()] {
 			e.Health = v1alpha1.ReasonStorageNodeSilent

@@ -99,3 +99,16 @@ func TestVolumesThatWaitComeFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestClientsAreGroupedBelowTheirVolume(t *testing.T) {
+	names := Names{served: map[string]string{"nfs-read": "read", "nfs-unread": "unread"}}
+	got := names.GroupClients([]Volume{
+		{Name: "nfs-read", Node: "a"}, {Name: "read", Node: "a"}, {Name: "plain", Node: "a"}, {Name: "nfs-read", Node: "b"}, {Name: "nfs-unread", Node: "b"},
+	})
+	want := []Volume{
+		{Name: "read", Node: "a", Clients: []Client{{Node: "a"}, {Node: "b"}}}, {Name: "plain", Node: "a"}, {Name: "unread", Clients: []Client{{Node: "b"}}},
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

@@ -58,6 +58,9 @@ func Find(ctx context.Context, reader client.Reader, now time.Time) ([]Volume, e
 		if parent, replica := v1alpha1.ReplicaOf(&a); replica && !v1alpha1.Deleting(&a) {
 			users[parent.Name] = users[a.Spec.VolumeRef.Name]
 		}
+		if a.IsClient() { // its server may be between two nodes
+			users[a.VolumeHandle().Name] = users[a.Spec.VolumeRef.Name]
+		}
 	}
 	found := []Volume{}
 	for _, s := range missing {
