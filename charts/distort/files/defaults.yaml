@@ -321,7 +321,7 @@ podFailover:
 
 sharedVolumes:
   # Let a claim with ReadWriteMany have a filesystem on any block class. Each such volume in use gets an NFS server,
-  # which is a privileged pod in this namespace.
+  # which is a privileged pod in this namespace. It sets the sysctl fs.leases-enable of its node to 0.
   enabled: false
   # The nodes on which the servers may run, among those of csiNode.nodeSelector.
   nodeSelector: {}
