@@ -63,7 +63,7 @@ func (a answerer) diagnose(ctx context.Context, refusal error) (string, error) {
 		return "", nil
 	case s.podRuns() && s.failure() != "":
 		return s.failure(), nil
-	case a.r.Clock().Sub(s.startedWaiting()) < patience:
+	case a.r.Clock().Sub(s.startedWaiting()) < patience, a.r.Clock().Sub(a.r.stops[s.volume]) < patience:
 		return "", nil
 	}
 	return nfspod.Diagnose(ctx, a.r.Live, client.ObjectKey{Namespace: a.r.Template.Namespace, Name: s.name}, s.pod)

@@ -41,6 +41,7 @@ type Reconciler struct {
 	// own caches the objects that have the label of a server.
 	own      client.Reader
 	warnings warnings
+	stops    stops
 }
 
 const (
@@ -63,7 +64,7 @@ func (r *Reconciler) SetupWithManager(ctx context.Context, mgr ctrl.Manager) err
 	if err != nil {
 		return fmt.Errorf("create the cache of the NFS servers: %w", err)
 	}
-	r.own, r.warnings = own, warnings{}
+	r.own, r.warnings, r.stops = own, warnings{}, stops{}
 	err = mgr.GetFieldIndexer().IndexField(ctx, &v1alpha1.NVMeVolumeAttachment{}, byVolume, func(o client.Object) []string {
 		return []string{o.(*v1alpha1.NVMeVolumeAttachment).Spec.SharedVolume}
 	})
@@ -115,6 +116,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, volume handle.Handle) (ctrl.
 	if err != nil {
 		return ctrl.Result{}, fmt.Errorf("read the NFS server of %s: %w", volume.Name, err)
 	}
+	r.stops.observe(s, r.Clock())
 	objects, clients := provisioner{r, s}, answerer{r, s}
 	refusal := errors.Join(objects.keepService(ctx), objects.keepServer(ctx))
 	err = errors.Join(refusal, objects.replaceStuckPod(ctx), clients.answer(ctx, refusal))

@@ -111,8 +111,9 @@ func (p provisioner) keepSet(ctx context.Context) error {
 		return fmt.Errorf("read PodTemplate %s: %w", p.r.Template, err)
 	}
 	wanted := s.newSet(&template)
+	podIsFree := s.pod == nil || len(s.pod.OwnerReferences) == 0 // a StatefulSet adopts an orphan
 	switch {
-	case s.set == nil && s.pod == nil && s.claim != nil && s.claim.Status.Phase == corev1.ClaimBound && s.claim.DeletionTimestamp == nil:
+	case s.set == nil && podIsFree && s.claim != nil && s.claim.Status.Phase == corev1.ClaimBound && s.claim.DeletionTimestamp == nil:
 		// The scheduler backs off from a pod whose claim is not bound.
 		return p.create(ctx, wanted)
 	case s.set == nil || equality.Semantic.DeepEqual(s.set.Spec.Template, wanted.Spec.Template):
