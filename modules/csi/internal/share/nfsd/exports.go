@@ -117,7 +117,10 @@ func (e *exports) serve(ctx context.Context, channel *os.File, answer answerer, 
 		}
 		if failure != nil {
 			log.Error(failure, "a client waits for an answer")
-			time.Sleep(pollInterval)
+			select {
+			case <-ctx.Done():
+			case <-time.After(pollInterval):
+			}
 		}
 	}
 	if ctx.Err() == nil {

@@ -58,7 +58,7 @@ func (a answerer) diagnose(ctx context.Context, refusal error) (string, error) {
 	case len(s.clients) == 0, s.serves() && s.service != nil:
 		return "", nil
 	case refusal != nil:
-		return refusal.Error(), nil
+		return refusal.Error(), nil //nolint:nilerr // the refusal is the diagnosis
 	case s.serves(): // its Service has just been created
 		return "", nil
 	case s.podRuns() && s.failure() != "":

@@ -125,7 +125,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, volume handle.Handle) (ctrl.
 		log.FromContext(ctx).Error(err, "the NFS server is not as it should be yet", "server", s.name)
 	}
 	if err != nil || len(s.ending) > 0 || len(s.clients) > 0 && !s.servesAll() {
-		return ctrl.Result{RequeueAfter: recheck}, nil
+		return ctrl.Result{RequeueAfter: recheck}, nil //nolint:nilerr // it is logged
 	}
 	return ctrl.Result{}, nil
 }
