@@ -26,6 +26,9 @@ func TestAccess(t *testing.T) {
 	w.Part("a server that cannot start", func(w *world.World) {
 		w.Must(w.CreatePod(t.Context(), v.Pod(v.Name, first)))
 		mustWarn(w, v, v1alpha1.ReasonServerNotReady, "is not scheduled", "node affinity/selector")
+		// If the pod went before its attach has failed, Kubernetes would detach only at the next change of the Node.
+		_, err := w.WaitEvent(t.Context(), "Pod", v.Name, "FailedAttachVolume", "is not scheduled")
+		w.Must(err)
 		w.Stop(v)
 		w.Must(w.CreatePod(t.Context(), v.Pod(v.Name, first)))
 		w.UntilKubectl("Pending", "get", "pods", "-n", v.ServerKey().Namespace, "-l", v1alpha1.NFSServerLabel, "-o", "jsonpath={..phase}")
