@@ -29,7 +29,7 @@ linters:
       # NFS clients must pass the directories above an export, and cgroups are for everybody to read.
       - {text: G301, path: 'nfsd/(nfsd|cgroup)\.go'}
       # The only computed part of a control file's path is a cgroup or a client that the kernel has named.
-      - {text: G703, path: nfsd/nfsd\.go}
+      - {text: G703, path: 'nfsd/(nfsd|cgroup)\.go'}
       # The jitter of a poll.
       - {text: G404, path: initiator/poll\.go}
 issues:
