@@ -97,17 +97,18 @@ func expandAndMigrate(w *world.World) {
 func mustShowOneClaim(w *world.World, v *world.Volume, server string) {
 	w.T.Helper()
 	claim := w.Namespace + "/" + v.Claim
+	serverClaim := strings.TrimSuffix(v.ServerKey().String(), "-0") + " "
 	for command, parts := range map[string][]string{
 		"volumes":       {claim, server + " ", first + "," + second},
 		"top":           {claim, "Server", "NFS client"},
-		"explain --all": {v.Claim},
+		"explain --all": {"all 1 volumes are well"},
 		"explain -n " + w.Namespace + " " + v.Claim: {fmt.Sprintf("the NFS server on node %s admits %s, %s", server, first, second)},
 		"trace -n " + w.Namespace + " " + v.Claim:   {"Pod " + v.ServerKey().Name, "the NFS server has an export"},
 		"preflight": {"the node can be a client and a server"},
 	} {
 		out := w.Distort(strings.Fields(command)...)
 		for _, part := range parts {
-			if !strings.Contains(out, part) || strings.Contains(out, v1alpha1.DefaultNamespace+"/nfs-") {
+			if !strings.Contains(out, part) || strings.Contains(out, serverClaim) {
 				w.T.Errorf("kubectl distort %s lacks %q, or shows the server's claim:\n%s", command, part, out)
 			}
 		}
