@@ -109,6 +109,7 @@ func partitionRefusals() []refusal {
 		refuse("a source that is nothing", "spec.source", "exactly one of snapshot and volume must be set", partition,
 			func(p *aPartition) { p.Spec.Source = &v1alpha1.VolumeSource{} }),
 		refuse("a source without namespace", "spec.source.volume", namespaceRule, cloned, func(p *aPartition) { p.Spec.Source.Volume.Namespace = "" }),
+		refuse("a shared source", "spec.source.volume", sourceKindRule, cloned, func(p *aPartition) { share(p.Spec.Source.Volume) }),
 		refuse("size between two units", "spec.size", "should be a multiple of", partition, func(p *aPartition) { p.Spec.Size = 5 * mib }),
 		refuse("size 0", "spec.size", "greater than or equal to 4194304", partition, func(p *aPartition) { p.Spec.Size = 0 }),
 		refuse("no backend", "spec.targetBackend", "Unsupported value", partition, func(p *aPartition) { p.Spec.TargetBackend = "" }),
@@ -136,6 +137,8 @@ func attachmentRefusals() []refusal {
 		keep("spec", immutable, attachment, func(a *aAttachment) { a.Spec.AttachmentID = uidA }),
 		refuse("partition without namespace", "spec.volumeRef", namespaceRule, attachment, func(a *aAttachment) { a.Spec.VolumeRef.Namespace = "" }),
 		refuse("volume with namespace", "spec.volumeRef", namespaceRule, attachment, func(a *aAttachment) { a.Spec.VolumeRef.Kind = v1alpha1.KindVolume }),
+		refuse("a client without its handle", "spec", "sharedVolume must be set exactly if volumeRef has the kind SharedVolume", attachment,
+			func(a *aAttachment) { share(&a.Spec.VolumeRef) }),
 		refuse("foreign host NQN", "spec.hostNQN", "should match", attachment, func(a *aAttachment) {
 			a.Spec.HostNQN = "nqn.2014-08.org.nvmexpress:uuid:" + uidA[:24]
 		}),

@@ -205,3 +205,8 @@ func importedVolume() *v1alpha1.Volume {
 	v.Spec.Adopts = &v1alpha1.Adoption{Dataset: "vms/disk", ImportName: "legacy"}
 	return v
 }
+
+const sourceKindRule = "kind must be NVMePartition or Volume"
+
+// share turns a reference into one that only the attachment of an NFS client may have.
+func share(ref *v1alpha1.VolumeReference) { ref.Kind, ref.Namespace = v1alpha1.KindSharedVolume, "" }

@@ -127,6 +127,7 @@ func volumeRefusals() []refusal {
 		refuse("filesystem with volBlockSize", "spec", "fsType and volBlockSize need type block", nfsVolume, func(v *aVolume) { v.Spec.VolBlockSize = 4096 }),
 		refuse("two sources", "spec", "at most one of sourceSnapshot and sourceVolume may be set", restored, func(v *aVolume) { v.Spec.SourceVolume = ptr.To(volumeRef()) }),
 		refuse("a source with namespace", "spec.sourceVolume", namespaceRule, cloned, func(v *aVolume) { v.Spec.SourceVolume.Namespace = "default" }),
+		refuse("a shared source", "spec.sourceVolume", sourceKindRule, cloned, func(v *aVolume) { share(v.Spec.SourceVolume) }),
 		refuse("dynamic without fingerprint", "spec", fingerprint, blockVolume, func(v *aVolume) { v.Spec.RequestFingerprint = "" }),
 		refuse("imported with fingerprint", "spec", fingerprint, blockVolume, func(v *aVolume) { v.Spec.Provenance = v1alpha1.ProvenanceImported }),
 		refuse("an address that is no network", "spec.nfsExport.cidrs[0]", cidrRule, nfsVolume, func(v *aVolume) { v.Spec.NFSExport.CIDRs[0] = "10.0.0.1" }),
@@ -145,6 +146,7 @@ func snapshotRefusals() []refusal {
 		keep("spec", immutable, snapshot, func(s *aSnapshot) { s.Spec.RequestFingerprint = fingerprintB }),
 		refuse("a partition without namespace", "spec.source", namespaceRule, snapshot, func(s *aSnapshot) { s.Spec.Source.Kind = v1alpha1.KindNVMePartition }),
 		refuse("an unknown kind of source", "spec.source.kind", "Unsupported value", snapshot, func(s *aSnapshot) { s.Spec.Source.Kind = "PersistentVolume" }),
+		refuse("a shared source", "spec.source", sourceKindRule, snapshot, func(s *aSnapshot) { share(&s.Spec.Source) }),
 	}
 }
 
