@@ -19,8 +19,8 @@ func TestItIsAVolumeLikeAnyOther(t *testing.T) {
 	w.Provide(suite.Thin)
 	w.Part("copies", copyBothWays)
 	w.Part("LUKS, expansion and migration", expandAndMigrate)
-	w.Part("limits", limit)
 	w.Part("retain and recover", retainAndRecover)
+	w.Part("limits", limit)
 	w.Finish()
 }
 
