@@ -38,6 +38,7 @@ func TestWithKubeProxy(t *testing.T) {
 	w.Part("fsGroup and subPath", func(w *world.World) { useAsAnotherUser(w, s.volume) })
 	s.moveTheServer()
 	w.Part("a reboot without the server", func(w *world.World) { s.in(w).rebootAClient() })
+	w.Part("a reboot of the server and a client", func(w *world.World) { s.in(w).rebootTheServer() })
 	s.finish()
 }
 
@@ -257,6 +258,28 @@ func (s story) rebootAClient() {
 	w.Kubectl("uncordon", world.NodeA, world.NodeB)
 	w.Server(s.volume, server)
 	s.mustGoOn()
+	leave(w, user)
+}
+
+// rebootTheServer has a pod on the server's node that saves its state only when the shutdown has begun.
+func (s story) rebootTheServer() {
+	w, server := s.w, s.w.Server(s.volume)
+	node := server.Spec.NodeName
+	user := s.volume.Another("saver")
+	pod := user.Pod(user.Name, node)
+	pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
+		const script = `trap 'sleep 10; echo saved >%s/saved; exit' TERM; touch /tmp/ready; while :; do sleep 1; done`
+		spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(script, flow.DataDir)}
+	}
+	_, err := w.StartPod(w.T.Context(), pod)
+	w.Must(err)
+	w.In(user.Name, "until [ -e /tmp/ready ]; do sleep 1; done")
+	took, err := w.Lab.Shutdown(w.T.Context(), node, 10*time.Minute)
+	w.Must(err)
+	w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
+	w.PowerOn(node)
+	s.mustGoOn()
+	mustPrint(w, s.writers[0], "cat saved", "saved")
 	leave(w, user)
 }
 

@@ -20,7 +20,6 @@ func TestItIsAVolumeLikeAnyOther(t *testing.T) {
 	w.Part("copies", copyBothWays)
 	w.Part("LUKS, expansion and migration", expandAndMigrate)
 	w.Part("retain and recover", retainAndRecover)
-	w.Part("limits", limit)
 	w.Finish()
 }
 
@@ -113,21 +112,6 @@ func mustShowOneClaim(w *world.World, v *world.Volume, server string) {
 			}
 		}
 	}
-}
-
-// limit gives the nodes the controller io, which the fast lab leaves off.
-func limit(w *world.World) {
-	for _, node := range []string{world.NodeA, world.NodeB} {
-		w.On(node, "cd /sys/fs/cgroup; mkdir -p distort-nfsd; echo +io >cgroup.subtree_control")
-		defer w.On(node, "echo -io >/sys/fs/cgroup/cgroup.subtree_control")
-	}
-	const iops, writes = 5, 50
-	v := w.Share(flow.Claim{Name: "limited", Size: "16Mi"}, class(suite.Thin, "ext4", map[string]string{"w-ios-per-sec": fmt.Sprint(iops)}, first))
-	w.Start(first, v)
-	w.Until("the node has the limit", w.Server(v).Spec.NodeName, fmt.Sprintf("grep -c wiops=%d /sys/fs/cgroup/distort-nfsd/io.max || true", iops), "1")
-	script := fmt.Sprintf("began=$(date +%%s); dd if=/dev/zero of=file bs=4k count=%d oflag=direct 2>/dev/null; [ $(($(date +%%s) - began)) -ge %d ]; echo limited", writes, writes/iops-1)
-	mustPrint(w, v, script, "limited")
-	w.Remove(v)
 }
 
 func retainAndRecover(w *world.World) {

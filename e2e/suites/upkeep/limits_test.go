@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
@@ -67,16 +65,6 @@ func wantRate(w *world.World, v *world.Volume, load string, limit float64) float
 	return got
 }
 
-func changeLimits(w *world.World, name string, parameters map[string]string, volumes ...*world.Volume) {
-	w.T.Helper()
-	class := &storagev1.VolumeAttributesClass{ObjectMeta: metav1.ObjectMeta{Name: name}, DriverName: v1alpha1.DriverName, Parameters: parameters}
-	w.Must(w.Client().Create(w.T.Context(), class))
-	w.T.Cleanup(func() { w.Must(w.Client().Delete(context.WithoutCancel(w.T.Context()), class)) })
-	for _, v := range volumes {
-		w.Kubectl("patch", "pvc", "-n", w.Namespace, v.Claim, "-p", `{"spec":{"volumeAttributesClassName":"`+name+`"}}`)
-	}
-}
-
 func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-limits")
 	w.Provide(suite.Thin)
@@ -124,7 +112,7 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	}
 	wantRate(w, mirrored, reads, 20)
 
-	changeLimits(w, "e2e-other", map[string]string{"r-ios-per-sec": "0", "w-mbytes-per-sec": "0", "w-ios-per-sec": "10", "r-mbytes-per-sec": "2"}, both...)
+	w.ChangeLimits("e2e-other", map[string]string{"r-ios-per-sec": "0", "w-mbytes-per-sec": "0", "w-ios-per-sec": "10", "r-mbytes-per-sec": "2"}, both...)
 	awaitLimits(w, "rbps=2097152 wbps=max riops=max wiops=10", 2)
 	w.Stop(mirrored)
 	w.Start(world.NodeA, mirrored)
@@ -139,7 +127,7 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 	}
 
 	w.On(world.NodeA, "pkill -9 -x distort-csi")
-	changeLimits(w, "e2e-none", map[string]string{"w-ios-per-sec": "0", "r-mbytes-per-sec": "0"}, both...)
+	w.ChangeLimits("e2e-none", map[string]string{"w-ios-per-sec": "0", "r-mbytes-per-sec": "0"}, both...)
 	awaitLimits(w, "=", 0)
 	for _, v := range both {
 		if wantRate(w, v, reads, 0) < 2*20 {

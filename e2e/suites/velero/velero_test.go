@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/distort-io/distort/e2e/internal/command"
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/lab"
@@ -16,17 +18,18 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-// shop is the application of that page: a replicated filesystem, a raw volume, and a partition that is migrated to get snapshots.
+// shop is the application of that page: a replicated filesystem, a shared one, a raw volume, and a partition that is migrated to get snapshots.
 type shop struct {
 	*world.World
-	files, raw, moved *world.Volume
+	files, uploads, raw, moved *world.Volume
 }
 
 // classes are by the name of their claim.
 var classes = map[string]map[string]string{
-	"files": {"volume-manager": "lvm-thin", "transport": "tcp", "keep-alive-tmo": "15", "replicas": "2"},
-	"raw":   suite.Thin.Class("tcp", ""),
-	"moved": {"transport": "tcp", "keep-alive-tmo": "15"},
+	"files":   {"volume-manager": "lvm-thin", "transport": "tcp", "keep-alive-tmo": "15", "replicas": "2"},
+	"uploads": {"volume-manager": "lvm-thin", "transport": "tcp", "keep-alive-tmo": "15"},
+	"raw":     suite.Thin.Class("tcp", ""),
+	"moved":   {"transport": "tcp", "keep-alive-tmo": "15"},
 }
 
 func TestVelero(t *testing.T) {
@@ -37,11 +40,13 @@ func TestVelero(t *testing.T) {
 	_, err = s.Lab.Push(ctx, prepare.StepVeleroImage, prepare.Artifacts{prepare.StepVeleroImage: suite.Prepared(t, prepare.StepVeleroImage)})
 	s.Must(err)
 	s.EnableSnapshots()
+	s.Configure(world.SharedVolumes)
 	s.install()
 	s.ProvideApart(suite.Thin, suite.Partition)
 	request := func(c flow.Claim) *world.Volume { return s.Request(c, classes[c.Name]) }
 	s.files, s.raw, s.moved = request(flow.Claim{Name: "files", Size: "50Mi"}), request(flow.Claim{Name: "raw", Size: "10M", Block: true}), request(flow.Claim{Name: "moved", Size: "16Mi"})
-	s.Start(world.NodeA, s.files, s.raw, s.moved)
+	s.uploads = request(flow.Claim{Name: "uploads", Size: "16Mi", AccessMode: corev1.ReadWriteMany})
+	s.Start(world.NodeA, s.volumes()...)
 	s.migrate()
 
 	t.Log("CSI snapshots; the namespace is deleted")
@@ -61,8 +66,8 @@ func TestVelero(t *testing.T) {
 	s.On(world.NodeA, "sync")
 	s.loseCluster(false, "distort", "shop-objects", "shop-local")
 	s.run("restore create --from-backup distort --wait")
-	s.UntilDistort("restored without its PersistentVolume", 3, "recover")
-	s.UntilKubectl("true true true true", "get", "snapshots.storage.distort.io", "-o", "jsonpath={.items[*].status.readyToUse}")
+	s.UntilDistort("restored without its PersistentVolume", 4, "recover")
+	s.UntilKubectl("true true true true true", "get", "snapshots.storage.distort.io", "-o", "jsonpath={.items[*].status.readyToUse}")
 	s.Distort("recover", "--apply")
 	for mirror := range strings.FieldsSeq(s.Kubectl("get", "volumemirrors", "-o", "jsonpath={.items[*].metadata.name}")) {
 		s.Distort("use-replica", mirror, "--apply", s.Kubectl("get", "volumemirror", mirror, "-o", "jsonpath={.status.replicas[0].name}"))
@@ -85,8 +90,10 @@ func TestVelero(t *testing.T) {
 	s.mustHave(moved)
 
 	s.Kubectl("delete", "--namespace=velero", "deployment/velero", "daemonset/node-agent")
-	s.Finish(s.files, s.raw, s.moved)
+	s.Finish(s.volumes()...)
 }
+
+func (s shop) volumes() []*world.Volume { return []*world.Volume{s.files, s.uploads, s.raw, s.moved} }
 
 // migrate follows each restore too, which gives the claim a partition again. It also waits for all replicas.
 func (s shop) migrate() {
@@ -143,19 +150,30 @@ func (s shop) deleteNamespace() {
 
 // write returns the checksums of new data, which it does not flush.
 func (s shop) write() string {
-	s.In(s.files.Name, "head -c 2097152 /dev/urandom >"+world.File)
-	s.In(s.raw.Name, "head -c 2097152 /dev/urandom >"+flow.DevicePath)
-	s.In(s.moved.Name, "head -c 2097152 /dev/urandom >"+world.File)
+	for _, v := range s.volumes() {
+		s.In(v.Name, "head -c 2097152 /dev/urandom >"+dataOf(v))
+	}
 	return s.sums()
 }
 
 func (s shop) sums() string {
-	return s.In(s.files.Name, "sha256sum "+world.File) + ", " + s.In(s.raw.Name, "sha256sum "+flow.DevicePath) + ", " + s.In(s.moved.Name, "sha256sum "+world.File)
+	var sums []string
+	for _, v := range s.volumes() {
+		sums = append(sums, s.In(v.Name, "sha256sum "+dataOf(v)))
+	}
+	return strings.Join(sums, ", ")
+}
+
+func dataOf(v *world.Volume) string {
+	if v.Block {
+		return flow.DevicePath
+	}
+	return world.File
 }
 
 func (s shop) mustHave(want string) {
 	s.T.Helper()
-	for _, v := range []*world.Volume{s.files, s.raw, s.moved} {
+	for _, v := range s.volumes() {
 		s.Must(s.WaitRunning(s.T.Context(), v.Name, world.NodeA))
 	}
 	if got := s.sums(); got != want {

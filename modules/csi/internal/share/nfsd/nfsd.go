@@ -15,6 +15,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/share"
 	"github.com/distort-io/distort/modules/csi/internal/share/layout"
+	"github.com/distort-io/distort/modules/csi/internal/share/throttle"
 )
 
 const (
@@ -44,6 +45,8 @@ type Server struct {
 	tracker *tracker
 	// lifecycle keeps a start, a stop and the expiry of clients apart.
 	lifecycle sync.Mutex
+	// stopRelay is nil unless the writes are limited.
+	stopRelay func()
 }
 
 // Open prepares a server, which does not listen yet. Its mounts last as long as the mount namespace.
@@ -83,8 +86,8 @@ func (s *Server) StateDir() string { return s.tracker.state }
 func (s *Server) Export(all []share.Export) error { return s.exports.set(all) }
 
 // Start begins to serve, with a grace period for those of the named clients that the last server knew. The channel
-// is closed if nfsdcld ends. After an error, Stop must be called too.
-func (s *Server) Start(ctx context.Context, clients []string) (<-chan struct{}, error) {
+// is closed if nfsdcld ends. Without a limiter the clients reach nfsd directly. After an error, Stop must be called too.
+func (s *Server) Start(ctx context.Context, clients []string, writes *throttle.Limiter) (<-chan struct{}, error) {
 	s.lifecycle.Lock()
 	defer s.lifecycle.Unlock()
 	if err := disableDelegations(); err != nil {
@@ -95,15 +98,19 @@ func (s *Server) Start(ctx context.Context, clients []string) (<-chan struct{}, 
 		return nil, err
 	}
 	// nfsd starts without nfsdcld if that does not answer within a second. No client may hear from such a server.
-	if err := blockPort(); err != nil {
+	if err := errors.Join(blockPort(port), blockPort(relayedPort)); err != nil {
 		return nil, err
+	}
+	kernelPort := port
+	if writes != nil {
+		kernelPort = relayedPort
 	}
 	before := kernelThreads()
 	for _, setting := range [][2]string{
 		{"versions", "-2 -3 +4 -4.0 +4.1 +4.2"}, // a fence waits for the requests of a session, and NFS 4.0 has none
 		{"nfsv4leasetime", strconv.Itoa(leaseSeconds)},
 		{"nfsv4gracetime", strconv.Itoa(graceSeconds)},
-		{"portlist", "tcp " + strconv.Itoa(port)},
+		{"portlist", "tcp " + strconv.Itoa(kernelPort)},
 		{"threads", strconv.Itoa(s.threads)},
 	} {
 		if err := writeControl(filepath.Join(s.control, setting[0]), setting[1]); err != nil {
@@ -114,16 +121,21 @@ func (s *Server) Start(ctx context.Context, clients []string) (<-chan struct{}, 
 		return nil, err
 	}
 	if err := joinPods(before); err != nil {
-		s.log.Error(err, "the volume's I/O limits do not apply to this server")
+		s.log.Error(err, "the volume's read limits do not apply to this server")
 	}
-	return ended, openPort()
+	if writes != nil {
+		if s.stopRelay, err = startRelay(ctx, writes); err != nil {
+			return nil, err
+		}
+	}
+	return ended, openPort(port)
 }
 
 // Silence keeps all answers from the clients until the next Start. It does not wait for the volume.
 func (s *Server) Silence() error {
 	// The leases run out now. nfsdcld must not record that, or the clients could not claim their locks again.
 	s.tracker.killWhenIdle()
-	return blockPort()
+	return blockPort(port)
 }
 
 // Stop returns when all threads have ended. It waits for the volume, and for no client. Meanwhile the kernel
@@ -132,6 +144,10 @@ func (s *Server) Stop() error {
 	s.lifecycle.Lock()
 	defer s.lifecycle.Unlock()
 	defer s.tracker.stop()
+	if s.stopRelay != nil {
+		s.stopRelay()
+		s.stopRelay = nil
+	}
 	return writeControl(filepath.Join(s.control, "threads"), "0")
 }
 

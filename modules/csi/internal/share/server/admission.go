@@ -15,6 +15,7 @@ import (
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/share"
+	"github.com/distort-io/distort/modules/csi/internal/share/throttle"
 )
 
 // Attachments are those of the volume's clients.
@@ -34,6 +35,7 @@ type admission struct {
 	attachments Attachments
 	log         logr.Logger
 	due         chan struct{}
+	limits      writeLimits
 	// exported is closed when the exports were complete for the first time.
 	exported     chan struct{}
 	markExported func()
@@ -49,7 +51,7 @@ type admission struct {
 func newAdmission(attachments Attachments, log logr.Logger) *admission {
 	exported := make(chan struct{})
 	return &admission{
-		attachments: attachments, log: log, due: make(chan struct{}, 1),
+		attachments: attachments, log: log, due: make(chan struct{}, 1), limits: writeLimits{limiter: throttle.NewLimiter()},
 		exported: exported, markExported: sync.OnceFunc(func() { close(exported) }),
 	}
 }
@@ -77,11 +79,11 @@ func (a *admission) awaitExports(ctx context.Context, parts Parts) ([]string, bo
 	return a.clients, true
 }
 
-// setStatus reports whether the status says something new.
+// setStatus reports whether the status says something new, as each start does.
 func (a *admission) setStatus(status v1alpha1.NFSServerStatus) bool {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if a.status != nil && a.status.Error == status.Error {
+	if status.Error != "" && a.status != nil && a.status.Error == status.Error {
 		return false
 	}
 	a.status = &status
@@ -123,6 +125,7 @@ func (a *admission) reconcile(ctx context.Context) error {
 			living = append(living, &all[i])
 		}
 	}
+	a.limits.follow(living)
 	if parts.NFS == nil {
 		return a.answerAll(ctx, living, status, nil)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/share"
+	"github.com/distort-io/distort/modules/csi/internal/share/throttle"
 )
 
 const sharedUID = "aaaaaaaa-0000-4000-8000-00000000000a"
@@ -35,6 +36,7 @@ type world struct {
 	running, listening   bool
 	starts               int
 	tracker              chan struct{}
+	limiter              *throttle.Limiter
 
 	// stall holds up the server's writes until it is closed. progress is what each look at the counters adds to them.
 	stall              chan struct{}
@@ -180,7 +182,7 @@ func (w *world) Export(all []share.Export) error {
 	return w.step("Export", func() { w.exports = all })
 }
 
-func (w *world) Start(_ context.Context, clients []string) (<-chan struct{}, error) {
+func (w *world) Start(_ context.Context, clients []string, writes *throttle.Limiter) (<-chan struct{}, error) {
 	tracker := make(chan struct{})
 	return tracker, w.step("Start", func() {
 		if w.running || len(w.exports) != len(clients) {
@@ -188,6 +190,7 @@ func (w *world) Start(_ context.Context, clients []string) (<-chan struct{}, err
 		}
 		w.running, w.listening, w.tracker, w.starts = true, true, tracker, w.starts+1
 		w.reclaiming, w.sessions = slices.Clone(clients), slices.Clone(clients)
+		w.limiter = writes
 	})
 }
 

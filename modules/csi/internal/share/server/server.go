@@ -18,12 +18,13 @@ import (
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/share"
+	"github.com/distort-io/distort/modules/csi/internal/share/throttle"
 )
 
 // NFS is the kernel's server; nfsd.Server is one, and describes the methods.
 type NFS interface {
 	Export([]share.Export) error
-	Start(ctx context.Context, clients []string) (<-chan struct{}, error)
+	Start(ctx context.Context, clients []string, writes *throttle.Limiter) (<-chan struct{}, error)
 	Expire(except []string) error
 	Silence() error
 	Stop() error
@@ -64,7 +65,9 @@ func (s *Server) Run(ctx context.Context) {
 		parts, err = s.Open(ctx)
 		return err
 	})
-	s.repeat(ctx, func() error { return s.serve(ctx, parts) })
+	for ctx.Err() == nil {
+		s.repeat(ctx, func() error { return s.serve(ctx, parts) })
+	}
 }
 
 // repeat calls a step until it succeeds or ctx ends, and reports its failures.
@@ -79,7 +82,7 @@ func (s *Server) repeat(ctx context.Context, step func() error) {
 	}
 }
 
-// serve runs nfsd once. It returns nil when ctx ends.
+// serve runs nfsd once. It returns nil when ctx ends, and when the volume gets its first write limit or loses its last.
 func (s *Server) serve(ctx context.Context, parts Parts) error {
 	if err := parts.Disk.Write(); err != nil {
 		return fmt.Errorf("the volume takes no writes: %w", err)
@@ -88,12 +91,17 @@ func (s *Server) serve(ctx context.Context, parts Parts) error {
 	if !complete {
 		return nil
 	}
-	trackerEnded, err := parts.NFS.Start(ctx, clients)
+	writes := s.admission.limits.limiter
+	limited, switched := writes.Active()
+	if !limited {
+		writes = nil
+	}
+	trackerEnded, err := parts.NFS.Start(ctx, clients, writes)
 	if err != nil {
 		return errors.Join(fmt.Errorf("start nfsd: %w", err), parts.NFS.Stop())
 	}
 	s.report(nil)
-	if err = awaitEnd(ctx, parts.Disk, trackerEnded); err != nil {
+	if err = awaitEnd(ctx, parts.Disk, trackerEnded, switched); err != nil {
 		err = errors.Join(err, parts.NFS.Silence())
 		s.report(err)
 		_ = parts.Disk.Write() // a volume that has failed holds up no thread
@@ -101,14 +109,21 @@ func (s *Server) serve(ctx context.Context, parts Parts) error {
 	return errors.Join(err, parts.NFS.Stop())
 }
 
-// awaitEnd returns why the server must go silent, or nil when ctx has ended and the volume has answered a write since.
+// awaitEnd returns why the server must go silent, or nil when ctx has ended or restart is closed, and the volume has answered a write since.
 // nfsd is stopped only after such an answer, because a stop that waits for the volume blocks the node's other servers.
-func awaitEnd(ctx context.Context, disk Disk, trackerEnded <-chan struct{}) error {
+func awaitEnd(ctx context.Context, disk Disk, trackerEnded, restart <-chan struct{}) error {
 	watching, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	lastWrite := make(chan error, 1)
-	forget := context.AfterFunc(ctx, func() { lastWrite <- disk.Write() })
-	defer forget()
+	go func() {
+		select {
+		case <-watching.Done():
+			return
+		case <-ctx.Done():
+		case <-restart:
+		}
+		lastWrite <- disk.Write()
+	}()
 	select {
 	case <-trackerEnded:
 		return errors.New("nfsdcld has ended")
