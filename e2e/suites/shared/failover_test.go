@@ -30,15 +30,17 @@ func TestTheServerMoves(t *testing.T) {
 	s.finish()
 }
 
-// TestWithKubeProxy runs in the full lab.
-func TestWithKubeProxy(t *testing.T) {
+// openFull keeps the controllers off the nodes that go down. In the full lab they run in guests.
+func openFull(t *testing.T, namespace string) *world.World {
 	onFirst := func(component string) string { return component + `.nodeSelector.kubernetes\.io/hostname=` + first }
-	w := open(t, "e2e-shared-full", podFailover, onFirst("manager"), onFirst("csiController"))
+	return open(t, namespace, podFailover, onFirst("manager"), onFirst("csiController"))
+}
+
+func TestWithKubeProxy(t *testing.T) {
+	w := openFull(t, "e2e-shared-full")
 	s := newStory(w)
 	w.Part("fsGroup and subPath", func(w *world.World) { useAsAnotherUser(w, s.volume) })
 	s.moveTheServer()
-	w.Part("a reboot without the server", func(w *world.World) { s.in(w).rebootAClient() })
-	w.Part("a reboot of the server and a client", func(w *world.World) { s.in(w).rebootTheServer() })
 	s.finish()
 }
 
@@ -240,47 +242,6 @@ func (s story) killTheServer() {
 		s.w.On(s.w.Server(s.volume).Spec.NodeName, "pkill -9 "+program)
 		s.mustGoOn()
 	}
-}
-
-// rebootAClient has data in the client's page cache that no server takes.
-func (s story) rebootAClient() {
-	w, server := s.w, s.w.Server(s.volume)
-	node := otherConsumer(server.Spec.NodeName)
-	user := join(w, s.volume, "rebooted", node)
-	w.In(user.Name, "(exec 3>"+flow.DataDir+"/rebooted; while echo line >&3; do sleep 1; done) >/dev/null 2>&1 &")
-	w.Kubectl("cordon", world.NodeA, world.NodeB)
-	w.Must(w.Client().Delete(w.T.Context(), server))
-	mustWarn(w, s.volume, v1alpha1.ReasonServerNotReady, "is not scheduled")
-	took, err := w.Lab.Shutdown(w.T.Context(), node, 10*time.Minute)
-	w.Must(err)
-	w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
-	w.PowerOn(node)
-	w.Kubectl("uncordon", world.NodeA, world.NodeB)
-	w.Server(s.volume, server)
-	s.mustGoOn()
-	leave(w, user)
-}
-
-// rebootTheServer has a pod on the server's node that saves its state only when the shutdown has begun.
-func (s story) rebootTheServer() {
-	w, server := s.w, s.w.Server(s.volume)
-	node := server.Spec.NodeName
-	user := s.volume.Another("saver")
-	pod := user.Pod(user.Name, node)
-	pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
-		const script = `trap 'sleep 10; echo saved >%s/saved; exit' TERM; touch /tmp/ready; while :; do sleep 1; done`
-		spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(script, flow.DataDir)}
-	}
-	_, err := w.StartPod(w.T.Context(), pod)
-	w.Must(err)
-	w.In(user.Name, "until [ -e /tmp/ready ]; do sleep 1; done")
-	took, err := w.Lab.Shutdown(w.T.Context(), node, 10*time.Minute)
-	w.Must(err)
-	w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
-	w.PowerOn(node)
-	s.mustGoOn()
-	mustPrint(w, s.writers[0], "cat saved", "saved")
-	leave(w, user)
 }
 
 // useAsAnotherUser leaves the work to kubelet, which changes the group of each file and binds the directory.

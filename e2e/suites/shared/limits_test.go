@@ -37,6 +37,8 @@ func TestLimits(t *testing.T) {
 	w.Until("the server has a relay", server, countRelays, "1")
 	mustTake(w, 12, "dd if=/dev/zero of=POD bs=4k count=30 oflag=direct", users...)
 
+	w.Part("a lost connection", func(w *world.World) { reconnectUnderLoad(w, server, users[0], users[1]) })
+
 	changeLimits("reads", map[string]string{"w-ios-per-sec": "0", "r-mbytes-per-sec": "1"}, "rbps=1048576 wbps=max riops=max wiops=max", "0")
 	mustPrint(w, users[0], "dd if=/dev/urandom of=large bs=1M count=10 conv=fsync 2>/dev/null", "")
 	w.On(server, "echo 1 >/proc/sys/vm/drop_caches")
@@ -54,6 +56,19 @@ func TestLimits(t *testing.T) {
 
 	leave(w, users...)
 	w.Finish(v)
+}
+
+// reconnectUnderLoad has all slots of the holder of the lock waiting for the limit. It must keep its lease.
+func reconnectUnderLoad(w *world.World, server string, holder, rival *world.Volume) {
+	const load = "cd %s; for i in 1 2; do dd if=/dev/zero of=load-$i bs=16M count=1 oflag=direct >/dev/null 2>&1 & done"
+	w.In(holder.Name, fmt.Sprintf(load, flow.DataDir))
+	heal := w.Cut(server, first)
+	w.On(server, "sleep 8")
+	heal()
+	for w.In(holder.Name, "pidof dd || true") != "" {
+		mustPrint(w, rival, "sleep 1; "+tryLock("lock"), "held")
+	}
+	mustPrint(w, holder, "stat -c %s load-* | uniq; rm load-*", fmt.Sprint(16<<20))
 }
 
 // mustTake runs a command in all pods at once, with their names for POD. The last must end no earlier than the limit allows.

@@ -197,8 +197,8 @@ func (s *Server) completeAttachment(ctx context.Context, a *v1alpha1.NVMeVolumeA
 	}
 	if !a.IsClient() {
 		a.Spec.UniqueNQNs = node.uniqueNQNs && p.GetTransport() != v1alpha1.TransportNFS
-		a.SetIOLimits(v1alpha1.IOLimitsOf(p))
 	}
+	a.SetIOLimits(v1alpha1.IOLimitsOf(p))
 	a.Spec.AttachmentID = s.newAttachmentID()
 	v1alpha1.CreateFor(a, p)
 	telemetry.Mark(ctx, a)

@@ -29,7 +29,7 @@ func (w *writeLimits) follow(living []*v1alpha1.NVMeVolumeAttachment) {
 	var limits v1alpha1.IOLimits
 	var flushes []string
 	for _, attachment := range living {
-		if named, annotated := attachment.IOLimits(); annotated { // a new attachment gets them a moment later
+		if named, annotated := attachment.IOLimits(); annotated {
 			limits = named
 		}
 		if request, open := openFlush(attachment); open {

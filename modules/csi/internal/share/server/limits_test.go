@@ -35,9 +35,9 @@ func (w *world) wantWritePause(when string, want time.Duration) {
 	if limiter == nil {
 		w.t.Fatalf("%s: the clients reach nfsd directly", when)
 	}
-	limiter.Wait(w.t.Context(), 1)
+	limiter.Wait(w.t.Context(), 1, time.Now().Add(time.Hour))
 	began := time.Now()
-	limiter.Wait(w.t.Context(), 1)
+	limiter.Wait(w.t.Context(), 1, time.Now().Add(time.Hour))
 	if got := time.Since(began); got != want {
 		w.t.Errorf("%s: a write waits for %v, want %v", when, got, want)
 	}
@@ -57,8 +57,7 @@ func TestOnlyTheFirstAndTheLastWriteLimitRestartTheServer(t *testing.T) {
 		if now := w.attachment("a").Status.Server.Since; !since.Before(&now) {
 			t.Error("the clients are not told of the restart")
 		}
-		w.attach("new")
-		w.wantWritePause("with a client that has no annotation yet", time.Second/2)
+		w.wantWritePause("with a limit", time.Second/2)
 		w.change("a", limitedTo(v1alpha1.IOLimits{WriteIOPS: 4}))
 		w.wantWritePause("after a change", time.Second/4)
 		w.wantListening(true, 2)

@@ -79,10 +79,11 @@ func (l *Limiter) Active() (bool, <-chan struct{}) {
 
 func (l *Limiter) active() bool { return l.iops > 0 || l.mibps > 0 }
 
-// Wait returns when the limits admit one write of this size, when they change, or when ctx ends.
-func (l *Limiter) Wait(ctx context.Context, size int64) {
-	delay, changed := l.reserve(size)
-	if delay == 0 {
+// Wait returns when the limits admit one write of this size, when they change, or when ctx ends. It returns by the
+// latest time in any case. A write that the limits would not admit by then does not count, so no debt outlasts the load.
+func (l *Limiter) Wait(ctx context.Context, size int64, latest time.Time) {
+	delay, changed := l.reserve(size, time.Until(latest))
+	if delay <= 0 {
 		return
 	}
 	select {
@@ -92,12 +93,15 @@ func (l *Limiter) Wait(ctx context.Context, size int64) {
 	}
 }
 
-func (l *Limiter) reserve(size int64) (time.Duration, <-chan struct{}) {
+func (l *Limiter) reserve(size int64, longest time.Duration) (time.Duration, <-chan struct{}) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	now := time.Now()
 	if now.Before(l.liftedUntil) {
 		return 0, nil
+	}
+	if max(debt(l.writes, now), debt(l.bytes, now)) >= longest {
+		return longest, l.changed
 	}
 	delay := l.writes.ReserveN(now, 1).DelayFrom(now)
 	for size > 0 {
@@ -105,5 +109,10 @@ func (l *Limiter) reserve(size int64) (time.Duration, <-chan struct{}) {
 		delay = max(delay, l.bytes.ReserveN(now, int(part)).DelayFrom(now))
 		size -= part
 	}
-	return delay, l.changed
+	return min(delay, longest), l.changed
+}
+
+// debt is the time that a limit needs for what it has admitted already.
+func debt(limit *rate.Limiter, now time.Time) time.Duration {
+	return limit.ReserveN(now, 0).DelayFrom(now)
 }

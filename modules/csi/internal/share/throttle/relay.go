@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -15,8 +16,13 @@ const (
 	lastFragment = 1 << 31
 	// maxWriteReply is more than any reply to a write needs. Longer messages pass unread.
 	maxWriteReply = 1024
-	// maxDelayed is the most slots that nfsd gives to a session.
+	// maxDelayed is the most slots that nfsd gives to a session. A client needs a few replies to follow maxSlots.
 	maxDelayed = 2048
+	// maxSlots bounds how far a client gets ahead of the limits.
+	maxSlots = 16
+	// maxDelay is half of a lease. A client cannot renew that while all its slots wait, nor while it recovers from a lost
+	// connection, for which it first waits for all replies.
+	maxDelay = 15 * time.Second
 	// acceptPause follows a connection that could not be accepted.
 	acceptPause = 100 * time.Millisecond
 )
@@ -76,7 +82,7 @@ func forwardCalls(server io.Writer, client io.Reader) error {
 	return err
 }
 
-// replies go to one client. Those to reads and locks overtake the delayed ones.
+// replies go to one client. All others overtake the delayed ones.
 type replies struct {
 	delayed chan delayedReply
 	// mutex keeps each message whole.
@@ -87,6 +93,7 @@ type replies struct {
 type delayedReply struct {
 	record  []byte
 	written int64
+	latest  time.Time
 }
 
 // forward relies on nfsd, which sends each message as one fragment.
@@ -101,30 +108,31 @@ func (r *replies) forward(ctx context.Context, server io.Reader) error {
 		if _, err := io.ReadFull(server, head); err != nil {
 			return err
 		}
-		record := append(mark, head...)
-		size, isWrite := written(head)
-		if !isWrite || length > maxWriteReply {
+		parsed := parseReply(head)
+		parsed.limitSlots(maxSlots)
+		record := slices.Concat(mark, head)
+		if !parsed.isWrite || length > maxWriteReply {
 			if err := r.send(record, server, length-int64(len(head))); err != nil {
 				return err
 			}
 			continue
 		}
 		select {
-		case r.delayed <- delayedReply{record, size}:
+		case r.delayed <- delayedReply{record, parsed.written, time.Now().Add(maxDelay)}:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
 }
 
-// release waits for one reply at a time, so the clients take turns.
+// release waits for one reply at a time, so the connections take turns.
 func (r *replies) release(ctx context.Context, limiter *Limiter) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case reply := <-r.delayed:
-			limiter.Wait(ctx, reply.written)
+			limiter.Wait(ctx, reply.written, reply.latest)
 			if err := r.send(reply.record, nil, 0); err != nil {
 				return err
 			}

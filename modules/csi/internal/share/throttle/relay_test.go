@@ -76,6 +76,7 @@ func (n *network) send(conn net.Conn, records ...[]byte) {
 
 // receive returns how long it has waited.
 func (n *network) receive(conn net.Conn, want []byte) time.Duration {
+	want = withFewerSlots(n.t, want)
 	began, got := time.Now(), make([]byte, len(want))
 	if _, err := io.ReadFull(conn, got); err != nil || !bytes.Equal(got, want) {
 		n.t.Errorf("received %x, want %x: %v", got, want, err)
@@ -114,6 +115,29 @@ func TestAllClientsShareTheLimits(t *testing.T) {
 			clients.Wait()
 		})
 	}
+}
+
+func TestNoReplyWaitsLongerThanHalfALease(t *testing.T) {
+	simulate(t, v1alpha1.IOLimits{WriteIOPS: 2}, func(n *network) {
+		write := recorded(t, "write-4k")
+		all := bytes.Repeat(write, maxSlots)
+		var clients sync.WaitGroup
+		for range 50 {
+			client, nfsd := n.connect()
+			n.send(nfsd, all)
+			clients.Go(func() {
+				if took := n.receive(client, all); took > maxDelay {
+					t.Errorf("a client has waited for %v", took)
+				}
+			})
+		}
+		clients.Wait()
+		client, nfsd := n.connect()
+		n.send(nfsd, write)
+		if took := n.receive(client, write); took > time.Second {
+			t.Errorf("a write after the load has waited for %v", took)
+		}
+	})
 }
 
 func TestOtherMessagesOvertakeAWrite(t *testing.T) {

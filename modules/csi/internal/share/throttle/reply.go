@@ -11,40 +11,61 @@ const (
 	opCopy     = 60
 )
 
-// written reads an RPC message (RFC 5531). It returns false unless that is the reply to a WRITE or COPY that has succeeded.
-func written(message []byte) (size int64, isWrite bool) {
-	const reply, accepted, success = 1, 0, 0
+// reply is what the relay needs to know of an RPC message (RFC 5531) from nfsd.
+type reply struct {
+	// slots is the part of the message that tells the client the highest slot that it should use. It may be nil.
+	slots []byte
+	// isWrite is true for a WRITE or COPY that has succeeded, and written is its size.
+	isWrite bool
+	written int64
+}
+
+// parseReply also takes the start of a message. It returns the zero value for a callback.
+func parseReply(message []byte) (r reply) {
+	const isReply, accepted, success = 1, 0, 0
 	x := xdr{rest: message}
 	x.skip(4) // the ID of the call
-	if x.uint32() != reply || x.uint32() != accepted {
-		return 0, false
+	if x.uint32() != isReply || x.uint32() != accepted {
+		return r
 	}
 	x.skip(4) // the flavor of the verifier
 	x.skipOpaque()
-	if x.uint32() != success || x.uint32() != success { // of the call, and of its operations
-		return 0, false
+	if x.uint32() != success {
+		return r
 	}
+	x.skip(4)      // the status of the last operation
 	x.skipOpaque() // the tag
 	for range x.uint32() {
 		operation := x.uint32()
-		x.skip(4) // its status
+		if x.uint32() != success {
+			return r
+		}
 		switch operation {
 		case opPutFH, opSaveFH:
 		case opSequence:
-			x.skip(36)
-		case opWrite:
-			size = x.uint32()
-			return size, !x.short
+			x.skip(28)
+			r.slots = x.next(4)
+			x.skip(4)
 		case opCopy:
 			x.skip(16 * x.uint32()) // the ID of a copy that goes on in the background
 			x.skip(4)               // nfsd copies less than 4 GiB before it replies
-			size = x.uint32()
-			return size, !x.short
+			fallthrough
+		case opWrite:
+			r.written = x.uint32()
+			r.isWrite = !x.short
+			return r
 		default:
-			return 0, false
+			return r
 		}
 	}
-	return 0, false
+	return r
+}
+
+// limitSlots changes the message, so that the client keeps at most so many requests in flight.
+func (r reply) limitSlots(most uint32) {
+	if r.slots != nil {
+		binary.BigEndian.PutUint32(r.slots, min(binary.BigEndian.Uint32(r.slots), most-1))
+	}
 }
 
 // xdr reads the encoding of RFC 4506. Beyond its end it returns zeros, and notes that it is short.
@@ -53,18 +74,22 @@ type xdr struct {
 	short bool
 }
 
-func (x *xdr) skip(size int64) {
+// next returns nil beyond the end.
+func (x *xdr) next(size int64) []byte {
 	if size > int64(len(x.rest)) {
 		x.rest, x.short = nil, true
-		return
+		return nil
 	}
+	part := x.rest[:size]
 	x.rest = x.rest[size:]
+	return part
 }
 
+func (x *xdr) skip(size int64) { x.next(size) }
+
 func (x *xdr) uint32() int64 {
-	word := x.rest
-	x.skip(4)
-	if x.short {
+	word := x.next(4)
+	if word == nil {
 		return 0
 	}
 	return int64(binary.BigEndian.Uint32(word))

@@ -1,6 +1,7 @@
 package throttle
 
 import (
+	"bytes"
 	"encoding/hex"
 	"os"
 	"strings"
@@ -26,9 +27,9 @@ var recordedSizes = map[string]int64{"write-4k": 4096, "write-256k": 256 << 10, 
 
 func TestOnlyWritesAndCopiesCount(t *testing.T) {
 	for name, want := range recordedSizes {
-		size, isWrite := written(recorded(t, name)[markSize:])
-		if isWrite != (want >= 0) || isWrite && size != want {
-			t.Errorf("%s: a write: %t, of %d bytes; want %d", name, isWrite, size, want)
+		got := parseReply(recorded(t, name)[markSize:])
+		if got.isWrite != (want >= 0) || got.isWrite && got.written != want {
+			t.Errorf("%s: %+v; want the size %d", name, got, want)
 		}
 	}
 }
@@ -37,9 +38,26 @@ func TestAPartOfAReplyHasItsSizeOrNone(t *testing.T) {
 	for name, want := range recordedSizes {
 		message := recorded(t, name)[markSize:]
 		for end := range message {
-			if size, isWrite := written(message[:end]); isWrite && size != want {
-				t.Errorf("the first %d bytes of %s are a write of %d bytes", end, name, size)
+			if got := parseReply(message[:end]); got.isWrite && got.written != want {
+				t.Errorf("the first %d bytes of %s are a write of %d bytes", end, name, got.written)
 			}
+		}
+	}
+}
+
+// withFewerSlots is a recorded reply as the client gets it. nfsd has offered 30 slots in each.
+func withFewerSlots(t testing.TB, records []byte) []byte {
+	t.Helper()
+	const offered, limited = "\x00\x00\x00\x1d\x00\x00\x00\x1d", "\x00\x00\x00\x1d\x00\x00\x00\x0f"
+	return bytes.ReplaceAll(records, []byte(offered), []byte(limited))
+}
+
+func TestEachReplyOffersFewerSlots(t *testing.T) {
+	for name := range recordedSizes {
+		before, record := recorded(t, name), recorded(t, name)
+		parseReply(record[markSize:]).limitSlots(maxSlots)
+		if bytes.Equal(record, before) || !bytes.Equal(record, withFewerSlots(t, before)) {
+			t.Errorf("%s has become %x", name, record)
 		}
 	}
 }

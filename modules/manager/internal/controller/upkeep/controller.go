@@ -163,7 +163,7 @@ func (r *Reconciler) trims(ctx context.Context) (jobs []job, failures []error) {
 	failures = []error{r.Client.List(ctx, &list, client.UnsafeDisableDeepCopy)}
 	byVolume := map[string][]*v1alpha1.NVMeVolumeAttachment{}
 	for i := range list.Items {
-		if a := &list.Items[i]; !v1alpha1.Deleting(a) {
+		if a := &list.Items[i]; !v1alpha1.Deleting(a) && !a.IsClient() {
 			byVolume[attached.Name(a)] = append(byVolume[attached.Name(a)], a)
 		}
 	}

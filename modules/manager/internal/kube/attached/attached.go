@@ -1,4 +1,5 @@
-// Package attached finds the volume that an attachment serves. For a replica that is its mirror.
+// Package attached finds the volume that an attachment serves. For a replica that is its mirror, and for the client of a
+// shared volume it is the volume below the server.
 package attached
 
 import (
@@ -11,15 +12,16 @@ import (
 
 // Name is that of the volume's object.
 func Name(a *v1alpha1.NVMeVolumeAttachment) string {
-	if h, replica := v1alpha1.ReplicaOf(a); replica {
-		return h.Name
-	}
-	return a.Spec.VolumeRef.Name // a mirror has the name of its origin
+	return a.VolumeHandle().Name // a mirror has the name of its origin
 }
 
 // Volume returns nil if there is none. Callers must not modify it.
 func Volume(ctx context.Context, cache client.Reader, a *v1alpha1.NVMeVolumeAttachment) (v1alpha1.Slice, error) {
 	m, ref := &v1alpha1.VolumeMirror{}, a.Spec.VolumeRef
+	if a.IsClient() {
+		h := a.VolumeHandle()
+		ref = v1alpha1.VolumeReference{Kind: v1alpha1.VolumeKind(h.Kind), Namespace: h.Namespace, Name: h.Name}
+	}
 	switch err := cache.Get(ctx, client.ObjectKey{Name: Name(a)}, m, client.UnsafeDisableDeepCopy); {
 	case err == nil && !m.AwaitsOrigin():
 		return m, nil

@@ -1,0 +1,63 @@
+package shared
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite/world"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
+)
+
+func TestSystemdRebootsClientAndServer(t *testing.T) {
+	w := openFull(t, "e2e-shared-reboot")
+	s := newStory(w)
+	w.Part("the server with a client", func(w *world.World) { s.in(w).rebootTheServer() })
+	w.Part("a client without the server", func(w *world.World) { s.in(w).rebootAClient() })
+	s.finish()
+}
+
+// rebootAClient has data in the client's page cache that no server takes.
+func (s story) rebootAClient() {
+	w, server := s.w, s.w.Server(s.volume)
+	node := otherConsumer(server.Spec.NodeName)
+	user := join(w, s.volume, "rebooted", node)
+	w.In(user.Name, "(exec 3>"+flow.DataDir+"/rebooted; while echo line >&3; do sleep 1; done) >/dev/null 2>&1 &")
+	w.Kubectl("cordon", world.NodeA, world.NodeB)
+	w.Must(w.Client().Delete(w.T.Context(), server))
+	mustWarn(w, s.volume, v1alpha1.ReasonServerNotReady, "is not scheduled")
+	took, err := w.Lab.Shutdown(w.T.Context(), node, 10*time.Minute)
+	w.Must(err)
+	w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
+	w.PowerOn(node)
+	w.Kubectl("uncordon", world.NodeA, world.NodeB)
+	w.Server(s.volume, server)
+	s.mustGoOn()
+	leave(w, user)
+}
+
+// rebootTheServer has a pod on the server's node that saves its state only when the shutdown has begun.
+func (s story) rebootTheServer() {
+	w, server := s.w, s.w.Server(s.volume)
+	node := server.Spec.NodeName
+	user := s.volume.Another("saver")
+	pod := user.Pod(user.Name, node)
+	pod.Change = func(_ *metav1.ObjectMeta, spec *corev1.PodSpec) {
+		const script = `trap 'sleep 10; echo saved >%s/saved; exit' TERM; touch /tmp/ready; while :; do sleep 1; done`
+		spec.Containers[0].Command = []string{"sh", "-c", fmt.Sprintf(script, flow.DataDir)}
+	}
+	_, err := w.StartPod(w.T.Context(), pod)
+	w.Must(err)
+	w.In(user.Name, "until [ -e /tmp/ready ]; do sleep 1; done")
+	took, err := w.Lab.Shutdown(w.T.Context(), node, 10*time.Minute)
+	w.Must(err)
+	w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
+	w.PowerOn(node)
+	s.mustGoOn()
+	mustPrint(w, s.writers[0], "cat saved", "saved")
+	leave(w, user)
+}
