@@ -37,15 +37,18 @@ import (
 // sharedFlags has an option for the server, and one for the clients.
 const sharedFlags = "discard,nconnect=4"
 
-// nfsMounts keeps the mounts whose dirty pages were limited.
-type nfsMounts struct{ limited []blockdev.Number }
+// nfsMounts keeps the mounts whose dirty pages were limited, and those that were shut down.
+type nfsMounts struct{ limited, shutDown []blockdev.Number }
 
 func (n *nfsMounts) LimitDirtyPages(mount blockdev.Number) error {
 	n.limited = append(n.limited, mount)
 	return nil
 }
 
-func (*nfsMounts) Shutdown(blockdev.Number) error { return errors.ErrUnsupported }
+func (n *nfsMounts) Shutdown(mount blockdev.Number) error {
+	n.shutDown = append(n.shutDown, mount)
+	return nil
+}
 
 // nfsClient uses a shared volume, at other paths than its server does.
 type nfsClient struct {
@@ -126,6 +129,22 @@ func TestAClientOfAMirrorHasNoMirror(t *testing.T) {
 	}
 	c.leave()
 	c.wantNothing()
+}
+
+func TestANodeThatGoesDownGivesUpOnlyASilentServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := clientOn(newHost(t))
+		c.must(c.use())
+		c.stacks().FailFast(t.Context())
+		if len(c.nfs.shutDown) > 0 {
+			t.Error("a mount is shut down although its server answers")
+		}
+		hang(t, &c.fs.Fault, "statfs ", "")
+		c.stacks().FailFast(t.Context())
+		if want := []blockdev.Number{c.fs.Mounts()[0].Number}; !slices.Equal(c.nfs.shutDown, want) {
+			t.Errorf("shut down: %v, want %v", c.nfs.shutDown, want)
+		}
+	})
 }
 
 func TestAClientNeverGetsTheDevice(t *testing.T) {

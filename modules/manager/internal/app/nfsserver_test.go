@@ -218,6 +218,19 @@ func TestASharedVolumeHasAServerWhileItHasClients(t *testing.T) {
 	eventually(t, "no PersistentVolume", gone(serverService()))
 }
 
+func TestTheClientsOfASharedVolumeGetItsLimits(t *testing.T) {
+	empty(t)
+	share(t)
+	manage(t, withServers)
+	volume, limits := partition(provisioned, 1), v1alpha1.IOLimits{WriteIOPS: 20}
+	volume.Spec.IOLimits = limits
+	create(t, clientOn("b"), volume)
+	eventually(t, "the client has the limits", has(clientOn("b"), func(a *v1alpha1.NVMeVolumeAttachment) bool {
+		got, _ := a.IOLimits()
+		return got == limits
+	}))
+}
+
 func TestDeletedObjectsOfAServerAreReplaced(t *testing.T) {
 	empty(t)
 	share(t)

@@ -39,10 +39,10 @@ func (h *Host) FailFast(ctx context.Context) {
 		h.stopWaiting(ctx, plain...)
 		h.prepareMirrors(ctx, replicated)
 	}
-	ctx, cancel := context.WithTimeout(ctx, h.Patience)
+	lastSteps, cancel := context.WithTimeout(ctx, h.Patience)
 	defer cancel()
-	connections := h.stopWaiting(ctx, link.Prefix, gate.Prefix)
-	if err := h.mirrors.FailHeld(ctx); err != nil {
+	connections := h.stopWaiting(lastSteps, link.Prefix, gate.Prefix)
+	if err := h.mirrors.FailHeld(lastSteps); err != nil {
 		h.Log.Error(err, "a replicated volume may hold up the shutdown")
 	}
 	h.Log.Info("connections give up soon", "connections", connections)
