@@ -60,12 +60,12 @@ func TestLimits(t *testing.T) {
 
 // reconnectUnderLoad has all slots of the holder of the lock waiting for the limit. It must keep its lease.
 func reconnectUnderLoad(w *world.World, server string, holder, rival *world.Volume) {
-	const load = "cd %s; for i in 1 2; do dd if=/dev/zero of=load-$i bs=16M count=1 oflag=direct >/dev/null 2>&1 & done"
+	const load = "cd %s; (for i in 1 2; do dd if=/dev/zero of=load-$i bs=16M count=1 oflag=direct & done; wait; touch /tmp/loaded) >/dev/null 2>&1 &"
 	w.In(holder.Name, fmt.Sprintf(load, flow.DataDir))
 	heal := w.Cut(server, first)
 	w.On(server, "sleep 8")
 	heal()
-	for w.In(holder.Name, "pidof dd || true") != "" {
+	for w.In(holder.Name, "ls /tmp/loaded 2>/dev/null || true") == "" {
 		mustPrint(w, rival, "sleep 1; "+tryLock("lock"), "held")
 	}
 	mustPrint(w, holder, "stat -c %s load-* | uniq; rm load-*", fmt.Sprint(16<<20))
