@@ -42,10 +42,14 @@ func (r Relay) Serve(ctx context.Context, listener net.Listener) {
 		_ = listener.Close()
 	})
 	for ctx.Err() == nil {
-		if client, err := listener.Accept(); err == nil {
+		client, err := listener.Accept()
+		if err == nil {
 			running.Go(func() { r.connect(ctx, client) })
-		} else if ctx.Err() == nil {
-			time.Sleep(acceptPause)
+			continue
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(acceptPause):
 		}
 	}
 }
