@@ -20,6 +20,7 @@ type network struct {
 	t                *testing.T
 	limiter          *Limiter
 	accepted, dialed chan net.Conn
+	failures         chan error
 	closed           chan struct{}
 	stop             func()
 }
@@ -28,6 +29,8 @@ func (n *network) Accept() (net.Conn, error) {
 	select {
 	case conn := <-n.accepted:
 		return conn, nil
+	case err := <-n.failures:
+		return nil, err
 	case <-n.closed:
 		return nil, net.ErrClosed
 	}
@@ -42,6 +45,7 @@ func (n *network) Close() error {
 func simulate(t *testing.T, limits v1alpha1.IOLimits, test func(*network)) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &network{t: t, limiter: NewLimiter(), accepted: make(chan net.Conn), dialed: make(chan net.Conn), closed: make(chan struct{})}
+		n.failures = make(chan error)
 		n.limiter.Set(limits)
 		relay := Relay{Limiter: n.limiter, Dial: func(context.Context) (net.Conn, error) { return <-n.dialed, nil }}
 		ctx, cancel := context.WithCancel(t.Context())
@@ -192,5 +196,25 @@ func TestAConnectionEndsOnBothSides(t *testing.T) {
 		n.stop()
 		wantClosed(client, "without the relay")
 		wantClosed(nfsd, "without the relay")
+	})
+}
+
+func TestAFailedAcceptDelaysTheNextOneButNotTheStop(t *testing.T) {
+	simulate(t, v1alpha1.IOLimits{}, func(n *network) {
+		failure := errors.New("too many open files")
+		began := time.Now()
+		n.failures <- failure
+		n.connect()
+		if waited := time.Since(began); waited != acceptPause {
+			n.t.Errorf("the next client has waited for %v, want %v", waited, acceptPause)
+		}
+
+		n.failures <- failure
+		synctest.Wait()
+		began = time.Now()
+		n.stop()
+		if waited := time.Since(began); waited != 0 {
+			n.t.Errorf("the stop has waited for %v", waited)
+		}
 	})
 }
