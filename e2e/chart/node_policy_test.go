@@ -112,7 +112,7 @@ func TestNodeCannotSayThatItIsFenced(t *testing.T) {
 		name, _, _ := strings.Cut(status.Field(i).Tag.Get("json"), ",")
 		if slices.Contains([]string{
 			"filesystem", "hostPublicKey", "hostCannotAuthenticate", "acceptedLoss", "lastStageFailure", "lastStageWarning", "holesRequest", "holesSince", "checkpointRequest", "flush", "freeze",
-			"trim", "expansion", "ioLimitsError",
+			"trim", "expansion", "ioLimitsError", "ioLimitsLifted",
 		}, name) {
 			continue
 		}

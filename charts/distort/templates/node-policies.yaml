@@ -62,7 +62,7 @@ is checked too, so that none can be taken over. What must hold besides is in
     "also" (list
       (dict "expression" "request.subResource == 'status'" "message" "a node changes nothing but the format record, its own key and what it reports of its stage")
       (dict "expression" "!object.?status.?holes.hasValue() || object.?status.?holes == oldObject.?status.?holes" "message" "status.holes are the agent's")
-      (dict "expression" (replace "KEYS" "['filesystem', 'hostPublicKey', 'hostCannotAuthenticate', 'acceptedLoss', 'lastStageFailure', 'lastStageWarning', 'holesRequest', 'holesSince', 'holes', 'checkpointRequest', 'flush', 'freeze', 'trim', 'expansion', 'ioLimitsError']" $ofStatus) "message" "a node writes its format record, its key and what it reports of its stage; the other fields of status are the agent's")))
+      (dict "expression" (replace "KEYS" "['filesystem', 'hostPublicKey', 'hostCannotAuthenticate', 'acceptedLoss', 'lastStageFailure', 'lastStageWarning', 'holesRequest', 'holesSince', 'holes', 'checkpointRequest', 'flush', 'freeze', 'trim', 'expansion', 'ioLimitsError', 'ioLimitsLifted']" $ofStatus) "message" "a node writes its format record, its key and what it reports of its stage; the other fields of status are the agent's")))
   (dict "name" "mirrors" "component" "csi-node" "group" "storage.distort.io" "version" "v1alpha1"
     "resources" (list "volumemirrors" "volumemirrors/status")
     "of" "OBJECT.?status.?holder.?nodeID.orValue('')"

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
+	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
@@ -19,6 +20,31 @@ func TestSystemdRebootsClientAndServer(t *testing.T) {
 	w.Part("the server with a client", func(w *world.World) { s.in(w).rebootTheServer() })
 	w.Part("a client without the server", func(w *world.World) { s.in(w).rebootAClient() })
 	s.finish()
+	w.Part("a client with a write limit", rebootALimitedClient)
+}
+
+// rebootALimitedClient has a backlog for which the limit would need 17 minutes.
+func rebootALimitedClient(w *world.World) {
+	const size = "4194304"
+	claim := flow.Claim{Name: "limited", Class: "e2e-shared-limited", Size: "64Mi", AccessMode: corev1.ReadWriteMany}
+	parameters := class(suite.Thin, "ext4", map[string]string{"w-ios-per-sec": "1"}, first)
+	w.Must(w.CreateClass(w.T.Context(), flow.Class{Name: claim.Class, Parameters: parameters, MountOptions: []string{"wsize=4096"}}))
+	w.Must(w.CreateClaim(w.T.Context(), claim))
+	v := w.Bound(&world.Volume{Claim: claim.Name, Name: claim.Name})
+	reader := join(w, v, "reader", first)
+	node := otherConsumer(w.Server(v).Spec.NodeName)
+	writer := join(w, v, "limited", node)
+	const script = `cd %s; (head -c %[2]s /dev/urandom | tee /tmp/sent; sleep 2147483647) 2>/dev/null | cat >backlog 2>/dev/null &
+until grep -qs '^pos:.*%[2]s' /proc/$!/fdinfo/1; do sleep 1; done; md5sum </tmp/sent`
+	sum := w.In(writer.Name, fmt.Sprintf(script, flow.DataDir, size))
+
+	took, err := w.Lab.Shutdown(w.T.Context(), node, 10*time.Minute)
+	w.Must(err)
+	w.T.Logf("%s has shut down in %s", node, took.Round(time.Second))
+	mustPrint(w, reader, "md5sum <backlog", sum)
+	w.PowerOn(node)
+	leave(w, writer, reader)
+	w.Finish(v)
 }
 
 // rebootAClient has data in the client's page cache that no server takes.

@@ -255,6 +255,10 @@ type NVMeVolumeAttachmentStatus struct {
 	// +kubebuilder:validation:MaxLength=512
 	// +optional
 	IOLimitsError string `json:"ioLimitsError,omitempty"`
+	// IOLimitsLifted asks the server of a shared volume to lift its write limits, because this client shuts down and
+	// must write its page cache first. Written by distort-csi on the node.
+	// +optional
+	IOLimitsLifted bool `json:"ioLimitsLifted,omitempty"`
 	// Revocation is the evidence, written before the finalizer goes.
 	// +optional
 	Revocation *RevocationEvidence `json:"revocation,omitempty"`

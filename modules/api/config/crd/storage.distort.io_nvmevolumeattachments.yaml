@@ -463,6 +463,11 @@ spec:
                   distort-manager repeats it as an event on the claim.
                 maxLength: 512
                 type: string
+              ioLimitsLifted:
+                description: |-
+                  IOLimitsLifted asks the server of a shared volume to lift its write limits, because this client shuts down and
+                  must write its page cache first. Written by distort-csi on the node.
+                type: boolean
               lastStageFailure:
                 description: LastStageFailure is written by distort-csi on the node.
                   distort-manager repeats it as an event on the claim.

@@ -112,6 +112,14 @@ func (c Client) AnswerLimits(ctx context.Context, a *v1alpha1.NVMeVolumeAttachme
 	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"ioLimitsError": failure})
 }
 
+// RequestLift implements limits.Answers.
+func (c Client) RequestLift(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, lifted bool) error {
+	if lifted == a.Status.IOLimitsLifted {
+		return nil
+	}
+	return patchStatus(ctx, c.Client, StateOf(a).Ref, map[string]any{"ioLimitsLifted": lifted})
+}
+
 // clip shortens a message to what each field of the status takes.
 func clip(message string) string { return fmt.Sprintf("%.*s", v1alpha1.MaxStageFailure, message) }
 

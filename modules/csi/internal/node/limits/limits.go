@@ -45,6 +45,8 @@ type Kernel interface {
 type Answers interface {
 	// AnswerLimits records why the limits are not enforced, or "" if they are. It writes only a change.
 	AnswerLimits(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, failure string) error
+	// RequestLift asks the server of a shared volume to lift its write limits, or withdraws that. It writes only a change.
+	RequestLift(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment, lifted bool) error
 }
 
 // Keeper is an attachment.Observer. It does nothing for a volume that has never had limits. Its other methods accept a nil Keeper.
@@ -56,6 +58,8 @@ type Keeper struct {
 
 	mu      sync.Mutex
 	volumes map[handle.Handle]*volume
+	// shuttingDown is set by LiftAll.
+	shuttingDown bool
 }
 
 // volume is guarded by the Keeper's lock.
@@ -105,7 +109,7 @@ func (k *Keeper) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 	if before == nil || before.Annotations[v1alpha1.IOLimitsAnnotation] != a.Annotations[v1alpha1.IOLimitsAnnotation] {
 		v.wanted = wanted
 		v.wake()
-	} else if before.Status.IOLimitsError != a.Status.IOLimitsError {
+	} else if before.Status.IOLimitsError != a.Status.IOLimitsError || before.Status.IOLimitsLifted != a.Status.IOLimitsLifted {
 		v.wake()
 	}
 }
@@ -171,13 +175,39 @@ func (k *Keeper) LiftAll(ctx context.Context) {
 		return
 	}
 	k.mu.Lock()
-	all := slices.Collect(maps.Keys(k.volumes))
+	k.shuttingDown = true
+	all := slices.Collect(maps.Values(k.volumes))
 	k.mu.Unlock()
 	var lifts sync.WaitGroup
-	for _, h := range all {
-		lifts.Go(func() { k.change(ctx, h, 1) })
+	for _, v := range all {
+		lifts.Go(func() { k.change(ctx, v.Handle, 1) })
+		lifts.Go(func() {
+			if k.tellServer(ctx, v) != nil {
+				v.wake()
+			}
+		})
 	}
 	lifts.Wait()
+}
+
+// tellServer says whether this node shuts down. The limits of a shared volume are its server's to lift.
+func (k *Keeper) tellServer(ctx context.Context, v *volume) (err error) {
+	if !v.Shared {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	k.mu.Lock()
+	all := slices.Collect(maps.Values(v.attachments))
+	lifted := k.shuttingDown
+	k.mu.Unlock()
+	for _, a := range all {
+		err = errors.Join(err, k.Answers.RequestLift(ctx, a, lifted))
+	}
+	if err != nil {
+		k.Log.Error(err, "the server of a shared volume is not told whether to lift its limits", "volume", v.Name, "lifted", lifted)
+	}
+	return err
 }
 
 // change adds to the lifts of a volume, and sets its limits at once. It returns nil for one without any.
@@ -228,6 +258,7 @@ func (k *Keeper) keep(ctx context.Context, v *volume) {
 		if !errors.Is(err, layer.ErrAway) && !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			err = errors.Join(err, k.answer(ctx, v, err))
 		}
+		err = errors.Join(err, k.tellServer(ctx, v))
 		again = time.After(renewPause)
 		if err != nil {
 			again = time.After(retryPause)

@@ -30,6 +30,7 @@ type node struct {
 	away, refusal error
 	enforced      v1alpha1.IOLimits
 	reported      string
+	liftRequested bool
 	calls         int
 }
 
@@ -53,6 +54,11 @@ func (*node) Writeback(blockdev.Number) int64 { return 4096 }
 
 func (n *node) AnswerLimits(_ context.Context, _ *v1alpha1.NVMeVolumeAttachment, failure string) error {
 	n.reported = failure
+	return nil
+}
+
+func (n *node) RequestLift(_ context.Context, _ *v1alpha1.NVMeVolumeAttachment, lifted bool) error {
+	n.set(func() { n.liftRequested = lifted })
 	return nil
 }
 
@@ -147,5 +153,23 @@ func TestOnlyARefusalIsReportedAndBothAreTriedAgain(t *testing.T) {
 		n.set(func() { n.refusal = nil })
 		<-time.After(retryPause)
 		n.want("with it", some, "")
+	})
+}
+
+func TestAClientAsksItsServerForALiftOnlyWhileItShutsDown(t *testing.T) {
+	run(t, func(n *node) {
+		n.liftRequested = true // before the reboot
+		a := &v1alpha1.NVMeVolumeAttachment{}
+		a.Spec.SharedVolume = handle.Handle{Kind: handle.NVMePartition, Namespace: "distort-system", Name: "pvc-1", UID: "0b5e1c1e-58a4-4c0c-9d3e-1f2a3b4c5d6e", Shared: true}.String()
+		a.SetIOLimits(some)
+		n.Observe(n.t.Context(), a)
+		synctest.Wait()
+		if n.liftRequested {
+			n.t.Error("the request of the last shutdown stays")
+		}
+		n.LiftAll(n.t.Context())
+		if !n.liftRequested {
+			n.t.Error("the server is not asked at a shutdown")
+		}
 	})
 }

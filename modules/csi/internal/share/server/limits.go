@@ -1,7 +1,7 @@
 package server
 
 import (
-	"slices"
+	"maps"
 	"strconv"
 	"time"
 
@@ -11,15 +11,25 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/share/throttle"
 )
 
-// maxLift is how long the CSI controller waits for a flush. A node that is dead never answers.
-const maxLift = 30 * time.Second
+// A client that has died never ends its lift, so each has a time limit.
+const (
+	// maxFlushLift is how long the CSI controller waits for a flush.
+	maxFlushLift    = 30 * time.Second
+	maxShutdownLift = 10 * time.Minute
+)
 
-// writeLimits keeps a limiter equal to the limits that the clients' attachments name. It lifts them while a client
-// flushes for a snapshot, which would otherwise take as long as the limits need for that client's page cache.
+// writeLimits keeps a limiter equal to the limits that the clients' attachments name. It lifts them while a client flushes
+// for a snapshot or shuts down, which would otherwise take as long as the limits need for that client's page cache.
 type writeLimits struct {
 	limiter *throttle.Limiter
-	// flushes names the requests that had no answer the last time.
-	flushes []string
+	// ends has the time limit of each lift that was open the last time.
+	ends map[lift]time.Time
+}
+
+// lift is one request of one client.
+type lift struct {
+	attachmentID, request string
+	longest               time.Duration
 }
 
 func (w *writeLimits) follow(living []*v1alpha1.NVMeVolumeAttachment) {
@@ -27,23 +37,39 @@ func (w *writeLimits) follow(living []*v1alpha1.NVMeVolumeAttachment) {
 		return
 	}
 	var limits v1alpha1.IOLimits
-	var flushes []string
+	var lifts []lift
 	for _, attachment := range living {
 		if named, annotated := attachment.IOLimits(); annotated {
 			limits = named
 		}
 		if request, open := openFlush(attachment); open {
-			flushes = append(flushes, attachment.Spec.AttachmentID+"/"+request)
+			lifts = append(lifts, lift{attachment.Spec.AttachmentID, request, maxFlushLift})
+		}
+		if attachment.Status.IOLimitsLifted {
+			lifts = append(lifts, lift{attachment.Spec.AttachmentID, "shutdown", maxShutdownLift})
 		}
 	}
 	w.limiter.Set(limits)
-	isNew := func(flush string) bool { return !slices.Contains(w.flushes, flush) }
-	if slices.ContainsFunc(flushes, isNew) {
-		w.limiter.LiftUntil(time.Now().Add(maxLift))
-	} else if len(flushes) == 0 && len(w.flushes) > 0 {
-		w.limiter.LiftUntil(time.Time{})
+	w.liftFor(lifts)
+}
+
+func (w *writeLimits) liftFor(lifts []lift) {
+	ends := map[lift]time.Time{}
+	var last time.Time
+	for _, open := range lifts {
+		end, known := w.ends[open]
+		if !known {
+			end = time.Now().Add(open.longest)
+		}
+		ends[open] = end
+		if end.After(last) {
+			last = end
+		}
 	}
-	w.flushes = flushes
+	if !maps.Equal(ends, w.ends) {
+		w.limiter.LiftUntil(last)
+	}
+	w.ends = ends
 }
 
 func openFlush(attachment *v1alpha1.NVMeVolumeAttachment) (request string, open bool) {

@@ -83,8 +83,29 @@ func TestAFlushLiftsTheWriteLimits(t *testing.T) {
 		w.wantWritePause("after its answer", time.Second/2)
 
 		w.change("a", askedToFlush("2"))
-		w.pass(maxLift)
+		w.pass(maxFlushLift)
 		w.attach("b")
 		w.wantWritePause("without an answer", time.Second/2)
+	})
+}
+
+func TestAClientThatShutsDownLiftsTheWriteLimits(t *testing.T) {
+	shuttingDown := func(lifted bool) func(*v1alpha1.NVMeVolumeAttachment) {
+		return func(a *v1alpha1.NVMeVolumeAttachment) { a.Status.IOLimitsLifted = lifted }
+	}
+	simulate(t, func(w *world) {
+		w.attach("a", limitedTo(v1alpha1.IOLimits{WriteIOPS: 2}))
+		w.serve()
+		w.wantListening(true, 1)
+		w.change("a", shuttingDown(true))
+		w.pass(2 * maxFlushLift)
+		w.wantWritePause("during a shutdown", 0)
+		w.change("a", shuttingDown(false))
+		w.wantWritePause("after the reboot", time.Second/2)
+
+		w.change("a", shuttingDown(true))
+		w.pass(maxShutdownLift)
+		w.attach("b")
+		w.wantWritePause("when the node stays off", time.Second/2)
 	})
 }
