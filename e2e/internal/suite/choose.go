@@ -38,7 +38,7 @@ func (t Test) Fast() bool {
 // withSystemd are the tests that need a full lab with two storage nodes.
 var withSystemd = []Test{
 	{"deadnode", "TestWithKubeletAndSystemd"}, {"deadnode", "TestSystemdRebootsAStorageNodeWithAPod"}, {"deadnode", "TestSystemdRebootsANodeUnderWritingPods"},
-	{"shared", "TestWithKubeProxy"}, {"shared", "TestSystemdRebootsClientAndServer"},
+	{"shared", "TestWithKubeProxy"}, {"shared", "TestSystemdRebootsClientAndServer"}, {"shared", "TestSystemdRebootsALimitedClient"},
 }
 
 // IsBenchmark reports whether the test measures.

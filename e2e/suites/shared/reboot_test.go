@@ -20,13 +20,14 @@ func TestSystemdRebootsClientAndServer(t *testing.T) {
 	w.Part("the server with a client", func(w *world.World) { s.in(w).rebootTheServer() })
 	w.Part("a client without the server", func(w *world.World) { s.in(w).rebootAClient() })
 	s.finish()
-	w.Part("a client with a write limit", rebootALimitedClient)
 }
 
-// rebootALimitedClient has a backlog for which the limit would need 17 minutes.
-func rebootALimitedClient(w *world.World) {
+// The client has a backlog for which the limit would need 17 minutes.
+func TestSystemdRebootsALimitedClient(t *testing.T) {
 	const size = "4194304"
-	claim := flow.Claim{Name: "limited", Class: "e2e-shared-limited", Size: "64Mi", AccessMode: corev1.ReadWriteMany}
+	w := openFull(t, "e2e-shared-limited")
+	w.Provide(suite.Thin)
+	claim := flow.Claim{Name: "limited", Class: w.Namespace + "-limited", Size: "64Mi", AccessMode: corev1.ReadWriteMany}
 	parameters := class(suite.Thin, "ext4", map[string]string{"w-ios-per-sec": "1"}, first)
 	w.Must(w.CreateClass(w.T.Context(), flow.Class{Name: claim.Class, Parameters: parameters, MountOptions: []string{"wsize=4096"}}))
 	w.Must(w.CreateClaim(w.T.Context(), claim))
