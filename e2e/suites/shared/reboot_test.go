@@ -22,13 +22,13 @@ func TestSystemdRebootsClientAndServer(t *testing.T) {
 	s.finish()
 }
 
-// The client has a backlog for which the limit would need 17 minutes.
+// The client has a backlog for which the limit would need over eight minutes.
 func TestSystemdRebootsALimitedClient(t *testing.T) {
 	const size = "4194304"
 	w := openFull(t, "e2e-shared-limited")
 	w.Provide(suite.Thin)
 	claim := flow.Claim{Name: "limited", Class: w.Namespace + "-limited", Size: "64Mi", AccessMode: corev1.ReadWriteMany}
-	parameters := class(suite.Thin, "ext4", map[string]string{"w-ios-per-sec": "1"}, first)
+	parameters := class(suite.Thin, "ext4", map[string]string{"w-ios-per-sec": "2"}, first)
 	w.Must(w.CreateClass(w.T.Context(), flow.Class{Name: claim.Class, Parameters: parameters, MountOptions: []string{"wsize=4096"}}))
 	w.Must(w.CreateClaim(w.T.Context(), claim))
 	v := w.Bound(&world.Volume{Claim: claim.Name, Name: claim.Name})
