@@ -239,6 +239,9 @@ csiNode:
   healthPort: 9812
   # The node's port for metrics, when they are enabled.
   metricsPort: 9814
+  # The TCP port on which a node serves a replicated volume to a second node, as during the live migration of a virtual machine.
+  # Volumes with TLS use the next port. A node listens only while it has such a volume.
+  relayPort: 4430
   # How many volumes a node takes; 0 for no limit. Each has an NVMe controller of its
   # own, with up to 9 queues. The scheduler counts by it, and the driver keeps to it.
   maxVolumes: 128

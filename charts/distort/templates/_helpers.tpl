@@ -47,6 +47,12 @@ app.kubernetes.io/instance: {{ .root.Release.Name }}
 {{- if ne (int (.Values.agent.tlsPort | default 4422)) 4422 -}}
 {{- $_ := set $used (toString (int .Values.agent.tlsPort)) "agent.tlsPort" -}}
 {{- end -}}
+{{- /* The defaults may be taken in a release that is older than these values. */ -}}
+{{- $relayPort := int (.Values.csiNode.relayPort | default 4430) -}}
+{{- if ne $relayPort 4430 -}}
+{{- $_ := set $used (toString $relayPort) "csiNode.relayPort" -}}
+{{- $_ := set $used (toString (add1 $relayPort)) "csiNode.relayPort + 1" -}}
+{{- end -}}
 {{- range $name, $port := dict "spdk.tcpPort" .Values.spdk.tcpPort "spdk.rdmaPort" .Values.spdk.rdmaPort "agent.tcpPort" .Values.agent.tcpPort "agent.rdmaPort" .Values.agent.rdmaPort "agent.healthPort" .Values.agent.healthPort "agent.metricsPort" .Values.agent.metricsPort "csiNode.healthPort" .Values.csiNode.healthPort "csiNode.metricsPort" .Values.csiNode.metricsPort -}}
 {{- $port = toString (int $port) -}}
 {{- with get $used $port -}}

@@ -58,6 +58,9 @@ spec:
             {{- with .Values.csiNode.rebuildRate }}
             - {name: REBUILD_RATE, value: {{ quote . }}}
             {{- end }}
+            {{- with .Values.csiNode.relayPort }}
+            - {name: RELAY_PORT, value: {{ quote . }}}
+            {{- end }}
             {{- include "distort.memoryLimit" . | nindent 12 }}
             {{- if .Values.csiNode.runDir }}
             - {name: RUN_DIR, value: /host-run}

@@ -22,6 +22,8 @@ type Volume struct {
 	Mirror *v1alpha1.VolumeMirror
 	// Holder has that mirror for its pods, or is nil.
 	Holder *v1alpha1.MirrorHolder
+	// SecondNode reaches that mirror through the holder, or is nil.
+	SecondNode *v1alpha1.MirrorHolder
 }
 
 // Of reads the object of a volume. The object of a replica reads as a volume with only that replica.
@@ -31,11 +33,26 @@ func Of(s v1alpha1.Slice) Volume {
 		itself := v1alpha1.Replica{Name: s.GetName(), UID: v1alpha1.OriginalUID(s), Node: s.GetTargetNode(), State: v1alpha1.ReplicaCurrent}
 		return Volume{Replicas: []v1alpha1.Replica{itself}, Wanted: 1, MinCurrent: 1}
 	}
-	v := Volume{Replicas: m.Status.Replicas, Wanted: m.Spec.Replicas, MinCurrent: m.Spec.MinCurrentReplicas, Mirror: m}
+	v := Volume{Replicas: m.Status.Replicas, Wanted: m.Spec.Replicas, MinCurrent: m.Spec.MinCurrentReplicas, Mirror: m, SecondNode: m.Status.SecondNode}
 	if h := m.Status.Holder; h != nil && h.Published {
 		v.Holder = h
 	}
 	return v
+}
+
+// Users returns the holder and the second node, as far as the volume has them.
+func (v Volume) Users() []*v1alpha1.MirrorHolder {
+	return slices.DeleteFunc([]*v1alpha1.MirrorHolder{v.Holder, v.SecondNode}, func(h *v1alpha1.MirrorHolder) bool { return h == nil })
+}
+
+// User returns the one of Users that is this node, or nil.
+func (v Volume) User(node string) *v1alpha1.MirrorHolder {
+	for _, user := range v.Users() {
+		if user.NodeID == node {
+			return user
+		}
+	}
+	return nil
 }
 
 // Current returns the replicas that have every write.

@@ -107,8 +107,8 @@ func Immovable(s Slice) string {
 	switch mode := s.GetAccessMode(); {
 	case s.GetTransport() == TransportNFS:
 		return "it is a dataset, and only block volumes are mirrored"
-	case mode == ReadWriteMany, mode == ReadOnlyMany:
-		return "several nodes may use it, and only one can mirror a volume"
+	case mode == ReadOnlyMany:
+		return "many nodes may read it, and a mirror serves at most two"
 	case s.IsImported():
 		return "it was imported, so its data is not DISTORT's to erase"
 	case PlacementOf(s).TogetherGroup != "":

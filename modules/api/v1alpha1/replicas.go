@@ -56,6 +56,9 @@ func (r *Replica) Set(state ReplicaState, message string, now time.Time) {
 // SetHolder replaces the holder; nil is none. All attachments of the one before end, and so does its rebuild.
 func (m *VolumeMirror) SetHolder(h *MirrorHolder, now time.Time) {
 	m.Status.Holder, m.Status.NeedsRestart = h, false
+	if h == nil || !h.Releasing { // the relay of a holder works until that is fenced
+		m.Status.Relay, m.Status.Unstaged = nil, false
+	}
 	for i := range m.Status.Replicas {
 		r := &m.Status.Replicas[i]
 		r.AttachmentID, r.Granted = "", false

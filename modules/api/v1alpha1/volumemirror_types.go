@@ -228,13 +228,13 @@ type UnreadableData struct {
 	Ranges []ByteRange `json:"ranges"`
 }
 
-// MirrorHolder is the one node that may use the replicas.
+// MirrorHolder is the one node that may use the replicas, or the second node, which reaches them through that one.
 type MirrorHolder struct {
 	// NodeID is its CSI node ID.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	NodeID string `json:"nodeID"`
-	// ID is different each time that a node becomes the holder.
+	// ID is different each time that a node gets the volume. It stays when holder and second node change places.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=36
 	ID string `json:"id"`
@@ -245,6 +245,9 @@ type MirrorHolder struct {
 	// Releasing is true while the node is being fenced. It can record nothing any more.
 	// +optional
 	Releasing bool `json:"releasing,omitempty"`
+	// Yields is true for a holder that becomes the second node when it is released.
+	// +optional
+	Yields bool `json:"yields,omitempty"`
 	// Authentication is that of its attachments.
 	// +optional
 	Authentication Authentication `json:"authentication,omitempty"`
@@ -265,6 +268,22 @@ type VolumeMirrorStatus struct {
 	// Holder is absent while no node has the volume.
 	// +optional
 	Holder *MirrorHolder `json:"holder,omitempty"`
+	// SecondNode has a ReadWriteMany volume for its pods too. Its I/O goes through the holder, whose place it takes when that is released.
+	// +optional
+	SecondNode *MirrorHolder `json:"secondNode,omitempty"`
+	// RelayRequest is present while the second node has the volume staged. Written by that node.
+	// +optional
+	RelayRequest *RelayRequest `json:"relayRequest,omitempty"`
+	// Relay answers relayRequest. Written by the holder.
+	// +optional
+	Relay *Relay `json:"relay,omitempty"`
+	// Unstaged is true if the pods of the holder have left a ReadWriteMany volume, so that it yields to the second node. Written by the holder.
+	// +optional
+	Unstaged bool `json:"unstaged,omitempty"`
+	// LostCaches counts how often a ReadWriteMany volume was opened without writes that had not been flushed. A second node fails
+	// its I/O when that has happened since it staged the volume. Written by the holder.
+	// +optional
+	LostCaches int32 `json:"lostCaches,omitempty"`
 	// Open is true from before a holder's first write until it has stopped in order. While it is true,
 	// current replicas may differ in writes that were not acknowledged.
 	// +optional
@@ -330,6 +349,7 @@ type VolumeMirrorStatus struct {
 // +kubebuilder:subresource:status
 // +kubebuilder:resource:scope=Cluster,categories=distort
 // +kubebuilder:selectablefield:JSONPath=`.status.holder.nodeID`
+// +kubebuilder:selectablefield:JSONPath=`.status.secondNode.nodeID`
 // +kubebuilder:printcolumn:name="Claim",type=string,JSONPath=`.metadata.annotations.storage\.distort\.io/requested-by`
 // +kubebuilder:printcolumn:name="Current",type=string,JSONPath=`.status.current`
 // +kubebuilder:printcolumn:name="State",type=string,JSONPath=`.status.conditions[?(@.type=="Replicated")].reason`
@@ -338,6 +358,7 @@ type VolumeMirrorStatus struct {
 // +kubebuilder:printcolumn:name="Holder",type=string,JSONPath=`.status.holder.nodeID`
 // +kubebuilder:printcolumn:name="Broken",type=string,JSONPath=`.status.verdict.reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
+// +kubebuilder:printcolumn:name="Second Node",type=string,priority=1,JSONPath=`.status.secondNode.nodeID`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Replicated")].message`
 type VolumeMirror struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -41,6 +41,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.secondNode.nodeID
+      name: Second Node
+      priority: 1
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Replicated")].message
       name: Message
       priority: 1
@@ -1377,8 +1381,8 @@ spec:
                     pattern: ^[A-Za-z0-9+/]{43}=$
                     type: string
                   id:
-                    description: ID is different each time that a node becomes the
-                      holder.
+                    description: ID is different each time that a node gets the volume.
+                      It stays when holder and second node change places.
                     maxLength: 36
                     minLength: 1
                     type: string
@@ -1395,6 +1399,10 @@ spec:
                   releasing:
                     description: Releasing is true while the node is being fenced.
                       It can record nothing any more.
+                    type: boolean
+                  yields:
+                    description: Yields is true for a holder that becomes the second
+                      node when it is released.
                     type: boolean
                 required:
                 - id
@@ -1432,6 +1440,12 @@ spec:
                 - message
                 - time
                 type: object
+              lostCaches:
+                description: |-
+                  LostCaches counts how often a ReadWriteMany volume was opened without writes that had not been flushed. A second node fails
+                  its I/O when that has happened since it staged the volume. Written by the holder.
+                format: int32
+                type: integer
               needsRestart:
                 description: NeedsRestart is written by a holder whose pods use a
                   device that no new mirror can be put under.
@@ -1484,6 +1498,83 @@ spec:
               rebuild:
                 description: Rebuild is the progress of a rebuild, such as "40%".
                 type: string
+              relay:
+                description: Relay answers relayRequest. Written by the holder.
+                properties:
+                  error:
+                    description: Error says why the holder cannot export the volume.
+                      It keeps trying.
+                    maxLength: 512
+                    type: string
+                  id:
+                    description: ID is that of the request.
+                    maxLength: 36
+                    minLength: 1
+                    type: string
+                  portal:
+                    description: Portal is where the holder listens.
+                    properties:
+                      address:
+                        description: Address is an IPv4 address or an IPv6 address
+                          without brackets.
+                        maxLength: 45
+                        minLength: 2
+                        type: string
+                      port:
+                        description: Port is the transport service ID, a TCP or RDMA-CM
+                          port.
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                      transport:
+                        description: Transport of the listener.
+                        enum:
+                        - rdma
+                        - tcp
+                        type: string
+                    required:
+                    - address
+                    - port
+                    - transport
+                    type: object
+                  targetPublicKey:
+                    description: TargetPublicKey is the holder's, if it demands authentication.
+                    maxLength: 44
+                    pattern: ^[A-Za-z0-9+/]{43}=$
+                    type: string
+                required:
+                - id
+                type: object
+              relayRequest:
+                description: RelayRequest is present while the second node has the
+                  volume staged. Written by that node.
+                properties:
+                  connected:
+                    description: Connected is true while the I/O of the second node
+                      reaches the holder.
+                    type: boolean
+                  hostPublicKey:
+                    description: HostPublicKey is absent if the second node does not
+                      authenticate.
+                    maxLength: 44
+                    pattern: ^[A-Za-z0-9+/]{43}=$
+                    type: string
+                  id:
+                    description: ID is different each time that the second node stages
+                      the volume. Its host NQN and its secrets derive from it.
+                    maxLength: 36
+                    minLength: 1
+                    type: string
+                  lostCaches:
+                    description: LostCaches is status.lostCaches as it was when the
+                      second node staged the volume. The holder answers only while
+                      both are equal.
+                    format: int32
+                    type: integer
+                required:
+                - id
+                type: object
               replicas:
                 description: Replicas are the volume's, with those that replace others,
                   and the first one of a clone that is being copied.
@@ -1631,11 +1722,62 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              secondNode:
+                description: SecondNode has a ReadWriteMany volume for its pods too.
+                  Its I/O goes through the holder, whose place it takes when that
+                  is released.
+                properties:
+                  authentication:
+                    description: Authentication is that of its attachments.
+                    enum:
+                    - required
+                    - preferred
+                    - "off"
+                    type: string
+                  hostPublicKey:
+                    description: HostPublicKey is what the node had published when
+                      it became the holder.
+                    maxLength: 44
+                    pattern: ^[A-Za-z0-9+/]{43}=$
+                    type: string
+                  id:
+                    description: ID is different each time that a node gets the volume.
+                      It stays when holder and second node change places.
+                    maxLength: 36
+                    minLength: 1
+                    type: string
+                  nodeID:
+                    description: NodeID is its CSI node ID.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  published:
+                    description: |-
+                      Published is true if the node has the volume for its pods. Otherwise it only rebuilds or verifies
+                      replicas, and yields to a pod at once.
+                    type: boolean
+                  releasing:
+                    description: Releasing is true while the node is being fenced.
+                      It can record nothing any more.
+                    type: boolean
+                  yields:
+                    description: Yields is true for a holder that becomes the second
+                      node when it is released.
+                    type: boolean
+                required:
+                - id
+                - nodeID
+                type: object
               size:
                 description: Size in bytes, which every current replica has. It is
                   absent until all first replicas exist.
                 format: int64
                 type: integer
+              unstaged:
+                description: Unstaged is true if the pods of the holder have left
+                  a ReadWriteMany volume, so that it yields to the second node. Written
+                  by the holder.
+                type: boolean
               verdict:
                 description: Verdict is condition Broken. Written by distort-manager.
                 properties:
@@ -1871,6 +2013,7 @@ spec:
         type: object
     selectableFields:
     - jsonPath: .status.holder.nodeID
+    - jsonPath: .status.secondNode.nodeID
     served: true
     storage: true
     subresources:

@@ -21,6 +21,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsmount"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/nfsstat"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/nvmet"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/systemd"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/tuning"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/udev"
@@ -52,6 +53,8 @@ type Host struct {
 	Arrays     mdarray.Arrays
 	// Disks may be nil. The node then uses no replicated volumes.
 	Disks disk.Host
+	// Target may be nil. A replicated volume then serves one node.
+	Target nvmet.Target
 	// Quiesce may be nil. The node then flushes nothing for snapshots.
 	Quiesce quiesce.Kernel
 	// Trim and Limits may be nil. The node then does not answer what attachments ask of them.
@@ -120,6 +123,11 @@ func LinuxHost(o Options, log logr.Logger) Host {
 		Commands:         command.Exec{},
 		HasModule:        hasModule,
 	}
+	target := &nvmet.Linux{Sys: "/sys", Scratch: filepath.Join(os.TempDir(), "distort-configfs")}
+	if o.LoadModules {
+		target.Load = func(ctx context.Context) { loadModule(ctx, host.Commands, nvmet.Module, log) }
+	}
+	host.Target = target
 	if o.RunDir != "" {
 		host.NetworkMounts = utab.Dir(filepath.Join(o.RunDir, "mount"))
 		host.Units = systemdDir(o)

@@ -13,6 +13,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/nodekey"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/features"
@@ -26,6 +27,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/kube"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/node/monitor"
+	"github.com/distort-io/distort/modules/csi/internal/node/relay"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
@@ -68,6 +70,10 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	if err != nil {
 		return nil, err
 	}
+	relayPort, err := o.relayPort()
+	if err != nil {
+		return nil, err
+	}
 	keys, public := link.Keys{Exchange: attachment.Keys{Client: c}, Keyring: host.Keyring}, ""
 	key, err := nodekey.Open(filepath.Join(o.pluginDir(), "node.key"))
 	if err != nil {
@@ -88,9 +94,11 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		can = append(can, v1alpha1.FeatureNoAlignmentGuard)
 	}
 	var mirrors mirror.Options
+	var relays *relay.Server
+	var objects *kube.Client
 	alarm := monitor.NewAlarm()
 	if mapper && host.Disks != nil && host.HasModule(ctx, devmapper.MirrorModule) {
-		objects, err := kube.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
+		objects, err = kube.NewClient(config, c.Scheme(), o.Namespace, o.NodeID)
 		if err != nil {
 			return nil, err
 		}
@@ -103,6 +111,10 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		}
 		mirrors = mirror.Options{Store: store, Objects: objects, Disks: host.Disks, Rate: rebuildRate, Changed: alarm.Ring, Tracer: p.tracer}
 		can = append(can, v1alpha1.FeatureMirror, v1alpha1.FeatureMigration)
+		if host.Target != nil {
+			relays = &relay.Server{Objects: objects, Target: host.Target, Port: relayPort}
+			can = append(can, v1alpha1.FeatureRelay)
+		}
 	}
 	if host.Quiesce != nil {
 		can = append(can, v1alpha1.FeatureQuiesce, v1alpha1.FeatureSharedVolumes)
@@ -114,7 +126,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	})
 	stacks, err := stack.NewHost(stack.Options{
 		NodeID: o.NodeID, Initiator: host.Initiator, Mapper: host.Mapper, Crypt: host.Crypt, Filesystems: host.Filesystems, Loops: host.Loops,
-		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, NFSMounts: host.NFSMounts, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Log: log,
+		Records: host.Records, NetworkMounts: host.NetworkMounts, NFSStatistics: host.NFSStatistics, NFSMounts: host.NFSMounts, Keys: keys, Queue: mapper && o.QueueIO, Mirrors: mirrors, Relays: relays, Log: log,
 		Quiesce: host.Quiesce, StableWrites: host.StableWrites, Tuner: host.Tuner, Guards: guards, Arrays: host.Arrays,
 		Attachments: attachment.Client{Client: c, Namespace: o.Namespace, NodeID: o.NodeID}, Recorder: formatrecord.New(o.NodeID, c),
 	})
@@ -123,6 +135,11 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 	}
 	if host.Limits != nil {
 		p.limits = &limits.Keeper{Stacks: stacks, Kernel: host.Limits, Answers: attachment.Client{Client: c}, Log: log}
+	}
+	if p.limits != nil && relays != nil {
+		if err := objects.ObserveSeconded(func(all map[handle.Handle]*v1alpha1.VolumeMirror) { p.limits.ObserveSeconded(ctx, all) }); err != nil {
+			return nil, err
+		}
 	}
 	server, err := node.New(node.Options{
 		Host: stacks, Limits: p.limits, Topology: map[string]string{o.TopologyKey: domain}, MaxVolumes: o.MaxVolumes, FSGroup: fsGroup, Registering: p.announcer.Announce,

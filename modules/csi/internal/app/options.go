@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -72,6 +73,7 @@ type Options struct {
 	FSGroup              string
 	RunDir               string
 	RebuildRate          string
+	RelayPort            string
 	QueueIO              bool
 	MaxConnects          int
 	ShutdownMarker       string
@@ -107,6 +109,7 @@ func (o *Options) AddFlags(f *pflag.FlagSet, getenv func(string) string) {
 	f.StringVar(&o.FSGroup, "fs-group", getenv("FS_GROUP"), "who gives files to a pod's fsGroup: Kubelet, or the driver Always or OnRootMismatch; default $FS_GROUP, else Kubelet (modes node and all)")
 	f.StringVar(&o.RunDir, "run-dir", getenv("RUN_DIR"), "where the host's /run/distort, /run/mount, /run/systemd and /run/udev/rules.d are mounted, as its folders of these names; default $RUN_DIR, else none is used (modes node and all)")
 	f.StringVar(&o.RebuildRate, "rebuild-rate", getenv("REBUILD_RATE"), "bytes per second, such as 100Mi, that the rebuilds, migrations and verifications of this node share; default $REBUILD_RATE, else no limit (modes node and all)")
+	f.StringVar(&o.RelayPort, "relay-port", getenv("RELAY_PORT"), "TCP port on which this node serves a replicated volume to its second node; with TLS the next one; default $RELAY_PORT, else 4430 (modes node and all)")
 	f.BoolVar(&o.QueueIO, "queue-io", true, "stage volumes on a device-mapper device that outlives their connection (modes node and all)")
 	f.IntVar(&o.MaxConnects, "max-connects", 8, "how many connections this node makes at a time (modes node and all)")
 	f.StringVar(&o.ShutdownMarker, "shutdown-marker", "/run/nologin", "file that exists while the host goes down; \"none\" for no such file (modes node and all)")
@@ -205,6 +208,9 @@ func (o Options) validateNode() []error {
 	if _, err := o.rebuildRate(); err != nil {
 		errs = append(errs, err)
 	}
+	if _, err := o.relayPort(); err != nil {
+		errs = append(errs, err)
+	}
 	if o.MaxVolumes < 0 {
 		errs = append(errs, fmt.Errorf("--max-volumes %d: want 0 or more", o.MaxVolumes))
 	}
@@ -238,6 +244,14 @@ func (o Options) rebuildRate() (bytesPerSecond int64, _ error) {
 		return 0, fmt.Errorf("--rebuild-rate %q: want bytes per second, such as 100Mi and at least 1M, or 0 for no limit", o.RebuildRate)
 	}
 	return q.Value(), nil
+}
+
+func (o Options) relayPort() (uint16, error) {
+	port, err := strconv.ParseUint(cmp.Or(o.RelayPort, "4430"), 10, 16)
+	if err != nil || port == 0 || port == math.MaxUint16 {
+		return 0, fmt.Errorf("--relay-port %q: want 1 to 65534", o.RelayPort)
+	}
+	return uint16(port), nil
 }
 
 // longestHandle is the handle of a volume with the longest name that

@@ -62,8 +62,8 @@ func (s *Server) deleteVolume(ctx context.Context, h handle.Handle) error {
 	}
 	sub := s.subscribe(p)
 	defer sub.Close()
-	if h := model.Of(p).Holder; h != nil {
-		return refusef(errState, "published to node %s", h.NodeID)
+	if users := model.Of(p).Users(); len(users) > 0 {
+		return refusef(errState, "published to node %s", users[0].NodeID)
 	}
 	if err := s.checkReleased(ctx, h, p); err != nil {
 		return err

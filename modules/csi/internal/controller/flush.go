@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -58,8 +59,13 @@ func (s *Server) writers(ctx context.Context, volume handle.Handle) ([]v1alpha1.
 		return nil, nil
 	}
 	for _, r := range m.Current() {
-		if all, err := s.cachedAttachments(ctx, string(r.UID)); err != nil || len(all) == 1 && all[0].Spec.AttachmentID == r.AttachmentID {
-			return all, err
+		all, err := s.cachedAttachments(ctx, string(r.UID))
+		if err != nil {
+			return nil, err
+		}
+		all = slices.DeleteFunc(all, func(a v1alpha1.NVMeVolumeAttachment) bool { return a.Spec.AttachmentID != r.AttachmentID })
+		if len(all) > 0 {
+			return all, nil
 		}
 	}
 	return nil, refusef(errNotYet, "node %s is being attached to %s, or detached", m.Holder.NodeID, volume.Name)
@@ -114,7 +120,7 @@ func (s *Server) flush(ctx context.Context, volume handle.Handle, by requester) 
 	defer stop()
 	err := errors.Join(unlisted, s.flushAll(forClients, clients))
 	writers, unlisted := s.writers(patience, volume)
-	if err = errors.Join(err, unlisted, s.flushAll(patience, writers)); err == nil {
+	if err = errors.Join(err, unlisted, s.flushAll(patience, writers), secondNodes{s}.unflushed(patience, volume)); err == nil {
 		return v1alpha1.ConsistencyFlushed
 	}
 	s.warn(ctx, by, v1alpha1.ConsistencyCrash, fmt.Sprintf("The copy of volume %s is only crash-consistent, and may lack writes that the pod had not flushed: %v", volume.Name, err))

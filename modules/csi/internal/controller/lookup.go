@@ -129,7 +129,9 @@ func (s *Server) persistentVolume(ctx context.Context, h handle.Handle) (*corev1
 // registeredNode is what a CSINode says of this driver.
 type registeredNode struct {
 	storagev1.CSINodeDriver
-	uniqueNQNs, mirrors, migrates, quiesces, shares bool
+	uniqueNQNs, mirrors, migrates, quiesces, shares, relays bool
+	// hasTarget is false if the kernel has no module nvmet.
+	hasTarget bool
 	// publicKey is empty for a node that cannot authenticate.
 	publicKey v1alpha1.PublicKey
 }
@@ -149,7 +151,7 @@ func (s *Server) knownNode(ctx context.Context, nodeID string) (*registeredNode,
 	}
 	return &registeredNode{
 		CSINodeDriver: n.Spec.Drivers[i], publicKey: features.PublicKey(&n), quiesces: features.Has(&n, v1alpha1.FeatureQuiesce),
-		shares:     features.Has(&n, v1alpha1.FeatureSharedVolumes),
+		shares: features.Has(&n, v1alpha1.FeatureSharedVolumes), relays: features.Has(&n, v1alpha1.FeatureRelay), hasTarget: !features.Has(&n, v1alpha1.FeatureNoTarget),
 		uniqueNQNs: features.Has(&n, v1alpha1.FeatureUniqueNQNs), mirrors: features.Has(&n, v1alpha1.FeatureMirror), migrates: features.Has(&n, v1alpha1.FeatureMigration),
 	}, nil
 }

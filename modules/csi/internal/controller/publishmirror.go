@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ func publishedTo(m *v1alpha1.VolumeMirror) *v1alpha1.MirrorHolder {
 	return nil
 }
 
-// publishMirror makes the node the holder, and waits until distort-manager has attached the replicas to it.
+// publishMirror makes the node the holder or the second node. It waits until distort-manager has attached the replicas to a holder.
 func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *registeredNode) (map[string]string, error) {
 	if !node.mirrors || want.Volume.Kind != handle.VolumeMirror && !node.migrates {
 		return nil, refusef(errState, "node %s cannot use volumes that are replicated or were migrated: it needs the kernel modules dm-mirror, dm-multipath and dm-round-robin, "+
@@ -42,18 +43,11 @@ func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *
 	if err != nil {
 		return nil, err
 	}
-	holder, seen := *m.Status.Holder, false
-	m, err = s.awaitMirror(ctx, m, func(now *v1alpha1.VolumeMirror) (bool, error) {
-		if h := now.Status.Holder; h != nil && *h == holder {
-			seen = true
-			return admitted(now), nil
-		} else if seen {
-			return false, refusef(errBusy, "the access of node %s is being withdrawn", holder.NodeID)
+	holder := *model.Of(m).User(node.NodeID)
+	if model.Of(m).SecondNode == nil { // otherwise the two may change places at any time, and the stage waits for that
+		if m, err = s.awaitReplicas(ctx, m); err != nil {
+			return nil, err
 		}
-		return false, nil // the cache is behind
-	})
-	if err != nil {
-		return nil, err
 	}
 	c := publishcontext.Context{
 		HostNQN: identity.HostNQN(holder.NodeID), AttachmentID: holder.ID, Traceparent: tracing.Traceparent(m),
@@ -64,6 +58,20 @@ func (s *Server) publishMirror(ctx context.Context, want request.Publish, node *
 	return encode(c, m, want.Access)
 }
 
+// awaitReplicas waits until the holder is admitted to them.
+func (s *Server) awaitReplicas(ctx context.Context, m *v1alpha1.VolumeMirror) (*v1alpha1.VolumeMirror, error) {
+	holder, seen := *m.Status.Holder, false
+	return s.awaitMirror(ctx, m, func(now *v1alpha1.VolumeMirror) (bool, error) {
+		if h := now.Status.Holder; h != nil && *h == holder {
+			seen = true
+			return admitted(now), nil
+		} else if seen {
+			return false, refusef(errBusy, "the access of node %s is being withdrawn", holder.NodeID)
+		}
+		return false, nil // the cache is behind
+	})
+}
+
 // admitted reports whether the holder can reach a current replica, and each of the others unless that is away.
 func admitted(m *v1alpha1.VolumeMirror) bool {
 	current := m.Status.In(v1alpha1.ReplicaCurrent)
@@ -71,22 +79,32 @@ func admitted(m *v1alpha1.VolumeMirror) bool {
 		!slices.ContainsFunc(current, func(r *v1alpha1.Replica) bool { return !r.Granted && r.AwaySince == nil })
 }
 
-// hold returns the mirror with the node as its holder.
+// hold returns the mirror with the node as its holder or as its second node.
 func (s *Server) hold(ctx context.Context, volume handle.Handle, node *registeredNode) (*v1alpha1.VolumeMirror, error) {
 	for {
 		m, err := readMirror(ctx, s.live, volume)
 		if err != nil {
 			return nil, err
 		}
-		switch h := publishedTo(m); {
-		case m == nil:
+		if m == nil {
 			return nil, await.ErrVanished
+		}
+		users := model.Of(m)
+		own, forced := users.User(node.NodeID), users.User(m.Annotations[v1alpha1.ForceDetachAnnotation])
+		takesTwo := m.GetAccessMode() == v1alpha1.ReadWriteMany
+		switch h := users.Holder; {
+		case own.Stays():
+			return m, nil
+		case takesTwo && !node.relays:
+			err = refusef(errState, "node %s cannot use replicated volumes with ReadWriteMany: it needs a plugin as new as the controller", node.NodeID)
+		case own != nil:
+			err = s.release(ctx, m, own)
+		case forced != nil:
+			err = s.release(ctx, m, forced)
 		case h == nil:
 			err = s.becomeHolder(ctx, m, node)
-		case h.NodeID == node.NodeID && !h.Releasing:
-			return m, nil
-		case h.NodeID == node.NodeID, m.Annotations[v1alpha1.ForceDetachAnnotation] == h.NodeID:
-			err = s.releaseHolder(ctx, m)
+		case takesTwo:
+			err = secondNodes{s}.add(ctx, m, node)
 		case h.Releasing:
 			err = refusef(errState, "access of node %s is still being revoked (%s)", h.NodeID, mirrorAccess(m))
 		default:
@@ -100,17 +118,23 @@ func (s *Server) hold(ctx context.Context, volume handle.Handle, node *registere
 
 // becomeHolder takes the volume at once from a node that only rebuilds it, which writes to no current replica.
 func (s *Server) becomeHolder(ctx context.Context, m *v1alpha1.VolumeMirror, node *registeredNode) error {
+	holder, err := s.newUser(ctx, m, node)
+	if err != nil {
+		return err
+	}
+	return s.setHolder(ctx, m, holder)
+}
+
+// newUser returns the node as a holder or a second node, and prepares the mirror's annotations for it.
+func (s *Server) newUser(ctx context.Context, m *v1alpha1.VolumeMirror, node *registeredNode) (v1alpha1.MirrorHolder, error) {
 	terms := newAttachment()
 	if err := errors.Join(s.hasSlot(ctx, node), s.askForKeys(terms, m, node)); err != nil {
-		return err
+		return v1alpha1.MirrorHolder{}, err
 	}
-	id := s.newAttachmentID()
-	if err := s.annotateFor(ctx, m, id); err != nil {
-		return err
+	user := v1alpha1.MirrorHolder{
+		NodeID: node.NodeID, ID: s.newAttachmentID(), Published: true, Authentication: terms.Spec.Authentication, HostPublicKey: terms.Spec.HostPublicKey,
 	}
-	return s.setHolder(ctx, m, v1alpha1.MirrorHolder{
-		NodeID: node.NodeID, ID: id, Published: true, Authentication: terms.Spec.Authentication, HostPublicKey: terms.Spec.HostPublicKey,
-	})
+	return user, s.annotateFor(ctx, m, user.ID)
 }
 
 // annotateFor prepares the annotations for the next holder. A permission to force a detach was for one holder, and
@@ -138,11 +162,19 @@ func (s *Server) setHolder(ctx context.Context, m *v1alpha1.VolumeMirror, h v1al
 	return nil
 }
 
+// release waits until one of the mirror's users is fenced.
+func (s *Server) release(ctx context.Context, m *v1alpha1.VolumeMirror, user *v1alpha1.MirrorHolder) error {
+	if user == m.Status.Holder {
+		return s.releaseHolder(ctx, m)
+	}
+	return secondNodes{s}.release(ctx, m)
+}
+
 // releaseHolder waits until the holder is gone. distort-manager removes it when it is fenced on every current replica.
 func (s *Server) releaseHolder(ctx context.Context, m *v1alpha1.VolumeMirror) error {
 	holder := *m.Status.Holder
-	if !holder.Releasing {
-		holder.Releasing = true
+	if holder.Stays() {
+		holder.Releasing, holder.Yields = true, false
 		if err := s.setHolder(ctx, m, holder); err != nil {
 			return err
 		}
@@ -165,10 +197,20 @@ func (s *Server) releaseHolder(ctx context.Context, m *v1alpha1.VolumeMirror) er
 func (s *Server) unpublishMirror(ctx context.Context, want request.Unpublish) error {
 	for {
 		m, err := readMirror(ctx, s.live, want.Volume)
-		if h := publishedTo(m); h == nil || want.NodeID != "" && h.NodeID != want.NodeID {
+		if m == nil {
 			return err
 		}
-		if err := s.releaseHolder(ctx, m); !apierrors.IsConflict(err) {
+		users := model.Of(m)
+		user := users.User(want.NodeID)
+		if want.NodeID == "" {
+			user = cmp.Or(users.Holder, users.SecondNode)
+		}
+		if user == nil {
+			return nil
+		}
+		err = s.release(ctx, m, user)
+		anotherIsLeft := err == nil && want.NodeID == ""
+		if !anotherIsLeft && !apierrors.IsConflict(err) {
 			return err
 		}
 	}

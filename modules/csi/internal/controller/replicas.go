@@ -64,10 +64,11 @@ func (s *Server) alive(ctx context.Context, name string) (bool, error) {
 
 // publishedNodes are those that have, get or lose access to a volume.
 func (s *Server) publishedNodes(ctx context.Context, v v1alpha1.Slice) (nodes []string, err error) {
-	if m := model.Of(v); m.Holder != nil {
-		return []string{m.Holder.NodeID}, nil
-	} else if m.Mirror != nil {
-		return nil, nil
+	if m := model.Of(v); m.Mirror != nil {
+		for _, user := range m.Users() {
+			nodes = append(nodes, user.NodeID)
+		}
+		return nodes, nil
 	}
 	attached, err := s.cachedAttachments(ctx, string(v1alpha1.OriginalUID(v)))
 	for _, a := range attached {

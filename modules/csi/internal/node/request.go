@@ -195,7 +195,7 @@ func parseUse(c *csi.VolumeCapability, publish map[string]string) (layer.Request
 	}
 	u := layer.Request{
 		Block: access.Type == v1alpha1.AccessBlock, FSType: filesystem.Type(access.Filesystem),
-		MountFlags: c.GetMount().GetMountFlags(), ReadOnly: access.Mode == v1alpha1.ReadOnlyMany,
+		MountFlags: c.GetMount().GetMountFlags(), ReadOnly: access.Mode == v1alpha1.ReadOnlyMany, ManyWriters: access.Mode == v1alpha1.ReadWriteMany,
 	}
 	if _, err := parseGroup(c.GetMount().GetVolumeMountGroup()); err != nil {
 		return layer.Request{}, err

@@ -205,8 +205,8 @@ func (p parameters) complete(a Access) (Access, error) {
 	switch {
 	case wanted == nfsFilesystem:
 		return Access{}, errNFSOnBlock
-	case p.replication.Replicas > 0 && !SingleNode(a.Mode):
-		return Access{}, invalidf("access mode %s and parameter %s \"%d\": %s", a.Mode, ParameterReplicas, p.replication.Replicas, oneNodeMirrors)
+	case p.replication.Replicas > 0 && a.Mode == v1alpha1.ReadOnlyMany:
+		return Access{}, invalidf("access mode %s and parameter %s \"%d\": %s", a.Mode, ParameterReplicas, p.replication.Replicas, noManyReaders)
 	case a.Mode == v1alpha1.ReadWriteMany && !p.allowMultiWriter:
 		return Access{}, invalidf("access mode %s: several nodes may write a raw block volume only if parameter %s is \"true\"", a.Mode, ParameterAllowMultiWriter)
 	case a.Mode == v1alpha1.ReadWriteMany && p.security.Encrypted:

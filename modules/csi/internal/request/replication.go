@@ -63,7 +63,6 @@ func (p *parameters) checkMirrorable(name, value string) (faults error) {
 		}
 	}
 	refuse(p.transport == v1alpha1.TransportNFS, ParameterTransport+` "nfs"`, "only block volumes are replicated or migrated, since the node of their pod mirrors them")
-	refuse(p.allowMultiWriter, ParameterAllowMultiWriter, oneNodeMirrors)
 	refuse(len(p.placement.TogetherBy) > 0, ParameterTogetherBy, "replicas and migrations would leave the group's drive")
 	refuse(p.context.Connection.FailsFast(), volumecontext.KeyFastIOFailTimeout, waitsForLastReplica)
 	refuse(!p.context.Connection.WaitsForever(), volumecontext.KeyCtrlLossTimeout, waitsForLastReplica)
@@ -71,7 +70,7 @@ func (p *parameters) checkMirrorable(name, value string) (faults error) {
 }
 
 const (
-	oneNodeMirrors      = "only one node at a time can mirror a volume"
+	noManyReaders       = "a replicated volume serves one node, or two if it is a raw volume with ReadWriteMany"
 	waitsForLastReplica = "I/O leaves a lost replica after " + volumecontext.KeyKeepAliveTimeout + ", and waits for the last one without a limit"
 )
 

@@ -29,7 +29,8 @@ func (r *Recorder) recordOf(o client.Object, ref formatonce.AttachmentRef) (*v1a
 		a := o.(*v1alpha1.NVMeVolumeAttachment)
 		return a.Status.Filesystem, r.check(a, ref)
 	}
-	if h := m.Status.Holder; h == nil || h.ID != ref.UID || h.NodeID != r.nodeID || h.Releasing {
+	has := func(h *v1alpha1.MirrorHolder) bool { return h.Stays() && h.ID == ref.UID && h.NodeID == r.nodeID }
+	if !has(m.Status.Holder) && !has(m.Status.SecondNode) {
 		return nil, fmt.Errorf("%w: node %s is no longer holder %s of VolumeMirror %s", ErrNotOurs, r.nodeID, ref.UID, m.Name)
 	}
 	return m.Status.Filesystem, nil

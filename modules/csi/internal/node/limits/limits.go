@@ -67,7 +67,9 @@ type volume struct {
 	handle.Handle
 	// attachments are those with limits; a replicated volume has several.
 	attachments map[types.UID]*v1alpha1.NVMeVolumeAttachment
-	wanted      v1alpha1.IOLimits
+	// relayed: this is the second node of a replicated volume, which has no attachment.
+	relayed bool
+	wanted  v1alpha1.IOLimits
 	// enforced: the kernel has taken the last limits that were set, for this device.
 	enforced bool
 	device   blockdev.Number
@@ -93,17 +95,7 @@ func (k *Keeper) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	h := a.VolumeHandle()
-	v := k.volumes[h]
-	if v == nil {
-		if k.volumes == nil {
-			k.volumes = map[handle.Handle]*volume{}
-		}
-		ctx, stop := context.WithCancel(ctx)
-		v = &volume{Handle: h, attachments: map[types.UID]*v1alpha1.NVMeVolumeAttachment{}, due: make(chan struct{}, 1), stop: stop}
-		k.volumes[h] = v
-		go k.keep(ctx, v)
-	}
+	v := k.ensure(ctx, a.VolumeHandle())
 	before := v.attachments[a.UID]
 	v.attachments[a.UID] = a
 	if before == nil || before.Annotations[v1alpha1.IOLimitsAnnotation] != a.Annotations[v1alpha1.IOLimitsAnnotation] {
@@ -114,16 +106,54 @@ func (k *Keeper) Observe(ctx context.Context, a *v1alpha1.NVMeVolumeAttachment) 
 	}
 }
 
+// ensure and dropIfUnused are called with the lock.
+func (k *Keeper) ensure(ctx context.Context, h handle.Handle) *volume {
+	v := k.volumes[h]
+	if v == nil {
+		if k.volumes == nil {
+			k.volumes = map[handle.Handle]*volume{}
+		}
+		ctx, stop := context.WithCancel(ctx)
+		v = &volume{Handle: h, attachments: map[types.UID]*v1alpha1.NVMeVolumeAttachment{}, due: make(chan struct{}, 1), stop: stop}
+		k.volumes[h] = v
+		go k.keep(ctx, v)
+	}
+	return v
+}
+
+func (k *Keeper) dropIfUnused(v *volume) {
+	if len(v.attachments) == 0 && !v.relayed {
+		v.stop()
+		delete(k.volumes, v.Handle)
+	}
+}
+
+// ObserveSeconded takes all mirrors whose second node is this one. The holder's limits do not apply to what it relays.
+func (k *Keeper) ObserveSeconded(ctx context.Context, all map[handle.Handle]*v1alpha1.VolumeMirror) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for h, v := range k.volumes {
+		if v.relayed && all[h] == nil {
+			v.relayed = false
+			k.dropIfUnused(v)
+		}
+	}
+	for h, m := range all {
+		v, wanted := k.ensure(ctx, h), v1alpha1.IOLimitsOf(m)
+		if !v.relayed || v.wanted != wanted {
+			v.relayed, v.wanted = true, wanted
+			v.wake()
+		}
+	}
+}
+
 // Forget implements attachment.Observer.
 func (k *Keeper) Forget(a *v1alpha1.NVMeVolumeAttachment) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if v := k.volumes[a.VolumeHandle()]; v != nil {
 		delete(v.attachments, a.UID)
-		if len(v.attachments) == 0 {
-			v.stop()
-			delete(k.volumes, v.Handle)
-		}
+		k.dropIfUnused(v)
 	}
 }
 

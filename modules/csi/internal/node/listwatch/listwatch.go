@@ -36,6 +36,11 @@ func Mirrors(config *rest.Config, scheme *runtime.Scheme, node string) (*toolsca
 	return selected[v1alpha1.VolumeMirror](config, scheme, "", "volumemirrors", fields.Set{"status.holder.nodeID": node})
 }
 
+// MirrorsOfSecondNode are those that a node reaches through their holder.
+func MirrorsOfSecondNode(config *rest.Config, scheme *runtime.Scheme, node string) (*toolscache.ListWatch, error) {
+	return selected[v1alpha1.VolumeMirror](config, scheme, "", "volumemirrors", fields.Set{"status.secondNode.nodeID": node})
+}
+
 // Attachments are those of a node's volumes.
 func Attachments(config *rest.Config, scheme *runtime.Scheme, namespace, node string) (*toolscache.ListWatch, error) {
 	return selected[v1alpha1.NVMeVolumeAttachment](config, scheme, namespace, "nvmevolumeattachments", fields.Set{"spec.nodeID": node})

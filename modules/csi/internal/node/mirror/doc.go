@@ -15,7 +15,7 @@
 // This package has only the order of the steps:
 //
 //	symptoms.go    tells the node's monitor which volumes need a repair; a failover begins here
-//	open.go        connects the Current replicas, and records that writes begin; insert.go does that under a running pod
+//	open.go        connects the Current replicas, and records that writes begin; insert.go and takeover.go do that under a running pod
 //	repair.go      reconciles a volume until nothing more can be done; it calls the next five files
 //	reconnect.go   connects members again
 //	members.go     gives up replicas: it records them as Stale, and only then lets I/O go on without them

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
@@ -45,7 +46,8 @@ func (op opening) fitFront(ctx context.Context, first record.Leg, size int64) er
 	if err != nil {
 		return err
 	}
-	if !first.Origin || front.Size > size {
+	relayed := op.lostCaches != nil
+	if !first.Origin && !relayed || front.Size > size {
 		return fmt.Errorf("%s has %d bytes of the first replica, and the mirror would have %d of replica %s", op.front, front.Size, size, first.Name)
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.Timeout)
@@ -68,16 +70,17 @@ func (m *Mirrors) Has(h handle.Handle) bool {
 	return heldForJob || m.node.volumes.stateOf(h) != nil
 }
 
-// Holds reports whether the volume has a mirror whose holder has this ID. A watch that is behind can only miss a mirror
+// Holds reports whether the volume has a mirror whose holder or second node has this ID. A watch that is behind can only miss a mirror
 // that this node has not opened yet, and which therefore has no other Current replica than its origin.
-func (m *Mirrors) Holds(ctx context.Context, h handle.Handle, holder string) (_ bool, err error) {
+func (m *Mirrors) Holds(ctx context.Context, h handle.Handle, holder string, mayBeSecond bool) (_ bool, err error) {
 	held := m.node.Objects.Held()
 	o := held[h]
-	if held == nil {
+	if held == nil || mayBeSecond && o == nil {
 		o, err = m.node.Objects.Get(ctx, h)
 	}
 	if meta.IsNoMatchError(err) || apierrors.IsForbidden(err) {
 		return false, nil // the chart is older than mirrors
 	}
-	return o != nil && o.Status.Holder != nil && o.Status.Holder.ID == holder, err
+	has := func(user *v1alpha1.MirrorHolder) bool { return user != nil && user.ID == holder }
+	return o != nil && (has(o.Status.Holder) || has(o.Status.SecondNode)), err
 }

@@ -48,6 +48,8 @@ type opening struct {
 	params initiator.Params
 	// front names a device that pods use already, and that becomes the gate. It is usually empty.
 	front string
+	// lostCaches is Succession.LostCaches if the front is that of a second node, and nil otherwise.
+	lostCaches *int32
 }
 
 // forPods opens the volume, and creates its devices.
@@ -97,6 +99,10 @@ func (op opening) recordMembers(ctx context.Context, o *v1alpha1.VolumeMirror, r
 		return reached, nil
 	}
 	members := policy.FirstMembers(o, reached)
+	policy.CountLostCache(o, members)
+	if op.lostCaches != nil && *op.lostCaches != o.Status.LostCaches {
+		return nil, ErrLostWrites
+	}
 	policy.MarkOpen(&o.Status, members, reached, time.Now())
 	if recovers {
 		if err := op.flush(ctx, members[0]); err != nil {

@@ -118,7 +118,7 @@ type reconcile struct {
 func (r *reconcile) whileClosed(ctx context.Context) (outcome, error) {
 	heldForJob := r.watched != nil && !r.watched.Status.Holder.Published
 	switch {
-	case heldForJob && policy.MayOpenForJob(r.watched):
+	case heldForJob && policy.IsAdmitted(r.watched):
 		return again, opening{v: r.v, holder: r.watched.Status.Holder.ID}.run(ctx)
 	case heldForJob, r.state == nil:
 		return done, nil

@@ -2,10 +2,12 @@ package mirror
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 )
 
@@ -19,6 +21,8 @@ type View struct {
 	Away error
 	// Degraded is true if a replica is missing.
 	Degraded bool
+	// Storage is the address of a member. It is zero if there is no gate.
+	Storage netip.Addr
 }
 
 // Observe sends no I/O, and cannot hang.
@@ -38,6 +42,9 @@ func (n *node) view(h handle.Handle) (view View, err error) {
 		return view, err
 	}
 	view.Degraded = !s.Complete
+	if portals, _ := initiator.ParsePortals(s.Members[0].Portals); len(portals) > 0 {
+		view.Storage = portals[0].Address
+	}
 	view.Away = checkServes(s)
 	for _, leg := range s.Dropped {
 		if view.Away == nil && !leg.Disconnected {

@@ -2,6 +2,7 @@
 //
 //	link → crypt → guard → files or raw
 //	mirrored, over a link for each replica → crypt → guard → files or raw
+//	relayed, on the second node of a mirror → guard → raw
 //	files, for NFS
 //
 // Each layer is a package below this one. It observes itself, comes up, expands and goes down. Stage, publish,

@@ -17,6 +17,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/tuning"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
 	"github.com/distort-io/distort/modules/csi/internal/node/quiesce"
+	"github.com/distort-io/distort/modules/csi/internal/node/relay"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/files"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/link"
@@ -69,6 +70,8 @@ type Options struct {
 	Keys link.Keys
 	// Mirrors has what replicated volumes need besides. Without its Objects, none can be staged.
 	Mirrors mirror.Options
+	// Relays needs only what NewHost cannot fill in. Without it, a replicated volume serves one node.
+	Relays *relay.Server
 	// Queue gives volumes that are staged from now on a queue.
 	Queue bool
 	// Guards says whether volumes that are staged from now on get a guard.
@@ -127,6 +130,9 @@ func NewHost(o Options) (*Host, error) {
 	h.recent.From = o.Filesystems
 	h.raws = &raw.Node{Devices: o.Filesystems, Loops: o.Loops, Log: o.Log}
 	o.Mirrors.NodeID, o.Mirrors.Links, o.Mirrors.Mapper, o.Mirrors.Log = o.NodeID, h.links.Legs(), o.Mapper, o.Log
+	if r := o.Relays; r != nil {
+		r.NodeID, r.Key, r.Keyring, r.Probe = o.NodeID, o.Keys.Own, o.Keys.Keyring, h.links.Probe
+	}
 	if o.Quiesce != nil {
 		o.Mirrors.Contents = contents{h}
 	}

@@ -45,7 +45,11 @@ func (s *Stack) underMirror(r staging.Record) staging.Record {
 	if s.Handle().Shared {
 		return r // a mirror of this name is below its server
 	}
-	r.Mirrored = r.Mirrored || s.CreatedAsMirror() || s.mirrors.Front(s.Handle(), r.AttachmentID) != ""
+	hasFront := s.mirrors.Front(s.Handle(), r.AttachmentID) != ""
+	if hasFront {
+		r.Relay = staging.Relay{}
+	}
+	r.Mirrored = r.Mirrored || s.CreatedAsMirror() || hasFront
 	if r.Mirrored {
 		r.Identity, r.Portals, r.TargetKey, r.TLS, r.Params = initiator.Identity{}, nil, "", false, patient(r.Params)
 	}
@@ -60,7 +64,7 @@ func (s *Stack) followMirror(ctx context.Context) (err error) {
 		return nil
 	}
 	if same := s.record.AttachmentID == p.AttachmentID; !s.replicated || !same {
-		held, unknown := s.mirrors.Holds(ctx, s.Handle(), p.AttachmentID)
+		held, unknown := s.mirrors.Holds(ctx, s.Handle(), p.AttachmentID, s.request.ManyWriters)
 		if unknown == nil && !held {
 			return nil
 		}

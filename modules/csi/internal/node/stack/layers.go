@@ -25,7 +25,10 @@ func (s *Stack) layers() []layer.Layer {
 
 // link reaches the storage of a volume that is no dataset.
 func (s *Stack) link() layer.Link {
-	if s.replicated {
+	switch {
+	case s.isRelayed():
+		return s.relayed()
+	case s.replicated:
 		return s.mirrored()
 	}
 	return s.direct()

@@ -22,7 +22,10 @@ func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err 
 				s.table = &h.recent
 			}
 			if st, err = s.repair(ctx); err == nil {
-				err = s.insertMirror(ctx, st)
+				err = errors.Join(s.insertMirror(ctx, st), secondNode{s}.leaveOrigin(ctx, st))
+			}
+			if failure := (holder{s}).serve(ctx); failure != nil {
+				s.Log.Error(failure, "the second node of a volume is not served as it should be", "volume", s.ID)
 			}
 		}
 		return err
@@ -86,6 +89,9 @@ func (s *Stack) repairLink(ctx context.Context) (st *layer.State, err error) {
 // repair connects again, or ends a stack whose I/O may never land. It is called with the lock of the link.
 // Storage that stays away is no error; the State says so.
 func (s *Stack) repair(ctx context.Context) (*layer.State, error) {
+	if s.isRelayed() {
+		return secondNode{s}.repair(ctx)
+	}
 	if s.replicated {
 		failure, err := s.mirrored().Repair(ctx)
 		if err != nil {

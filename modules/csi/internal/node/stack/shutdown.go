@@ -88,8 +88,9 @@ func (h *Host) closeUnused(ctx context.Context, all []*Stack) {
 	defer closing.Wait()
 	for _, s := range all {
 		closing.Go(func() {
-			if s.staged() && s.unmountIfUnused(ctx) {
+			if s.staged() && !s.isRelayed() && s.unmountIfUnused(ctx) {
 				s.mirrored().Close(ctx)
+				holder{s}.leave(ctx)
 			}
 		})
 	}
@@ -100,6 +101,10 @@ func (h *Host) closeUnused(ctx context.Context, all []*Stack) {
 func (s *Stack) unmountIfUnused(ctx context.Context) bool {
 	st, err := s.Observe()
 	if err != nil || s.checkUnused(st) != nil || s.probe(ctx, st) != nil || st.AtPath && s.Filesystems.Unmount(ctx, s.path) != nil {
+		return false
+	}
+	// The relay has the device open too. It would end with this node anyway.
+	if s.withLink(ctx, func() error { return holder{s}.stop(ctx) }) != nil {
 		return false
 	}
 	open, err := s.Mapper.IsOpen(st.Device.Number)

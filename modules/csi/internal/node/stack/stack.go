@@ -80,6 +80,12 @@ func (s *Stack) withLink(ctx context.Context, do func() error) error {
 		return err
 	}
 	defer unlock()
+	if s.found && s.block {
+		// The monitor may just have moved the volume to a relay, or taken it over.
+		if now, found, err := s.Records.Load(s.ID); err == nil && found && now.Relay != s.record.Relay {
+			s.use(now)
+		}
+	}
 	if s.found && !s.replicated && s.underMirror(s.record).Mirrored {
 		s.use(s.record) // the monitor has just put a mirror in
 	}

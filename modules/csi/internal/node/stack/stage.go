@@ -90,9 +90,10 @@ func (s *Stack) clear(ctx context.Context) (*layer.State, error) {
 // without being asked.
 func (s *Stack) outdated(st *layer.State) bool {
 	p := s.request.Publish
+	ofOtherHost := func(path initiator.Path) bool { return path.HostNQN != p.HostNQN && identity.IsHostNQN(path.HostNQN) }
 	return s.found && s.record.AttachmentID != p.AttachmentID ||
 		st.Queue.Name != "" && !strings.HasPrefix(st.Queue.Name, link.PrefixOf(s.UID, p.AttachmentID)) ||
-		slices.ContainsFunc(st.Paths, func(path initiator.Path) bool { return path.HostNQN != p.HostNQN && identity.IsHostNQN(path.HostNQN) })
+		!s.isRelayed() && slices.ContainsFunc(st.Paths, ofOtherHost)
 }
 
 // checkRequestIsCurrent covers the case that it is the request that is out of date, while what is staged is in use.
@@ -168,10 +169,15 @@ func (s *Stack) up(ctx context.Context) error {
 
 // upLink is called with the lock of the link.
 func (s *Stack) upLink(ctx context.Context) (*layer.State, error) {
+	if err := (secondNode{s}).choose(ctx); err != nil {
+		return nil, err
+	}
 	st, err := s.Observe()
 	switch {
 	case err != nil, s.dataset:
 		return st, err
+	case s.isRelayed():
+		return st, s.relayed().Up(ctx, st)
 	case s.replicated:
 		if err = s.mirrored().Up(ctx, st); err == nil {
 			s.stabilize(st)

@@ -67,7 +67,7 @@ func (h *Host) statisticsOf(volume handle.Handle, r staging.Record, datasets NFS
 		return datasets.of(volume)
 	}
 	top, queues, err := h.mirrors.Devices(volume)
-	if err == nil && !top.Works() && r.Identity.NQN != "" {
+	if err == nil && !top.Works() && (r.Identity.NQN != "" || r.Relay.ID != "") {
 		top, err = h.plainDevice(volume, r)
 	}
 	if err != nil || top.Name == "" {
@@ -91,7 +91,7 @@ func (h *Host) plainDevice(volume handle.Handle, r staging.Record) (devmapper.De
 	queues, err := h.Mapper.List(link.PrefixOf(volume.UID))
 	if i := slices.IndexFunc(queues, devmapper.Device.Works); i >= 0 {
 		return queues[i], nil
-	} else if err != nil || len(queues) > 0 {
+	} else if err != nil || len(queues) > 0 || r.Identity.NQN == "" {
 		return devmapper.Device{}, err
 	}
 	blocks, err := h.Initiator.Blocks(r.Identity.NQN)

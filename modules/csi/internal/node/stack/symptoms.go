@@ -2,8 +2,11 @@ package stack
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
@@ -55,6 +58,10 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 	}
 	links, unseen := h.links.Survey()
 	all := make(map[layer.Volume]Symptoms, len(records))
+	var seconded map[handle.Handle]*v1alpha1.VolumeMirror
+	if h.Relays != nil {
+		seconded = h.Relays.Objects.Seconded()
+	}
 	earlier := h.handles
 	h.handles = make(map[string]handle.Handle, len(records))
 	for _, r := range records {
@@ -68,10 +75,17 @@ func (h *Host) Survey() (map[layer.Volume]Symptoms, error) {
 		}
 		h.handles[r.VolumeHandle] = parsed
 		var s Symptoms
-		if r.Identity.NQN != "" { // a dataset has no link, and a mirror has several
-			if s.Text = links.Direct(parsed.UID, r.HostNQN); s.Text != "" {
-				s.Urgency = Outage
-			}
+		switch { // a dataset has no link, and a mirror has several
+		case r.Identity.NQN != "":
+			s.Text = links.Direct(parsed.UID, r.HostNQN)
+		case r.Relay.ID != "":
+			s.Text = links.Direct(parsed.UID, identity.AttachmentHostNQN(h.NodeID, r.Relay.ID))
+		}
+		if s.Text != "" {
+			s.Urgency = Outage
+		}
+		if o := seconded[parsed]; o != nil {
+			s.Text += fmt.Sprintf("second node, %s, version %s", r.State, o.ResourceVersion)
 		}
 		all[layer.VolumeOf(parsed)] = s
 	}

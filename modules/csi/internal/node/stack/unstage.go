@@ -32,10 +32,16 @@ func (s *Stack) Unstage(ctx context.Context, path string) error {
 		}
 	}
 	if s.replicated {
-		s.mirrored().Close(ctx)
+		if err := s.withLink(ctx, func() error { return holder{s}.close(ctx) }); err != nil {
+			return layer.Errorf(layer.ErrAway, "%v", err)
+		}
 	}
 	defer s.MarkMounts()
-	return s.down(ctx, false, func() error { return s.Records.Delete(s.ID) })
+	if err := s.down(ctx, false, func() error { return s.Records.Delete(s.ID) }); err != nil {
+		return err
+	}
+	holder{s}.leave(ctx)
+	return nil
 }
 
 func (s *Stack) useStagingPath(path string) error {
@@ -106,7 +112,12 @@ func (s *Stack) waits(st *layer.State, away error) bool {
 }
 
 // cut takes the lowest layer down, which fails all I/O of the stack for good. It is called with the lock of the link.
-func (s *Stack) cut(ctx context.Context) error { return s.layers()[0].Down(ctx) }
+func (s *Stack) cut(ctx context.Context) error {
+	if err := s.layers()[0].Down(ctx); err != nil {
+		return err
+	}
+	return holder{s}.stop(ctx)
+}
 
 // down takes all layers down, from the bottom up so that none waits for I/O, and then changes the record.
 func (s *Stack) down(ctx context.Context, keepKey bool, record func() error) error {

@@ -43,6 +43,8 @@ type Record struct {
 	Supersedes bool
 	// Mirrored: a mirror is the link, and has the connections.
 	Mirrored bool
+	// Relay is zero unless that mirror is on another node.
+	Relay Relay
 	// Identity is that of the device; a dataset and a mirror have none.
 	Identity    initiator.Identity
 	StagingPath string
@@ -57,6 +59,12 @@ type Record struct {
 	// TargetKey is the storage node's public key, if the target demands authentication. No secret is recorded.
 	TargetKey string
 	TLS       bool
+}
+
+// Relay is what the second node of a replicated volume has asked of the holder. Its fields are those of a v1alpha1.RelayRequest.
+type Relay struct {
+	ID         string `json:"id"`
+	LostCaches int32  `json:"lostCaches,omitempty"`
 }
 
 // SameStage reports whether both records are of one stage of one attachment,
@@ -91,6 +99,7 @@ type file struct {
 	HostNQN    string           `json:"hostNQN,omitempty"`
 	Supersedes bool             `json:"supersedes,omitempty"`
 	Mirrored   bool             `json:"mirrored,omitempty"`
+	Relay      Relay            `json:"relay,omitzero"`
 	Portals    []string         `json:"portals,omitempty"`
 	Params     initiator.Params `json:"params"`
 	TargetKey  string           `json:"targetKey,omitempty"`
@@ -136,7 +145,7 @@ func (s *Store) save(r Record) error {
 		Version: version, VolumeHandle: r.VolumeHandle, AttachmentID: r.AttachmentID, HostNQN: r.HostNQN, Supersedes: r.Supersedes, Mirrored: r.Mirrored,
 		NQN: r.Identity.NQN, NSID: r.Identity.NSID, UUID: r.Identity.UUID, NGUID: r.Identity.NGUID,
 		StagingPath: r.StagingPath, Block: r.Block, State: r.State, Portals: initiator.PortalTexts(r.Portals), Params: r.Params,
-		TargetKey: r.TargetKey, TLS: r.TLS,
+		TargetKey: r.TargetKey, TLS: r.TLS, Relay: r.Relay,
 	})
 	if err != nil {
 		return err
@@ -234,7 +243,7 @@ func read(path, handle string) (Record, error) {
 		VolumeHandle: f.VolumeHandle, AttachmentID: f.AttachmentID, HostNQN: f.HostNQN, Supersedes: f.Supersedes, Mirrored: f.Mirrored,
 		Identity:    initiator.Identity{NQN: f.NQN, NSID: f.NSID, UUID: f.UUID, NGUID: f.NGUID},
 		StagingPath: f.StagingPath, Block: f.Block, State: f.State, Portals: portals, Params: f.Params,
-		TargetKey: f.TargetKey, TLS: f.TLS,
+		TargetKey: f.TargetKey, TLS: f.TLS, Relay: f.Relay,
 	}, nil
 }
 

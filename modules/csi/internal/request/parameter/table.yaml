@@ -27,7 +27,7 @@
   text: "`ext4`, the default, or `xfs`, for which a claim is rounded up to 300 MiB. A copy defaults to its source's. A dataset ignores it, and may say `nfs`."
 - name: allow-multi-writer
   type: boolean
-  text: Allows raw block volumes that several nodes write at once (ReadWriteMany).
+  text: Allows raw block volumes that several nodes write at once (ReadWriteMany). One that has replicas or was migrated serves [two nodes at a time](../operations/virtual-machines.md).
 - name: mkfs-options
   type: arguments
   text: Options of mkfs.ext4 or mkfs.xfs; see [mount and mkfs options](../operations/mount-options.md).

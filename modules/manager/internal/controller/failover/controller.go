@@ -56,15 +56,16 @@ const (
 	pause = 5 * time.Second
 )
 
-// userOf returns the node that an attachment or a mirror admits for its pods.
+// userOf returns the nodes that an attachment or a mirror admits for its pods.
 func userOf(o client.Object) []string {
 	if a, ok := o.(*v1alpha1.NVMeVolumeAttachment); ok {
 		return []string{a.Spec.NodeID}
 	}
-	if h := model.Of(o.(v1alpha1.Slice)).Holder; h != nil {
-		return []string{h.NodeID}
+	var nodes []string
+	for _, user := range model.Of(o.(v1alpha1.Slice)).Users() {
+		nodes = append(nodes, user.NodeID)
 	}
-	return nil
+	return nodes
 }
 
 // SetupWithManager registers the reconciler. It has one worker.

@@ -37,6 +37,9 @@ func (r *Reconciler) followPod(ctx context.Context, volume v1alpha1.Slice) (retr
 	if v1alpha1.PlacementOf(volume).FollowPodAfterSeconds == 0 || v1alpha1.Immovable(volume) != "" {
 		return 0, nil
 	}
+	if volume.GetAccessMode() == v1alpha1.ReadWriteMany {
+		return 0, nil // a mirror would limit it to two nodes, which only an administrator decides
+	}
 	v, err := r.loader(r.Client).loadAsMirrored(ctx, volume)
 	if err != nil {
 		return 0, err

@@ -79,6 +79,8 @@ func readRebuilder(ctx context.Context, live client.Reader, m *v1alpha1.VolumeMi
 		return nil, false
 	case m.Spec.Origin != "" && !slices.Contains(features, v1alpha1.FeatureMigration):
 		return nil, false
+	case m.GetAccessMode() == v1alpha1.ReadWriteMany && !slices.Contains(features, v1alpha1.FeatureRelay):
+		return nil, false
 	case holder.Authentication == v1alpha1.AuthenticationRequired && holder.HostPublicKey == "":
 		return nil, false
 	}

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/controller/mirror/view"
 )
@@ -22,6 +23,8 @@ const (
 	byRelative = "relative"
 	// byRebuildingNode finds mirrors by their view.RebuildingNodes.
 	byRebuildingNode = "rebuildingNode"
+	// byVolumeOfNode finds the attachments that are named after their node, by the UID of their volume.
+	byVolumeOfNode = "volumeOfNode"
 )
 
 func addIndexes(ctx context.Context, indexer client.FieldIndexer) error {
@@ -40,6 +43,7 @@ func addIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 		{byAwaitedSource, awaitedSourceKeys, []client.Object{partition, volume, mirror, snapshot}},
 		{byRelative, relativeKeys, []client.Object{mirror}},
 		{byRebuildingNode, rebuildingNodeKeys, []client.Object{mirror}},
+		{byVolumeOfNode, volumeOfNodeKeys, []client.Object{&v1alpha1.NVMeVolumeAttachment{}}},
 	}
 	for _, index := range indexes {
 		for _, kind := range index.kinds {
@@ -94,6 +98,15 @@ func relativeKeys(o client.Object) []string {
 
 func rebuildingNodeKeys(o client.Object) []string {
 	return view.RebuildingNodes(o.(*v1alpha1.VolumeMirror))
+}
+
+func volumeOfNodeKeys(o client.Object) []string {
+	a := o.(*v1alpha1.NVMeVolumeAttachment)
+	uid := string(a.Spec.VolumeRef.UID)
+	if a.Name == identity.AttachmentName(uid) {
+		return nil
+	}
+	return []string{uid}
 }
 
 // relatedMirrors returns a request for each mirror that the index byRelative has under this key.

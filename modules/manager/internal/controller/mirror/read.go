@@ -162,6 +162,12 @@ func (l loader) loadFacts(ctx context.Context, m *v1alpha1.VolumeMirror, name st
 	if err != nil {
 		return view.Facts{}, err
 	}
+	if name == m.Name && m.GetAccessMode() == v1alpha1.ReadWriteMany {
+		f.Others, err = l.loadDirectAttachments(ctx, m, uid)
+		if err != nil {
+			return view.Facts{}, err
+		}
+	}
 	f.BeingCopied, err = l.beingCopied(ctx, uid)
 	if err != nil {
 		return view.Facts{}, err
@@ -208,6 +214,32 @@ func (l loader) loadAttachment(ctx context.Context, uid types.UID) (*v1alpha1.NV
 		return nil, client.IgnoreNotFound(err)
 	}
 	return a, nil
+}
+
+// loadDirectAttachments returns those that nodes have got of a ReadWriteMany origin without its mirror.
+func (l loader) loadDirectAttachments(ctx context.Context, m *v1alpha1.VolumeMirror, uid types.UID) (found []*v1alpha1.NVMeVolumeAttachment, _ error) {
+	var cached v1alpha1.NVMeVolumeAttachmentList
+	if err := l.cache.List(ctx, &cached, client.MatchingFields{byVolumeOfNode: string(uid)}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, err
+	}
+	nodes := sets.New[string]()
+	for i := range cached.Items {
+		nodes.Insert(cached.Items[i].Spec.NodeID)
+	}
+	for _, user := range model.Of(m).Users() {
+		nodes.Insert(user.NodeID)
+	}
+	for _, node := range sets.List(nodes) {
+		a := &v1alpha1.NVMeVolumeAttachment{}
+		err := l.reader.Get(ctx, client.ObjectKey{Namespace: l.namespace, Name: identity.SharedAttachmentName(string(uid), node)}, a)
+		if client.IgnoreNotFound(err) != nil {
+			return nil, err
+		}
+		if err == nil {
+			found = append(found, a)
+		}
+	}
+	return found, nil
 }
 
 // beingCopied reports whether a snapshot or a clone waits for the replica with this UID.

@@ -23,3 +23,11 @@ func Needs(m *v1alpha1.VolumeMirror, node string, stays func(node string) bool) 
 	}
 	return here && Concerns(m) && elsewhere < max(1, min(m.Spec.MinCurrentReplicas, m.Spec.Replicas-1))
 }
+
+// RelayOf returns the node through which a second node reaches the volume, or "". That node's I/O would stop with it.
+func RelayOf(m *v1alpha1.VolumeMirror) string {
+	if m.Status.Holder == nil || m.Status.RelayRequest == nil {
+		return ""
+	}
+	return m.Status.Holder.NodeID
+}

@@ -37,10 +37,14 @@ func UseOf(ctx context.Context, reader client.Reader, namespace string, volume h
 	case client.IgnoreNotFound(err) != nil:
 		return Use{}, err
 	case err == nil && m.VolumeHandle() == volume && !m.AwaitsOrigin():
-		if h := model.Of(m).Holder; h != nil && h.NodeID == node {
-			return Use{m, h.Releasing, m.Status.LastStageFailure}, nil
+		switch user := model.Of(m).User(node); user {
+		case nil:
+			return Use{}, nil
+		case m.Status.Holder:
+			return Use{m, !user.Stays(), m.Status.LastStageFailure}, nil
+		default:
+			return Use{m, !user.Stays(), nil}, nil
 		}
-		return Use{}, nil
 	}
 	uid := v1alpha1.AttachedUID(volume)
 	for _, name := range []string{identity.AttachmentName(uid), identity.SharedAttachmentName(uid, node)} {

@@ -52,7 +52,7 @@ func (g *Gate) Adjust(s *record.State) error {
 // Set closes the gate above a dm-mirror that has diverged, and opens it if no dm-mirror is troubled.
 func (g *Gate) Set(s *record.State, all Devices) error {
 	gate := all.Gate(s)
-	if !CanQueue(gate) {
+	if !CanQueue(gate) || gate.Parked { // the front of a second node has no path until it gets the table of a gate
 		return nil
 	}
 	if g.lostQueueing(gate) {

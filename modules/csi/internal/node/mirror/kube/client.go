@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/connrotation"
@@ -80,8 +81,16 @@ func (c *Client) Update(ctx context.Context, m *v1alpha1.VolumeMirror) error {
 
 // Leg implements mirror.Objects.
 func (c *Client) Leg(ctx context.Context, m *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (record.Leg, error) {
-	a, key := &v1alpha1.NVMeVolumeAttachment{}, client.ObjectKey{Namespace: c.namespace, Name: identity.AttachmentName(string(r.UID))}
-	if err := c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, key, a) }); err != nil {
+	a := &v1alpha1.NVMeVolumeAttachment{}
+	read := func(name string) error {
+		key := client.ObjectKey{Namespace: c.namespace, Name: name}
+		return c.request(ctx, func(ctx context.Context) error { return c.client.Get(ctx, key, a) })
+	}
+	err := read(identity.AttachmentName(string(r.UID)))
+	if apierrors.IsNotFound(err) && m.GetAccessMode() == v1alpha1.ReadWriteMany {
+		err = read(identity.SharedAttachmentName(string(r.UID), c.nodeID)) // the node had the volume before that got its mirror
+	}
+	if err != nil {
 		return record.Leg{}, fmt.Errorf("%w: read the attachment of replica %s: %w", legs.ErrAway, r.Name, err)
 	}
 	if a.Spec.AttachmentID != r.AttachmentID || a.Spec.NodeID != c.nodeID || a.Ended() {
@@ -90,7 +99,7 @@ func (c *Client) Leg(ctx context.Context, m *v1alpha1.VolumeMirror, r *v1alpha1.
 	state := attachment.StateOf(a)
 	return record.Leg{
 		Name: r.Name, UID: string(r.UID), Node: r.Node, Origin: string(r.UID) == m.VolumeHandle().UID, Attachment: state.Ref, AttachmentID: a.Spec.AttachmentID,
-		HostNQN: cmp.Or(a.Status.HostNQN, a.Spec.HostNQN), Portals: initiator.PortalTexts(state.Portals),
+		HostNQN: cmp.Or(a.Status.HostNQN, a.Spec.HostNQN), SubsystemNQN: a.Status.SubsystemNQN, Portals: initiator.PortalTexts(state.Portals),
 		TargetKey: string(a.Status.TargetPublicKey), TLS: v1alpha1.SecurityOf(m).TLS, WriteCache: a.Status.WriteCache,
 		Traceparent: tracing.Traceparent(a), SameZone: a.Spec.SameZone, NoWriteCache: a.Status.NoWriteCache,
 	}, nil

@@ -11,9 +11,9 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
-// MayOpenForJob reports whether a node that holds a volume without a pod has access to enough replicas to open it.
+// IsAdmitted reports whether the holder has access to enough replicas to open it.
 // That is so when it is admitted to a Current replica, and to each other one that is not away.
-func MayOpenForJob(o *v1alpha1.VolumeMirror) bool {
+func IsAdmitted(o *v1alpha1.VolumeMirror) bool {
 	current := o.Status.In(v1alpha1.ReplicaCurrent)
 	admitted := func(r *v1alpha1.Replica) bool { return r.Granted }
 	pending := func(r *v1alpha1.Replica) bool { return !r.Granted && r.AwaySince == nil }
@@ -56,10 +56,7 @@ func FirstMembers(o *v1alpha1.VolumeMirror, reached []record.Leg) []record.Leg {
 // survivor avoids, in this order: the replica that a comparison has found wrong; one that has lost the write cache which
 // the last holder wrote to; and the holder's own if the holder itself has crashed, because that has lost its counters.
 func survivor(o *v1alpha1.VolumeMirror, reached []record.Leg) record.Leg {
-	mayHaveLostCache := func(leg record.Leg) bool {
-		recorded := o.Status.Replica(leg.Name).WriteCache
-		return recorded != "" && recorded != leg.WriteCache
-	}
+	lostCache := func(leg record.Leg) bool { return mayHaveLostCache(o, leg) }
 	knownWrong := func(leg record.Leg) bool {
 		return o.Status.Verification != nil && o.Status.Verification.Outlier == leg.Name
 	}
@@ -68,8 +65,21 @@ func survivor(o *v1alpha1.VolumeMirror, reached []record.Leg) record.Leg {
 	lostCounters := func(leg record.Leg) bool { return crashed && leg.Node == holder.NodeID }
 
 	candidates := avoiding(reached, knownWrong)
-	candidates = avoiding(candidates, mayHaveLostCache)
+	candidates = avoiding(candidates, lostCache)
 	return avoiding(candidates, lostCounters)[0]
+}
+
+func mayHaveLostCache(o *v1alpha1.VolumeMirror, leg record.Leg) bool {
+	recorded := o.Status.Replica(leg.Name).WriteCache
+	return recorded != "" && recorded != leg.WriteCache
+}
+
+// CountLostCache comes before MarkOpen. The pods of a second node outlive a holder, and must learn if the volume goes on
+// without the writes that they have not flushed.
+func CountLostCache(o *v1alpha1.VolumeMirror, members []record.Leg) {
+	if o.GetAccessMode() == v1alpha1.ReadWriteMany && o.Status.Open && mayHaveLostCache(o, members[0]) {
+		o.Status.LostCaches++
+	}
 }
 
 // avoiding returns the legs for which bad is false, or all of them if there is no such leg.
@@ -131,6 +141,7 @@ func MarkOpen(status *v1alpha1.VolumeMirrorStatus, members, reached []record.Leg
 	}
 	status.Open = true
 	status.NeedsRestart = false
+	status.Unstaged = false
 }
 
 // MarkRecovered follows MarkOpen on a node without a pod, when the only member is flushed. The volume then counts as

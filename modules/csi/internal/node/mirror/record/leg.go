@@ -21,10 +21,12 @@ type Leg struct {
 	Attachment   formatonce.AttachmentRef `json:"attachment"`
 	AttachmentID string                   `json:"attachmentID"`
 	HostNQN      string                   `json:"hostNQN"`
-	Portals      []string                 `json:"portals"`
-	Params       initiator.Params         `json:"params"`
-	TargetKey    string                   `json:"targetKey,omitempty"`
-	TLS          bool                     `json:"tls,omitempty"`
+	// SubsystemNQN is empty for the replica's own subsystem. That of a ReadWriteMany volume has one for each attachment.
+	SubsystemNQN string           `json:"subsystemNQN,omitempty"`
+	Portals      []string         `json:"portals"`
+	Params       initiator.Params `json:"params"`
+	TargetKey    string           `json:"targetKey,omitempty"`
+	TLS          bool             `json:"tls,omitempty"`
 	// WriteCache names the volatile cache of the replica's storage node. It is empty where writes are durable.
 	WriteCache string `json:"writeCache,omitempty"`
 	// NoWriteCache is true if nothing on that node can ever cache a write.

@@ -56,8 +56,10 @@ type Request struct {
 	MountFlags []string
 	// ReadOnly: no node writes.
 	ReadOnly bool
-	Publish  publishcontext.Context
-	Context  volumecontext.Context
+	// ManyWriters: several nodes may write.
+	ManyWriters bool
+	Publish     publishcontext.Context
+	Context     volumecontext.Context
 	// Passphrases may be zero if the volume was unlocked on this node, and has not been unstaged since.
 	Passphrases luks.Passphrases
 }

@@ -42,12 +42,28 @@ type fabric struct {
 	Connection
 	// failAfter, unless nil, is for how many seconds I/O waits in the namespace for a lost link.
 	failAfter *int
+	// relayed: the target is the holder of a replicated volume. There is no attachment then, and the subsystem is not the volume's.
+	relayed bool
 }
+
+// Identity is what the namespace must be.
+func (f *fabric) Identity() initiator.Identity {
+	if f.relayed {
+		return f.Namespace
+	}
+	return f.Volume.Identity()
+}
+
+// NQN is that of the subsystem, and stands for those of single attachments too.
+func (f *fabric) NQN() string { return f.Identity().NQN }
 
 // hostNQN is the name by which the node connects.
 func (f *fabric) hostNQN() string { return cmp.Or(f.HostNQN, identity.HostNQN(f.NodeID)) }
 
 func (f *fabric) askAttachment(ctx context.Context) (a attachment.State, known bool) {
+	if f.relayed {
+		return a, false
+	}
 	if a, known = f.AskAttachment(ctx, f.Volume, f.AttachmentID); known && !a.Ended {
 		f.Attachment = a.Ref
 	}
@@ -145,7 +161,8 @@ func (f *fabric) down(ctx context.Context) error {
 	if err := f.Initiator.Disconnect(ctx, f.NQN()); err != nil {
 		return err
 	}
-	if f.TLS && f.Keys.Keyring != nil {
+	mayHaveKey := f.TLS || f.relayed // no record says whether a relay had TLS
+	if mayHaveKey && f.Keys.Keyring != nil {
 		return f.syncPSKs()
 	}
 	return nil

@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -41,8 +42,10 @@ func legPrefix(leg record.Leg) string {
 func (s Legs) link(leg record.Leg) *link {
 	v, prefix := layer.Volume{ID: leg.Name, UID: leg.UID}, legPrefix(leg)
 	portals, _ := initiator.ParsePortals(leg.Portals) // a connect refuses a target without portals
+	namespace := v.Identity()
+	namespace.NQN = cmp.Or(leg.SubsystemNQN, namespace.NQN)
 	l := &link{keepsLoss: true, fabric: fabric{Node: s.node, Volume: v, Connection: Connection{
-		AttachmentID: leg.AttachmentID, Attachment: leg.Attachment, HostNQN: leg.HostNQN, Namespace: v.Identity(),
+		AttachmentID: leg.AttachmentID, Attachment: leg.Attachment, HostNQN: leg.HostNQN, Namespace: namespace,
 		Portals: portals, Params: leg.Params, TargetKey: leg.TargetKey, TLS: leg.TLS, Mirrored: true,
 	}}}
 	l.queue = queue{
@@ -103,7 +106,7 @@ func (s Legs) Queue(leg record.Leg) (devmapper.Device, error) {
 
 // Probe implements legs.Links.
 func (s Legs) Probe(ctx context.Context, leg record.Leg) error {
-	namespace, _, err := s.node.Initiator.Observe(s.link(leg).Namespace)
+	namespace, _, err := s.node.Initiator.Observe(s.link(leg).Identity())
 	if err != nil {
 		return err
 	}

@@ -32,6 +32,8 @@ type queue struct {
 	skipsFlushes *bool
 	// waits: a new device queues I/O. Otherwise it passes errors on.
 	waits bool
+	// mustWait: so does one that was created to pass errors on, from its next table on.
+	mustWait bool
 	// failsRefused: a request that the target fails again and again is failed. Otherwise it stays queued.
 	failsRefused bool
 	// retryPause is that constant, or zero.
@@ -138,6 +140,9 @@ func (q queue) table(ctx context.Context, st *layer.State) (devmapper.Table, err
 		return want, nil
 	}
 	want.Target = d.Target
+	if q.mustWait {
+		want.Target = devmapper.Multipath
+	}
 	if st.Namespace.Is(d.Backing) {
 		want.Backing = d.Backing // without native multipath each path has a device
 		return want, nil

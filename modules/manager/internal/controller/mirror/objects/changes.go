@@ -63,6 +63,11 @@ func Changes(v *view.Volume, namespace string) []Change {
 			changes = append(changes, change)
 		}
 	}
+	for _, other := range v.Origin().Others {
+		if !v.Mirror.AwaitsOrigin() && !v1alpha1.Deleting(other) && !v.Needs(other) {
+			changes = append(changes, Change{Action: Destroy, Object: other})
+		}
+	}
 	emptied := v.Deleting() && len(v.Mirror.Status.Replicas) == 0
 	if emptied && slices.Contains(v.Mirror.Finalizers, v1alpha1.SliceFinalizer) {
 		changes = append(changes, Change{Action: RemoveFinalizer, Object: v.Mirror})

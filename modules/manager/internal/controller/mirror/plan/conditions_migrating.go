@@ -58,6 +58,8 @@ func migrationState(r view.Replica, isolated bool) (reason, detail string) {
 		return migrationWaits("a current replica")
 	case r.Indispensable():
 		return migrationWaits("a repair, because the replicas differ and this one may be right; see kubectl distort repair " + v.Mirror.Name)
+	case v.Bypassed():
+		return migrationWaits("node " + v.Origin().Others[0].Spec.NodeID + " to use the relay of the holder; restart the pods of both nodes if this lasts")
 	case v.Unopened():
 		return migrationWaits("node " + v.Mirror.Status.Holder.NodeID + " to open the mirror")
 	case !listed || next.Status.Node == "":

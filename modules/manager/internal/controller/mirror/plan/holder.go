@@ -21,11 +21,11 @@ type holderPhases struct {
 
 // release ends a holder that is being released, once it is fenced on every current replica. A replica
 // on which it cannot be fenced becomes stale, provided that another replica stays current.
-func (p holderPhases) release() {
+func (p holderPhases) release() (former *v1alpha1.MirrorHolder) {
 	v := p.volume
 	holder := v.Mirror.Status.Holder
 	if holder == nil || !holder.Releasing {
-		return
+		return nil
 	}
 	isFenced := func(r view.Replica) bool { return r.Facts().Attachment == nil }
 	unfenced := slices.DeleteFunc(v.In(v1alpha1.ReplicaCurrent), isFenced)
@@ -33,11 +33,11 @@ func (p holderPhases) release() {
 		failed, recheck := r.FenceFailed()
 		p.requeue.at(recheck)
 		if !failed {
-			return
+			return nil
 		}
 	}
 	if len(unfenced) > 0 && !slices.ContainsFunc(v.Sources(), isFenced) {
-		return
+		return nil
 	}
 	for _, r := range unfenced {
 		setState(r, v1alpha1.ReplicaStale, "node "+holder.NodeID+" could not be fenced on it")
@@ -45,6 +45,7 @@ func (p holderPhases) release() {
 		r.Status.Intact = stays && !v.Mirror.Status.Open
 	}
 	v.Mirror.SetHolder(nil, v.Now)
+	return holder
 }
 
 // readmit makes the replicas current that only had to be fenced. If a pod starts before that, its node rebuilds them.

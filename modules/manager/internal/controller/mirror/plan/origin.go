@@ -24,9 +24,15 @@ func (p originPhases) takeOver() (obstacle string, listed bool) {
 	if origin.Attachment != nil {
 		node = origin.Attachment.Spec.NodeID
 	}
-	if _, able := p.rebuilder(node); !able {
-		p.requeue.at(v.Now.Add(pluginRetryInterval))
-		return "node " + node + " cannot mirror: it needs a CSI plugin of this version, and the kernel modules that kubectl distort preflight names", false
+	nodes := []string{node}
+	for _, other := range origin.Others {
+		nodes = append(nodes, other.Spec.NodeID)
+	}
+	for _, node := range nodes {
+		if _, able := p.rebuilder(node); !able {
+			p.requeue.at(v.Now.Add(pluginRetryInterval))
+			return "node " + node + " cannot mirror: it needs a CSI plugin of this version, and the kernel modules that kubectl distort preflight names", false
+		}
 	}
 	add(v, v1alpha1.Replica{Name: v.Mirror.Name}, v1alpha1.ReplicaCurrent, "")
 	v.Mirror.Status.Size = origin.Object.GetActualSize()
@@ -61,6 +67,31 @@ func (p originPhases) follow() {
 		status.Holder.Releasing = true
 		v.Mirror.SetHolder(status.Holder, v.Now)
 	}
+	adoptOthers(origin)
+}
+
+// adoptOthers makes the node of a further direct attachment the second node. Package objects ends one for which that place is taken.
+func adoptOthers(origin view.Replica) {
+	v := origin.Volume
+	for _, a := range origin.Facts().Others {
+		if v1alpha1.Deleting(a) || v1alpha1.Predates(a, origin.Facts().Object) {
+			continue
+		}
+		if v.Published() && v.Mirror.Status.SecondNode == nil && a.Spec.NodeID != v.Mirror.Status.Holder.NodeID {
+			v.Mirror.Status.SecondNode = userOf(a)
+		}
+		leaveBehind(origin)
+	}
+}
+
+func userOf(a *v1alpha1.NVMeVolumeAttachment) *v1alpha1.MirrorHolder {
+	return &v1alpha1.MirrorHolder{
+		NodeID:         a.Spec.NodeID,
+		ID:             a.Spec.AttachmentID,
+		Published:      true,
+		Authentication: a.Spec.Authentication,
+		HostPublicKey:  a.HostPublicKey(),
+	}
 }
 
 // attachedDirectly reports whether the origin has an attachment that distort-csi has created without the mirror.
@@ -76,17 +107,16 @@ func attachedDirectly(origin view.Facts) bool {
 func adoptDirectAttachment(origin view.Replica) {
 	v := origin.Volume
 	a := origin.Facts().Attachment
-	v.Mirror.SetHolder(&v1alpha1.MirrorHolder{
-		NodeID:         a.Spec.NodeID,
-		ID:             a.Spec.AttachmentID,
-		Published:      true,
-		Authentication: a.Spec.Authentication,
-		HostPublicKey:  a.HostPublicKey(),
-	}, v.Now)
+	v.Mirror.SetHolder(userOf(a), v.Now)
 	v.Mirror.Status.Open = false
 	origin.Status.AttachmentID = a.Spec.AttachmentID
 	origin.Status.Granted = true
-	for _, other := range v.NotRemoving() {
+	leaveBehind(origin)
+}
+
+// leaveBehind makes the other replicas stale, because a node may have written to the origin alone.
+func leaveBehind(origin view.Replica) {
+	for _, other := range origin.Volume.NotRemoving() {
 		hadAllWrites := other.Current() || other.Status.Intact
 		if other != origin && hadAllWrites {
 			setState(other, v1alpha1.ReplicaStale, "a node was given the first replica alone")

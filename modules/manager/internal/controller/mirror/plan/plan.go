@@ -40,12 +40,14 @@ func Decide(v *view.Volume, cluster Cluster) Result {
 		members    = memberPhases{volume: v, requeue: requeue, newID: cluster.NewID}
 		retirement = retirementPhases{volume: v, requeue: requeue}
 		holder     = holderPhases{volume: v, requeue: requeue, newID: cluster.NewID, rebuilder: cluster.Rebuilder}
+		second     = secondNodePhases{volume: v, requeue: requeue}
 		rebuilds   = rebuildPhases{volume: v, requeue: requeue, hasSlot: cluster.HasSlot}
 		conditions = conditionPhases{volume: v, requeue: requeue}
 	)
 
 	// 1. Begin. The replicas of a new volume begin empty, or as exact copies. That is recorded first, because a later
 	// phase may end the creation. Nothing else happens until an origin is listed: adopt would take it for a stale replica.
+	v.ChooseOriginAttachment()
 	if v.Creating() {
 		v.Mirror.Status.NoDiscards = true
 	}
@@ -88,7 +90,12 @@ func Decide(v *view.Volume, cluster Cluster) Result {
 
 		// 4. Choose the holder for those replicas. Intact replicas are readmitted only while there is no holder, which is
 		// after a release and before a rebuilder is chosen. Attachments come last, because a change of holder ends them.
-		holder.release()
+		// The second node takes the place of a holder in the same write that ends that one, so no third node gets it.
+		second.relieveHolder()
+		if former := holder.release(); former != nil {
+			second.succeed(former)
+		}
+		second.release()
 		holder.readmit()
 		isolated = holder.chooseRebuilder()
 		holder.attach()

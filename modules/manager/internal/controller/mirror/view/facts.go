@@ -14,6 +14,8 @@ type Facts struct {
 	Object v1alpha1.Slice
 	// Attachment is the replica's attachment, or nil.
 	Attachment *v1alpha1.NVMeVolumeAttachment
+	// Others are the further attachments of an origin that several nodes have used, each of which had its own.
+	Others []*v1alpha1.NVMeVolumeAttachment
 	// Silent is true if the heartbeat of the replica's storage node has expired.
 	Silent bool
 	// InHoldersZone is true if the replica's storage node is in the zone of the node that has the volume for its pods.
@@ -50,8 +52,9 @@ func (f Facts) HasLiveAttachment() bool {
 }
 
 // Granted reports whether the target has admitted the host, on the terms that the attachment asks for.
-func (f Facts) Granted() bool {
-	a := f.Attachment
+func (f Facts) Granted() bool { return granted(f.Attachment) }
+
+func granted(a *v1alpha1.NVMeVolumeAttachment) bool {
 	if a == nil || a.Status.ObservedAttachmentID != a.Spec.AttachmentID {
 		return false
 	}

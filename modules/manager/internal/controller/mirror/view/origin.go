@@ -1,6 +1,9 @@
 package view
 
 import (
+	"fmt"
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -14,6 +17,36 @@ import (
 // Origin returns the facts of the origin, which has the name of its mirror.
 func (v *Volume) Origin() Facts {
 	return v.Facts[v.Mirror.Name]
+}
+
+// ChooseOriginAttachment makes one of the origin's Others its Attachment, if it has none: the one of the holder, or of a node that
+// can become the holder.
+func (v *Volume) ChooseOriginAttachment() {
+	origin, status := v.Origin(), &v.Mirror.Status
+	i := slices.IndexFunc(origin.Others, func(a *v1alpha1.NVMeVolumeAttachment) bool {
+		if v.Published() {
+			return a.Spec.NodeID == status.Holder.NodeID
+		}
+		return status.SecondNode == nil || a.Spec.NodeID != status.SecondNode.NodeID
+	})
+	if origin.Attachment != nil || i < 0 {
+		return
+	}
+	origin.Attachment = origin.Others[i]
+	origin.Others = slices.Delete(slices.Clone(origin.Others), i, i+1)
+	v.Facts[v.Mirror.Name] = origin
+}
+
+// Bypassed reports whether a node other than the holder can still write to the origin alone.
+func (v *Volume) Bypassed() bool {
+	return len(v.Origin().Others) > 0
+}
+
+// Needs reports whether one of the origin's Others is the only way by which the second node reaches the volume.
+func (v *Volume) Needs(other *v1alpha1.NVMeVolumeAttachment) bool {
+	second, request := v.Mirror.Status.SecondNode, v.Mirror.Status.RelayRequest
+	relayed := request != nil && request.Connected
+	return second.Stays() && second.ID == other.Spec.AttachmentID && !relayed
 }
 
 // OriginBlocked reports whether the state of the origin keeps the mirror from listing it, and why.
@@ -34,6 +67,14 @@ func (v *Volume) OriginBlocked() (why string, blocked bool) {
 	attached := origin.HasLiveAttachment() && origin.Granted()
 	if origin.Attachment != nil && !attached {
 		return "the volume is being attached or detached", true
+	}
+	if len(origin.Others) > 1 {
+		return fmt.Sprintf("%d nodes use the volume, and a mirror serves at most two", len(origin.Others)+1), true
+	}
+	for _, other := range origin.Others {
+		if v1alpha1.Deleting(other) || !granted(other) {
+			return "the volume is being attached or detached", true
+		}
 	}
 	return "", false
 }

@@ -77,7 +77,7 @@ func (v *Volume) Published() bool {
 // Unopened reports whether pods may write to the volume without a mirror device that can get more legs.
 // Nothing can be copied then.
 func (v *Volume) Unopened() bool {
-	return v.Published() && (!v.Mirror.Status.Open || v.Mirror.Status.NeedsRestart)
+	return v.Bypassed() || v.Published() && (!v.Mirror.Status.Open || v.Mirror.Status.NeedsRestart)
 }
 
 // NeedsRestart reports whether the volume stays unopened until its pod is restarted.

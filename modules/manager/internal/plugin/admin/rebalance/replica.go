@@ -33,6 +33,8 @@ func (v *view) obstacle(s v1alpha1.Slice, from ledger.Store) string {
 	switch {
 	case v1alpha1.Immovable(s) != "" && (!replica || v1alpha1.PlacementOf(s).TogetherGroup != ""):
 		return v1alpha1.Immovable(s)
+	case s.GetAccessMode() == v1alpha1.ReadWriteMany && !replica:
+		return "any number of nodes may use it, and after a migration only two can"
 	case v.followsPod(s) && user == s.GetTargetNode():
 		return "it follows its pod, which runs on its node"
 	case v.snapshotted[v1alpha1.OriginalUID(s)]:
