@@ -62,3 +62,38 @@ func TestAHolderWritesOnlyWhatItKnows(t *testing.T) {
 	own(t, "an earlier plugin drops what it does not know", write(func(s *status) { s.Replicas[2].Damaged, s.NoDiscards = false, false })(t.Context()))
 	own(t, "it is intact no more", write(func(s *status) { s.Replicas[2].Intact = false })(t.Context()))
 }
+
+func TestASecondNodeWritesOnlyItsRequest(t *testing.T) {
+	installed(t)
+	m := made(t, &v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: "relayed"}, Spec: v1alpha1.VolumeMirrorSpec{Replicas: 1, Partition: &partitionOn("", "").Spec}})
+	type status = v1alpha1.VolumeMirrorStatus
+	const holder, second, policy = "node-b", "node-c", "distort-csi-node-mirrors"
+	m.Status = status{
+		Size: 64 << 20, Holder: &v1alpha1.MirrorHolder{NodeID: holder, ID: uid, Published: true}, SecondNode: &v1alpha1.MirrorHolder{NodeID: second, ID: "second", Published: true},
+		Replicas:     []v1alpha1.Replica{{Name: "a", Node: "node-a", State: v1alpha1.ReplicaCurrent, Since: metav1.Now()}},
+		RelayRequest: &v1alpha1.RelayRequest{ID: "request"}, Relay: &v1alpha1.Relay{ID: "request"},
+	}
+	own(t, "the manager's status", here.admin.Status().Update(t.Context(), m))
+	write := func(node string, change func(*status)) func(context.Context) error {
+		return func(ctx context.Context) error {
+			changed := m.DeepCopy()
+			change(&changed.Status)
+			changed.Summarize()
+			return on(t, "csi-node", node).Status().Update(ctx, changed, client.DryRunAll)
+		}
+	}
+	connect, unstage := func(s *status) { s.RelayRequest.Connected = true }, func(s *status) { s.Relay, s.Unstaged, s.LostCaches = nil, true, 1 }
+	own(t, "the request", write(second, connect)(t.Context()))
+	own(t, "its withdrawal", write(second, func(s *status) { s.RelayRequest = nil })(t.Context()))
+	own(t, "the holder's answer", write(holder, unstage)(t.Context()))
+	denied(t, policy, write(holder, connect))
+	denied(t, policy, write("node-a", connect))
+	denied(t, policy, write(second, unstage))
+	denied(t, policy, write(second, func(s *status) { s.Replicas[0].State = v1alpha1.ReplicaStale }))
+	denied(t, policy, write(second, func(s *status) { s.Holder = s.SecondNode }))
+	denied(t, policy, write(holder, func(s *status) { s.SecondNode = nil }))
+
+	m.Status.SecondNode.Releasing = true
+	own(t, "a detach", here.admin.Status().Update(t.Context(), m))
+	denied(t, policy, write(second, connect))
+}

@@ -45,7 +45,6 @@ func TestWhatCannotBeReplicatedIsRefusedWithTheReason(t *testing.T) {
 		`min-current-replicas "3": want 1 to 2`:     {"replicas": "2", "min-current-replicas": "3"},
 		`min-current-replicas "2": want 1 to 1`:     {"min-current-replicas": "2"},
 		"only block volumes are replicated":         {"replicas": "2", "transport": "nfs", "nfs-export-cidrs": "10.0.0.0/8"},
-		"allow-multi-writer: only one node":         {"replicas": "2", "allow-multi-writer": "true"},
 		"ctrl-loss-tmo: I/O leaves":                 {"replicas": "2", "ctrl-loss-tmo": "60"},
 		"fast-io-fail-tmo: I/O leaves":              {"replicas": "2", "fast-io-fail-tmo": "5"},
 		"would leave the group's drive":             {"replicas": "2", "keep-together-by-label": "app"},
@@ -57,7 +56,7 @@ func TestWhatCannotBeReplicatedIsRefusedWithTheReason(t *testing.T) {
 	_, err := request.ParseCreateVolume(valid(func(r *create) {
 		r.Parameters, r.VolumeCapabilities = map[string]string{"replicas": "2"}, []*capability{block(csi.VolumeCapability_AccessMode_MULTI_NODE_READER_ONLY)}
 	}), defaults)
-	if !errors.Is(err, request.ErrInvalid) || !strings.Contains(err.Error(), "only one node at a time") {
+	if !errors.Is(err, request.ErrInvalid) || !strings.Contains(err.Error(), "serves one node, or two") {
 		t.Errorf("many readers: %v", err)
 	}
 }

@@ -57,7 +57,7 @@ func TestTakeOverWaits(t *testing.T) {
 		"for a fence": func(p *mirrortest.Fixture) {
 			p.Volume.Facts[p.Mirror.Name].Attachment.DeletionTimestamp = &metav1.Time{Time: mirrortest.Start}
 		},
-		"with a shared volume":            func(p *mirrortest.Fixture) { p.Partition(p.Mirror.Name).Spec.AccessMode = v1alpha1.ReadWriteMany },
+		"with many readers":               func(p *mirrortest.Fixture) { p.Partition(p.Mirror.Name).Spec.AccessMode = v1alpha1.ReadOnlyMany },
 		"with a replica of a lost mirror": annotateOrigin,
 	} {
 		t.Run(name, func(t *testing.T) {
