@@ -66,6 +66,9 @@ func (s *Snapshot) accessOf(pod *corev1.Pod) Finding {
 	if node == "" {
 		return s.scheduling(pod)
 	}
+	if s.hasSecondNode() && node != s.Mirror.Status.Holder.NodeID {
+		return s.accessBesideHolder(pod)
+	}
 	own, other := s.attachmentOf(node)
 	switch {
 	case own != nil:

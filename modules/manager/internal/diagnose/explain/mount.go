@@ -15,6 +15,9 @@ import (
 func judgeConnection(s *Snapshot) Finding { return s.forEach(s.consumers(), s.connectionOf) }
 
 func (s *Snapshot) connectionOf(pod *corev1.Pod) Finding {
+	if s.usesRelay(pod.Spec.NodeName) {
+		return s.relayOf(pod)
+	}
 	if mounted(pod) {
 		return passed("node %s is connected", pod.Spec.NodeName)
 	}

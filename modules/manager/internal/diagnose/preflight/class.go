@@ -50,24 +50,35 @@ func (c *Cluster) checkClass(s subject, class *storagev1.StorageClass) {
 			return slices.Contains(features(n), v1alpha1.FeatureMirror)
 		})
 	}
+	if check.Replicas > 0 && allowsMultiWriter(class) {
+		c.checkRelays(s, check.Transport)
+	}
 }
 
 // checkNodesHave names the nodes whose plugin lacks something that the volumes of a class need.
 func (c *Cluster) checkNodesHave(s subject, what string, has func(*storagev1.CSINode) bool) {
-	var lacking []string
+	if lacking := c.nodesWithout(has); len(lacking) > 0 {
+		s.add(Warning, "modules", fmt.Sprintf("its volumes need %s missing on %s", what, strings.Join(lacking, ", ")), c.installModulesOn(lacking))
+	}
+}
+
+// nodesWithout returns the nodes that have the plugin and lack something.
+func (c *Cluster) nodesWithout(has func(*storagev1.CSINode) bool) (lacking []string) {
 	for i := range c.CSINodes {
 		if n := c.registered(c.CSINodes[i].Name); n != nil && !has(n) {
 			lacking = append(lacking, n.Name)
 		}
 	}
-	if len(lacking) == 0 {
-		return
-	}
-	fix := "on " + lacking[0] + ", " + installModules(named(c.Nodes, lacking[0]))
-	if len(lacking) > 1 {
+	return lacking
+}
+
+// installModulesOn returns the advice for at least one node.
+func (c *Cluster) installModulesOn(nodes []string) string {
+	fix := "on " + nodes[0] + ", " + installModules(named(c.Nodes, nodes[0]))
+	if len(nodes) > 1 {
 		fix += "; do likewise on the other nodes"
 	}
-	s.add(Warning, "modules", fmt.Sprintf("its volumes need %s missing on %s", what, strings.Join(lacking, ", ")), fix)
+	return fix
 }
 
 func (c *Cluster) serves(target *v1alpha1.RDMAStorageNode, check v1alpha1.ClassCheck) bool {

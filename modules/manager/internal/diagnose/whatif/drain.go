@@ -23,8 +23,10 @@ import (
 // reconnect, in seconds; -1, the default, is for ever.
 const lossTimeout = "ctrl-loss-tmo"
 
+const startsElsewhere = "stops, and starts elsewhere once access from here is proven revoked"
+
 // DrainNode foretells a drain of a node and the time that it is down: for the
-// volumes stored there, for those that its pods use, and for those whose NFS server it runs.
+// volumes stored there, for those that its pods use, and for those whose NFS server or relay it runs.
 func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 	if !known(i, node) {
 		return nil, fmt.Errorf("node %s: %w: no Node, storage node or attachment has this name", node, ErrNotFound)
@@ -54,12 +56,17 @@ func DrainNode(i *gather.Inventory, now time.Time, node string) (*Plan, error) {
 			p.affect(i, v, Served, i.PodsOf(v), "I/O pauses while the NFS server moves to another node, and goes on with its open files and locks")
 			pods = podsOn(serverPods(i, attached), node)
 		default:
-			p.affect(i, v, Used, pods, "stops, and starts elsewhere once access from here is proven revoked")
+			p.affect(i, v, Used, pods, startsElsewhere)
 		}
 		if since, gone := silent(i, now, a.Spec.TargetNode); gone {
 			p.refuse("NVMeVolumeAttachment "+a.Namespace+"/"+a.Name, "cannot be revoked: the agent on %s is silent since %s", a.Spec.TargetNode, since.UTC().Format(time.RFC3339))
 		}
 		for _, pod := range pods {
+			moved[pod] = true
+		}
+	}
+	for j := range i.Mirrors {
+		for _, pod := range p.drainBesideHolder(i, &i.Mirrors[j], node) {
 			moved[pod] = true
 		}
 	}
@@ -88,6 +95,9 @@ func usedBy(i *gather.Inventory, a *v1alpha1.NVMeVolumeAttachment) v1alpha1.Slic
 	if m == nil {
 		return v
 	}
+	if isSecondNode(m, a.Spec.NodeID) {
+		return nil // drainBesideHolder adds it
+	}
 	if h := m.Status.Holder; h == nil || !h.Published || explain.Representative(m) != v.GetName() {
 		return nil
 	}
@@ -108,6 +118,7 @@ func serverPods(i *gather.Inventory, volume handle.Handle) (pods []*corev1.Pod) 
 func known(i *gather.Inventory, node string) bool {
 	return target(i, node) != nil || len(stored(i, node, "")) > 0 ||
 		slices.ContainsFunc(i.Nodes, func(n corev1.Node) bool { return n.Name == node }) ||
+		slices.ContainsFunc(i.Mirrors, func(m v1alpha1.VolumeMirror) bool { return isSecondNode(&m, node) }) ||
 		slices.ContainsFunc(i.Attachments, func(a v1alpha1.NVMeVolumeAttachment) bool { return a.Spec.NodeID == node })
 }
 

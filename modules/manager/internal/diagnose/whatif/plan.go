@@ -42,7 +42,7 @@ const (
 	Stored Role = "stored"
 	// Used: a pod there has it.
 	Used Role = "used"
-	// Served: the NFS server of a shared volume runs there.
+	// Served: the NFS server of a shared volume runs there, or the relay to a second node.
 	Served Role = "served"
 )
 

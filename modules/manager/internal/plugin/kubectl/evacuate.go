@@ -57,6 +57,9 @@ func (p *printer) evacuation(place string, e *migration.Evacuation) {
 	rows := [][]cell{{{"OBJECT", head}, {"CLAIM", head}, {"MIGRATION", head}, {"OUTCOME", head}}}
 	for _, c := range e.Contents {
 		outcome := plain("leaves")
+		if c.Note != "" {
+			outcome = cell{"leaves: " + c.Note, busy}
+		}
 		if c.Obstacle != "" {
 			outcome = cell{"stays: " + c.Obstacle, busy}
 		}

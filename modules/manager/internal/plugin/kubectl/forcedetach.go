@@ -39,6 +39,12 @@ what they have not written to the volume yet is lost. The volume keeps its data.
 		if plan.Server != nil {
 			p.printf("The volume's NFS server is on that node, and is moved. The clients on other nodes pause meanwhile.\n")
 		}
+		if plan.Successor != "" {
+			p.printf("Node %s uses the volume through that node, and takes it over. Its I/O pauses meanwhile.\n", plan.Successor)
+		}
+		if plan.Relay != "" {
+			p.printf("That node uses the volume through node %s, whose plugin must run to fence it.\n", plan.Relay)
+		}
 		if !plan.Dead {
 			p.printf("The node is not marked as unreachable, so its kubelet must end the pods. If it has just died, run this command again in a minute.\n")
 		}

@@ -132,6 +132,9 @@ func (p *printer) loads(all []top.Volume, repeated bool) {
 		if len(v.Clients) > 0 {
 			role = "Server"
 		}
+		if v.Via != "" {
+			role = "Via " + v.Via
+		}
 		rows = append(rows, loadRow(cmp.Or(v.Claim, v.Name), v.Node, role, v.Load))
 		for i, r := range v.Replicas {
 			branch, _ := fork(i, below)

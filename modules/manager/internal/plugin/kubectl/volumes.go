@@ -45,9 +45,13 @@ func newVolumes(o *options) *cobra.Command {
 	return command
 }
 
-// entryRows has columns for servers and clients only if a volume is shared.
+// entryRows has columns for servers and clients only if a volume is shared, and one for second nodes only if a volume has one.
 func entryRows(all []overview.Entry, now time.Time) [][]cell {
 	rows := [][]cell{titles("CLAIM", "SIZE", "BACKEND", "PLACE", "REPLICAS", "HEALTH", "VOLUME", "REBUILD")}
+	hasSecondNodes := slices.ContainsFunc(all, func(e overview.Entry) bool { return e.SecondNode != nil })
+	if hasSecondNodes {
+		rows[0] = append(rows[0], titles("SECOND NODE")...)
+	}
 	if slices.ContainsFunc(all, func(e overview.Entry) bool { return e.Shared != nil }) {
 		rows[0] = append(rows[0], titles("SERVER", "CLIENTS")...)
 	}
@@ -59,6 +63,9 @@ func entryRows(all []overview.Entry, now time.Time) [][]cell {
 		row := []cell{
 			plain(cmp.Or(e.Claim, "<none>")), plain(capacity.Text(e.Bytes)), plain(string(e.Backend)), plain(strings.Join(e.Places, ",")), plain(e.Replicas), health, {e.Name, faint},
 			plain(e.Rebuild.Text(now)),
+		}
+		if hasSecondNodes {
+			row = append(row, plain(e.SecondNode.Text()))
 		}
 		if shared := e.Shared; shared != nil {
 			row = append(row, plain(cmp.Or(shared.Server, "<none>")), plain(strings.Join(shared.Clients, ",")))

@@ -16,6 +16,7 @@ import (
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
 )
 
@@ -40,6 +41,39 @@ type Entry struct {
 	Rebuild *Rebuild `json:"rebuild,omitempty"`
 	// Shared is absent unless the volume has an NFS server when it is in use.
 	Shared *Shared `json:"shared,omitempty"`
+	// SecondNode is absent unless two nodes have a replicated volume.
+	SecondNode *SecondNode `json:"secondNode,omitempty"`
+}
+
+// SecondNode uses a replicated volume through its holder.
+type SecondNode struct {
+	Node string `json:"node"`
+	// Via is the holder. It is absent while the volume has none.
+	Via string `json:"via,omitempty"`
+}
+
+// Text is for a table.
+func (n *SecondNode) Text() string {
+	switch {
+	case n == nil:
+		return ""
+	case n.Via == "":
+		return n.Node
+	}
+	return n.Node + " via " + n.Via
+}
+
+// addSecondNode also reports a relay that fails, unless the volume is not exported, which is then the cause.
+func (e *Entry) addSecondNode(v model.Volume) {
+	e.SecondNode = &SecondNode{Node: v.SecondNode.NodeID}
+	if v.Holder != nil {
+		e.SecondNode.Via = v.Holder.NodeID
+	}
+	status := &v.Mirror.Status
+	fails := status.Relay != nil && status.Relay.Error != ""
+	if fails && meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionExported) {
+		e.Health = explain.ReasonRelayFailed
+	}
 }
 
 // Shared says who uses a shared volume.
@@ -110,6 +144,9 @@ func Volumes(i *gather.Inventory, clients map[handle.Handle][]v1alpha1.NVMeVolum
 		}
 		if attached, shared := clients[model.HandleOf(s)]; shared {
 			e.share(s, attached)
+		}
+		if v.SecondNode != nil {
+			e.addSecondNode(v)
 		}
 		if down[s.GetTargetNode()] {
 			e.Health = v1alpha1.ReasonStorageNodeSilent

@@ -24,3 +24,16 @@ func TestARebuildShowsItsEstimatedEnd(t *testing.T) {
 		}
 	}
 }
+
+func TestASecondNodeIsShownWithItsHolder(t *testing.T) {
+	for health, relay := range map[string]*v1alpha1.Relay{overview.Healthy: {}, "RelayFailed": {Error: "address already in use"}} {
+		m := v1alpha1.VolumeMirror{Status: v1alpha1.VolumeMirrorStatus{
+			Holder: &v1alpha1.MirrorHolder{NodeID: "a", Published: true}, SecondNode: &v1alpha1.MirrorHolder{NodeID: "b", Published: true}, Relay: relay,
+			Conditions: []metav1.Condition{{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue}},
+		}}
+		got := overview.Volumes(&gather.Inventory{Mirrors: []v1alpha1.VolumeMirror{m}}, nil)[0]
+		if got.SecondNode.Text() != "b via a" || got.Health != health {
+			t.Errorf("got %+v with %q, want %s", got, got.SecondNode.Text(), health)
+		}
+	}
+}

@@ -20,7 +20,12 @@ type Names struct {
 	replicas map[string][]v1alpha1.Replica
 	// served has the names of the shared volumes by those of their servers, under which clients count their I/O.
 	served map[string]string
+	// relays are by the names of the volumes that have a second node.
+	relays map[string]relay
 }
+
+// relay is the way of a second node to a replicated volume.
+type relay struct{ second, holder string }
 
 // ReadNames lists the PersistentVolumes and the VolumeMirrors.
 func ReadNames(ctx context.Context, reader client.Reader) (Names, error) {
@@ -31,7 +36,7 @@ func ReadNames(ctx context.Context, reader client.Reader) (Names, error) {
 			return Names{}, fmt.Errorf("list the volumes: %w", err)
 		}
 	}
-	n := Names{claims: map[string]string{}, replicas: map[string][]v1alpha1.Replica{}, served: map[string]string{}}
+	n := Names{claims: map[string]string{}, replicas: map[string][]v1alpha1.Replica{}, served: map[string]string{}, relays: map[string]relay{}}
 	for i := range volumes.Items {
 		pv := &volumes.Items[i]
 		if h, ours := pvhandle.Of(pv); ours && pv.Spec.ClaimRef != nil && pv.Status.Phase == corev1.VolumeBound {
@@ -43,6 +48,9 @@ func ReadNames(ctx context.Context, reader client.Reader) (Names, error) {
 	}
 	for _, m := range mirrors.Items {
 		n.replicas[m.Name] = m.Status.Replicas
+		if holder, second := m.Status.Holder, m.Status.SecondNode; holder != nil && second != nil {
+			n.relays[m.Name] = relay{second: second.NodeID, holder: holder.NodeID}
+		}
 	}
 	return n, nil
 }
@@ -66,8 +74,14 @@ func (n Names) GroupClients(all []Volume) []Volume {
 }
 
 // Describe adds a volume's claim, the nodes and states of its replicas, and the replicas that get no I/O.
+// A second node gets its holder instead. One that counts I/O of replicas has become the holder since the names were read.
 func (n Names) Describe(v *Volume) {
 	v.Claim = n.claims[v.Name]
+	relay, found := n.relays[v.Name]
+	if found && relay.second == v.Node && len(v.Replicas) == 0 {
+		v.Via = relay.holder
+		return
+	}
 	for _, r := range n.replicas[v.Name] {
 		i := slices.IndexFunc(v.Replicas, func(counted Replica) bool { return counted.Name == r.Name })
 		if i < 0 {

@@ -35,6 +35,8 @@ type Volume struct {
 	Replicas []Replica `json:"replicas,omitempty"`
 	// Clients are those of a shared volume. Node and Load are then those of its NFS server.
 	Clients []Client `json:"clients,omitempty"`
+	// Via is the holder through which Node uses a replicated volume as its second node. The holder's Load includes this one.
+	Via string `json:"via,omitempty"`
 }
 
 // Client is the load that a node puts on an NFS server.

@@ -112,3 +112,18 @@ func TestClientsAreGroupedBelowTheirVolume(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestASecondNodeHasItsHolderInPlaceOfReplicas(t *testing.T) {
+	names := Names{replicas: map[string][]v1alpha1.Replica{"v": {{Name: "r"}}}, relays: map[string]relay{"v": {second: "b", holder: "a"}}}
+	replicas := []Replica{{Name: "r"}}
+	for name, tc := range map[string]struct{ counted, want Volume }{
+		"the holder":       {Volume{Name: "v", Node: "a"}, Volume{Name: "v", Node: "a", Replicas: replicas}},
+		"the second node":  {Volume{Name: "v", Node: "b"}, Volume{Name: "v", Node: "b", Via: "a"}},
+		"after a handover": {Volume{Name: "v", Node: "b", Replicas: []Replica{{Name: "r"}}}, Volume{Name: "v", Node: "b", Replicas: replicas}},
+	} {
+		names.Describe(&tc.counted)
+		if diff := cmp.Diff(tc.want, tc.counted); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/identity"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/kube/detach"
 	"github.com/distort-io/distort/modules/manager/internal/kube/nodes"
 	"github.com/distort-io/distort/modules/manager/internal/kube/pvhandle"
@@ -31,6 +32,10 @@ type Plan struct {
 	Pods []corev1.Pod
 	// Server is the plan for the NFS server of a shared volume, if that is on the node too.
 	Server *Plan
+	// Successor is the second node of a replicated volume that Node holds, or "". It takes the volume over.
+	Successor string
+	// Relay is the holder through which Node uses a replicated volume, or "". Its plugin fences Node.
+	Relay string
 }
 
 // Find returns the plan for a claim. The node may be empty if only one has the volume.
@@ -68,7 +73,29 @@ func Find(ctx context.Context, reader client.Reader, key client.ObjectKey, node 
 	if slices.Contains(serving, node) {
 		p.Server, err = findServer(ctx, reader, volume, node)
 	}
-	return p, err
+	if err != nil || volume.Shared {
+		return p, err
+	}
+	mirror := &v1alpha1.VolumeMirror{}
+	if err := reader.Get(ctx, client.ObjectKey{Name: volume.Name}, mirror); client.IgnoreNotFound(err) != nil {
+		return nil, err
+	}
+	if mirror.VolumeHandle() == volume {
+		p.addOtherNode(mirror)
+	}
+	return p, nil
+}
+
+// addOtherNode sets Successor or Relay if two nodes have the volume.
+func (p *Plan) addOtherNode(m *v1alpha1.VolumeMirror) {
+	holder, second := m.Status.Holder, m.Status.SecondNode
+	switch {
+	case holder == nil || second == nil:
+	case p.Node == holder.NodeID && second.Stays():
+		p.Successor = second.NodeID
+	case p.Node == second.NodeID && m.Status.Relay != nil:
+		p.Relay = holder.NodeID
+	}
 }
 
 // findOnNode reads the node, and its pods that use the claim.

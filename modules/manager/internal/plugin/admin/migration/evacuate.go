@@ -23,6 +23,8 @@ type Content struct {
 	Claim  string `json:"claim,omitempty"`
 	// Obstacle is why it stays; absent if it leaves.
 	Obstacle string `json:"obstacle,omitempty"`
+	// Note is what else changes if it leaves.
+	Note string `json:"note,omitempty"`
 	// State is the reason of its condition Migrating.
 	State string `json:"state,omitempty"`
 }
@@ -54,6 +56,8 @@ func Evacuate(s *admin.State, place string) (*Evacuation, error) {
 		c := Content{Object: admin.Name(v), Claim: v.GetAnnotations()[v1alpha1.RequestedByAnnotation], Obstacle: v1alpha1.Immovable(v)}
 		if m := inventory.MirrorOf(v); m != nil {
 			c.State = cmp.Or(meta.FindStatusCondition(m.Status.Conditions, v1alpha1.ConditionMigrating), &metav1.Condition{}).Reason
+		} else if c.Obstacle == "" && v.GetAccessMode() == v1alpha1.ReadWriteMany {
+			c.Note = twoNodesOnly
 		}
 		e.Contents = append(e.Contents, c)
 	}

@@ -133,8 +133,14 @@ func (v *Volume) Plan(s *admin.State, w Wish) (p *Plan, err error) {
 	if v.Mirror.UID == "" {
 		p.Notes = append(p.Notes, "Afterwards only nodes with the kernel modules for replicated volumes can use it.")
 	}
+	if v.Mirror.UID == "" && v.Mirror.GetAccessMode() == v1alpha1.ReadWriteMany {
+		p.Notes = append(p.Notes, "It waits while more than two nodes use it, and "+twoNodesOnly+".")
+	}
 	return p, nil
 }
+
+// twoNodesOnly is what a raw ReadWriteMany volume loses when it gets a mirror.
+const twoNodesOnly = "afterwards it serves at most two nodes at a time, for good"
 
 // Backends are the values of Wish.Backend.
 var Backends = []string{"partition", "lvm", "lvm-thin", "spdk", "zfs"}

@@ -61,7 +61,7 @@ func TestPlan(t *testing.T) {
 		{"data", Wish{Backend: "ceph"}, `--backend "ceph": must be one of`},
 		{"data", Wish{Backend: "spdk"}, "uses TLS"},
 		{"data", Wish{Thin: true}, "--thin: needs"},
-		{"shared", Wish{}, "several nodes"},
+		{"shared", Wish{}, "at most two nodes at a time"},
 		{"other", Wish{}, `volume "other": must be`},
 		{"shop/data", Wish{}, `volume "shop/data": must be`},
 	} {
@@ -95,14 +95,26 @@ func TestADestinationIsReachableFromTheDomainsOfThePersistentVolume(t *testing.T
 
 func TestEvacuateNamesWhatStays(t *testing.T) {
 	for _, place := range []string{"a", "A"} {
-		e, err := Evacuate(cluster(), place)
+		s := cluster()
+		s.Volumes[1].(*v1alpha1.NVMePartition).Spec.AccessMode = v1alpha1.ReadOnlyMany
+		e, err := Evacuate(s, place)
 		if err != nil || len(e.claims) != 1 || len(e.Contents) != 3 ||
-			e.Contents[0].Obstacle != "" || !strings.Contains(e.Contents[1].Obstacle, "several nodes") || !strings.Contains(e.Contents[2].Obstacle, "only copy") {
+			e.Contents[0].Obstacle != "" || !strings.Contains(e.Contents[1].Obstacle, "many nodes may read it") || !strings.Contains(e.Contents[2].Obstacle, "only copy") {
 			t.Errorf("%s: %+v, %v", place, e, err)
 		}
 	}
 	if _, err := Evacuate(cluster(), "c"); err == nil {
 		t.Error("an unknown node is evacuated")
+	}
+}
+
+func TestEvacuateSaysThatARawSharedVolumeWillServeTwoNodes(t *testing.T) {
+	e, err := Evacuate(cluster(), "a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if single, shared := e.Contents[0], e.Contents[1]; single.Note != "" || shared.Obstacle != "" || shared.Note != twoNodesOnly {
+		t.Errorf("got %+v", e.Contents)
 	}
 }
 

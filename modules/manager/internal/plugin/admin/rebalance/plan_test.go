@@ -43,7 +43,7 @@ func TestWhatKeepsAVolumeOffAnEmptyDrive(t *testing.T) {
 		"no spread":        {sibling(v1alpha1.SpreadOff), ""},
 		"its pod's node":   {func(_ *world, v *partition) { v.Spec.Placement.PreferredNode = "a" }, "preferred node"},
 		"a group":          {func(_ *world, v *partition) { v.Spec.Placement.TogetherGroup = "app" }, "keep-together"},
-		"several users":    {func(_ *world, v *partition) { v.Spec.AccessMode = v1alpha1.ReadWriteMany }, "several nodes"},
+		"several users":    {func(_ *world, v *partition) { v.Spec.AccessMode = v1alpha1.ReadWriteMany }, "after a migration only two can"},
 		"a domain":         {promise, "outside the requested network domains"},
 		"a listed domain": {func(w *world, v *partition) {
 			promise(w, v)
