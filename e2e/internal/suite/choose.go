@@ -58,7 +58,7 @@ func (t Test) StorageNodes() int {
 	if slices.Contains(withSystemd, t) {
 		return 2
 	}
-	if slices.Contains([]string{"alignment", "deadnode", "replication", "maintenance", "runbooks", "shared", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
+	if slices.Contains([]string{"alignment", "deadnode", "livemigration", "replication", "maintenance", "runbooks", "shared", "upkeep", "walk", "velero"}, t.Suite) || t.IsBenchmark() || strings.Contains(t.Name, "Replicated") || t.Suite == "soak" && cmp.Or(os.Getenv(EnvSoakReplicas), "1") != "1" {
 		return ReplicaNodes
 	}
 	return 1

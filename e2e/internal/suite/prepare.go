@@ -26,6 +26,8 @@ var steps = map[string][]string{
 	"speed/TestReplicatedAtRest":                                     {prepare.StepReleased},
 	"alignment/TestQEMUWritesToAReplicatedVolume":                    {prepare.StepQEMU},
 	"alignment/TestAVolumeThatWasStagedWithoutAGuardAsksForARestart": {prepare.StepReleased},
+	"livemigration/TestTenMigrations":                                {prepare.StepQEMU},
+	"livemigration/TestFaults":                                       {prepare.StepQEMU},
 	"replication/TestPostgreSQL":                                     {prepare.StepPostgres},
 }
 
