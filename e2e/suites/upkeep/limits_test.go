@@ -14,14 +14,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-// The fast lab has no cgroups. These give all programs of a node one, the plugin too, below a parent as kubelet has it.
-const (
-	enterCgroup = `cd /sys/fs/cgroup; echo +io +memory >cgroup.subtree_control; mkdir -p pods/all; echo +io +memory >pods/cgroup.subtree_control
-for pid in $(cat cgroup.procs); do if [ -e /proc/$pid/exe ]; then echo $pid >pods/all/cgroup.procs || true; fi; done`
-	leaveCgroup = `cd /sys/fs/cgroup; until rmdir pods/all; do for pid in $(cat pods/all/cgroup.procs); do echo $pid >cgroup.procs || true; done; done
-rmdir pods; echo -io -memory >cgroup.subtree_control`
-)
-
 // classOn is that of a volume over TCP with a replica on each of these nodes.
 func classOn(b suite.Backend, filesystem string, nodes []string, more map[string]string) map[string]string {
 	class := b.Class("tcp", filesystem)
@@ -81,8 +73,8 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 			w.In(v.Name, fio(v, "--rw=write --bs=1m --end_fsync=1")+" >/dev/null")
 			awaitEvent(w, v, "IOLimitsNotEnforced", "Node "+world.NodeA+" does not limit the I/O of the volume: no cgroup")
 		}
-		w.On(world.NodeA, enterCgroup)
-		defer w.On(world.NodeA, leaveCgroup)
+		w.On(world.NodeA, world.EnterCgroup)
+		defer w.On(world.NodeA, world.LeaveCgroup)
 	}
 	awaitLimits(w, limited, 2)
 	w.UntilKubectl("", "get", "nvmevolumeattachments", "-A", "-o", "jsonpath={..ioLimitsError}")

@@ -9,6 +9,14 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
+// The fast lab has no cgroups. These scripts give all programs of a node one, the plugin too, below a parent as kubelet has it.
+const (
+	EnterCgroup = `cd /sys/fs/cgroup; echo +io +memory >cgroup.subtree_control; mkdir -p pods/all; echo +io +memory >pods/cgroup.subtree_control
+for pid in $(cat cgroup.procs); do if [ -e /proc/$pid/exe ]; then echo $pid >pods/all/cgroup.procs || true; fi; done`
+	LeaveCgroup = `cd /sys/fs/cgroup; until rmdir pods/all; do for pid in $(cat pods/all/cgroup.procs); do echo $pid >cgroup.procs || true; done; done
+rmdir pods; echo -io -memory >cgroup.subtree_control`
+)
+
 // ChangeLimits gives the claims a new VolumeAttributesClass, which lasts until the test ends.
 func (w *World) ChangeLimits(name string, parameters map[string]string, volumes ...*Volume) {
 	w.T.Helper()
