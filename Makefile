@@ -103,8 +103,8 @@ e2e-fast: LAB = fast
 e2e-fast: e2e ## Run or resume the suites of the fast lab, whose guests have no kubelet
 
 .PHONY: soak
-soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, POD_FAILOVER=1, LOCAL=1, SHARED=1, CPUS=2, BACKENDS=partition,zvol)
-	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) DISTORT_SOAK_POD_FAILOVER=$(POD_FAILOVER) DISTORT_SOAK_LOCAL=$(LOCAL) DISTORT_SOAK_SHARED=$(SHARED) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
+soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of faults runs in the fast lab (SEED=1, FAULTS=8, REPLICAS=2, POD_FAILOVER=1, LOCAL=1, SHARED=1, LIVE=1, CPUS=2, BACKENDS=partition,zvol)
+	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) DISTORT_SOAK_POD_FAILOVER=$(POD_FAILOVER) DISTORT_SOAK_LOCAL=$(LOCAL) DISTORT_SOAK_SHARED=$(SHARED) DISTORT_SOAK_LIVE=$(LIVE) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: walk walk-memory
 walk: preflight $(BIN)/lab ## Take volumes through a seeded sequence of features in the fast lab (SEED=1, STEPS=20)

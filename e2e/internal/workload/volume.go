@@ -20,11 +20,16 @@ const (
 // offsetsMiB are where the areas are on a raw volume, out of reach of each other's read-ahead.
 var offsetsMiB = map[string]int64{"cold": 0, "changed": 1, "ledger": 2, "misaligned": 6, "discarded": 7, "direct": 8, "buffered": 10}
 
+// RawMiB is how much of a raw volume the areas need.
+const RawMiB = 16
+
 type volume struct {
 	path string
 	raw  bool
 	pod  int
 	out  io.Writer
+	// firstMiB is where the areas of a raw volume begin.
+	firstMiB int64
 }
 
 func newVolume(path string, pod int, out io.Writer) (*volume, error) {
@@ -38,7 +43,7 @@ func newVolume(path string, pod int, out io.Writer) (*volume, error) {
 // locate returns where an area is: in a file of its own, or in a range of a raw volume.
 func (v *volume) locate(name string) (path string, offset int64) {
 	if v.raw {
-		return v.path, offsetsMiB[name] << 20
+		return v.path, (v.firstMiB + offsetsMiB[name]) << 20
 	}
 	return filepath.Join(v.path, "workload-"+name), 0
 }

@@ -32,6 +32,9 @@ const onlyMisaligned = "--misaligned"
 // With shared it also does all else, in a subdirectory of that name.
 const onlyTurns, shared = "--turns=", "--shared="
 
+// fromOffset comes with the MiB at which a pod's range of a device begins.
+const fromOffset = "--offset="
+
 // Main takes a directory or a device, and the number of the pod. It runs until its first error, prints that, and
 // returns the exit code. With onlyMisaligned before the path it ends by itself, and prints "ok".
 func Main(args []string, out io.Writer) int {
@@ -56,8 +59,16 @@ func run(args []string, out io.Writer) error {
 			return err
 		}
 	}
+	var firstMiB int64
+	if len(args) == 3 && strings.HasPrefix(args[0], fromOffset) {
+		mib, err := strconv.ParseUint(strings.TrimPrefix(args[0], fromOffset), 10, 32)
+		if err != nil {
+			return err
+		}
+		firstMiB, args = int64(mib), args[1:]
+	}
 	if len(args) != 2 {
-		return errors.New("usage: workload [" + shared + "NAME] DIRECTORY|DEVICE POD, or workload " + onlyMisaligned + "|" + onlyTurns + "NAME DIRECTORY|DEVICE")
+		return errors.New("usage: workload [" + shared + "NAME|" + fromOffset + "MIB] DIRECTORY|DEVICE POD, or workload " + onlyMisaligned + "|" + onlyTurns + "NAME DIRECTORY|DEVICE")
 	}
 	if name, found := strings.CutPrefix(args[0], onlyTurns); found {
 		return inRounds(sharer{dir: args[1], name: name, out: out}.parts(), out)
@@ -77,6 +88,7 @@ func run(args []string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	v.firstMiB = firstMiB
 	maps.Copy(parts, map[string]part{
 		"ledger": v.keepLedger, "cold reads": v.readCold, "reads of changed data": v.readChanged, "fio": v.fio, "misaligned buffers": v.useMisaligned,
 	})

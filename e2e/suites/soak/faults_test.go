@@ -25,6 +25,8 @@ import (
 type soak struct {
 	*world.World
 	writers []*writer
+	// live are those of the writers that share a raw volume with replicas.
+	live []*writer
 	// stores are the storage nodes, and replicas is how many of them each volume is on.
 	stores              []string
 	replicas            uint64
@@ -103,6 +105,10 @@ func (s *soak) draw(random *rand.Rand) fault {
 	}
 	if s.shared && random.IntN(6) == 0 {
 		return on(w.Claim, "delete the server of "+w.Claim, func(ctx context.Context) error { return s.deleteServer(ctx, w) })
+	}
+	if len(s.live) > 0 && random.IntN(4) == 0 {
+		claim := s.live[0].Claim
+		return on(claim, "hand "+claim+" over", s.handOver)
 	}
 	switch kind := random.IntN(16); {
 	case kind < 3:

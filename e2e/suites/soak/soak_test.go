@@ -30,6 +30,8 @@ const (
 	envLocal = "DISTORT_SOAK_LOCAL"
 	// envShared set to 1 gives each block backend one shared volume with two writers, in the place of its two volumes.
 	envShared = "DISTORT_SOAK_SHARED"
+	// envLive set to 1 adds a raw volume with replicas that two nodes hand to each other, as in a live migration.
+	envLive = "DISTORT_SOAK_LIVE"
 	// overlap is how many faults last at the same time.
 	overlap = 3
 )
@@ -59,6 +61,10 @@ func TestSoak(t *testing.T) {
 	if s.shared {
 		s.Configure(world.SharedVolumes)
 	}
+	live := number(t, envLive, "0") > 0
+	if live && s.replicas < 2 {
+		t.Fatalf("%s=1 needs %s=2 or 3", envLive, suite.EnvSoakReplicas)
+	}
 	var volumes, filesystems []*world.Volume
 	for i, b := range s.Backends(func(b suite.Backend) bool { return b.Block || s.replicas == 1 && !s.shared }) {
 		s.Provide(b)
@@ -83,15 +89,22 @@ func TestSoak(t *testing.T) {
 		if s.shared {
 			s.addPartner(files)
 		}
+		if live && i == 0 {
+			volumes = append(volumes, s.addLive(b))
+		}
 		if b.Snapshots {
 			s.EnableSnapshots()
 		}
 	}
 	supervisors, ctx := errgroup.WithContext(t.Context())
 	for i, w := range s.writers {
-		w.Node, w.orders = s.podNodes[i/2%2], make(chan order)
-		if s.shared {
+		w.orders = make(chan order)
+		switch {
+		case w.pinned:
+		case s.shared:
 			w.Node = s.podNodes[i%2]
+		default:
+			w.Node = s.podNodes[i/2%2]
 		}
 		w.began.Store(&crashes{})
 		w.progressed.set()

@@ -25,7 +25,7 @@ type order int
 const (
 	// write waits for a flush that begins from now on, and for a round.
 	write order = iota
-	// move replaces the pod by one on the other node.
+	// move replaces the pod by one on the other node. A pinned writer leaves its node and returns.
 	move
 	end
 	// nothing only shows that the order before it is done.
@@ -42,6 +42,9 @@ type writer struct {
 	// role tells the two writers of a shared volume apart. logs are those of its pods that have ended.
 	role string
 	logs []ledger.Log
+	// pinned is set for the writers of the live volume, and offsetMiB is where the range of each begins.
+	pinned    bool
+	offsetMiB int
 
 	// pod is the number of the present one, and began the count of crashes before it was created.
 	pod   atomic.Int64
@@ -87,7 +90,7 @@ func (w *writer) supervise(ctx context.Context) (err error) {
 			case write:
 				err = w.awaitFlush(ctx)
 			case move:
-				err = w.replace(ctx, w.otherNode(w.Node))
+				err = w.move(ctx)
 			case end:
 				err = w.stop(ctx)
 				if err == nil {
@@ -109,10 +112,12 @@ func (w *writer) start(ctx context.Context) error {
 	}
 	pod := w.Pod(w.Name, w.Node)
 	pod.Command = []string{"workload", path, strconv.Itoa(number)}
-	if w.shared {
+	if w.pinned {
+		pod.Command = slices.Insert(pod.Command, 1, fmt.Sprint("--offset=", w.offsetMiB))
+	} else if w.shared {
 		pod.Command = slices.Insert(pod.Command, 1, "--shared="+w.role)
 	}
-	if w.podFailover {
+	if w.failsOver() {
 		// This writer is the pod's controller, and its scheduler.
 		owner := &corev1.PersistentVolumeClaim{}
 		if err := w.Client().Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Claim}, owner); err != nil {
@@ -155,7 +160,7 @@ func (w *writer) keepRunning(ctx context.Context) (ledger.Log, error) {
 	}
 	if err != nil || pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
 		node := w.Node
-		if err != nil && w.podFailover && w.crashes().since(*w.began.Load(), node) {
+		if err != nil && w.failsOver() && w.crashes().since(*w.began.Load(), node) {
 			node, w.failovers = w.otherNode(node), w.failovers+1
 		}
 		if err := w.replace(ctx, node); err != nil {
@@ -178,6 +183,16 @@ func (w *writer) awaitFlush(ctx context.Context) error {
 		return fmt.Sprintf("%s has made %d writes", w.Name, now.Wrote), nil
 	})
 }
+
+func (w *writer) move(ctx context.Context) error {
+	if w.pinned {
+		return w.rejoin(ctx)
+	}
+	return w.replace(ctx, w.otherNode(w.Node))
+}
+
+// failsOver reports whether the manager may move the writer's pods.
+func (w *writer) failsOver() bool { return w.podFailover && !w.pinned }
 
 func (w *writer) replace(ctx context.Context, node string) error {
 	if err := w.stop(ctx); err != nil {
