@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 
+	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/relayed"
@@ -100,7 +101,9 @@ func (n secondNode) leaveOrigin(ctx context.Context, st *layer.State) error {
 	if !request.IsSecond(watched) || st.Queue.Name == "" || s.lacksGuard(st) {
 		return nil
 	}
-	request.Relay = relayFor(watched, s.record.AttachmentID)
+	// No record has the ID yet, so it is derived. The attachment's own would give the relay the host NQN of the direct
+	// connection, and the holder may be the storage node of that, whose agent has set other keys for this host.
+	request.Relay = relayFor(watched, identity.NamespaceUUID("relay/"+s.record.AttachmentID))
 	o, err := request.Write(ctx, false)
 	if err != nil || request.Unanswered(o) != nil {
 		return err
