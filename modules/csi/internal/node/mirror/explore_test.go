@@ -20,12 +20,13 @@ func (m *model) disturb(random *rand.Rand) string {
 	r := m.replicas[m.object.Status.Replicas[random.IntN(len(m.replicas))].Name]
 	// One drive fails at a time.
 	allWell := !m.diverging() && !slices.ContainsFunc(slices.Collect(maps.Values(m.replicas)), func(r *replica) bool { return r.ill() || r.lostCache() })
+	mayChangeHolder := !m.diverging() && slices.ContainsFunc(m.current(), func(r *replica) bool { return !r.silent })
 	switch kind := random.IntN(33); {
 	case kind < 2:
 		r.cut, r.unnoticed = true, kind == 0
 		return "cut " + r.name
 	case kind == 2 && allWell && len(m.current()) > 1:
-		r.data, r.cache = r.durable, m.next()
+		m.losePower(r)
 		return "power loss of " + r.name
 	case (kind == 3 || kind == 4) && allWell:
 		if r.ailment = ailment(random.IntN(int(refusing) + 1)); r.ailment == sound {
@@ -43,7 +44,11 @@ func (m *model) disturb(random *rand.Rand) string {
 		m.plugin.kill()
 		m.start(m.plugin.kernel)
 		return "kill"
-	case kind == 9 && !m.diverging() && slices.ContainsFunc(m.current(), func(r *replica) bool { return !r.silent }):
+	case kind == 20 && mayChangeHolder && m.device() != nil:
+		m.crashHolder()
+		m.handOver()
+		return "the holder crashes, and the pod's node takes over"
+	case kind == 9 && mayChangeHolder:
 		if random.IntN(2) == 0 {
 			m.keepFormer()
 			m.takeOver()

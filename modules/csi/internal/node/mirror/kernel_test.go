@@ -53,6 +53,9 @@ const scratchMajor, mapperMajor, namespaceMajor = 7, 253, 259
 type kernel struct {
 	devices     []*device
 	connections []*connection
+	// front is nil unless the node was the second one. lostCaches is what its staging record says then.
+	front      *device
+	lostCaches int32
 }
 
 type device struct {

@@ -86,6 +86,9 @@ type pod struct {
 	// unknown are regions whose write has failed, or was in flight when the holder crashed.
 	unknown [regions]bool
 	failed  int
+	// front is its device from a handover on, and nil before. toldOfLoss: the takeover was refused with ErrLostWrites.
+	front      *device
+	toldOfLoss bool
 }
 
 // simulate returns the first violation.
@@ -127,10 +130,12 @@ func (m *model) violate(format string, args ...any) error {
 }
 
 // boot gives the volume a new holder with an empty kernel.
-func (m *model) boot(published bool) {
+func (m *model) boot(published bool) { m.bootWith(&kernel{}, published) }
+
+func (m *model) bootWith(k *kernel, published bool) {
 	m.object.SetHolder(&v1alpha1.MirrorHolder{NodeID: "node", ID: m.next(), Published: published}, time.Now())
 	m.manage()
-	m.start(&kernel{})
+	m.start(k)
 }
 
 func (m *model) next() string {
@@ -174,13 +179,16 @@ func (p *process) top() *device {
 	return nil
 }
 
+// device is the one that the pod uses, or nil.
+func (m *model) device() *device { return cmp.Or(m.front, m.plugin.top()) }
+
 func (m *model) idle() bool { return m.pending == [regions]*bio{} && m.flushing == nil }
 
 // request has the pod begin one, unless it has one of that region.
 func (m *model) request(op operation, region int) {
-	top, b := m.plugin.top(), &bio{op: op, region: region, value: new(uint64)}
+	b := &bio{op: op, region: region, value: new(uint64)}
 	switch {
-	case top == nil, op == flush && m.flushing != nil, op != flush && m.pending[region] != nil:
+	case m.device() == nil, op == flush && m.flushing != nil, op != flush && m.pending[region] != nil:
 		return
 	case op == flush:
 		m.flushing = new(m.flushed)
@@ -201,8 +209,15 @@ func (m *model) request(op operation, region int) {
 		m.pending[region] = b
 	}
 	m.history = append(m.history, fmt.Sprint([]string{"read ", "read ahead ", "write ", "discard ", "flush "}[op], region, *b.value))
+	m.send(b)
+}
+
+// send drops the answer if the pod has left the device by then.
+func (m *model) send(b *bio) {
+	top := m.device()
 	top.submit(b.clone(func(result status) {
-		if top.kernel == m.plugin.kernel {
+		onHolder := m.front == nil && top.kernel == m.plugin.kernel
+		if onHolder || top == m.front {
 			m.ended(b, result)
 		}
 	}))
@@ -261,7 +276,7 @@ func (m *model) checkCurrent() {
 	}
 	for _, r := range m.current() {
 		for region, b := range m.pending {
-			settled := !m.unknown[region] && (b == nil || b.reads()) && !r.lostCache()
+			settled := !m.unknown[region] && (b == nil || b.reads()) && !m.forgot(r)
 			if r.data[region] == formerValue || r.durable[region] < m.flushed[region] || settled && r.data[region] != m.acknowledged[region] {
 				_ = m.violate("replica %s is current with %v (durable: %v); acknowledged is %v, and flushed %v", r.name, r.data, r.durable, m.acknowledged, m.flushed)
 			}
@@ -292,7 +307,7 @@ func (m *model) whole() bool {
 
 // doomed reports whether the last replicas have lost their power, which ends the pod's I/O.
 func (m *model) doomed() bool {
-	return !slices.ContainsFunc(m.current(), func(r *replica) bool { return !r.lostCache() })
+	return m.toldOfLoss || !slices.ContainsFunc(m.current(), func(r *replica) bool { return !r.lostCache() })
 }
 
 // heal ends all faults, and lets everybody work until the replicas are current.

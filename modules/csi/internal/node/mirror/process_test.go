@@ -60,11 +60,16 @@ func (m *model) start(k *kernel) {
 	go func() {
 		for p.effect("", func() error { return nil }) == nil {
 			// Failures are what the model is about, so only the data counts.
-			if view, _ := p.mirrors.Observe(volumeHandle); view.Gate.Name == "" && !view.Ended && p.published {
+			view, _ := p.mirrors.Observe(volumeHandle)
+			lacksGate := view.Gate.Name == "" && !view.Ended
+			switch {
+			case p.lacksMirror():
+				p.takeOverFront(ctx)
+			case lacksGate && p.published && k.front == nil:
 				_ = p.mirrors.Up(ctx, volumeHandle, p.holder, initiator.Params{})
-			} else if view.Away != nil && p.published {
+			case view.Away != nil && p.published:
 				_, _ = p.mirrors.FailOver(ctx, volumeHandle)
-			} else {
+			default:
 				_, _ = p.mirrors.Repair(ctx, volumeHandle)
 			}
 			<-time.After(3 * effectTime)

@@ -43,14 +43,18 @@ func (m *model) holdWithoutPod() {
 	m.boot(false)
 }
 
-// release ends the holder as distort-manager does: a replica on which it cannot be fenced becomes stale.
+// release ends the holder and its pod. The next pod may find any state since the last flush.
 func (m *model) release() {
+	m.fence()
+	m.pod = pod{flushed: m.flushed, unknown: [regions]bool{true, true, true, true}}
+}
+
+// fence ends the holder as distort-manager does: a replica on which it cannot be fenced becomes stale.
+func (m *model) fence() {
 	for _, r := range m.object.Status.In(v1alpha1.ReplicaCurrent) {
 		if m.replicas[r.Name].silent {
 			r.Set(v1alpha1.ReplicaStale, "", time.Now())
 		}
 	}
-	// The next pod may find any state since the last flush.
-	m.pod = pod{flushed: m.flushed, unknown: [regions]bool{true, true, true, true}}
 	m.object.ResourceVersion = m.next()
 }
