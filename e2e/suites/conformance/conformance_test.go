@@ -86,6 +86,15 @@ func TestDeviceMapper(t *testing.T) {
 	})
 }
 
+// TestRelayTarget creates and removes exports as the holder of a replicated volume does for its second node.
+func TestRelayTarget(t *testing.T) {
+	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
+	output(t, guest, "modprobe", "--all", "--", "loop", "nvmet-tcp")
+	suite.RunInGuest(t, guest, suite.Program{
+		Module: "csi", Package: "./internal/node/host/nvmet", Run: "^TestOnTheRunningHost$", Passes: []string{"TestOnTheRunningHost"}, Env: []string{"DISTORT_TEST_NVMET=1"},
+	})
+}
+
 // TestWriteCounters counts the writes to a replica as a storage node does, and notices when the counters are cleared.
 func TestWriteCounters(t *testing.T) {
 	guest := suite.Guest(t, suite.Open(t), layout.Consumers()[0])
