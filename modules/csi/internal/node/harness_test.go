@@ -38,6 +38,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/luks/lukstest"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/mdarray/mdarraytest"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror"
+	"github.com/distort-io/distort/modules/csi/internal/node/relay"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/guard"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
@@ -81,6 +83,9 @@ type host struct {
 	records  *records
 	dir      string
 	fsGroup  fsgroup.Policy
+	// mirrors and relays are zero unless the volume is replicated.
+	mirrors mirror.Options
+	relays  func() *relay.Server
 
 	mu sync.Mutex
 	// ops are the effects so far. When killOp has come killAt times, it and all
@@ -255,9 +260,22 @@ func (h *host) killAtEffect(op string, nth int) {
 func (h *host) staging() string { return filepath.Join(h.dir, "staging") }
 func (h *host) target() string  { return filepath.Join(h.dir, "target") }
 
+// withGates is a kernel in which the gates of mirrors can be read too.
+type withGates struct {
+	*initiatortest.Kernel
+	mapper *devmappertest.Mapper
+}
+
+func (k withGates) ReadDevice(path string, offset int64) error {
+	if d, _ := k.mapper.Resolve(path); d.Target == devmapper.Gate {
+		return nil
+	}
+	return k.Kernel.ReadDevice(path, offset)
+}
+
 func (h *host) initiator() *initiator.Initiator {
 	return initiator.New(initiator.Options{
-		Kernel: h.kernel, Sysfs: h.kernel.Sysfs(), Dev: h.kernel.Dev(), NamespaceTimeout: 200 * time.Millisecond, PathGrace: time.Second,
+		Kernel: withGates{h.kernel, &h.mapper}, Sysfs: h.kernel.Sysfs(), Dev: h.kernel.Dev(), NamespaceTimeout: 200 * time.Millisecond, PathGrace: time.Second,
 	})
 }
 
@@ -285,8 +303,12 @@ func (h *host) device() initiator.Device {
 // stacks are those of a new process of the driver on this host.
 func (h *host) stacks() *stack.Host {
 	h.t.Helper()
+	var relays *relay.Server
+	if h.relays != nil {
+		relays = h.relays()
+	}
 	s, err := stack.NewHost(stack.Options{
-		Guards: h.guards, Arrays: &h.arrays,
+		Guards: h.guards, Arrays: &h.arrays, Mirrors: h.mirrors, Relays: relays,
 		NodeID: nodeID, Initiator: h.initiator(), Mapper: &h.mapper, Crypt: &h.crypt, Filesystems: filesystem.New(h.fs.Options()), Loops: &h.loops,
 		Records: h.records, Attachments: &h.api, Recorder: h.recorder, NetworkMounts: &h.marked, NFSMounts: &h.nfs, Keys: h.keys, Queue: !h.noQueue,
 		Patience: time.Minute, Now: func() time.Time { return noon.Add(h.elapsed) },

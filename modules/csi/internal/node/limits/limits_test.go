@@ -173,3 +173,46 @@ func TestAClientAsksItsServerForALiftOnlyWhileItShutsDown(t *testing.T) {
 		}
 	})
 }
+
+// second shows the Keeper that this is the second node of a mirror with these limits.
+func (n *node) second(volume handle.Handle, limits v1alpha1.IOLimits) {
+	m := &v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Partition: &v1alpha1.NVMePartitionSpec{IOLimits: limits}}}
+	n.ObserveSeconded(n.t.Context(), map[handle.Handle]*v1alpha1.VolumeMirror{volume: m})
+	synctest.Wait()
+}
+
+func TestASecondNodeEnforcesTheLimitsOfTheMirror(t *testing.T) {
+	run(t, func(n *node) {
+		volume := handle.Handle{Kind: handle.VolumeMirror, Name: "pvc-1"}
+		n.second(volume, some)
+		n.want("without an attachment", some, "")
+		n.second(volume, some)
+		if n.calls != 1 {
+			n.t.Errorf("the same limits were set %d times", n.calls)
+		}
+		n.second(volume, v1alpha1.IOLimits{})
+		n.want("after their removal", v1alpha1.IOLimits{}, "")
+		n.ObserveSeconded(n.t.Context(), nil)
+		if len(n.volumes) != 0 {
+			n.t.Error("the volume is kept after the node has left it")
+		}
+	})
+}
+
+func TestLimitsOutliveAChangeOfTheNodesRole(t *testing.T) {
+	run(t, func(n *node) {
+		wantKept := func(when string, volume handle.Handle) {
+			n.set(func() { n.enforced = v1alpha1.IOLimits{} })
+			n.Apply(n.t.Context(), volume)
+			n.want(when, some, "")
+		}
+		a := n.attach("a", some)
+		volume := a.VolumeHandle()
+		n.second(volume, some)
+		n.Forget(a)
+		wantKept("as the second node", volume)
+		n.attach("b", some)
+		n.ObserveSeconded(n.t.Context(), nil)
+		wantKept("as the holder", volume)
+	})
+}

@@ -71,6 +71,29 @@ func TestRecordSurvivesTheProcess(t *testing.T) {
 	}
 }
 
+// The record of a volume without a relay must stay as earlier releases have written it.
+func TestOnlyTheRecordOfASecondNodeHasARelay(t *testing.T) {
+	for _, relay := range []staging.Relay{{}, {ID: "request", LostCaches: 2}} {
+		dir := t.TempDir()
+		want := record()
+		want.Mirrored, want.Identity, want.Portals, want.Relay = true, initiator.Identity{}, nil, relay
+		must(t, staging.New(dir).Save(want))
+		got, _, err := staging.New(dir).Load(want.VolumeHandle)
+		if err != nil || got.Relay != relay {
+			t.Errorf("loaded %+v, %v; want %+v", got.Relay, err, relay)
+		}
+		text, err := os.ReadFile(only(t, dir))
+		must(t, err)
+		if strings.Contains(string(text), `"relay"`) != (relay.ID != "") {
+			t.Errorf("with %+v the file is %s", relay, text)
+		}
+		want.Relay = staging.Relay{}
+		if !got.SameStage(want) {
+			t.Error("a stage that is repeated would lose the relay")
+		}
+	}
+}
+
 // No handle names a file outside the directory.
 func TestHandlesAreNotPaths(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "records")
