@@ -165,6 +165,7 @@ func aRelayingNodeIsGuarded(w *world.World, u *users) {
 	awaitGuard(w, holder.node, true)
 	u.handOver(w, holder, relayed)
 	awaitGuard(w, holder.node, false)
+	awaitGuard(w, relayed.node, true)
 }
 
 func awaitGuard(w *world.World, node string, want bool) {

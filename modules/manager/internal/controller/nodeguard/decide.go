@@ -22,7 +22,7 @@ func decide(mirrors []v1alpha1.VolumeMirror, draining, guarded map[string]bool) 
 				stored[r.Node] = append(stored[r.Node], &mirrors[i])
 			}
 		}
-		relay := drain.RelayOf(&mirrors[i])
+		relay := drain.MayRelay(&mirrors[i])
 		if _, exists := draining[relay]; exists {
 			stored[relay] = append(stored[relay], &mirrors[i])
 		}
@@ -34,7 +34,7 @@ func decide(mirrors []v1alpha1.VolumeMirror, draining, guarded map[string]bool) 
 	for _, node := range slices.Sorted(maps.Keys(stored)) {
 		var waiting []string
 		for _, m := range stored[node] {
-			needed := drain.RelayOf(m) == node || drain.Needs(m, node, func(other string) bool { return stays[other] })
+			needed := drain.MayRelay(m) == node || drain.Needs(m, node, func(other string) bool { return stays[other] })
 			if draining[node] && needed {
 				waiting = append(waiting, cmp.Or(m.Annotations[v1alpha1.RequestedByAnnotation], m.Name))
 			}

@@ -166,7 +166,7 @@ func (r *Drains) report(all []corev1.Node, waiting map[string][]string) {
 			r.Recorder.Eventf(node, nil, corev1.EventTypeNormal, "DrainAllowed", "Drain", "no drain waits for a replica on this node any more")
 		default:
 			r.Recorder.Eventf(node, nil, corev1.EventTypeWarning, "DrainWaits", "Drain",
-				"a drain waits until these volumes are current on another node, or are no longer relayed by this one: %s (%d in all); a drained node counts again when it is uncordoned", strings.Join(volumes[:min(len(volumes), named)], ", "), len(volumes))
+				"a drain waits until these volumes are current on another node, or have left this one if two nodes may use them: %s (%d in all); a drained node counts again when it is uncordoned", strings.Join(volumes[:min(len(volumes), named)], ", "), len(volumes))
 		}
 	}
 	r.reported = waiting

@@ -15,6 +15,15 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
+// heldForMany makes node a the holder of a ReadWriteMany volume.
+func heldForMany(unstaged bool, request *v1alpha1.RelayRequest) func(*v1alpha1.VolumeMirror) {
+	return func(m *v1alpha1.VolumeMirror) {
+		m.Spec.Partition = &v1alpha1.NVMePartitionSpec{AccessMode: v1alpha1.ReadWriteMany}
+		m.Status.Holder = &v1alpha1.MirrorHolder{NodeID: "a", Published: true}
+		m.Status.Unstaged, m.Status.RelayRequest = unstaged, request
+	}
+}
+
 func TestGuards(t *testing.T) {
 	among := func(names string) map[string]bool {
 		return map[string]bool{"a": strings.Contains(names, "a"), "b": strings.Contains(names, "b"), "c": false}
@@ -31,10 +40,10 @@ func TestGuards(t *testing.T) {
 		"the other is away":        {func(m *v1alpha1.VolumeMirror) { m.Status.Replicas[1].AwaySince = &metav1.Time{} }, "ab", "b", "map[a:[data]]"},
 		"its node was deleted":     {func(m *v1alpha1.VolumeMirror) { m.Status.Replicas[1].Node = "gone" }, "a", "a", "map[a:[data]]"},
 		"writes need all replicas": {func(m *v1alpha1.VolumeMirror) { m.Spec.MinCurrentReplicas = 2 }, "a", "ab", "map[b:[]]"},
-		"a node that relays": {func(m *v1alpha1.VolumeMirror) {
-			m.Status.Holder, m.Status.RelayRequest = &v1alpha1.MirrorHolder{NodeID: "a"}, &v1alpha1.RelayRequest{}
-		}, "a", "ab", "map[a:[data] b:[]]"},
-		"a single one migrates": {func(m *v1alpha1.VolumeMirror) { m.Spec.Replicas = 1 }, "a", "ab", "map[]"},
+		"a holder that may relay":  {heldForMany(false, nil), "a", "ab", "map[a:[data] b:[]]"},
+		"its handover has begun":   {heldForMany(true, &v1alpha1.RelayRequest{}), "a", "ab", "map[a:[data] b:[]]"},
+		"its pod has left":         {heldForMany(true, nil), "a", "ab", "map[b:[]]"},
+		"a single one migrates":    {func(m *v1alpha1.VolumeMirror) { m.Spec.Replicas = 1 }, "a", "ab", "map[]"},
 	} {
 		m := v1alpha1.VolumeMirror{ObjectMeta: metav1.ObjectMeta{Name: "data"}, Spec: v1alpha1.VolumeMirrorSpec{Replicas: 2}, Status: v1alpha1.VolumeMirrorStatus{
 			Size: 1, Replicas: []v1alpha1.Replica{{Node: "a", State: v1alpha1.ReplicaCurrent}, {Node: "b", State: v1alpha1.ReplicaCurrent}},

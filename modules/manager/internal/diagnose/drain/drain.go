@@ -31,3 +31,16 @@ func RelayOf(m *v1alpha1.VolumeMirror) string {
 	}
 	return m.Status.Holder.NodeID
 }
+
+// MayRelay returns the holder of a volume that relays it or may come to, or "". A drain is what makes a virtual machine migrate, so
+// that node needs its guard before there is a second one.
+func MayRelay(m *v1alpha1.VolumeMirror) string {
+	holder := m.Status.Holder
+	if holder == nil || !holder.Published || m.GetAccessMode() != v1alpha1.ReadWriteMany {
+		return ""
+	}
+	if m.Status.Unstaged && m.Status.RelayRequest == nil {
+		return ""
+	}
+	return holder.NodeID
+}
