@@ -137,7 +137,7 @@ func (s *Server) refusesCopy(ctx context.Context, c content, want request.Create
 	switch {
 	case want.Transport == v1alpha1.TransportNFS:
 		return refusef(request.ErrInvalid, "a dataset stays in the pool of its source")
-	case !request.SingleNode(want.Access.Mode):
+	case want.Access.Mode == v1alpha1.ReadOnlyMany:
 		return refusef(request.ErrInvalid, "a volume of access mode %s stays beside its source", want.Access.Mode)
 	case want.Security.TLS && c.backend.Target == v1alpha1.BackendSPDK:
 		return refusef(request.ErrInvalid, "parameter %s \"true\": SPDK would send the data without TLS", request.ParameterTLS)

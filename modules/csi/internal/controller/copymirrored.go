@@ -20,6 +20,8 @@ func (s *Server) refusesMirror(ctx context.Context, c content, want request.Crea
 		return err
 	case !isMirror(c.mirrored) && v1alpha1.Immovable(c.mirrored) != "":
 		return refusef(request.ErrInvalid, "%s", v1alpha1.Immovable(c.mirrored))
+	case !isMirror(c.mirrored) && c.mirrored.GetAccessMode() == v1alpha1.ReadWriteMany:
+		return refusef(request.ErrInvalid, "any number of nodes may use the source, and the mirror that copies it would limit it to two; give it replicas or migrate it first")
 	case has.TLS != want.Security.TLS:
 		return refusef(request.ErrInvalid, "parameter %s \"%t\": must be as for the source", request.ParameterTLS, want.Security.TLS)
 	case cmp.Or(want.Security.Authentication, s.authentication) == v1alpha1.AuthenticationRequired && cmp.Or(has.Authentication, s.authentication) != v1alpha1.AuthenticationRequired:
