@@ -18,6 +18,9 @@ type RelayRequest struct {
 	// Connected is true while the I/O of the second node reaches the holder.
 	// +optional
 	Connected bool `json:"connected,omitempty"`
+	// Lost is true while the second node has a device for its pods, and that does not reach the holder any more.
+	// +optional
+	Lost bool `json:"lost,omitempty"`
 }
 
 // Relay is the export through which the holder of a replicated volume serves the second node. The holder records it before

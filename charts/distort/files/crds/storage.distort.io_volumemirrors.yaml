@@ -1566,6 +1566,10 @@ spec:
                     maxLength: 36
                     minLength: 1
                     type: string
+                  lost:
+                    description: Lost is true while the second node has a device for
+                      its pods, and that does not reach the holder any more.
+                    type: boolean
                   lostCaches:
                     description: LostCaches is status.lostCaches as it was when the
                       second node staged the volume. The holder answers only while

@@ -23,6 +23,7 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 	switch {
 	case mode == v1alpha1.ReadOnlyMany && (s.GetFilesystemStatus().Recovered() || s.GetAccessType() == v1alpha1.AccessBlock):
 		name = shared
+	case isOfHolder(s, a):
 	case v1alpha1.AttachesSideBySide(s):
 		name, also = shared, shared
 	}
@@ -40,6 +41,13 @@ func Inadmissible(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) string {
 		return rule
 	}
 	return ""
+}
+
+// isOfHolder reports whether the attachment is that of a mirror's holder to a replica of a ReadWriteMany volume. Such a
+// replica has one host like any other, since a second node goes through the holder.
+func isOfHolder(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) bool {
+	_, ofMirror := v1alpha1.ReplicaOf(a)
+	return ofMirror && s.GetAccessMode() == v1alpha1.ReadWriteMany && a.Name == identity.AttachmentName(string(v1alpha1.OriginalUID(s)))
 }
 
 // Admitted reports whether the attachment admits its host now. One without our
@@ -62,7 +70,8 @@ func HostOf(s v1alpha1.Slice, a *v1alpha1.NVMeVolumeAttachment) Host {
 	host := Host{NQN: identity.AttachmentHostNQN(a.Spec.NodeID, a.Spec.AttachmentID), Dedicated: a.Status.SubsystemNQN != ""}
 	if s != nil {
 		mode := s.GetAccessMode()
-		host.Dedicated = s.GetTargetBackend() == v1alpha1.BackendKernel && (mode == v1alpha1.ReadWriteMany || mode == v1alpha1.ReadOnlyMany)
+		hasManyHosts := mode == v1alpha1.ReadWriteMany && !isOfHolder(s, a) || mode == v1alpha1.ReadOnlyMany
+		host.Dedicated = s.GetTargetBackend() == v1alpha1.BackendKernel && hasManyHosts
 	}
 	return host
 }

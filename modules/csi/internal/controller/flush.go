@@ -63,9 +63,10 @@ func (s *Server) writers(ctx context.Context, volume handle.Handle) ([]v1alpha1.
 		if err != nil {
 			return nil, err
 		}
-		all = slices.DeleteFunc(all, func(a v1alpha1.NVMeVolumeAttachment) bool { return a.Spec.AttachmentID != r.AttachmentID })
-		if len(all) > 0 {
-			return all, nil
+		ofHolder := func(a v1alpha1.NVMeVolumeAttachment) bool { return a.Spec.AttachmentID == r.AttachmentID }
+		if slices.ContainsFunc(all, ofHolder) {
+			// A second node has an attachment too until it has moved to the relay.
+			return slices.DeleteFunc(all, func(a v1alpha1.NVMeVolumeAttachment) bool { return !ofHolder(a) && v1alpha1.Deleting(&a) }), nil
 		}
 	}
 	return nil, refusef(errNotYet, "node %s is being attached to %s, or detached", m.Holder.NodeID, volume.Name)

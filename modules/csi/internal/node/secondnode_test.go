@@ -270,3 +270,13 @@ func TestADirectStackMovesToTheRelayUnderItsPods(t *testing.T) {
 		p.wantNothing()
 	})
 }
+
+func TestASecondNodeUnstagesWithoutItsRecord(t *testing.T) {
+	withPair(t, func(t *testing.T, p *pair) {
+		p.must(errors.Join(p.use(), p.unpublish(), p.stacks().Records.Delete(theVolume.ID), p.unstage()))
+		p.wantNothing()
+		if request, n := p.status().RelayRequest, p.kernel.Controllers(relayNamespace.NQN); request != nil || n != 0 {
+			t.Errorf("the request is %+v, with %d controllers", request, n)
+		}
+	})
+}

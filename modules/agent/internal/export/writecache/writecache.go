@@ -54,17 +54,7 @@ type Cache struct {
 }
 
 // Continues reports whether this cache has, or has written back, all that the one with that ID had.
-func (c Cache) Continues(id string) bool {
-	const epoch, boot, disks = 0, 1, 2
-	now, then := strings.Split(c.ID, "/"), strings.Split(id, "/")
-	if id == "" || c.ID == "" {
-		return true
-	}
-	if len(then) != len(now) || now[epoch] != then[epoch] {
-		return false
-	}
-	return now[boot] != then[boot] || now[disks] == then[disks] || now[disks] == "" || then[disks] == ""
-}
+func (c Cache) Continues(id string) bool { return v1alpha1.WriteCacheContinues(c.ID, id) }
 
 // Caches are those of one node. A nil *Caches has none that is volatile.
 type Caches struct {

@@ -101,6 +101,9 @@ func (op opening) recordMembers(ctx context.Context, o *v1alpha1.VolumeMirror, r
 	members := policy.FirstMembers(o, reached)
 	policy.CountLostCache(o, members)
 	if op.lostCaches != nil && *op.lostCaches != o.Status.LostCaches {
+		if len(reached) < len(o.Status.In(v1alpha1.ReplicaCurrent)) {
+			return nil, fmt.Errorf("%w: only a replica that cannot be reached may have kept its write cache", ErrAway)
+		}
 		return nil, ErrLostWrites
 	}
 	policy.MarkOpen(&o.Status, members, reached, time.Now())
@@ -156,6 +159,10 @@ func (op opening) reset(ctx context.Context) error {
 	o, err := v.get(ctx, op.holder)
 	if err != nil {
 		return err
+	}
+	// ControllerPublishVolume has waited for this, unless the node was attached as the second one.
+	if o.GetAccessMode() == v1alpha1.ReadWriteMany && !policy.IsAdmitted(o) {
+		return fmt.Errorf("%w: this node is not admitted to the replicas yet", ErrAway)
 	}
 	s := &record.State{
 		Volume: v.handle.String(), Holder: op.holder, Published: o.Status.Holder.Published, Params: op.params,

@@ -6,6 +6,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/relay"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/relayed"
 	"github.com/distort-io/distort/modules/csi/internal/node/staging"
@@ -21,6 +22,23 @@ func (s *Stack) relayed() relayed.Layer {
 		Relay: s.record.Relay, Objects: s.Relays.Objects, Volume: s.Handle(), NodeID: s.NodeID, StageID: s.record.AttachmentID, Key: s.Keys.Own,
 	}
 	return relayed.Layer{Volume: s.Volume, Request: request, Links: s.links, Mirrors: s.mirrors, Params: patient(s.record.Params)}
+}
+
+// recall stands in for a staging record that is lost, so that the volume can be unstaged.
+func (n secondNode) recall() {
+	s := n.s
+	if s.Relays == nil {
+		return
+	}
+	o := s.Relays.Objects.Seconded()[s.Handle()]
+	if o == nil || o.Status.RelayRequest == nil {
+		return
+	}
+	id, request := o.Status.SecondNode.ID, o.Status.RelayRequest
+	if blocks, _ := s.Initiator.Blocks(relay.Namespace(s.UID).NQN); len(blocks) > 0 {
+		s.replicated, s.block = true, true
+		s.record.AttachmentID, s.record.Relay = id, staging.Relay{ID: request.ID, LostCaches: request.LostCaches}
+	}
 }
 
 // choose decides for a raw volume without a device whether it gets a mirror or uses the relay. A node may change its
@@ -53,7 +71,11 @@ func (n secondNode) choose(ctx context.Context) error {
 	record := s.record
 	record.Relay = staging.Relay{}
 	if isSecond {
-		record.Relay = relayFor(o, s.record.Relay.ID)
+		id := s.record.Relay.ID
+		if s.staged() {
+			id = "" // the node was rebooted, and the holder must drain what it has left in flight
+		}
+		record.Relay = relayFor(o, id)
 	}
 	return s.save(record)
 }
@@ -80,7 +102,7 @@ func (n secondNode) repair(ctx context.Context) (*layer.State, error) {
 	if err != nil {
 		s.Log.Error(err, "a volume of a second node is not repaired yet", "volume", s.ID)
 	}
-	if s.underMirror(s.record).Relay.ID == "" {
+	if s.found && s.underMirror(s.record).Relay.ID == "" {
 		s.Log.Info("took a volume over from its holder", "volume", s.ID)
 		if err := s.save(s.record); err != nil {
 			return nil, err
@@ -90,7 +112,7 @@ func (n secondNode) repair(ctx context.Context) (*layer.State, error) {
 }
 
 // leaveOrigin is for a volume that has got its mirror while this node and the holder were using it. The I/O of this node stays
-// on its own connection until the relay listens. The next repair then moves it there.
+// on its own connection until it has one to the relay.
 func (n secondNode) leaveOrigin(ctx context.Context, st *layer.State) error {
 	s := n.s
 	if s.Relays == nil || s.replicated || !s.block || !s.staged() || st.Away != nil || st.Failure != "" {
@@ -104,8 +126,13 @@ func (n secondNode) leaveOrigin(ctx context.Context, st *layer.State) error {
 	// No record has the ID yet, so it is derived. The attachment's own would give the relay the host NQN of the direct
 	// connection, and the holder may be the storage node of that, whose agent has set other keys for this host.
 	request.Relay = relayFor(watched, identity.NamespaceUUID("relay/"+s.record.AttachmentID))
-	o, err := request.Write(ctx, false)
+	o, err := request.Write(ctx, relayed.Asking)
 	if err != nil || request.Unanswered(o) != nil {
+		return err
+	}
+	next := s.relayed()
+	next.Request = request
+	if err := next.Connect(ctx, o); err != nil {
 		return err
 	}
 	record := s.record

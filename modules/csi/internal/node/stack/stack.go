@@ -43,6 +43,7 @@ func (h *Host) Open(v layer.Volume) (*Stack, error) {
 		s.dataset = true
 	} else {
 		s.replicated = v.CreatedAsMirror() || h.mirrors.Has(v.Handle())
+		secondNode{s}.recall()
 	}
 	return s, nil
 }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/filesystem"
+	"github.com/distort-io/distort/modules/csi/internal/node/relay"
 	"github.com/distort-io/distort/modules/csi/internal/node/stack/layer"
 )
 
@@ -115,6 +116,11 @@ func (s *Stack) waits(st *layer.State, away error) bool {
 func (s *Stack) cut(ctx context.Context) error {
 	if err := s.layers()[0].Down(ctx); err != nil {
 		return err
+	}
+	if s.Relays != nil && s.block && !s.isRelayed() { // secondNode.leaveOrigin may have connected
+		if err := s.Initiator.Disconnect(ctx, relay.Namespace(s.UID).NQN); err != nil {
+			return err
+		}
 	}
 	return holder{s}.stop(ctx)
 }

@@ -163,7 +163,11 @@ func (v *visit) readHeld(ctx context.Context) error {
 	}
 	for i := range mirrors.Items {
 		m := &mirrors.Items[i]
-		add(m.VolumeHandle(), m, m.Status.LastStageFailure)
+		var failure *v1alpha1.StageFailure
+		if holder := m.Status.Holder; holder != nil && holder.NodeID == v.node.Name {
+			failure = m.Status.LastStageFailure
+		}
+		add(m.VolumeHandle(), m, failure)
 	}
 	for i := range attachments.Items {
 		a := &attachments.Items[i]

@@ -71,7 +71,7 @@ func survivor(o *v1alpha1.VolumeMirror, reached []record.Leg) record.Leg {
 
 func mayHaveLostCache(o *v1alpha1.VolumeMirror, leg record.Leg) bool {
 	recorded := o.Status.Replica(leg.Name).WriteCache
-	return recorded != "" && recorded != leg.WriteCache
+	return !v1alpha1.WriteCacheContinues(leg.WriteCache, recorded)
 }
 
 // CountLostCache comes before MarkOpen. The pods of a second node outlive a holder, and must learn if the volume goes on

@@ -24,6 +24,13 @@ func (n *Node) Relayed(v layer.Volume, stageID string, c Connection) Relayed {
 	return Relayed{d}
 }
 
+// Connect leaves the queue as it is.
+func (r Relayed) Connect(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, r.Patience)
+	defer cancel()
+	return r.connect(ctx, &layer.State{})
+}
+
 // Follow is for a relay that listens. It connects there, and gives the queue that namespace.
 func (r Relayed) Follow(ctx context.Context, st *layer.State) error {
 	elsewhere := func(p initiator.Path) bool { return !slices.Contains(r.Portals, p.Portal) }

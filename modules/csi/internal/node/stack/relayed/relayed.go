@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -63,7 +64,7 @@ func (l Layer) Up(ctx context.Context, st *layer.State) error {
 	var o *v1alpha1.VolumeMirror
 	var missing error
 	err := wait.PollUntilContextTimeout(ctx, pollInterval, l.Links.Patience, true, func(ctx context.Context) (_ bool, err error) {
-		o, err = l.Request.Write(ctx, false)
+		o, err = l.Request.Write(ctx, Asking)
 		if err != nil {
 			return false, err
 		}
@@ -77,6 +78,14 @@ func (l Layer) Up(ctx context.Context, st *layer.State) error {
 	if err := errors.Join(missing, err); err != nil {
 		// Whatever the holder has answered, kubelet must call again or unstage.
 		return layer.Errorf(layer.ErrAway, "volume %s: %v", l.ID, err)
+	}
+	return nil
+}
+
+// Connect is for a mirror whose relay answers the request. It leaves the queue as it is.
+func (l Layer) Connect(ctx context.Context, o *v1alpha1.VolumeMirror) error {
+	if err := l.link(o).Connect(ctx); err != nil {
+		return fmt.Errorf("reach the relay of node %s: %w", o.Status.Holder.NodeID, err)
 	}
 	return nil
 }
@@ -118,11 +127,11 @@ func (l Layer) takeOver(ctx context.Context, st *layer.State) (ended string, _ e
 func (l Layer) follow(ctx context.Context, o *v1alpha1.VolumeMirror, st *layer.State) error {
 	link := l.link(o)
 	if l.Request.Unanswered(o) != nil {
-		_, err := l.Request.Write(ctx, false)
+		_, err := l.Request.Write(ctx, Lost)
 		return errors.Join(err, link.Part(ctx))
 	}
-	if st.Away != nil && l.Request.saysConnected(o) { // a connect to a dead holder takes its time
-		if _, err := l.Request.Write(ctx, false); err != nil {
+	if !slices.ContainsFunc(st.Paths, initiator.Path.Live) { // before the connect, which takes its time with a dead holder
+		if _, err := l.Request.Write(ctx, Lost); err != nil {
 			return err
 		}
 	}
@@ -130,13 +139,17 @@ func (l Layer) follow(ctx context.Context, o *v1alpha1.VolumeMirror, st *layer.S
 		return fmt.Errorf("reach the relay of node %s: %w", o.Status.Holder.NodeID, err)
 	}
 	now := &layer.State{}
-	if err := link.Observe(now); err != nil || now.Away != nil {
+	if err := link.Observe(now); err != nil {
+		return err
+	}
+	if now.Away != nil {
+		_, err := l.Request.Write(ctx, Lost)
 		return err
 	}
 	if err := link.LeaveOrigin(ctx); err != nil {
 		return err
 	}
-	_, err := l.Request.Write(ctx, true)
+	_, err := l.Request.Write(ctx, Connected)
 	return err
 }
 

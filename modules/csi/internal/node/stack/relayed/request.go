@@ -48,14 +48,24 @@ func hasHolder(o *v1alpha1.VolumeMirror) bool {
 	return o.Status.Holder != nil && !o.Status.Holder.Releasing
 }
 
+// Progress is how far the second node has got.
+type Progress int
+
+// The node has no device over the relay yet, has one that works, or has one whose I/O waits.
+const (
+	Asking Progress = iota
+	Connected
+	Lost
+)
+
 // Write records the request if this is the second node, and returns the object, which may be nil.
-func (r Request) Write(ctx context.Context, connected bool) (latest *v1alpha1.VolumeMirror, _ error) {
+func (r Request) Write(ctx context.Context, progress Progress) (latest *v1alpha1.VolumeMirror, _ error) {
 	err := relay.Change(ctx, r.Objects, r.Volume, func(o *v1alpha1.VolumeMirror) bool {
 		latest = o
 		if !r.IsSecond(o) || !hasHolder(o) {
 			return false
 		}
-		wanted := &v1alpha1.RelayRequest{ID: r.ID, LostCaches: r.LostCaches, Connected: connected}
+		wanted := &v1alpha1.RelayRequest{ID: r.ID, LostCaches: r.LostCaches, Connected: progress == Connected, Lost: progress == Lost}
 		if r.Key != nil && o.Status.SecondNode.Authentication != v1alpha1.AuthenticationOff {
 			wanted.HostPublicKey = v1alpha1.PublicKey(r.Key.Public())
 		}
@@ -73,10 +83,6 @@ func (r Request) Withdraw(ctx context.Context) error {
 		o.Status.RelayRequest = nil
 		return asked && r.IsSecond(o) && hasHolder(o)
 	})
-}
-
-func (r Request) saysConnected(o *v1alpha1.VolumeMirror) bool {
-	return o.Status.RelayRequest != nil && o.Status.RelayRequest.Connected
 }
 
 // Unanswered returns why there is no relay to connect to, or nil. o may be nil.

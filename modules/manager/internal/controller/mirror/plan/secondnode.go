@@ -26,7 +26,7 @@ func (p secondNodePhases) relieveHolder() {
 		return
 	}
 	// A node that Kubernetes cannot reach may be well, and so may its pods. So the second node must have lost it too.
-	relayLost := !status.RelayRequest.Connected && (status.Relay != nil || !status.Open)
+	relayLost := status.RelayRequest.Lost || !status.Open
 	if status.Unstaged || relayLost && v.LostHolder != "" {
 		status.Holder.Releasing, status.Holder.Yields = true, true
 		v.Mirror.SetHolder(status.Holder, v.Now)

@@ -53,15 +53,15 @@ func TestTheHolderYields(t *testing.T) {
 		change       func(*status)
 		lost, yields bool
 	}{
-		"not while it relays":                    {func(*status) {}, false, false},
-		"after its unstage":                      {func(s *status) { s.Unstaged, s.Relay = true, nil }, false, true},
-		"not to a node that has not staged":      {func(s *status) { s.Unstaged, s.Relay, s.RelayRequest = true, nil, nil }, false, false},
-		"not to a node that leaves":              {func(s *status) { s.Unstaged, s.SecondNode.Releasing = true, true }, false, false},
-		"not if only Kubernetes has lost it":     {func(*status) {}, true, false},
-		"not if only the second node has":        {func(s *status) { s.RelayRequest.Connected = false }, false, false},
-		"if both have":                           {func(s *status) { s.RelayRequest.Connected = false }, true, true},
-		"not if it may have pods and never said": {func(s *status) { s.RelayRequest.Connected, s.Relay = false, nil }, true, false},
-		"if it is lost before it has opened":     {func(s *status) { s.RelayRequest.Connected, s.Relay, s.Open = false, nil, false }, true, true},
+		"not while it relays":                {func(*status) {}, false, false},
+		"after its unstage":                  {func(s *status) { s.Unstaged, s.Relay = true, nil }, false, true},
+		"not to a node that has not staged":  {func(s *status) { s.Unstaged, s.Relay, s.RelayRequest = true, nil, nil }, false, false},
+		"not to a node that leaves":          {func(s *status) { s.Unstaged, s.SecondNode.Releasing = true, true }, false, false},
+		"not if only Kubernetes has lost it": {func(*status) {}, true, false},
+		"not if only the second node has":    {func(s *status) { s.RelayRequest.Lost = true }, false, false},
+		"if both have":                       {func(s *status) { s.RelayRequest.Lost = true }, true, true},
+		"not to a node that only arrives":    {func(s *status) { s.RelayRequest.Connected = false }, true, false},
+		"if it is lost before it has opened": {func(s *status) { s.RelayRequest.Connected, s.Relay, s.Open = false, nil, false }, true, true},
 	} {
 		p := relaying()
 		c.change(&p.Mirror.Status)
