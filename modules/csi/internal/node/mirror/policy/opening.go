@@ -71,6 +71,9 @@ func survivor(o *v1alpha1.VolumeMirror, reached []record.Leg) record.Leg {
 
 func mayHaveLostCache(o *v1alpha1.VolumeMirror, leg record.Leg) bool {
 	recorded := o.Status.Replica(leg.Name).WriteCache
+	if leg.WriteCache == "" {
+		return recorded != "" // nothing says how that cache has ended
+	}
 	return !v1alpha1.WriteCacheContinues(leg.WriteCache, recorded)
 }
 
