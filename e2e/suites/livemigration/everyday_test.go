@@ -73,7 +73,7 @@ func aNewHolderWaitsForAllReplicas(w *world.World, u *users) {
 		return heldBy(m, world.NodeB) && slices.ContainsFunc(m.Status.Replicas, func(r v1alpha1.Replica) bool { return r.Granted })
 	})
 	resumePlugin()
-	time.Sleep(lag)
+	<-time.After(lag)
 	resumeSecond()
 
 	next.mustWriteOn(w)
