@@ -26,6 +26,12 @@ func TestAdmission(t *testing.T) {
 		p.Spec.AccessType, p.Spec.Filesystem = v1alpha1.AccessBlock, ""
 	}
 	only := func(a *v1alpha1.NVMeVolumeAttachment) { a.Name = identity.AttachmentName(string(a.Spec.VolumeRef.UID)) }
+	ofHolder := func(a *v1alpha1.NVMeVolumeAttachment) {
+		only(a)
+		metav1.SetMetaDataAnnotation(&a.ObjectMeta, v1alpha1.ReplicaOfAnnotation, v1alpha1.HandleOf(&v1alpha1.VolumeMirror{
+			ObjectMeta: metav1.ObjectMeta{Name: "pvc-1", UID: "00000000-0000-4000-8000-000000000001"},
+		}).String())
+	}
 	for name, c := range map[string]struct {
 		partition  func(*v1alpha1.NVMePartition)
 		attachment func(*v1alpha1.NVMeVolumeAttachment)
@@ -41,6 +47,7 @@ func TestAdmission(t *testing.T) {
 		"single writer":                              {want: true},
 		"shared":                                     {partition: shared, want: true},
 		"shared, with a single writer's name":        {partition: shared, attachment: only},
+		"shared, and a replica":                      {partition: shared, attachment: ofHolder, want: true},
 		"another name":                               {attachment: func(a *v1alpha1.NVMeVolumeAttachment) { a.Name = "mine" }},
 		"another namespace":                          {attachment: func(a *v1alpha1.NVMeVolumeAttachment) { a.Namespace = "default" }},
 		"another volume's UID":                       {attachment: func(a *v1alpha1.NVMeVolumeAttachment) { a.Spec.VolumeRef.UID = "x" }},
