@@ -187,6 +187,7 @@ func completeObjects() []client.Object {
 	m.Annotations = map[string]string{v1alpha1.RequestedByAnnotation: "default/data"}
 	m.Status = v1alpha1.VolumeMirrorStatus{
 		Current: "1/2", Rebuild: "40%", Holder: &v1alpha1.MirrorHolder{NodeID: "consumer-a", ID: uidA},
+		SecondNode: &v1alpha1.MirrorHolder{NodeID: "consumer-b", ID: "second"},
 		Conditions: append(condition(v1alpha1.ConditionReplicated), condition(v1alpha1.ConditionMigrating)...),
 	}
 	m.Status.Conditions[0].Message, m.Status.Verdict = "1 of 2 replicas are current", p.Status.Verdict
