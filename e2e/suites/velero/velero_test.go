@@ -64,6 +64,7 @@ func TestVelero(t *testing.T) {
 	s.run("backup create shop-objects --include-namespaces shop --snapshot-volumes=false --wait")
 	latest := s.write()
 	s.On(world.NodeA, "sync")
+	s.In(s.raw.Name, "dd if=/dev/null of="+flow.DevicePath+" conv=notrunc,fsync") // sync writes a raw device's pages, but sends it no flush
 	s.loseCluster(false, "distort", "shop-objects", "shop-local")
 	s.run("restore create --from-backup distort --wait")
 	s.UntilDistort("restored without its PersistentVolume", 4, "recover")
