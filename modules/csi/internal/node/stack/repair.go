@@ -25,7 +25,7 @@ func (h *Host) Repair(ctx context.Context, v layer.Volume) (failure string, err 
 				err = errors.Join(s.insertMirror(ctx, st), secondNode{s}.leaveOrigin(ctx, st))
 			}
 			if failure := (holder{s}).serve(ctx); failure != nil {
-				s.Log.Error(failure, "the second node of a volume is not served as it should be", "volume", s.ID)
+				s.Log.Error(failure, "the relay of a volume could not be reconciled", "volume", s.ID)
 			}
 		}
 		return err
