@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/agent/internal/objects"
@@ -47,14 +48,8 @@ func assigned(d *v1alpha1.NVMeDevice) bool {
 
 // unassignDrive releases the drive if the deleted volume was its last. The caller holds the drive's lock.
 func (k *onDrive) unassignDrive(ctx context.Context, deleted v1alpha1.Slice) error {
-	all, err := objects.OnDrive(ctx, k.Client, drive.Serial(deleted))
-	if err != nil {
+	if needed, err := k.othersNeedDrive(ctx, deleted); needed || err != nil {
 		return err
-	}
-	for i := range all {
-		if p := k.Latest(&all[i]); p.GetUID() != deleted.GetUID() && (!v1alpha1.Deleting(p) || len(p.GetFinalizers()) > 0) {
-			return nil
-		}
 	}
 	d, err := k.device(ctx, drive.Serial(deleted))
 	if err != nil || !assigned(d) {
@@ -80,6 +75,27 @@ func (k *onDrive) unassignDrive(ctx context.Context, deleted v1alpha1.Slice) err
 		}
 	}
 	return k.setActiveBackend(ctx, d, v1alpha1.ActiveBackendNone)
+}
+
+// othersNeedDrive reports whether the drive of a deleted volume has another volume that is not released yet.
+func (k *onDrive) othersNeedDrive(ctx context.Context, deleted v1alpha1.Slice) (bool, error) {
+	all, err := objects.OnDrive(ctx, k.Client, drive.Serial(deleted))
+	if err != nil {
+		return false, err
+	}
+	for i := range all {
+		other := k.Latest(&all[i])
+		released := v1alpha1.Deleting(other) && len(other.GetFinalizers()) == 0
+		if released || other.GetUID() == deleted.GetUID() {
+			continue
+		}
+		// Latest forgets a release when the object leaves the cache, which may have happened since the list was read.
+		err := k.Client.Get(ctx, client.ObjectKeyFromObject(other), &v1alpha1.NVMePartition{})
+		if !apierrors.IsNotFound(err) {
+			return true, err
+		}
+	}
+	return false, nil
 }
 
 func (k *onDrive) setActiveBackend(ctx context.Context, d *v1alpha1.NVMeDevice, b v1alpha1.ActiveBackend) error {
