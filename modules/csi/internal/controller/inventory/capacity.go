@@ -34,24 +34,20 @@ func (i *Inventory) Capacity(ctx context.Context, want request.Capacity) (Capaci
 
 // byFailureDomain is the capacity of each. With returned, nodes that are down count as they last reported themselves.
 func (i *Inventory) byFailureDomain(ctx context.Context, want request.Capacity, returned bool) (map[string]*Capacity, error) {
-	var nodes v1alpha1.RDMAStorageNodeList
-	if err := i.cached.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list RDMAStorageNodes: %w", err)
+	nodes, err := i.storageNodes(ctx)
+	if err != nil {
+		return nil, err
 	}
 	declared, err := i.declared(ctx)
 	if err != nil {
 		return nil, err
 	}
 	domains := map[string]*Capacity{}
-	for n := range nodes.Items {
-		node := &nodes.Items[n]
+	for _, n := range nodes {
 		if returned {
-			node = asReady(node)
+			n = n.asReturned()
 		}
-		owner, err := i.owner(ctx, node.Name)
-		if err != nil {
-			return nil, err
-		}
+		node, owner := n.reported, n.owner
 		reached := want.Domain == "" || slices.Contains(eligibility.DomainsOf(owner, i.defaultDomain), want.Domain)
 		if !reached || eligibility.Transport(eligibility.Transports(node, owner), want.Transport) != "" ||
 			want.Selection.Node(node.Spec.NodeLabels) != "" {

@@ -2,10 +2,7 @@ package inventory
 
 import (
 	"context"
-	"fmt"
 	"slices"
-
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
 	"github.com/distort-io/distort/modules/api/model"
@@ -46,17 +43,16 @@ func (i *Inventory) Promise(ctx context.Context, volume v1alpha1.Slice, want *v1
 	if err != nil || m == nil || m.Spec.InitialReplicas == 0 && len(promised) < 2 {
 		return promised, err
 	}
-	var nodes v1alpha1.RDMAStorageNodeList
-	if err := i.cached.List(ctx, &nodes, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("list RDMAStorageNodes: %w", err)
+	nodes, err := i.storageNodes(ctx)
+	if err != nil {
+		return nil, err
 	}
 	var all []eligibility.Domains
-	for _, node := range nodes.Items {
-		domains, err := i.NodeDomains(ctx, node.Name)
-		if err != nil {
-			return nil, err
-		}
-		if fewer := promised.Within(domains); m.Spec.InitialReplicas > 0 && isDown(node) && len(fewer) > 0 && fewer.Meet(want) {
+	for _, node := range nodes {
+		domains := eligibility.DomainsOf(node.owner, i.defaultDomain)
+		awaited := m.Spec.InitialReplicas > 0 && node.isDown()
+		fewer := promised.Within(domains)
+		if awaited && len(fewer) > 0 && fewer.Meet(want) {
 			promised = fewer
 		}
 		all = append(all, domains)

@@ -3,13 +3,8 @@ package inventory
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
-
-	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/request"
@@ -45,40 +40,45 @@ func (i *Inventory) nowAndLater(ctx context.Context, want request.Capacity) (now
 	return now, later, err
 }
 
-func isDown(node v1alpha1.RDMAStorageNode) bool {
-	return !meta.IsStatusConditionTrue(node.Status.Conditions, v1alpha1.ConditionReady)
-}
-
-func asReady(node *v1alpha1.RDMAStorageNode) *v1alpha1.RDMAStorageNode {
-	if isDown(*node) {
-		node = node.DeepCopy()
-		meta.SetStatusCondition(&node.Status.Conditions, metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue})
-	}
-	return node
-}
-
 // Degraded returns with how many replicas a volume can begin, if the others fit only on nodes that are down. Otherwise it returns 0.
 func (i *Inventory) Degraded(ctx context.Context, volume request.CreateVolume) (int32, error) {
-	var nodes v1alpha1.RDMAStorageNodeList
 	want, err := volume.Capacity()
-	if err = errors.Join(err, i.cached.List(ctx, &nodes, client.UnsafeDisableDeepCopy)); err != nil || !slices.ContainsFunc(nodes.Items, isDown) {
+	if err != nil {
 		return 0, err
 	}
-	withRoom := func(domains map[string]*Capacity) int {
-		return len(slices.DeleteFunc(slices.Collect(maps.Values(domains)), func(c *Capacity) bool { return c.Largest < volume.Size }))
+	nodes, err := i.storageNodes(ctx)
+	if err != nil || !slices.ContainsFunc(nodes, storageNode.isDown) {
+		return 0, err
 	}
-	networks, most := []v1alpha1.DomainName{""}, 0
+	networks := []v1alpha1.DomainName{""}
 	if t := volume.Topology; t != nil && len(t.Requisite) > 0 {
 		networks = t.Requisite
 	}
-	for _, want.Domain = range networks {
+	most := 0
+	for _, network := range networks {
+		want.Domain = network
 		now, later, err := i.nowAndLater(ctx, want)
-		if err != nil || withRoom(now) >= want.Replicas {
+		if err != nil {
 			return 0, err
 		}
-		if withRoom(now) >= want.MinCurrent && withRoom(later) >= want.Replicas {
-			most = max(most, withRoom(now))
+		fitNow := countFitting(now, volume.Size)
+		if fitNow >= want.Replicas {
+			return 0, nil
+		}
+		if fitNow >= want.MinCurrent && countFitting(later, volume.Size) >= want.Replicas {
+			most = max(most, fitNow)
 		}
 	}
 	return int32(most), nil
+}
+
+// countFitting returns how many failure domains can hold a replica of this size in bytes.
+func countFitting(domains map[string]*Capacity, size int64) int {
+	count := 0
+	for _, c := range domains {
+		if c.Largest >= size {
+			count++
+		}
+	}
+	return count
 }
