@@ -89,6 +89,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		r.slots.forget(name)
 		return ctrl.Result{}, nil
 	}
+	// This patch triggers the next reconcile, which decides again.
+	if updated, outdated := objects.InheritSettings(live.before, live.volume.Origin().Object); outdated {
+		return ctrl.Result{}, write.IgnoreLost(write.Patch(ctx, r.Client, updated, live.before))
+	}
 	if err := r.carryOut(telemetry.Log(ctx, live.before), live); err != nil {
 		return ctrl.Result{}, write.IgnoreLost(err)
 	}
