@@ -21,6 +21,8 @@ func judgeClaim(s *Snapshot) Finding {
 	switch {
 	case c != nil && c.Status.Phase == corev1.ClaimLost:
 		return broken(Owner{Component: User}, fmt.Sprintf("the claim lost its PersistentVolume %s", c.Spec.VolumeName), claimEvidence(c, "Lost"))
+	case c != nil && heldForClone(c):
+		return judgeHeldSource(c)
 	case c != nil && c.Status.Phase == corev1.ClaimBound:
 		return judgeBound(s)
 	case c != nil:
@@ -54,6 +56,9 @@ func judgeBound(s *Snapshot) Finding {
 
 func judgePending(s *Snapshot) Finding {
 	c, p := s.Claim, s.Slice()
+	if f := s.sourceDeleted(); f != nil {
+		return *f
+	}
 	if f := s.provisioningFailed(Claim); f != nil {
 		return *f
 	}

@@ -69,7 +69,7 @@ no answer from the API server.`,
 	root.AddCommand(newDiscover(o), newClaimDrives(o), newWipe(o), newVolumes(o), newTop(o))
 	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o),
 		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newRepair(o), newUseReplica(o), newSkipUnreadable(o),
-		newMigrate(o), newEvacuate(o), newRebalance(o), newForceDetach(o), newVersion(o))
+		newMigrate(o), newEvacuate(o), newRebalance(o), newForceDetach(o), newUndelete(o), newVersion(o))
 	return root
 }
 
