@@ -43,6 +43,10 @@ type SnapshotSpec struct {
 	// Encrypted: the source has security.encrypted, and so must what is restored from the snapshot.
 	// +optional
 	Encrypted bool `json:"encrypted,omitempty"`
+	// Encryption names the key with which ZFS encrypts the source, whose object may be gone before the snapshot is restored.
+	// Snapshots of earlier versions do not have it.
+	// +optional
+	Encryption *Encryption `json:"encryption,omitempty"`
 	// Group is set if the snapshot is taken at the same instant as others.
 	// +optional
 	Group *SnapshotGroup `json:"group,omitempty"`

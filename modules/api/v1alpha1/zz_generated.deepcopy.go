@@ -1422,6 +1422,11 @@ func (in *SnapshotReference) DeepCopy() *SnapshotReference {
 func (in *SnapshotSpec) DeepCopyInto(out *SnapshotSpec) {
 	*out = *in
 	out.Source = in.Source
+	if in.Encryption != nil {
+		in, out := &in.Encryption, &out.Encryption
+		*out = new(Encryption)
+		**out = **in
+	}
 	if in.Group != nil {
 		in, out := &in.Group, &out.Group
 		*out = new(SnapshotGroup)

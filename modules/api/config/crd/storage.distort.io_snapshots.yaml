@@ -66,6 +66,21 @@ spec:
                 description: 'Encrypted: the source has security.encrypted, and so
                   must what is restored from the snapshot.'
                 type: boolean
+              encryption:
+                description: |-
+                  Encryption names the key with which ZFS encrypts the source, whose object may be gone before the snapshot is restored.
+                  Snapshots of earlier versions do not have it.
+                properties:
+                  secretName:
+                    description: |-
+                      SecretName names a Secret in the driver's namespace whose field "key" has the 32
+                      bytes of the key. distort-agent reads it when ZFS needs it.
+                    maxLength: 253
+                    pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    type: string
+                required:
+                - secretName
+                type: object
               group:
                 description: Group is set if the snapshot is taken at the same instant
                   as others.
