@@ -1,48 +1,62 @@
 package controller
 
 import (
-	"cmp"
 	"context"
-	"fmt"
+	"errors"
+	"slices"
 	"sync"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
-	"github.com/distort-io/distort/modules/csi/internal/controller/await"
+	"github.com/distort-io/distort/modules/csi/internal/controller/attach"
 	"github.com/distort-io/distort/modules/csi/internal/controller/inventory"
+	"github.com/distort-io/distort/modules/csi/internal/controller/noderequest"
+	"github.com/distort-io/distort/modules/csi/internal/controller/origin"
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
+	"github.com/distort-io/distort/modules/csi/internal/controller/snapshots"
+	"github.com/distort-io/distort/modules/csi/internal/controller/store"
+	"github.com/distort-io/distort/modules/csi/internal/controller/volumes"
 	"github.com/distort-io/distort/modules/csi/internal/request"
-	"github.com/distort-io/distort/modules/csi/internal/rpc"
+	"github.com/distort-io/distort/modules/csi/internal/telemetry"
 )
 
 // Options configure a Server. Every field is required but Authentication, SharedVolumes and NewAttachmentID.
 type Options struct {
 	// Namespace holds the objects of volumes and attachments that have one.
 	Namespace string
-	// Defaults are what a request that does not say gets.
+	// Defaults apply where a request says nothing.
 	Defaults request.Defaults
 	// DefaultDomain is the network domain of a storage node that no StorageNode
 	// describes.
 	DefaultDomain v1alpha1.DomainName
-	// Authentication is that of volumes which name none; empty means preferred.
+	// Authentication applies to volumes that name none; empty means preferred.
 	Authentication v1alpha1.Authentication
 	// SharedVolumes is true if distort-manager runs NFS servers.
 	SharedVolumes bool
 	// Cache holds the informers of NVMePartition, Volume, VolumeMirror, NVMeVolumeAttachment,
-	// CSINode and of the inventory; CacheOptions says how to make it.
+	// CSINode and of the inventory; CacheOptions says how to create it.
 	Cache cache.Cache
 	// Client reads from Cache and writes to the API server; Live reads from the
 	// API server.
 	Client client.Client
 	Live   client.Reader
-	// NewAttachmentID makes a random UUID; nil means the usual one.
+	// NewAttachmentID returns a random UUID; nil means the usual generator.
 	NewAttachmentID func() string
+}
+
+func (o Options) validate() error {
+	present := []bool{
+		o.Namespace != "", o.Defaults.Backend != "", o.Defaults.TopologyKey != "", o.DefaultDomain != "",
+		o.Cache != nil, o.Client != nil, o.Live != nil,
+	}
+	if slices.Contains(present, false) {
+		return errors.New("controller service: namespace, defaults, default domain, cache, client and live reader are required")
+	}
+	return nil
 }
 
 // Server implements csi.ControllerServer and csi.GroupControllerServer.
@@ -50,78 +64,100 @@ type Server struct {
 	csi.UnimplementedControllerServer
 	csi.UnimplementedGroupControllerServer
 
-	namespace       string
-	defaults        request.Defaults
-	authentication  v1alpha1.Authentication
-	sharedVolumes   bool
-	client          client.Client
-	live            client.Reader
-	inventory       *inventory.Inventory
-	families        []*family
-	snapshots       *await.Kind[*v1alpha1.Snapshot]
-	attachments     *await.Kind[*v1alpha1.NVMeVolumeAttachment]
-	protection      *protection.Guard
-	newAttachmentID func() string
-	busy            rpc.InFlight
+	namespace     string
+	defaults      request.Defaults
+	sharedVolumes bool
+
+	locks      *store.Locks
+	store      *store.Store
+	inventory  *inventory.Inventory
+	protection *protection.Guard
+	nodes      *noderequest.Sender
+	origins    *origin.Finder
+
+	provisioner *volumes.Provisioner
+	deleter     *volumes.Deleter
+	expander    *volumes.Expander
+	modifier    *volumes.Modifier
+	sweeper     *volumes.Sweeper
+	volumes     *volumes.Catalog
+	attacher    *attach.Attacher
+	snapshotter *snapshots.Snapshotter
+	groups      *snapshots.Groups
+	snapshots   snapshots.Catalog
 }
 
-var _ csi.ControllerServer = (*Server)(nil)
+var (
+	_ csi.ControllerServer      = (*Server)(nil)
+	_ csi.GroupControllerServer = (*Server)(nil)
+)
 
-// New registers what the service needs with the cache, which the caller
-// starts.
+// New registers what the service needs with the cache, which the caller starts.
 func New(ctx context.Context, o Options) (*Server, error) {
-	if o.Namespace == "" || o.Defaults.Backend == "" || o.Defaults.TopologyKey == "" || o.DefaultDomain == "" ||
-		o.Cache == nil || o.Client == nil || o.Live == nil {
-		return nil, fmt.Errorf("controller service: namespace, defaults, default domain, cache, client and live reader are required")
+	if err := o.validate(); err != nil {
+		return nil, err
 	}
 	o.Defaults.Namespace = o.Namespace
-	s := &Server{
-		namespace: o.Namespace, defaults: o.Defaults, authentication: cmp.Or(o.Authentication, v1alpha1.AuthenticationPreferred),
-		client: o.Client, live: o.Live, newAttachmentID: o.NewAttachmentID, sharedVolumes: o.SharedVolumes,
+	if o.Authentication == "" {
+		o.Authentication = v1alpha1.AuthenticationPreferred
 	}
-	if s.newAttachmentID == nil {
-		s.newAttachmentID = newUUID
+	if o.NewAttachmentID == nil {
+		o.NewAttachmentID = store.NewUUID
 	}
-	var err error
-	for _, kind := range []v1alpha1.VolumeKind{v1alpha1.KindNVMePartition, v1alpha1.KindVolume, v1alpha1.KindVolumeMirror} {
-		f, err := newFamily(ctx, o, kind)
-		if err != nil {
-			return nil, err
-		}
-		s.families = append(s.families, f)
-	}
-	if s.snapshots, err = await.NewKind(ctx, o.Cache, o.Client, o.Live, newSnapshot); err != nil {
+	guard, err := protection.New(ctx, o.Cache, o.Client, o.Live, o.Namespace)
+	if err != nil {
 		return nil, err
 	}
-	if s.attachments, err = await.NewKind(ctx, o.Cache, o.Client, o.Live, newAttachment); err != nil {
+	objects, err := store.New(ctx, store.Options{Namespace: o.Namespace, Cache: o.Cache, Client: o.Client, Live: o.Live, Protection: guard})
+	if err != nil {
 		return nil, err
 	}
-	if s.inventory, err = inventory.New(ctx, o.Cache, o.Client, o.DefaultDomain); err != nil {
+	inv, err := inventory.New(ctx, o.Cache, o.Client, o.DefaultDomain)
+	if err != nil {
 		return nil, err
 	}
-	if s.protection, err = protection.New(ctx, o.Cache, o.Client, o.Live, o.Namespace); err != nil {
-		return nil, err
-	}
-	return s, registerReads(ctx, o.Cache)
+	locks := &store.Locks{}
+	nodes := noderequest.NewSender(objects)
+	return &Server{
+		namespace:     o.Namespace,
+		defaults:      o.Defaults,
+		sharedVolumes: o.SharedVolumes,
+
+		locks:      locks,
+		store:      objects,
+		inventory:  inv,
+		protection: guard,
+		nodes:      nodes,
+		origins:    origin.NewFinder(objects),
+
+		provisioner: volumes.NewProvisioner(objects, inv, nodes, o.Authentication),
+		deleter:     volumes.NewDeleter(objects),
+		expander:    volumes.NewExpander(objects, inv, o.Authentication),
+		modifier:    volumes.NewModifier(objects, o.Authentication),
+		sweeper:     volumes.NewSweeper(objects),
+		volumes:     volumes.NewCatalog(objects, inv),
+		attacher:    attach.New(objects, attach.Options{Authentication: o.Authentication, SharedVolumes: o.SharedVolumes, NewAttachmentID: o.NewAttachmentID}),
+		snapshotter: snapshots.NewSnapshotter(objects, nodes),
+		groups:      snapshots.NewGroups(objects, nodes, locks),
+		snapshots:   snapshots.NewCatalog(objects),
+	}, nil
 }
 
 // Run does the work that no call asks for, until the context of New ends.
 func (s *Server) Run(ctx context.Context) {
 	var running sync.WaitGroup
-	defer running.Wait()
 	running.Go(func() { s.protection.Run(ctx) })
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(abandonedPeriod):
-			s.deleteAbandoned(ctx)
-		}
-	}
+	running.Go(func() { s.sweeper.Run(ctx) })
+	running.Wait()
 }
 
-// CacheOptions are those of a cache that sees what the service needs: of the
-// volumes only those in the driver's namespace.
+// Origin reports to which trace a call belongs, as far as the cache knows.
+func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
+	return s.origins.Of(ctx, call)
+}
+
+// CacheOptions returns the options of a cache that sees what the service needs.
+// Of the namespaced objects of volumes, it sees only those in the driver's namespace.
 func CacheOptions(scheme *runtime.Scheme, namespace string) cache.Options {
 	return cache.Options{
 		Scheme:            scheme,
@@ -129,20 +165,4 @@ func CacheOptions(scheme *runtime.Scheme, namespace string) cache.Options {
 		ByObject:          inventory.ByObject(),
 		DefaultTransform:  cache.TransformStripManagedFields(),
 	}
-}
-
-func newSnapshot() *v1alpha1.Snapshot               { return &v1alpha1.Snapshot{} }
-func newAttachment() *v1alpha1.NVMeVolumeAttachment { return &v1alpha1.NVMeVolumeAttachment{} }
-
-func (s *Server) key(name string) types.NamespacedName {
-	return types.NamespacedName{Namespace: s.namespace, Name: name}
-}
-
-// guard takes the volume whose object has this name.
-func (s *Server) guard(objectName string) (release func(), err error) {
-	release, ok := s.busy.TryAcquire(objectName)
-	if !ok {
-		return nil, refusef(errBusy, "another operation on volume %s is running", objectName)
-	}
-	return release, nil
 }

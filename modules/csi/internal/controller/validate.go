@@ -16,11 +16,11 @@ func (s *Server) ValidateVolumeCapabilities(ctx context.Context, r *csi.Validate
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	p, err := s.existingVolume(ctx, want.Volume)
+	v, err := s.store.ExistingVolume(ctx, want.Volume)
 	if err != nil {
 		return nil, toStatus(err)
 	}
-	err = want.Confirm(r, s.defaults, func(a request.Access) error { return a.Suits(p) })
+	err = want.Confirm(r, s.defaults, func(a request.Access) error { return a.Suits(v) })
 	if errors.Is(err, request.ErrInvalid) {
 		return &csi.ValidateVolumeCapabilitiesResponse{Message: err.Error()}, nil
 	}
