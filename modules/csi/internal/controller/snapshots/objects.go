@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/progress"
 	"github.com/distort-io/distort/modules/csi/internal/controller/refusal"
@@ -25,6 +26,7 @@ func (ob objects) build(ctx context.Context, source v1alpha1.Slice, fingerprint 
 			Source:             source.GetReference(),
 			NodeName:           source.GetTargetNode(),
 			Encrypted:          v1alpha1.SecurityOf(source).Encrypted,
+			Encryption:         model.StorageOf(source).Encryption.DeepCopy(),
 			RequestFingerprint: fingerprint,
 		},
 	}

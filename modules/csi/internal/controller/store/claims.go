@@ -3,9 +3,13 @@ package store
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/handle"
@@ -38,6 +42,36 @@ func (s *Store) PersistentVolume(ctx context.Context, h handle.Handle) (*corev1.
 		}
 		next = page.Continue
 	}
+}
+
+// claimUIDPattern matches the name that csi-provisioner gives a volume, which has the UID of its claim.
+var claimUIDPattern = regexp.MustCompile(`^pvc-([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$`)
+
+// ClaimUID returns the UID of the claim for which csi-provisioner has requested the volume of this name.
+func ClaimUID(volume string) (uid types.UID, known bool) {
+	match := claimUIDPattern.FindStringSubmatch(volume)
+	if match == nil {
+		return "", false
+	}
+	return types.UID(match[1]), true
+}
+
+// RequestingClaim returns the claim "namespace/name" that has requested the volume of this name, or nil if the claim
+// is gone. A later claim of the same name is another claim.
+func (s *Store) RequestingClaim(ctx context.Context, key, volume string) (*corev1.PersistentVolumeClaim, error) {
+	namespace, name, _ := strings.Cut(key, "/")
+	claim := &corev1.PersistentVolumeClaim{}
+	err := s.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, claim)
+	if apierrors.IsNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read PersistentVolumeClaim %s: %w", key, err)
+	}
+	if uid, known := ClaimUID(volume); known && uid != claim.UID {
+		return nil, nil
+	}
+	return claim, nil
 }
 
 // RequestedBytes returns the size that the claim of a volume requests, or 0 if the volume has no claim.

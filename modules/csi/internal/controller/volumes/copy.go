@@ -78,11 +78,10 @@ func (c copier) plan(ctx context.Context, want request.CreateVolume, contents []
 			lastRefusal = fmt.Errorf("%s, and the data cannot be copied: %w", obstacle, copyErr)
 			continue
 		}
-		attempt.Seed = &v1alpha1.MirrorSeed{Backend: source.backend.MirrorName(), Size: source.size, Encryption: source.keyFor(want)}
-		if source.withoutSnapshots != nil {
-			attempt.Seed.Volume = want.Source.Handle.String()
+		for _, seed := range source.seeds(want) {
+			attempt.Seed = seed
+			copies = append(copies, attempt)
 		}
-		copies = append(copies, attempt)
 	}
 	attempts := slices.Concat(clones, copies)
 	if len(attempts) == 0 {
@@ -94,7 +93,12 @@ func (c copier) plan(ctx context.Context, want request.CreateVolume, contents []
 // tryEach returns the first volume that is created. An attempt that fails is withdrawn.
 func (c copier) tryEach(ctx context.Context, want request.CreateVolume, attempts []request.Source) (v1alpha1.Slice, error) {
 	failure := refusal.Newf(refusal.ErrNotYet, "the replicas of %s have just changed", want.Source.Handle)
-	for _, attempt := range attempts {
+	for i, attempt := range attempts {
+		if isRetry := i > 0; isRetry {
+			if err := checkStillWanted(ctx, c.store, want); err != nil {
+				return nil, err
+			}
+		}
 		// A replica may have become stale meanwhile.
 		current, err := c.sources.contents(ctx, attempt.Handle)
 		if err != nil {

@@ -80,6 +80,9 @@ func (p *Provisioner) provision(ctx context.Context, want request.CreateVolume, 
 	if err != nil {
 		return nil, err
 	}
+	if err := p.cancelAbandonedCopy(ctx, want, existing); err != nil {
+		return nil, err
+	}
 	if existing != nil {
 		return p.creator.resume(ctx, want, existing)
 	}

@@ -36,6 +36,9 @@ type content struct {
 	// storage describes the replica that the content is, or is a snapshot of. If that replica is gone, storage is nil,
 	// and distort-agent refuses what does not fit.
 	storage *model.Storage
+	// key is the key with which ZFS encrypts the content, or nil. It is valid only if keyKnown is true.
+	key      *v1alpha1.Encryption
+	keyKnown bool
 	// withoutSnapshots is the source volume if its backend has no snapshots, so that only a mirror over it can copy it.
 	withoutSnapshots v1alpha1.Slice
 	// needsMirror is true if the volume withoutSnapshots has no mirror yet.
@@ -97,6 +100,7 @@ func (s sources) snapshotContent(ctx context.Context, o *v1alpha1.Snapshot) (con
 	if volume != nil {
 		c.backend = backend.Of(volume)
 		c.storage = new(model.StorageOf(volume))
+		c.key, c.keyKnown = c.storage.Encryption, true
 		return c, nil
 	}
 	// Only for a volume in a pool is the kind enough to know the backend.
@@ -104,7 +108,21 @@ func (s sources) snapshotContent(ctx context.Context, o *v1alpha1.Snapshot) (con
 	if !c.backend.Snapshots {
 		return content{}, refusal.Newf(request.ErrNoSnapshot, "the source of Snapshot %s, %s %s, is gone, and with it the snapshot's drive", o.Name, ref.Kind, ref.Name)
 	}
-	return c, nil
+	c.key, c.keyKnown, err = s.keyOfOutlivingSnapshot(ctx, o)
+	return c, err
+}
+
+// keyOfOutlivingSnapshot returns the key of a snapshot whose replica is gone. A snapshot of an earlier version does not
+// name its key. If its volume has only migrated, the volume's mirror does.
+func (s sources) keyOfOutlivingSnapshot(ctx context.Context, o *v1alpha1.Snapshot) (key *v1alpha1.Encryption, known bool, err error) {
+	if o.Spec.Encryption != nil {
+		return o.Spec.Encryption, true, nil
+	}
+	m, err := store.ReadMirror(ctx, s.store.Client, snapshots.SourceOf(o))
+	if err != nil || m == nil {
+		return nil, false, err
+	}
+	return model.StorageOf(m).Encryption, true, nil
 }
 
 func (s sources) volumeContents(ctx context.Context, h handle.Handle) ([]content, error) {
@@ -131,6 +149,8 @@ func (s sources) volumeContents(ctx context.Context, h handle.Handle) ([]content
 			node:       r.GetTargetNode(),
 			backend:    backend.Of(r),
 			storage:    new(model.StorageOf(r)),
+			key:        model.StorageOf(r).Encryption,
+			keyKnown:   true,
 			size:       r.GetActualSize(),
 			filesystem: r.GetFilesystemStatus(),
 			encrypted:  v1alpha1.SecurityOf(v).Encrypted,
@@ -150,10 +170,24 @@ func (s sources) volumeContents(ctx context.Context, h handle.Handle) ([]content
 
 // keyFor returns the key with which ZFS encrypts the source, or nil. An unknown key is assumed to be the key of the copy.
 func (c content) keyFor(want request.CreateVolume) *v1alpha1.Encryption {
-	if c.storage == nil {
+	if !c.keyKnown {
 		return want.OnPool.Encryption
 	}
-	return c.storage.Encryption
+	return c.key
+}
+
+// seeds returns the ways in which a mirror may read the source. A source whose key is unknown may also have none.
+func (c content) seeds(want request.CreateVolume) []*v1alpha1.MirrorSeed {
+	seed := v1alpha1.MirrorSeed{Backend: c.backend.MirrorName(), Size: c.size, Encryption: c.keyFor(want)}
+	if c.withoutSnapshots != nil {
+		seed.Volume = want.Source.Handle.String()
+	}
+	if c.keyKnown || seed.Encryption == nil {
+		return []*v1alpha1.MirrorSeed{&seed}
+	}
+	withoutKey := seed
+	withoutKey.Encryption = nil
+	return []*v1alpha1.MirrorSeed{&seed, &withoutKey}
 }
 
 // cloneObstacle says what the class asks for that a clone cannot have, and reports whether there is such a thing.
@@ -183,10 +217,11 @@ func (c content) namesOtherBlockSize(want request.CreateVolume) bool {
 // surelyAlike returns false if only the storage node can tell whether a clone suits the class: two Secrets may have
 // the same key, and a clone need not name the block size that it has inherited.
 func (c content) surelyAlike(want request.CreateVolume) bool {
+	sameKey := ptr.Equal(c.keyFor(want), want.OnPool.Encryption)
 	if c.storage == nil {
-		return true // The snapshot has outlived its volume, and is usually restored into the same class.
+		return sameKey // The snapshot has outlived its volume, and is usually restored into the same class.
 	}
 	blockSize := cmp.Or(int64(c.storage.VolBlockSize), capacity.DefaultVolBlockSize)
 	sameBlockSize := want.BlockSize == 0 || int64(want.BlockSize) == blockSize
-	return sameBlockSize && ptr.Equal(c.keyFor(want), want.OnPool.Encryption)
+	return sameBlockSize && sameKey
 }
