@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/controller"
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
@@ -49,4 +50,40 @@ func TestAVolumeGetsReplicasAndKeepsItsID(t *testing.T) {
 	h.must(server.Client().Update(ctx, m))
 	h.must(server.Client().Delete(ctx, m))
 	wantError(t, h.replica().delete(h.within(enough), id), codes.Unavailable, "its VolumeMirror is missing")
+}
+
+func TestLimitsReachAMirrorThatTheCacheDoesNotShowAsTheVolume(t *testing.T) {
+	for name, takenOver := range map[string]bool{"pvc-awaited": false, "pvc-taken-over": true} {
+		t.Run(name, func(t *testing.T) {
+			h, ctx := newSerialHarness(t, controlplanetest.Behaviour{}), t.Context()
+			id := h.created(name)
+			origin := &h.partitions()[0]
+			m := v1alpha1.NewMirrorOver(origin)
+			m.Finalizers = nil
+			h.must(server.Client().Create(ctx, m))
+			if takenOver {
+				m.Status.Size = origin.GetActualSize()
+				h.must(server.Client().Status().Update(ctx, m))
+			}
+			lagging := h.replica(func(o *controller.Options) { o.Client = withoutMirrors{o.Client} })
+
+			h.must(lagging.modify(enough, id, map[string]string{"w-ios-per-sec": "50"}))
+
+			h.must(server.Client().Get(ctx, client.ObjectKeyFromObject(m), m))
+			if got := v1alpha1.IOLimitsOf(m).WriteIOPS; got != 50 {
+				t.Errorf("the mirror allows %d writes a second, want 50", got)
+			}
+			h.must(server.Client().Delete(ctx, m))
+		})
+	}
+}
+
+// withoutMirrors is a client whose cache has not seen any VolumeMirror yet.
+type withoutMirrors struct{ client.Client }
+
+func (c withoutMirrors) Get(ctx context.Context, key client.ObjectKey, o client.Object, options ...client.GetOption) error {
+	if _, mirror := o.(*v1alpha1.VolumeMirror); mirror {
+		key.Name = "not-cached"
+	}
+	return c.Client.Get(ctx, key, o, options...)
 }

@@ -30,10 +30,10 @@ func TestModifyChangesTheCompressionInOneWrite(t *testing.T) {
 	id := h.created("pvc-1", pool)
 	h.requests.Take()
 	h.must(h.modify(enough, id, map[string]string{"compression": "zstd"}))
-	h.wantRequests("PATCH volumes/NAME")
+	h.wantRequests("PATCH volumes/NAME", "GET volumemirrors/NAME")
 	h.wantCompression("zstd", "zstd")
 	h.must(h.modify(enough, id, map[string]string{"compression": "zstd"}))
-	h.wantRequests()
+	h.wantRequests("GET volumemirrors/NAME")
 	h.must(h.modify(enough, id, map[string]string{"compression": "off"}))
 	h.wantCompression("off", "off")
 	// The volume is still the one that this request asks for.

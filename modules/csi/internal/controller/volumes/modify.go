@@ -4,6 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/progress"
 	"github.com/distort-io/distort/modules/csi/internal/controller/refusal"
@@ -45,7 +48,45 @@ func (m *Modifier) Modify(ctx context.Context, want request.Modify) error {
 	if err != nil {
 		return err
 	}
-	return m.apply(ctx, v, wanted)
+	if err := m.apply(ctx, v, wanted); err != nil {
+		return err
+	}
+	if _, mirrored := v.(*v1alpha1.VolumeMirror); mirrored {
+		return nil
+	}
+	return m.repeatOnMirror(ctx, v, want)
+}
+
+// repeatOnMirror modifies the mirror that a plain volume is getting, if there is one. Just before distort-manager
+// takes the volume over, it copies the volume's settings to the mirror, and it may have read them before this call.
+// A write to the mirror makes it read them again.
+func (m *Modifier) repeatOnMirror(ctx context.Context, origin v1alpha1.Slice, want request.Modify) error {
+	mirror := &v1alpha1.VolumeMirror{}
+	err := m.store.Live.Get(ctx, client.ObjectKey{Name: origin.GetName()}, mirror)
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("read VolumeMirror %s: %w", origin.GetName(), err)
+	}
+	if err != nil || mirror.VolumeHandle() != v1alpha1.HandleOf(origin) {
+		return nil
+	}
+	wanted, err := want.Attributes(mirror)
+	if err != nil {
+		return err
+	}
+	if !mirror.AwaitsOrigin() {
+		return m.apply(ctx, mirror, wanted)
+	}
+	changed := mirror.DeepCopy()
+	changed.SetAttributes(wanted.Attributes)
+	v1alpha1.SetIOLimits(changed, wanted.IOLimits)
+	err = m.store.Client.Patch(ctx, changed, store.PatchFrom(mirror))
+	if apierrors.IsConflict(err) {
+		return m.repeatOnMirror(ctx, origin, want)
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("modify VolumeMirror %s: %w", mirror.Name, err)
+	}
+	return nil
 }
 
 // apply takes one step after the other, and the object alone decides each step.
