@@ -19,6 +19,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller/protection"
 	"github.com/distort-io/distort/modules/csi/internal/controller/snapshots"
 	"github.com/distort-io/distort/modules/csi/internal/controller/store"
+	"github.com/distort-io/distort/modules/csi/internal/controller/unbound"
 	"github.com/distort-io/distort/modules/csi/internal/controller/volumes"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
@@ -79,7 +80,7 @@ type Server struct {
 	deleter     *volumes.Deleter
 	expander    *volumes.Expander
 	modifier    *volumes.Modifier
-	sweeper     *volumes.Sweeper
+	sweeper     *unbound.Sweeper
 	volumes     *volumes.Catalog
 	attacher    *attach.Attacher
 	snapshotter *snapshots.Snapshotter
@@ -134,7 +135,7 @@ func New(ctx context.Context, o Options) (*Server, error) {
 		deleter:     volumes.NewDeleter(objects),
 		expander:    volumes.NewExpander(objects, inv, o.Authentication),
 		modifier:    volumes.NewModifier(objects, o.Authentication),
-		sweeper:     volumes.NewSweeper(objects),
+		sweeper:     unbound.NewSweeper(objects, inv, o.Defaults),
 		volumes:     volumes.NewCatalog(objects, inv),
 		attacher:    attach.New(objects, attach.Options{Authentication: o.Authentication, SharedVolumes: o.SharedVolumes, NewAttachmentID: o.NewAttachmentID}),
 		snapshotter: snapshots.NewSnapshotter(objects, nodes),

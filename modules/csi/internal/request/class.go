@@ -11,6 +11,15 @@ import (
 // external-provisioner keeps them from CreateVolume, but not from GetCapacity.
 const sidecarPrefix = "csi.storage.k8s.io/"
 
+// ClassContext returns the volume context of each volume of a StorageClass with these parameters.
+func ClassContext(all map[string]string, d Defaults) (map[string]string, error) {
+	p, err := parseClass(all, d)
+	if err != nil {
+		return nil, err
+	}
+	return p.context.Encode(), nil
+}
+
 // parseClass reads parameters as they stand in a StorageClass.
 func parseClass(all map[string]string, d Defaults) (parameters, error) {
 	own := maps.Clone(all)
