@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // CloneFinalizer is the finalizer with which csi-provisioner keeps a claim until its clones are bound.
@@ -41,8 +43,8 @@ func (s *Snapshot) sourceDeleted() *Finding {
 	source := c.Spec.DataSource.Name
 	f := brokenByEvent(Owner{Component: User}, event)
 	f.Next = undeleteCommand(c.Namespace, source)
-	if s.Mirror == nil {
-		f.Message = fmt.Sprintf("its source %s was deleted before the copy began, so csi-provisioner does not create the clone", source)
+	if s.Mirror == nil || v1alpha1.Deleting(s.Mirror) {
+		f.Message = fmt.Sprintf("its source %s was deleted and no copy is running, so the clone cannot be created", source)
 		return &f
 	}
 	f.State = Waiting

@@ -26,7 +26,7 @@ func TestBothClaimsSayThatTheSourceOfACloneWasDeleted(t *testing.T) {
 			s.Claim.DeletionTimestamp = new(ago(time.Minute))
 			s.Claim.Finalizers = []string{explain.CloneFinalizer}
 		}, "deleted while it is being cloned", "data"},
-		"a clone without a copy": {refused, "deleted before the copy began", "source"},
+		"a clone without a copy": {refused, "no copy is running", "source"},
 		"a clone that is being copied": {func(s *explain.Snapshot) {
 			refused(s)
 			s.Mirror = &v1alpha1.VolumeMirror{Spec: v1alpha1.VolumeMirrorSpec{Partition: &v1alpha1.NVMePartitionSpec{}}}

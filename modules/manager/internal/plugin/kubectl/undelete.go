@@ -12,11 +12,11 @@ import (
 func newUndelete(o *options) *cobra.Command {
 	command := &cobra.Command{
 		Use:   "undelete CLAIM [--apply]",
-		Short: "Get back a claim that was deleted while it is being cloned",
-		Long: `Get back a claim that is Terminating because it was deleted while it is being cloned.
+		Short: "Get back a deleted claim that a clone or a pod still holds",
+		Long: `Get back a claim that is Terminating because it is being cloned, or because a pod uses it.
 
-With --apply, replace it by an equal claim with the same volume and data. Pods can then
-use it again, and its clone goes on. The command may be repeated if it is interrupted.`,
+With --apply, replace it by an equal claim with the same volume and data. Its pods and
+clones go on, and new pods can use it. The command may be repeated if it is interrupted.`,
 		Args: oneOf("claim"),
 	}
 	apply := command.Flags().Bool("apply", false, "replace the claim")

@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -91,7 +92,8 @@ func planFor(ctx context.Context, reader client.Reader, claim *corev1.Persistent
 	return plan, nil
 }
 
-// checkReplaceable fails if something other than a clone holds the claim.
+// checkReplaceable fails if something other than a clone or a pod holds the claim. A pod keeps its mount, which
+// belongs to the PersistentVolume.
 func checkReplaceable(ctx context.Context, reader client.Reader, claim *corev1.PersistentVolumeClaim) error {
 	key := client.ObjectKeyFromObject(claim)
 	namespace := &corev1.Namespace{}
@@ -101,35 +103,15 @@ func checkReplaceable(ctx context.Context, reader client.Reader, claim *corev1.P
 	if namespace.DeletionTimestamp != nil {
 		return fmt.Errorf("claim %s: its namespace is being deleted, so it cannot be created again", key)
 	}
+	if owner := metav1.GetControllerOf(claim); owner != nil && owner.Kind == "Pod" {
+		return fmt.Errorf("claim %s: is an ephemeral volume of pod %s, and ends with that pod", key, owner.Name)
+	}
 	for _, finalizer := range claim.Finalizers {
 		if finalizer != explain.CloneFinalizer && finalizer != podFinalizer {
 			return fmt.Errorf("claim %s: has the finalizer %s; wait until its owner has removed that", key, finalizer)
 		}
 	}
-	var pods corev1.PodList
-	if err := reader.List(ctx, &pods, client.InNamespace(claim.Namespace)); err != nil {
-		return fmt.Errorf("list the pods of namespace %s: %w", claim.Namespace, err)
-	}
-	for i := range pods.Items {
-		if pod := &pods.Items[i]; mounts(pod, claim.Name) {
-			return fmt.Errorf("claim %s: pod %s uses it; run the command when that has ended, while the clone still holds the claim", key, pod.Name)
-		}
-	}
 	return nil
-}
-
-// mounts reports whether a node may have the claim mounted for the pod.
-func mounts(pod *corev1.Pod, claim string) bool {
-	ended := pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed
-	if pod.Spec.NodeName == "" || ended {
-		return false
-	}
-	for i := range pod.Spec.Volumes {
-		if explain.ClaimName(pod, &pod.Spec.Volumes[i]) == claim {
-			return true
-		}
-	}
-	return false
 }
 
 // successor returns a claim like the deleted one that Kubernetes will bind to the volume. It has no owners,
@@ -141,6 +123,9 @@ func successor(deleted *corev1.PersistentVolumeClaim, volume *corev1.PersistentV
 	claim := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Namespace: deleted.Namespace, Name: deleted.Name, Labels: deleted.Labels, Annotations: annotations},
 		Spec:       *deleted.Spec.DeepCopy(),
+	}
+	if slices.Contains(deleted.Finalizers, explain.CloneFinalizer) {
+		claim.Finalizers = []string{explain.CloneFinalizer} // csi-provisioner would add it only at its next attempt
 	}
 	claim.Spec.DataSource = nil
 	claim.Spec.DataSourceRef = nil

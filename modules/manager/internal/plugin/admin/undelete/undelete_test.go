@@ -3,6 +3,7 @@ package undelete_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,7 +26,6 @@ type cluster struct {
 	namespace *corev1.Namespace
 	claim     *corev1.PersistentVolumeClaim
 	volume    *corev1.PersistentVolume
-	pod       *corev1.Pod
 }
 
 func newCluster() *cluster {
@@ -43,19 +43,17 @@ func newCluster() *cluster {
 			Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound},
 		},
 		volume: &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pvc-1"}},
-		pod:    &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: "app"}},
 	}
 	id := v1alpha1.HandleOf(&v1alpha1.Volume{ObjectMeta: metav1.ObjectMeta{Name: "pvc-1", UID: "11111111-1111-4111-8111-111111111111"}})
 	c.volume.Spec.CSI = &corev1.CSIPersistentVolumeSource{Driver: v1alpha1.DriverName, VolumeHandle: id.String()}
 	c.volume.Spec.Capacity = size("1Gi")
 	c.volume.Spec.PersistentVolumeReclaimPolicy = corev1.PersistentVolumeReclaimDelete
 	c.volume.Spec.ClaimRef = &corev1.ObjectReference{Namespace: key.Namespace, Name: key.Name, UID: c.claim.UID}
-	c.pod.Spec.Volumes = []corev1.Volume{{VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: key.Name}}}}
 	return c
 }
 
 func (c *cluster) start() client.WithWatch {
-	return fake.NewClientBuilder().WithObjects(c.namespace, c.claim, c.volume, c.pod).Build()
+	return fake.NewClientBuilder().WithObjects(c.namespace, c.claim, c.volume).Build()
 }
 
 func read(t *testing.T, api client.Reader) (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
@@ -125,6 +123,9 @@ func TestAClaimComesBackWhereverTheCommandIsInterrupted(t *testing.T) {
 		if claim.UID != "successor" || claim.Labels["app"] != "shop" || claim.Spec.Resources.Requests.Storage().String() != "1Gi" {
 			t.Errorf("after %d writes the claim is %+v", writes, claim)
 		}
+		if !slices.Contains(claim.Finalizers, explain.CloneFinalizer) {
+			t.Errorf("after %d writes the clone no longer holds the claim", writes)
+		}
 		if volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimDelete || len(volume.Annotations) > 0 {
 			t.Errorf("after %d writes the volume is %+v", writes, volume)
 		}
@@ -138,7 +139,9 @@ func TestWhatCannotBeUndeleted(t *testing.T) {
 		"must be Bound":                  func(c *cluster) { c.claim.Status.Phase = corev1.ClaimPending },
 		"must have a volume of DISTORT":  func(c *cluster) { c.volume.Spec.CSI.Driver = "other" },
 		"has the finalizer example.io/x": func(c *cluster) { c.claim.Finalizers = []string{"example.io/x"} },
-		"pod app uses it":                func(c *cluster) { c.pod.Spec.NodeName = "node-1" },
+		"is an ephemeral volume of pod app": func(c *cluster) {
+			c.claim.OwnerReferences = []metav1.OwnerReference{{Kind: "Pod", Name: "app", Controller: new(true)}}
+		},
 		"its namespace is being deleted": func(c *cluster) {
 			c.namespace.DeletionTimestamp = c.claim.DeletionTimestamp
 			c.namespace.Finalizers = []string{"kubernetes"}
