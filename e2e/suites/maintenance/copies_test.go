@@ -95,19 +95,28 @@ func TestTheSourceOfACloneIsDeleted(t *testing.T) {
 		w.Remove(c.clone)
 	})
 
-	w.Part("before the copy can begin", func(w *world.World) {
+	w.Part("under its pod, before the copy can begin", func(w *world.World) {
 		c := newSource(w, "kept")
+		w.Start(world.NodeA, c.source)
 		w.Must(w.Cordon(w.T.Context(), w.DriveOf(third), true))
 		c.requestClone(w)
 		awaitClaimEvent(w, c.clone, "ProvisioningFailed", "ResourceExhausted")
 		c.deleteSource(w)
 		awaitClaimEvent(w, c.clone, "ProvisioningFailed", "is currently being deleted")
 		for _, v := range []*world.Volume{c.source, c.clone} {
+			awaitClaimEvent(w, v, "SourceDeleted", "kubectl distort undelete")
 			suite.MustBreakAt(w.T, w.Lab, v.Claim, "pvc", "deleted")
 		}
 
+		undelete := []string{"undelete", "-n", w.Namespace, c.source.Claim, "--apply"}
+		w.T.Log(w.Distort(undelete...))
+		c.sum = w.Write(c.source)
+		w.Stop(c.source)
+
+		w.T.Log("the clone holds the new claim as it held the old one")
+		c.deleteSource(w)
+		w.T.Log(w.Distort(undelete...))
 		w.Must(w.Cordon(w.T.Context(), w.DriveOf(third), false))
-		w.T.Log(w.Distort("undelete", "-n", w.Namespace, c.source.Claim, "--apply"))
 		c.mustHaveData(w, c.source, w.Bound(c.clone))
 		w.Remove(c.source, c.clone)
 	})

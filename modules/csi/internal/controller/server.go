@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -160,10 +161,12 @@ func (s *Server) Origin(ctx context.Context, call any) telemetry.Origin {
 // CacheOptions returns the options of a cache that sees what the service needs.
 // Of the namespaced objects of volumes, it sees only those in the driver's namespace.
 func CacheOptions(scheme *runtime.Scheme, namespace string) cache.Options {
+	byObject := inventory.ByObject()
+	byObject[&corev1.PersistentVolumeClaim{}] = unbound.ClaimCache()
 	return cache.Options{
 		Scheme:            scheme,
 		DefaultNamespaces: map[string]cache.Config{namespace: {}},
-		ByObject:          inventory.ByObject(),
+		ByObject:          byObject,
 		DefaultTransform:  cache.TransformStripManagedFields(),
 	}
 }

@@ -9,12 +9,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -23,23 +22,17 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/inventory"
 	"github.com/distort-io/distort/modules/csi/internal/controller/store"
+	"github.com/distort-io/distort/modules/csi/internal/controller/volumes"
 	"github.com/distort-io/distort/modules/csi/internal/request"
 )
 
-const (
-	sweepPeriod = 20 * time.Second
-	// reminder is how often a warning is repeated. The API server keeps an event for an hour.
-	reminder = 50 * time.Minute
-	// reasonSourceDeleted is the reason of the events on a clone and on its deleted source.
-	reasonSourceDeleted = "SourceDeleted"
-)
+const sweepPeriod = 20 * time.Second
 
 // Sweeper deletes the copies whose claim is gone, and binds the clones that csi-provisioner has given up.
 type Sweeper struct {
 	store  *store.Store
 	binder binder
-	// warned has the time of the last warning for each clone's claim.
-	warned map[types.UID]time.Time
+	warner *warner
 }
 
 // NewSweeper returns a Sweeper.
@@ -47,7 +40,7 @@ func NewSweeper(s *store.Store, inv *inventory.Inventory, defaults request.Defau
 	return &Sweeper{
 		store:  s,
 		binder: binder{client: s.Client, live: s.Live, domains: inv.Promise, defaults: defaults},
-		warned: map[types.UID]time.Time{},
+		warner: newWarner(s),
 	}
 }
 
@@ -67,7 +60,6 @@ func (s *Sweeper) Run(ctx context.Context) {
 }
 
 func (s *Sweeper) sweep(ctx context.Context) error {
-	maps.DeleteFunc(s.warned, func(_ types.UID, at time.Time) bool { return time.Since(at) > reminder })
 	var all v1alpha1.VolumeMirrorList
 	if err := s.store.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return err
@@ -78,6 +70,7 @@ func (s *Sweeper) sweep(ctx context.Context) error {
 			failures = append(failures, s.check(ctx, m.DeepCopy()))
 		}
 	}
+	failures = append(failures, s.warner.warnOfDeletedSources(ctx))
 	return errors.Join(failures...)
 }
 
@@ -100,27 +93,53 @@ func (s *Sweeper) check(ctx context.Context, m *v1alpha1.VolumeMirror) error {
 	if claim == nil {
 		return s.deleteAbandoned(ctx, m)
 	}
-	from := claim.Spec.DataSource
-	isClone := from != nil && from.Kind == "PersistentVolumeClaim"
-	if !isClone || claim.Spec.VolumeName != "" {
-		return nil
+	givenUp, err := s.isGivenUp(ctx, claim)
+	if err != nil || !givenUp {
+		return err
 	}
-	source := &corev1.PersistentVolumeClaim{}
-	err = s.store.Live.Get(ctx, client.ObjectKey{Namespace: claim.Namespace, Name: from.Name}, source)
-	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("read the source of PersistentVolumeClaim %s: %w", client.ObjectKeyFromObject(claim), err)
+	if isComplete(m) {
+		return s.bind(ctx, m, claim)
 	}
-	gone := err != nil
-	terminating := source.DeletionTimestamp != nil
-	outgrown := source.Spec.Resources.Requests.Storage().Cmp(*claim.Spec.Resources.Requests.Storage()) > 0
-	if terminating {
-		s.warn(ctx, claim, source)
-	}
-	givenUp := gone || terminating || outgrown
-	if givenUp && isComplete(m) {
-		return s.binder.bind(ctx, m, claim)
+	if failure := volumes.CreationFailure(m); failure != nil {
+		s.warner.warnOfFailedCopy(ctx, claim, failure)
+		return s.store.Delete(ctx, m)
 	}
 	return nil
+}
+
+func (s *Sweeper) bind(ctx context.Context, m *v1alpha1.VolumeMirror, claim *corev1.PersistentVolumeClaim) error {
+	err := s.binder.bind(ctx, m, claim)
+	if err != nil {
+		s.warner.warnOfFailedBinding(ctx, claim, err)
+	}
+	return err
+}
+
+// isGivenUp reports whether a claim is a clone for which csi-provisioner no longer calls the driver.
+func (s *Sweeper) isGivenUp(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
+	name, waits := awaitedSource(claim)
+	if !waits {
+		return false, nil
+	}
+	source := &corev1.PersistentVolumeClaim{}
+	err := s.store.Live.Get(ctx, client.ObjectKey{Namespace: claim.Namespace, Name: name}, source)
+	if apierrors.IsNotFound(err) {
+		return true, nil
+	}
+	if err != nil {
+		return false, fmt.Errorf("read the source of PersistentVolumeClaim %s: %w", client.ObjectKeyFromObject(claim), err)
+	}
+	outgrown := source.Spec.Resources.Requests.Storage().Cmp(*claim.Spec.Resources.Requests.Storage()) > 0
+	return source.DeletionTimestamp != nil || outgrown, nil
+}
+
+// awaitedSource returns the name of the claim that a clone without a volume is made from.
+func awaitedSource(claim *corev1.PersistentVolumeClaim) (name string, waits bool) {
+	from := claim.Spec.DataSource
+	if from == nil || from.Kind != "PersistentVolumeClaim" {
+		return "", false
+	}
+	return from.Name, claim.Spec.VolumeName == ""
 }
 
 // isComplete reports whether CreateVolume would hand out the copy.
@@ -136,17 +155,4 @@ func (s *Sweeper) deleteAbandoned(ctx context.Context, m *v1alpha1.VolumeMirror)
 	}
 	log.FromContext(ctx).Info("deleting a copy whose claim is gone", "volume", m.Name)
 	return s.store.Delete(ctx, m)
-}
-
-// warn tells both claims that the source was deleted, unless it has done so recently.
-func (s *Sweeper) warn(ctx context.Context, clone, source *corev1.PersistentVolumeClaim) {
-	if _, recently := s.warned[clone.UID]; recently {
-		return
-	}
-	s.warned[clone.UID] = time.Now()
-	advice := fmt.Sprintf("To keep the source, run kubectl distort undelete -n %s %s --apply", source.Namespace, source.Name)
-	s.store.Warn(ctx, store.Claim(client.ObjectKeyFromObject(clone).String()), reasonSourceDeleted,
-		fmt.Sprintf("The source %s was deleted during the copy. This claim is bound when the copy is complete. %s", source.Name, advice))
-	s.store.Warn(ctx, store.Claim(client.ObjectKeyFromObject(source).String()), reasonSourceDeleted,
-		fmt.Sprintf("This claim was deleted while it is being cloned. No new pod can use it, and it is removed when its clone %s is bound. %s", clone.Name, advice))
 }

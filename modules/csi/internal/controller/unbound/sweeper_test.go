@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -54,6 +55,7 @@ func newCloning() *cloning {
 	c.mirror.Status.Size = 1 << 30
 	c.mirror.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionExported, Status: metav1.ConditionTrue}}
 	c.clone.UID = claimUID
+	c.clone.Annotations = map[string]string{provisionerAnnotation: v1alpha1.DriverName}
 	c.clone.Spec.DataSource = &corev1.TypedLocalObjectReference{Kind: "PersistentVolumeClaim", Name: "source"}
 	return c
 }
@@ -62,7 +64,7 @@ func (c *cloning) deleteClone() { c.clone.Name = "unrelated" }
 
 func (c *cloning) deleteSource() {
 	c.source.DeletionTimestamp = new(metav1.Now())
-	c.source.Finalizers = []string{"provisioner.storage.kubernetes.io/cloning-protection"}
+	c.source.Finalizers = []string{cloneFinalizer}
 }
 
 // sweepTwice returns the API server as two sweeps have left it.
@@ -135,6 +137,15 @@ func TestACompleteCloneIsBoundIfTheProvisionerHasGivenItUp(t *testing.T) {
 			c.deleteSource()
 			c.mirror.Status.Conditions = nil
 		}, false, both},
+		"the copy has not begun": {func(c *cloning) {
+			c.deleteSource()
+			c.mirror.Spec.Seed = nil
+		}, false, both},
+		"the clone is of another driver": {func(c *cloning) {
+			c.deleteSource()
+			c.mirror.Spec.Seed = nil
+			c.clone.Annotations[provisionerAnnotation] = "other"
+		}, false, nil},
 	} {
 		c := newCloning()
 		tc.change(c)
@@ -154,6 +165,25 @@ func TestACompleteCloneIsBoundIfTheProvisionerHasGivenItUp(t *testing.T) {
 		if !slices.Equal(warned, tc.warned) {
 			t.Errorf("%s: events are on %v, want %v", name, warned, tc.warned)
 		}
+	}
+}
+
+func TestAFailedCloneIsWithdrawnIfTheProvisionerHasGivenItUp(t *testing.T) {
+	c := newCloning()
+	c.source = newClaim("source", "2Gi")
+	c.mirror.Status = v1alpha1.VolumeMirrorStatus{Conditions: []metav1.Condition{
+		{Type: v1alpha1.ConditionExported, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonSourceGone, Message: "the source was expanded"},
+	}}
+	api := c.sweepTwice(t)
+	if exists(t, api, c.mirror.Name, &v1alpha1.VolumeMirror{}) {
+		t.Error("the failed copy keeps its space")
+	}
+	var events corev1.EventList
+	if err := api.List(t.Context(), &events); err != nil {
+		t.Fatal(err)
+	}
+	if len(events.Items) != 1 || !strings.Contains(events.Items[0].Message, "the source was expanded") {
+		t.Errorf("the events are %+v", events.Items)
 	}
 }
 

@@ -113,7 +113,7 @@ func (c copier) addMirrorToSource(ctx context.Context, source v1alpha1.Slice, wa
 		return err
 	}
 	c.store.Warn(ctx, store.Claim(source.GetAnnotations()[v1alpha1.RequestedByAnnotation]), "MirrorAdded",
-		"The volume has got a VolumeMirror, which copies it for a clone. From now on its I/O waits in an outage, whatever its class says")
+		"The volume has got a VolumeMirror, which copies it for a clone. The timeouts of its class are suspended during the copy")
 	return nil
 }
 

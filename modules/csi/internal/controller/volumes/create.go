@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/inventory"
 	"github.com/distort-io/distort/modules/csi/internal/controller/progress"
@@ -82,8 +81,7 @@ func (c creator) awaitReady(ctx context.Context, watch *volumeWatch, want reques
 	defer cancel()
 	v, err := watch.Until(waitCtx, v, isProvisioned, progress.Volume)
 	if isFinal(err) {
-		handedOut := v1alpha1.MayHoldData(v) && !model.Of(v).Filling()
-		if handedOut {
+		if mayBeHandedOut(v) {
 			return nil, refusal.Newf(refusal.ErrNotYet, "volume exists and is not healthy: %v", err)
 		}
 		return nil, c.withdraw(ctx, watch, v, err)
@@ -92,7 +90,7 @@ func (c creator) awaitReady(ctx context.Context, watch *volumeWatch, want reques
 		return nil, err
 	}
 	if m, mirrored := v.(*v1alpha1.VolumeMirror); mirrored {
-		c.warnOfMirror(ctx, want, m)
+		c.warnOfMissingReplicas(ctx, want, m)
 	}
 	return v, nil
 }
@@ -118,16 +116,12 @@ func (c creator) withdraw(ctx context.Context, watch *volumeWatch, v v1alpha1.Sl
 	return reason
 }
 
-// warnOfMirror tells the claim where its mirror differs from what the class says.
-func (c creator) warnOfMirror(ctx context.Context, want request.CreateVolume, m *v1alpha1.VolumeMirror) {
-	claim := store.Claim(want.RequestedBy)
-	if m.Spec.InitialReplicas > 0 {
-		c.store.Warn(ctx, claim, v1alpha1.ReasonDegraded, fmt.Sprintf(
-			"The volume was created with %d of its %d replicas, because a storage node is down. The others are added when it is back",
-			m.Spec.InitialReplicas, m.Spec.Replicas))
+// warnOfMissingReplicas tells the claim if its volume begins with fewer replicas than the class says.
+func (c creator) warnOfMissingReplicas(ctx context.Context, want request.CreateVolume, m *v1alpha1.VolumeMirror) {
+	if m.Spec.InitialReplicas == 0 {
+		return
 	}
-	connection := want.Context.Connection
-	if connection.FailsFast() || !connection.WaitsForever() {
-		c.store.Warn(ctx, claim, "TimeoutsIgnored", "The volume was copied to another drive or pool, so its I/O waits in an outage, whatever its class says")
-	}
+	c.store.Warn(ctx, store.Claim(want.RequestedBy), v1alpha1.ReasonDegraded, fmt.Sprintf(
+		"The volume was created with %d of its %d replicas, because a storage node is down. The others are added when it is back",
+		m.Spec.InitialReplicas, m.Spec.Replicas))
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/csi/internal/controller/progress"
 	"github.com/distort-io/distort/modules/csi/internal/controller/refusal"
@@ -50,6 +51,20 @@ func isProvisioned(v v1alpha1.Slice) (bool, error) {
 		return false, refusal.Newf(refusal.ErrFailed, "failed: %s", progress.Volume(v))
 	}
 	return false, nil
+}
+
+// CreationFailure returns why a new volume will never be ready, or nil if it is ready or may become so.
+// A volume that may have been handed out is never given up.
+func CreationFailure(v v1alpha1.Slice) error {
+	_, err := isProvisioned(v)
+	if !isFinal(err) || mayBeHandedOut(v) {
+		return nil
+	}
+	return err
+}
+
+func mayBeHandedOut(v v1alpha1.Slice) bool {
+	return v1alpha1.MayHoldData(v) && !model.Of(v).Filling()
 }
 
 // isFinal reports whether an error says that a volume cannot be created in this place.
