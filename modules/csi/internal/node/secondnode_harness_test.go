@@ -172,7 +172,7 @@ func (m mirrorObjects) Update(ctx context.Context, o *v1alpha1.VolumeMirror) err
 
 func (m mirrorObjects) Leg(_ context.Context, _ *v1alpha1.VolumeMirror, r *v1alpha1.Replica) (record.Leg, error) {
 	return record.Leg{
-		Name: r.Name, UID: string(r.UID), Node: r.Node, AttachmentID: r.AttachmentID, WriteCache: m.p.writeCache,
+		Name: r.Name, UID: string(r.UID), Node: r.Node, AttachmentID: r.AttachmentID, WriteCache: m.p.writeCache, Origin: r.UID == uid,
 		HostNQN: identity.HostNQN(nodeID), Portals: initiator.PortalTexts([]initiator.Portal{portal}),
 	}, nil
 }

@@ -16,8 +16,9 @@
 //
 //	symptoms.go    tells the node's monitor which volumes need a repair; a failover begins here
 //	open.go        connects the Current replicas, and records that writes begin; insert.go and takeover.go do that under a running pod
-//	repair.go      reconciles a volume until nothing more can be done; it calls the next five files
+//	repair.go      reconciles a volume until nothing more can be done; it calls the next six files
 //	reconnect.go   connects members again
+//	timeouts.go    fails the I/O of a volume with one replica when a timeout of its class has expired
 //	members.go     gives up replicas: it records them as Stale, and only then lets I/O go on without them
 //	rebuild.go     connects a Stale replica, copies what it lacks, and records it as Current
 //	verify.go      compares the replicas

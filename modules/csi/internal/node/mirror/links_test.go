@@ -8,6 +8,7 @@ import (
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/async"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/legs"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
@@ -81,7 +82,9 @@ func (l links) Repair(ctx context.Context, leg *record.Leg, o legs.Options) (los
 				queue.retries = 0
 			}
 			if queue.Backing.Major == namespaceMajor {
-				l.kernel.connections[queue.Backing.Minor].closed = false
+				c := l.kernel.connections[queue.Backing.Minor]
+				c.closed = false
+				c.hasFastFail = o.Timeouts != nil && o.Timeouts.FailsFast()
 			}
 			queue.unpark()
 			queue.FailedPaths, queue.Queueing = 0, true
@@ -101,6 +104,19 @@ func (l links) Probe(ctx context.Context, leg record.Leg) error {
 		return err
 	}
 	return l.transfer(ctx, link.Queue.Backing, &bio{op: read, elsewhere: true})
+}
+
+func (l links) Expiry(_ context.Context, leg record.Leg, _ initiator.Params) (expiry legs.Expiry, err error) {
+	err = l.effect("", func() error {
+		switch c := l.kernel.connections[l.kernel.named(queueName(leg)).Backing.Minor]; {
+		case c.closed:
+			expiry = legs.GivenUp
+		case c.failsFast():
+			expiry = legs.FailsFast
+		}
+		return nil
+	})
+	return expiry, err
 }
 
 func (links) Grow(context.Context, record.Leg, int64) error { return nil }

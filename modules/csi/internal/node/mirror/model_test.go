@@ -16,6 +16,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 	"github.com/distort-io/distort/modules/csi/internal/telemetry"
@@ -62,6 +63,8 @@ type model struct {
 	processes  []*process
 	// former is the last holder that lost the volume while it was alive.
 	former *process
+	// class has the timeouts with which the volume is staged.
+	class initiator.Params
 	// tracer is that of the next plugin.
 	tracer *telemetry.Tracer
 

@@ -165,8 +165,11 @@ func (op opening) reset(ctx context.Context) error {
 		return fmt.Errorf("%w: this node is not admitted to the replicas yet", ErrAway)
 	}
 	s := &record.State{
-		Volume: v.handle.String(), Holder: op.holder, Published: o.Status.Holder.Published, Params: op.params,
+		Volume: v.handle.String(), Holder: op.holder, Published: o.Status.Holder.Published, Params: op.params.WithoutTimeouts(),
 		MinCurrent: int(o.Spec.MinCurrentReplicas),
+	}
+	if !op.params.WaitsForever() {
+		s.ClassParams = &op.params
 	}
 	s.Unused, err = op.currentLegs(ctx, o)
 	if err != nil {
@@ -203,7 +206,7 @@ func (op opening) currentLegs(ctx context.Context, o *v1alpha1.VolumeMirror) (al
 		if err != nil {
 			return nil, err
 		}
-		leg.Params = op.params
+		leg.Params = op.params.WithoutTimeouts()
 		all = append(all, leg)
 	}
 	return all, nil

@@ -16,7 +16,6 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/detach"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
-	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/disk"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
@@ -66,7 +65,7 @@ func (m *model) start(k *kernel) {
 			case p.lacksMirror():
 				p.takeOverFront(ctx)
 			case lacksGate && p.published && k.front == nil:
-				_ = p.mirrors.Up(ctx, volumeHandle, p.holder, initiator.Params{})
+				_ = p.mirrors.Up(ctx, volumeHandle, p.holder, p.class)
 			case view.Away != nil && p.published:
 				_, _ = p.mirrors.FailOver(ctx, volumeHandle)
 			default:

@@ -24,7 +24,9 @@ func (v *volume) reconnect(ctx context.Context, members []policy.Member) ([]poli
 	ctx, cancel := context.WithTimeout(ctx, v.node.Timeout)
 	defer cancel()
 	s := v.file.Load()
-	options := legs.Options{Scanned: v.jobs.current() != nil || s.Joining != nil, Alone: len(s.Legs()) == 1, MayPark: v.mayPark(members)}
+	options := legs.Options{
+		Scanned: v.jobs.current() != nil || s.Joining != nil, Alone: len(s.Legs()) == 1, MayPark: v.mayPark(members), Timeouts: v.timeouts(),
+	}
 	repaired := slices.Clone(members)
 	err := async.ForEach(repaired, func(m *policy.Member) (err error) {
 		m.Lost, err = v.node.Links.Repair(ctx, &m.Leg, options)

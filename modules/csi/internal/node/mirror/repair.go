@@ -94,6 +94,9 @@ func (v *volume) reconcile(ctx context.Context, scope gate.Scope) (outcome, erro
 	if err != nil {
 		return done, err
 	}
+	if err := r.enforceTimeouts(ctx); err != nil {
+		return done, err
+	}
 	// This comes before any request to the API server, because a dm-mirror that has diverged must be stopped at once.
 	if err := v.gate.Set(r.state, r.devices); err != nil {
 		return done, err

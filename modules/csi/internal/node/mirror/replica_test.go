@@ -31,6 +31,8 @@ type replica struct {
 	ailment
 	// cut: the holder does not reach it. unnoticed: its link still looks well. lagging: only its writes wait.
 	cut, unnoticed, lagging bool
+	// longCut: it has been cut for longer than any fast-io-fail-tmo.
+	longCut bool
 	// probeDelay is how long the plugin's probe waits for it, as behind the other requests of a busy drive.
 	probeDelay time.Duration
 	// silent: its agent does not reach the API server, so it goes on serving the attachment that it has.
@@ -77,6 +79,8 @@ type connection struct {
 	*replica
 	attachment string
 	closed     bool
+	// hasFastFail: it was given a fast-io-fail-tmo.
+	hasFastFail bool
 	// former: its node has lost the volume, and reaches the replicas that the holder is cut off from, too.
 	// unfenced: the target has failed to end it.
 	former, unfenced bool
@@ -89,9 +93,11 @@ func (c *connection) admits() bool {
 	return !c.closed && (c.unfenced || c.admitted == c.attachment) && !c.lostCache()
 }
 
+func (c *connection) failsFast() bool { return c.hasFastFail && c.cut && c.longCut }
+
 func (c *connection) submit(b *bio) {
 	switch {
-	case c.closed:
+	case c.closed, c.failsFast():
 		b.end(ioError)
 	case !c.admits(), c.cut && !c.former, c.lagging && !b.reads():
 		c.waiting = append(c.waiting, b)

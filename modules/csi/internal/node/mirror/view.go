@@ -9,6 +9,7 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
 	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/gate"
+	"github.com/distort-io/distort/modules/csi/internal/node/mirror/policy"
 )
 
 // View is what the layers above see of a mirror.
@@ -19,6 +20,8 @@ type View struct {
 	Ended bool
 	// Away is why I/O waits now, or nil.
 	Away error
+	// FailsFast is true if I/O fails instead of waiting, because the class's fast-io-fail-tmo has expired.
+	FailsFast bool
 	// Degraded is true if a replica is missing.
 	Degraded bool
 	// Storage is the address of a member. It is zero if there is no gate.
@@ -58,6 +61,8 @@ func (n *node) view(h handle.Handle) (view View, err error) {
 		}
 		if view.Away == nil && link.Away != nil {
 			view.Away = fmt.Errorf("%w: replica %s: %s", ErrAway, leg.Name, link.Away.Error())
+			passesErrors := !view.Gate.Queueing && !link.Queue.Queueing
+			view.FailsFast = passesErrors && policy.Timeouts(s, n.Objects.Watched(h)) != nil
 		}
 	}
 	return view, nil

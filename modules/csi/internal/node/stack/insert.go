@@ -25,19 +25,11 @@ func (s *Stack) insertMirror(ctx context.Context, st *layer.State) error {
 	if s.lacksGuard(st) {
 		front = "" // with a mirror, a pod could crash the node; so the mirror waits for a restart
 	}
-	err := s.mirrors.Insert(ctx, s.Handle(), s.record.AttachmentID, patient(s.record.Params), front)
+	err := s.mirrors.Insert(ctx, s.Handle(), s.record.AttachmentID, s.record.Params, front)
 	if s.underMirror(s.record).Mirrored {
 		err = errors.Join(err, s.save(s.record))
 	}
 	return err
-}
-
-// patient are the parameters of a leg. A timeout would fail the last replica too.
-func patient(p initiator.Params) initiator.Params {
-	if !p.WaitsForever() {
-		p.CtrlLossTimeout, p.FastIOFailTimeout = nil, nil
-	}
-	return p
 }
 
 // underMirror removes the connection from the record of a stack that has a mirror.
@@ -51,7 +43,7 @@ func (s *Stack) underMirror(r staging.Record) staging.Record {
 	}
 	r.Mirrored = r.Mirrored || s.CreatedAsMirror() || hasFront
 	if r.Mirrored {
-		r.Identity, r.Portals, r.TargetKey, r.TLS, r.Params = initiator.Identity{}, nil, "", false, patient(r.Params)
+		r.Identity, r.Portals, r.TargetKey, r.TLS = initiator.Identity{}, nil, "", false
 	}
 	return r
 }

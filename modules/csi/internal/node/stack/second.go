@@ -21,7 +21,7 @@ func (s *Stack) relayed() relayed.Layer {
 	request := relayed.Request{
 		Relay: s.record.Relay, Objects: s.Relays.Objects, Volume: s.Handle(), NodeID: s.NodeID, StageID: s.record.AttachmentID, Key: s.Keys.Own,
 	}
-	return relayed.Layer{Volume: s.Volume, Request: request, Links: s.links, Mirrors: s.mirrors, Params: patient(s.record.Params)}
+	return relayed.Layer{Volume: s.Volume, Request: request, Links: s.links, Mirrors: s.mirrors, Params: s.record.Params}
 }
 
 // recall stands in for a staging record that is lost, so that the volume can be unstaged.

@@ -106,8 +106,10 @@ func (s *Stack) waits(st *layer.State, away error) bool {
 	switch {
 	case s.dataset:
 		return true
-	case len(st.Blocks) == 0, s.record.Params.FailsFast() && st.Away != nil:
+	case len(st.Blocks) == 0, st.FailsFast:
 		return false
+	case s.record.Params.FailsFast() && !s.replicated && st.Away != nil:
+		return false // a mirror is left out, because it may have suspended the timeout
 	}
 	return st.Queue.Queueing || !errors.Is(away, unix.EIO)
 }

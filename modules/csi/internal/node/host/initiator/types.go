@@ -93,6 +93,14 @@ func (p Params) WaitsForever() bool {
 	return !p.FailsFast() && (p.CtrlLossTimeout == nil || *p.CtrlLossTimeout < 0)
 }
 
+// WithoutTimeouts returns the parameters of a connection that waits for ever, and is otherwise the same.
+func (p Params) WithoutTimeouts() Params {
+	if !p.WaitsForever() {
+		p.CtrlLossTimeout, p.FastIOFailTimeout = nil, nil
+	}
+	return p
+}
+
 // Target is a subsystem, where it listens, and who we are to it. Portals come
 // from the control plane and nowhere else.
 type Target struct {

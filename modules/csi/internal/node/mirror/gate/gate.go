@@ -29,6 +29,8 @@ type Gate struct {
 	closedOnPurpose bool
 	// draining is true while the gate is suspended for a drain, or is about to be.
 	draining atomic.Bool
+	// failing is true from StartFailing until StopFailing.
+	failing atomic.Bool
 }
 
 // New returns the gate of the volume whose state is in a file.
@@ -49,8 +51,12 @@ func (g *Gate) Adjust(s *record.State) error {
 	return g.Set(s, all)
 }
 
-// Set closes the gate above a dm-mirror that has diverged, and opens it if no dm-mirror is troubled.
+// Set closes the gate above a dm-mirror that has diverged, and opens it if no dm-mirror is troubled. It leaves a
+// gate alone that fails I/O on purpose.
 func (g *Gate) Set(s *record.State, all Devices) error {
+	if g.failing.Load() {
+		return nil
+	}
 	gate := all.Gate(s)
 	if !CanQueue(gate) || gate.Parked { // the front of a second node has no path until it gets the table of a gate
 		return nil

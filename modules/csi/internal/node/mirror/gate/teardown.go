@@ -14,6 +14,7 @@ import (
 // bottom up, and removes all devices but the gates, which pods may still have.
 func (l *Layout) TearDown(ctx context.Context, uid string) error {
 	l.converged = ""
+	l.gate.failing.Store(false)
 	s := cmp.Or(l.file.Load(), &record.State{})
 	all, err := l.node.AllOf(uid, s)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/distort-io/distort/modules/csi/internal/node/host/devmapper"
+	"github.com/distort-io/distort/modules/csi/internal/node/host/initiator"
 	"github.com/distort-io/distort/modules/csi/internal/node/mirror/record"
 )
 
@@ -39,7 +40,21 @@ type Options struct {
 	Alone bool
 	// MayPark lets a repair park the leg's queue while it has no path.
 	MayPark bool
+	// Timeouts, unless nil, replace the leg's parameters and the timeout of Scanned. The leg's queue still holds I/O.
+	Timeouts *initiator.Params
 }
+
+// Expiry says which timeout of a lost connection has expired.
+type Expiry int
+
+const (
+	// NotExpired means that the connection works, or that I/O still waits for it.
+	NotExpired Expiry = iota
+	// FailsFast means that fast-io-fail-tmo has expired. The kernel still tries to reconnect.
+	FailsFast
+	// GivenUp means that the kernel has removed the connection, as it does when ctrl-loss-tmo has expired.
+	GivenUp
+)
 
 // Parting says what a target may do while its leg is disconnected.
 type Parting int
@@ -64,6 +79,8 @@ type Links interface {
 	Repair(context.Context, *record.Leg, Options) (lost string, err error)
 	// Probe reads from the replica, to see that it answers now.
 	Probe(context.Context, record.Leg) error
+	// Expiry is for a leg that was repaired with these Options.Timeouts. It may take two seconds.
+	Expiry(ctx context.Context, leg record.Leg, timeouts initiator.Params) (Expiry, error)
 	// Grow waits until the leg's queue has at least so many bytes.
 	Grow(ctx context.Context, leg record.Leg, atLeast int64) error
 	// Disconnect ends all connections to the replica. The leg's I/O waits in its queue.

@@ -19,8 +19,12 @@ type State struct {
 	// Holder is the ID by which this node holds the volume.
 	Holder string `json:"holder"`
 	// Published is true if pods may use the volume. Otherwise it has no devices but its legs.
-	Published bool             `json:"published,omitempty"`
-	Params    initiator.Params `json:"params"`
+	Published bool `json:"published,omitempty"`
+	// Params are those of the legs. They never have a timeout, with which a leg's queue would not hold I/O.
+	Params initiator.Params `json:"params"`
+	// ClassParams are Params with the timeouts of the volume's class. They are nil if the class waits for ever, and in a
+	// state of version 0.2.0.
+	ClassParams *initiator.Params `json:"classParams,omitempty"`
 	// Top is the name of the gate, unless there is a Front. The names of the devices below the gate begin with Top.
 	Top string `json:"top"`
 	// Front is the device that pods had before the mirror was put under it, if any. It serves as the gate.

@@ -22,6 +22,8 @@ type State struct {
 	Device initiator.Device
 	// Away is why I/O does not reach the storage now.
 	Away error
+	// FailsFast is set while a mirror is away, and fails all I/O because its class's fast-io-fail-tmo has expired.
+	FailsFast bool
 	// Failure is why the stack cannot work again. The next stage or publish replaces it.
 	Failure  string
 	Findings []Finding

@@ -61,7 +61,9 @@ func (s Legs) link(leg record.Leg) *link {
 // use applies the options of a connect or a repair.
 func (l *link) use(o legs.Options) {
 	l.queue.parks = o.MayPark
-	if o.Scanned {
+	if o.Timeouts != nil {
+		l.Params = *o.Timeouts
+	} else if o.Scanned {
 		l.failAfter = new(scanTimeout)
 	}
 	if o.Alone {
@@ -111,6 +113,27 @@ func (s Legs) Probe(ctx context.Context, leg record.Leg) error {
 		return err
 	}
 	return s.node.read(ctx, namespace)
+}
+
+// Expiry implements legs.Links.
+func (s Legs) Expiry(ctx context.Context, leg record.Leg, timeouts initiator.Params) (legs.Expiry, error) {
+	l := s.link(leg)
+	_, paths, err := l.Initiator.Observe(l.Identity())
+	if missing, found := errors.AsType[*initiator.NotFoundError](err); found && missing.Reason == initiator.NoController {
+		return legs.GivenUp, nil
+	}
+	if !timeouts.FailsFast() {
+		return legs.NotExpired, nil
+	}
+	queue, err := s.Queue(leg)
+	if err != nil {
+		return legs.NotExpired, err
+	}
+	backing, found, err := l.backingOf(queue)
+	if found && l.failsFast(ctx, backing, paths) {
+		return legs.FailsFast, nil
+	}
+	return legs.NotExpired, err
 }
 
 // Up implements legs.Links.

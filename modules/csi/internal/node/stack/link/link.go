@@ -109,21 +109,36 @@ func (l *link) repair(ctx context.Context, st *layer.State, moved func() error) 
 
 // parkIfOrphaned parks a queue whose namespace is gone, or has stopped waiting for these paths.
 func (l *link) parkIfOrphaned(ctx context.Context, d devmapper.Device, paths []initiator.Path) error {
+	if !l.queue.parks {
+		return nil
+	}
 	if !d.Spins() || d.Stacked() { // the latter was redirected to another queue
 		return nil
 	}
-	blocks, err := l.Initiator.Blocks(l.NQN())
-	i := slices.IndexFunc(blocks, func(b initiator.Block) bool { return b.Number == d.Backing })
-	if err != nil || i >= 0 && !l.failsFast(ctx, blocks[i], paths) {
+	backing, found, err := l.backingOf(d)
+	if err != nil {
 		return err
 	}
+	if found && !l.failsFast(ctx, backing, paths) {
+		return nil
+	}
 	return l.queue.park(ctx, d)
+}
+
+// backingOf returns the namespace below a queue, if the kernel still has that namespace.
+func (l *link) backingOf(d devmapper.Device) (_ initiator.Block, found bool, _ error) {
+	blocks, err := l.Initiator.Blocks(l.NQN())
+	i := slices.IndexFunc(blocks, func(b initiator.Block) bool { return b.Number == d.Backing })
+	if err != nil || i < 0 {
+		return initiator.Block{}, false, err
+	}
+	return blocks[i], true, nil
 }
 
 // failsFast reports whether the fast_io_fail_tmo of all paths has expired, so that the device holds no request.
 // Only a read shows that.
 func (l *link) failsFast(ctx context.Context, device initiator.Block, paths []initiator.Path) bool {
-	if !l.queue.parks || len(paths) == 0 || slices.ContainsFunc(paths, initiator.Path.Live) {
+	if len(paths) == 0 || slices.ContainsFunc(paths, initiator.Path.Live) {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)

@@ -61,6 +61,7 @@ func (m Layer) observeMirror(st *layer.State) error {
 	case view.Degraded:
 		st.Find(false, "ReplicaMissing", "a replica of the volume is not current")
 	}
+	st.FailsFast = view.FailsFast
 	if view.Ended {
 		st.Fail("it was disconnected")
 	}

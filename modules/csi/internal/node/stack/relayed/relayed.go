@@ -47,7 +47,10 @@ var _ layer.Link = Layer{}
 // link has no portals without a mirror whose relay answers the request.
 func (l Layer) link(o *v1alpha1.VolumeMirror) link.Relayed {
 	id := l.Request.ID
-	c := link.Connection{AttachmentID: id, HostNQN: identity.AttachmentHostNQN(l.Links.NodeID, id), Namespace: relay.Namespace(l.UID), Params: l.Params}
+	c := link.Connection{
+		AttachmentID: id, HostNQN: identity.AttachmentHostNQN(l.Links.NodeID, id), Namespace: relay.Namespace(l.UID),
+		Params: l.Params.WithoutTimeouts(), // the I/O must outlast a handover
+	}
 	if o != nil && l.Request.Unanswered(o) == nil {
 		c.Portals = []initiator.Portal{relay.PortalOf(o.Status.Relay)}
 		c.TargetKey = string(o.Status.Relay.TargetPublicKey)
