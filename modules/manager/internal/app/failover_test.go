@@ -5,13 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	storagev1 "k8s.io/api/storage/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/modules/api/v1alpha1"
@@ -26,6 +30,21 @@ type night struct {
 	volume     *v1alpha1.VolumeMirror
 	attachment *storagev1.VolumeAttachment
 	persistent *corev1.PersistentVolume
+	// pinned creates the pods with their nodeName, as a controller does whose template has one.
+	pinned bool
+}
+
+// schedule creates a pod without its node, and binds it to that node as the scheduler does.
+func schedule(t *testing.T, pod *corev1.Pod) {
+	t.Helper()
+	binding := &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: pod.Spec.NodeName}}
+	pod.Spec.NodeName = ""
+	create(t, pod)
+	binding.Name = pod.Name
+	if err := server.client.SubResource("binding").Create(t.Context(), pod, binding); err != nil {
+		t.Fatalf("bind pod %s: %v", pod.Name, err)
+	}
+	get(t, pod)
 }
 
 func (n *night) mark(node string, status corev1.ConditionStatus, ago time.Duration) {
@@ -91,7 +110,11 @@ func newNight(t *testing.T, change func(*night)) *night {
 	n.persistent = pv
 	change(n)
 	for _, p := range n.pods {
-		create(t, p)
+		if n.pinned {
+			create(t, p)
+		} else {
+			schedule(t, p)
+		}
 	}
 	for _, node := range n.nodes {
 		create(t, node)
@@ -202,45 +225,103 @@ func TestPodsThatHaveAPlace(t *testing.T) {
 	}
 }
 
+// skipped checks that a pod has the event PodFailoverSkipped with a text.
+func skipped(pod *corev1.Pod, why string) func(context.Context) error {
+	return func(ctx context.Context) error {
+		var events eventsv1.EventList
+		if err := server.client.List(ctx, &events, client.MatchingFields{"regarding.uid": string(pod.UID), "reason": "PodFailoverSkipped"}); err != nil {
+			return err
+		}
+		var notes []string
+		for _, e := range events.Items {
+			if strings.Contains(e.Note, why) {
+				return nil
+			}
+			notes = append(notes, e.Note)
+		}
+		return fmt.Errorf("the events say %q, and not %q", notes, why)
+	}
+}
+
 func TestPodsThatStay(t *testing.T) {
-	for name, change := range map[string]func(*night){
-		"no controller":        func(n *night) { n.pods[0].OwnerReferences = nil },
-		"opted out":            func(n *night) { n.pods[0].Labels = map[string]string{v1alpha1.PodFailoverAnnotation: "False"} },
-		"a misspelled opt-out": func(n *night) { n.pods[0].Annotations = map[string]string{v1alpha1.PodFailoverAnnotation: "never"} },
-		"a foreign volume":     func(n *night) { n.pods[0].Spec.Containers[0].VolumeMounts[0].ReadOnly = false },
-		"it tolerates every taint": func(n *night) {
+	for name, c := range map[string]struct {
+		why    string
+		change func(*night)
+	}{
+		"no controller":        {"no controller", func(n *night) { n.pods[0].OwnerReferences = nil }},
+		"opted out":            {"opted out", func(n *night) { n.pods[0].Labels = map[string]string{v1alpha1.PodFailoverAnnotation: "False"} }},
+		"a misspelled opt-out": {"must be true or false", func(n *night) { n.pods[0].Annotations = map[string]string{v1alpha1.PodFailoverAnnotation: "never"} }},
+		"a foreign volume":     {"cannot fence", func(n *night) { n.pods[0].Spec.Containers[0].VolumeMounts[0].ReadOnly = false }},
+		"it tolerates every taint": {"tolerates the taint", func(n *night) {
 			n.pods[0].Spec.Tolerations = []corev1.Toleration{{Operator: corev1.TolerationOpExists}}
-		},
-		"pinned":              func(n *night) { n.pods[0].Spec.NodeSelector = n.nodes["dead"].Labels },
-		"a replacement":       func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) },
-		"no replica is alive": func(n *night) { n.mark("a", corev1.ConditionUnknown, 0); delete(n.nodes, "b") },
-		"most nodes are lost": func(n *night) { n.mark("c", corev1.ConditionUnknown, 0); n.mark("d", corev1.ConditionUnknown, 0) },
-		"most have just returned": func(n *night) {
+		}},
+		"pinned by a node selector": {"node selector", func(n *night) { n.pods[0].Spec.NodeSelector = n.nodes["dead"].Labels }},
+		"pinned by nodeName":        {"spec.nodeName", func(n *night) { n.pinned = true }},
+		"pinned by an operator": {"spec.nodeName", func(n *night) {
+			n.pinned = true
+			owner := &n.pods[0].OwnerReferences[0]
+			owner.APIVersion, owner.Kind = "example.com/v1", "Database"
+		}},
+		"a replacement":       {"unreachable already", func(n *night) { n.mark("dead", corev1.ConditionUnknown, time.Minute) }},
+		"no replica is alive": {"no current replica", func(n *night) { n.mark("a", corev1.ConditionUnknown, 0); delete(n.nodes, "b") }},
+		"most nodes are lost": {"most nodes", func(n *night) { n.mark("c", corev1.ConditionUnknown, 0); n.mark("d", corev1.ConditionUnknown, 0) }},
+		"most have just returned": {"most nodes", func(n *night) {
 			n.mark("c", corev1.ConditionTrue, -10*time.Second)
 			n.mark("d", corev1.ConditionTrue, -10*time.Second)
-		},
-		"its volume is out of the others' reach": func(n *night) {
+		}},
+		"its volume is out of the others' reach": {"network domain", func(n *night) {
 			n.persistent.Spec.NodeAffinity = &corev1.VolumeNodeAffinity{Required: &corev1.NodeSelector{NodeSelectorTerms: []corev1.NodeSelectorTerm{{
 				MatchExpressions: []corev1.NodeSelectorRequirement{{Key: corev1.LabelHostname, Operator: corev1.NodeSelectorOpIn, Values: []string{"dead"}}},
 			}}}}
-		},
-		"it avoids a pod on each other node": func(n *night) { n.addRivals("a", "b", "c", "d") },
-		"its spread still counts the node":   func(n *night) { n.spread(func(*corev1.TopologySpreadConstraint) {}, "a", "b", "c", "d") },
-		"its volume is shared with one that stays": func(n *night) {
+		}},
+		"it avoids a pod on each other node": {"anti-affinity", func(n *night) { n.addRivals("a", "b", "c", "d") }},
+		"its spread still counts the node":   {"topology spread", func(n *night) { n.spread(func(*corev1.TopologySpreadConstraint) {}, "a", "b", "c", "d") }},
+		"its volume is shared with one that stays": {"shares a volume", func(n *night) {
 			n.pods = append(n.pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "bare"}, Spec: n.pods[0].Spec})
-		},
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			empty(t)
-			n := newNight(t, change)
+			n := newNight(t, c.change)
+			// Otherwise each pod would stay at first, until the manager has set this condition.
+			alter(t, n.volume, func(m *v1alpha1.VolumeMirror) {
+				meta.SetStatusCondition(&m.Status.Conditions, condition(v1alpha1.ConditionExported, metav1.ConditionTrue, v1alpha1.ReasonExported, "exported"))
+			})
 			manageWith(t, later, unwrapped, withFailover)
-			eventually(t, "the pod says why it stays", told(n.pods[0], "PodFailoverSkipped"))
+			eventually(t, "the pod says why it stays", skipped(n.pods[0], c.why))
 			settles(t, "nothing else has happened", func(ctx context.Context) error {
 				if gone(n.attachment)(ctx) == nil || nodeIsReleased(ctx) == nil {
 					return errors.New("the volume was taken from the node")
 				}
 				return nil
 			})
+		})
+	}
+}
+
+func TestAScheduledPodMovesAlsoAfterOthersHaveWrittenIt(t *testing.T) {
+	for name, write := range map[string]func(context.Context, *corev1.Pod) error{
+		"an update of the whole pod": func(ctx context.Context, pod *corev1.Pod) error {
+			pod.Labels = map[string]string{"role": "primary"}
+			return server.client.Update(ctx, pod)
+		},
+		"an apply after its managedFields were cleared": func(ctx context.Context, pod *corev1.Pod) error {
+			pod.ManagedFields = []metav1.ManagedFieldsEntry{{}}
+			if err := server.client.Update(ctx, pod); err != nil {
+				return err
+			}
+			labelled := applycorev1.Pod(pod.Name, pod.Namespace).WithLabels(map[string]string{"role": "primary"})
+			return server.client.Apply(ctx, labelled, client.FieldOwner("operator"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			empty(t)
+			n := newNight(t, func(*night) {})
+			if err := write(t.Context(), n.pods[0]); err != nil {
+				t.Fatal(err)
+			}
+			manageWith(t, later, unwrapped, withFailover)
+			eventually(t, "the fence is asked for", gone(n.attachment))
 		})
 	}
 }

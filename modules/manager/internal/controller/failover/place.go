@@ -26,6 +26,8 @@ func (p pod) immovable(dead *corev1.Node) string {
 	switch {
 	case p.protected() != "":
 		return p.protected()
+	case p.pinned():
+		return "it was created with spec.nodeName, so its replacement would be put on the same node"
 	case p.foreign != "":
 		return "it can write to its volume " + p.foreign + ", which DISTORT cannot fence"
 	case p.CreationTimestamp.After(nodes.Ready(dead).LastTransitionTime.Add(taintDelay)):
