@@ -51,6 +51,7 @@ groups:
         annotations:
           summary: '{{ $value }} connections over {{ $labels.transport }} of {{ $labels.instance }} are down.'
           description: I/O to volumes without another path waits until the target is back or ctrl-loss-tmo ends.
+      # On Linux before 6.3, only the latencies show that the parts of a large request end.
       # The last line adds the claim if the manager is there to name it.
       - alert: DistortVolumeIOWaits
         expr: |-
@@ -58,6 +59,7 @@ groups:
             distort_csi_volume_blocked == 1
             or min_over_time(distort_csi_volume_requests_in_flight[2m]) > 0
               and sum without (operation) (increase(distort_csi_volume_operations_total[2m])) == 0
+              unless sum without (operation) (increase(distort_csi_volume_latency_seconds_total[2m])) > 0
           )
           * on (volume) group_left (claim) (topk by (volume) (1, distort_manager_volume_info) or on (volume) group by (volume) (distort_csi_volume_blocked))
         for: 1m

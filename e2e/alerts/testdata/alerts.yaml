@@ -320,6 +320,31 @@ tests:
               summary: The replicas of claim app/data differ.
               description: One of them has wrong or unreadable data. kubectl distort repair shows where, and makes them equal.
 
+  - name: a trim is no wait, unless its discards hang
+    interval: 30s
+    input_series:
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="trims"}', values: '0x20'}
+      - {series: 'distort_csi_volume_requests_in_flight{instance="n",volume="trims"}', values: '1x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="trims",operation="write"}', values: '5x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="trims",operation="discard"}', values: '0+10x20'}
+      # Linux before 6.3 counts the parts of a large discard when they begin, and their time when they end.
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="in-parts"}', values: '0x20'}
+      - {series: 'distort_csi_volume_requests_in_flight{instance="n",volume="in-parts"}', values: '100-2x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="in-parts",operation="discard"}', values: '100x20'}
+      - {series: 'distort_csi_volume_latency_seconds_total{instance="n",volume="in-parts",operation="discard"}', values: '0+60x20'}
+      - {series: 'distort_csi_volume_blocked{instance="n",volume="hangs"}', values: '0x20'}
+      - {series: 'distort_csi_volume_requests_in_flight{instance="n",volume="hangs"}', values: '1x20'}
+      - {series: 'distort_csi_volume_operations_total{instance="n",volume="hangs",operation="discard"}', values: '100x20'}
+      - {series: 'distort_csi_volume_latency_seconds_total{instance="n",volume="hangs",operation="discard"}', values: '7x20'}
+    alert_rule_test:
+      - alertname: DistortVolumeIOWaits
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: critical, volume: hangs}
+            exp_annotations:
+              summary: The I/O of hangs waits.
+              description: kubectl distort top shows its node and its replicas, and kubectl distort explain says why.
+
   - name: the I/O of two volumes waits, beside a busy and an idle one
     interval: 30s
     input_series:

@@ -118,6 +118,7 @@ func (h *Host) count(d devmapper.Device) (metrics.IO, error) {
 	return metrics.IO{
 		Read:     metrics.Transfers{Operations: a.Reads, Bytes: a.BytesRead, Time: a.ReadTime},
 		Write:    metrics.Transfers{Operations: a.Writes, Bytes: a.BytesWritten, Time: a.Waited - a.ReadTime},
+		Discard:  metrics.Discards{Operations: a.Discards, Time: a.DiscardTime},
 		InFlight: a.InFlight,
 		Blocked:  d.FailedPaths == devmapper.Paths || d.Target == devmapper.Gate && d.FailedPaths > 0,
 	}, err

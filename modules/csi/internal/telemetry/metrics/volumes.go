@@ -1,6 +1,7 @@
 package metrics
 
 import (
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -16,11 +17,19 @@ type Transfers struct {
 	MaxOperations, MaxBytes int64
 }
 
+// Discards are those that have ended. They transfer no bytes and have no limit.
+type Discards struct {
+	Operations int64
+	// Time is the sum of their latencies.
+	Time time.Duration
+}
+
 // IO is what the kernel has counted for a volume, or for the connection to one of its replicas.
 type IO struct {
 	// Volume and Replica are names of objects. Replica is empty for the volume itself.
 	Volume, Replica string
 	Read, Write     Transfers
+	Discard         Discards
 	InFlight        int64
 	// Blocked: the device has no path. The requests that wait in it may be missing from InFlight.
 	Blocked bool
@@ -30,9 +39,9 @@ type IO struct {
 
 var (
 	volumeOperations = prometheus.NewDesc("distort_csi_volume_operations_total",
-		"Reads and writes of a volume on this node. Flushes count as writes.", []string{"volume", "operation"}, nil)
+		"Reads, writes and discards of a volume on this node. Flushes count as writes.", []string{"volume", "operation"}, nil)
 	volumeBytes     = prometheus.NewDesc("distort_csi_volume_bytes_total", "Bytes that this node has read from and written to a volume.", []string{"volume", "operation"}, nil)
-	volumeTime      = prometheus.NewDesc("distort_csi_volume_latency_seconds_total", "Sum of the latencies of the reads and writes of a volume.", []string{"volume", "operation"}, nil)
+	volumeTime      = prometheus.NewDesc("distort_csi_volume_latency_seconds_total", "Sum of the latencies of the reads, writes and discards of a volume.", []string{"volume", "operation"}, nil)
 	volumeQueue     = prometheus.NewDesc("distort_csi_volume_requests_in_flight", "Requests to a volume that have not ended. Always 0 for NFS.", []string{"volume"}, nil)
 	volumeBlock     = prometheus.NewDesc("distort_csi_volume_blocked", "1 while a volume holds its I/O because it has no path to its storage, else 0.", []string{"volume"}, nil)
 	operationsLimit = prometheus.NewDesc("distort_csi_volume_limit_operations_per_second",
@@ -42,10 +51,10 @@ var (
 		"Cached data that is being written to a volume with a limit of writes, including what waits for the limit. 0 on a node without debugfs.", []string{"volume"}, nil)
 
 	replicaOperations = prometheus.NewDesc("distort_csi_replica_operations_total",
-		"Reads and writes that a volume's mirror has sent to a replica, without those of rebuilds.", []string{"volume", "replica", "operation"}, nil)
+		"Reads, writes and discards that a volume's mirror has sent to a replica, without those of rebuilds.", []string{"volume", "replica", "operation"}, nil)
 	replicaBytes = prometheus.NewDesc("distort_csi_replica_bytes_total", "Bytes of the reads and writes that a mirror has sent to a replica.", []string{"volume", "replica", "operation"}, nil)
 	replicaTime  = prometheus.NewDesc("distort_csi_replica_latency_seconds_total",
-		"Sum of the latencies of the reads and writes that a mirror has sent to a replica.", []string{"volume", "replica", "operation"}, nil)
+		"Sum of the latencies of the reads, writes and discards that a mirror has sent to a replica.", []string{"volume", "replica", "operation"}, nil)
 	replicaQueue = prometheus.NewDesc("distort_csi_replica_requests_in_flight", "Requests to a replica that have not ended.", []string{"volume", "replica"}, nil)
 )
 
@@ -90,6 +99,9 @@ func (c *VolumeCollector) Collect(to chan<- prometheus.Metric) {
 		if io.Write.MaxOperations+io.Write.MaxBytes > 0 {
 			to <- prometheus.MustNewConstMetric(writeback, prometheus.GaugeValue, float64(io.Writeback), io.Volume)
 		}
+		discardLabels := append(slices.Clone(labels), "discard")
+		to <- prometheus.MustNewConstMetric(operations, prometheus.CounterValue, float64(io.Discard.Operations), discardLabels...)
+		to <- prometheus.MustNewConstMetric(seconds, prometheus.CounterValue, io.Discard.Time.Seconds(), discardLabels...)
 		for operation, t := range map[string]Transfers{"read": io.Read, "write": io.Write} {
 			for counter, value := range map[*prometheus.Desc]float64{operations: float64(t.Operations), bytes: float64(t.Bytes), seconds: t.Time.Seconds()} {
 				to <- prometheus.MustNewConstMetric(counter, prometheus.CounterValue, value, append(labels, operation)...)

@@ -164,10 +164,13 @@ func loadRow(name, node, state string, l top.Load) []cell {
 		row = append(row, plain(fmt.Sprintf("%.0f", r.OperationsPerSecond)), plain(capacity.Text(int64(r.BytesPerSecond))), plain(latency))
 	}
 	status := plain(state)
-	if l.Waiting {
+	switch {
+	case l.Waiting:
 		status = cell{strings.TrimPrefix(state+",Waiting", ","), bad}
-	} else if l.Limited {
+	case l.Limited:
 		status = cell{"Limited", busy}
+	case l.DiscardsPerSecond > 0:
+		status = plain(strings.TrimPrefix(state+",Discarding", ","))
 	}
 	return append(row, plain(fmt.Sprint(l.InFlight)), status)
 }

@@ -19,6 +19,8 @@ type Load struct {
 	Read     Rates `json:"read"`
 	Write    Rates `json:"write"`
 	InFlight int64 `json:"inFlight"`
+	// DiscardsPerSecond is absent without discards. A node plugin before 0.3.0 does not count them.
+	DiscardsPerSecond float64 `json:"discardsPerSecond,omitempty"`
 	// Waiting: the device has no path, or it has had requests all the time and has ended none.
 	Waiting bool `json:"waiting"`
 	// Limited: it runs near a limit of its node, or waits for one. The requests that wait for that are in neither InFlight nor the latencies.
@@ -76,11 +78,25 @@ func Between(node string, before, now Sample) (all []Volume) {
 
 func (c *counters) since(was *counters, elapsed time.Duration) Load {
 	l := Load{Read: c.read.since(was.read, elapsed), Write: c.write.since(was.write, elapsed), InFlight: int64(c.inFlight)}
-	l.Waiting = c.blocked > 0 || c.inFlight > 0 && was.inFlight > 0 && l.operations() == 0
+	l.DiscardsPerSecond = c.discard.since(was.discard, elapsed).OperationsPerSecond
+	hadRequests := c.inFlight > 0 && was.inFlight > 0
+	stalled := hadRequests && !c.progressedSince(was)
+	l.Waiting = c.blocked > 0 || stalled
 	// The kernel holds a request until the limit admits all of it, and the page cache sends requests of many MiB.
 	held := c.writeback > 0 && was.writeback > 0 && !l.Waiting && c.inFlight == 0
 	l.Limited = held || c.read.limits(l.Read) || c.write.limits(l.Write)
 	return l
+}
+
+// progressedSince reports whether a request of any kind has ended.
+func (c *counters) progressedSince(was *counters) bool {
+	return c.read.progressedSince(was.read) || c.write.progressedSince(was.write) || c.discard.progressedSince(was.discard)
+}
+
+// progressedSince also compares the latencies. Linux before 6.3 counts all parts of a large request when they begin, so
+// only their latencies show that they end.
+func (t transfers) progressedSince(was transfers) bool {
+	return t.operations != was.operations || t.seconds != was.seconds
 }
 
 // limits reports whether a rate is near its limit. The kernel admits whole requests ten times a second, so large ones stay well below it.

@@ -22,7 +22,7 @@ type Sample struct {
 type device struct{ volume, replica string }
 
 type counters struct {
-	read, write                  transfers
+	read, write, discard         transfers
 	inFlight, blocked, writeback float64
 }
 
@@ -58,7 +58,7 @@ func (s Sample) add(quantity string, m *dto.Metric) {
 		s.devices[d] = &counters{}
 	}
 	c := s.devices[d]
-	t := map[string]*transfers{"read": &c.read, "write": &c.write}[labels["operation"]]
+	t := map[string]*transfers{"read": &c.read, "write": &c.write, "discard": &c.discard}[labels["operation"]]
 	switch {
 	case quantity == "requests_in_flight":
 		c.inFlight = m.GetGauge().GetValue()

@@ -56,6 +56,52 @@ func TestTwoSamplesGiveRates(t *testing.T) {
 	}
 }
 
+// discarding is a sample of a volume and its replica that get only discards, of which four are in flight.
+func discarding(t *testing.T, second int64, discards int, latencies float64) Sample {
+	t.Helper()
+	var text strings.Builder
+	for kind, labels := range map[string]string{"volume": `volume="v"`, "replica": `volume="v",replica="r"`} {
+		fmt.Fprintf(&text, `# TYPE distort_csi_%[1]s_operations_total counter
+distort_csi_%[1]s_operations_total{%[2]s,operation="discard"} %[3]d
+# TYPE distort_csi_%[1]s_latency_seconds_total counter
+distort_csi_%[1]s_latency_seconds_total{%[2]s,operation="discard"} %[4]g
+# TYPE distort_csi_%[1]s_requests_in_flight gauge
+distort_csi_%[1]s_requests_in_flight{%[2]s} 4
+`, kind, labels, discards, latencies)
+	}
+	s, err := Parse(strings.NewReader(text.String()), time.Unix(second, 0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestDiscardsWaitOnlyIfNoneEnds(t *testing.T) {
+	before := discarding(t, 0, 100, 1)
+	for name, c := range map[string]struct {
+		now  Sample
+		want Load
+	}{
+		"discards end":                           {discarding(t, 2, 300, 9), Load{InFlight: 4, DiscardsPerSecond: 100}},
+		"they are faster than the kernel's tick": {discarding(t, 2, 300, 1), Load{InFlight: 4, DiscardsPerSecond: 100}},
+		"they were counted when they began":      {discarding(t, 2, 100, 9), Load{InFlight: 4}},
+		"none ends":                              {discarding(t, 2, 100, 1), Load{InFlight: 4, Waiting: true}},
+	} {
+		got := Between("n", before, c.now)[0]
+		if got.Load != c.want || got.Replicas[0].Load != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func TestWritesThatWereCountedWhenTheyBeganDoNotWait(t *testing.T) {
+	before, now := sample(t, 0, 500, 90, 0), sample(t, 2, 500, 60, 0)
+	now.devices[device{volume: "v"}].write.seconds += 30
+	if got := Between("n", before, now)[0]; got.Waiting {
+		t.Errorf("30 writes have ended, and the volume waits: %+v", got)
+	}
+}
+
 func TestAVolumeAtItsLimitSaysSo(t *testing.T) {
 	for limit, want := range map[float64]bool{0: false, 260: true, 1000: false} {
 		now := sample(t, 2, 500, 0, 0)

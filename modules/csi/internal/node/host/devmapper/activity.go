@@ -10,9 +10,10 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/node/host/blockdev"
 )
 
-// Activity is what a device has done since it was created. Flushes count as writes.
+// Activity is what a device has done since it was created. Flushes and writes of zeroes count as writes.
 type Activity struct {
-	// Reads, Writes and Discards are the requests that have ended.
+	// Reads, Writes and Discards are the requests that have ended. Linux before 6.3 counts them and their bytes when
+	// they begin. Every version adds their times when they end.
 	Reads, Writes, Discards                 int64
 	BytesRead, BytesWritten, BytesDiscarded int64
 	// Waited is the sum of the times that the reads and writes took.
@@ -20,12 +21,19 @@ type Activity struct {
 	InFlight int64
 	// ReadTime is the part of Waited that the reads took.
 	ReadTime time.Duration
+	// DiscardTime is the sum of the times that the discards took. It is not part of Waited.
+	DiscardTime time.Duration
 }
 
 // Activity implements Mapper.
 func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 	// The columns of Documentation/block/stat.rst.
-	const reads, sectorsRead, readTime, writes, sectorsWritten, writeTime, inFlight, discards, sectorsDiscarded = 0, 2, 3, 4, 6, 7, 8, 11, 13
+	const (
+		reads, sectorsRead, readTime            = 0, 2, 3
+		writes, sectorsWritten, writeTime       = 4, 6, 7
+		inFlight                                = 8
+		discards, sectorsDiscarded, discardTime = 11, 13, 14
+	)
 	text, err := l.statistics.Read(l.Sys + "/dev/block/" + device.String() + "/stat")
 	if err != nil {
 		return Activity{}, err
@@ -36,13 +44,20 @@ func (l *Linux) Activity(device blockdev.Number) (Activity, error) {
 			n = append(n, value)
 		}
 	}
-	if len(n) <= sectorsDiscarded {
+	if len(n) <= discardTime {
 		return Activity{}, fmt.Errorf("device %s has the statistics %q", device, text)
 	}
 	return Activity{
-		Reads: n[reads], Writes: n[writes], Discards: n[discards], BytesRead: n[sectorsRead] * sectorSize, BytesWritten: n[sectorsWritten] * sectorSize,
+		Reads:          n[reads],
+		Writes:         n[writes],
+		Discards:       n[discards],
+		BytesRead:      n[sectorsRead] * sectorSize,
+		BytesWritten:   n[sectorsWritten] * sectorSize,
 		BytesDiscarded: n[sectorsDiscarded] * sectorSize,
-		Waited:         time.Duration(n[readTime]+n[writeTime]) * time.Millisecond, InFlight: n[inFlight], ReadTime: time.Duration(n[readTime]) * time.Millisecond,
+		Waited:         time.Duration(n[readTime]+n[writeTime]) * time.Millisecond,
+		InFlight:       n[inFlight],
+		ReadTime:       time.Duration(n[readTime]) * time.Millisecond,
+		DiscardTime:    time.Duration(n[discardTime]) * time.Millisecond,
 	}, nil
 }
 

@@ -51,8 +51,10 @@ func (h history) hangs() bool {
 	if h == nil {
 		return false
 	}
-	completed := h.requests() > 0 || h.last().Discards != h.first().Discards
-	return h.first().InFlight > 0 && !completed
+	counted := h.requests() > 0 || h.last().Discards != h.first().Discards
+	// On Linux before 6.3, only the times show that requests have completed which had begun earlier.
+	timed := h.waited() != 0 || h.last().DiscardTime != h.first().DiscardTime
+	return h.first().InFlight > 0 && !counted && !timed
 }
 
 // crawls reports whether requests were slow for most of the time, although the drive was not busy.

@@ -45,6 +45,23 @@ func (p *Tracker) watch(s *record.State, drives ...drive) int64 {
 	return 0
 }
 
+// Linux before 6.3 counts the parts of a large request when they begin, and their time when they end.
+func TestALegThatEndsThePartsOfALargeRequestDoesNotHang(t *testing.T) {
+	for name, working := range map[string]drive{
+		"a discard": func(seconds int64) devmapper.Activity {
+			return devmapper.Activity{Discards: 200, InFlight: 200 - seconds, DiscardTime: time.Duration(seconds) * time.Second}
+		},
+		"a write of zeroes": func(seconds int64) devmapper.Activity {
+			return devmapper.Activity{Writes: 200, InFlight: 200 - seconds, Waited: time.Duration(seconds) * time.Second / 4}
+		},
+	} {
+		var p Tracker
+		if after := p.watch(stateWith(2, 1), working, idle); after != 0 {
+			t.Errorf("%s: the leg is given up after %d s", name, after)
+		}
+	}
+}
+
 func TestWhichLegsAreTooSlow(t *testing.T) {
 	for name, c := range map[string]struct {
 		drives     []drive
