@@ -16,7 +16,9 @@ func newForceDetach(o *options) *cobra.Command {
 		Long: `Show which node has a claim's volume, and which pods use it there.
 
 With --apply, fence that node off the volume and delete those pods. Their I/O fails, and
-what they have not written to the volume yet is lost. The volume keeps its data.`,
+what they have not written to the volume yet is lost. The volume keeps its data.
+
+An unreachable node also loses the other volumes of those pods, and the pods that use them.`,
 		Args: oneOf("claim"),
 	}
 	node := command.Flags().String("node", "", "the node to take it from, if several have it")
@@ -32,22 +34,7 @@ what they have not written to the volume yet is lost. The volume keeps its data.
 		if err != nil {
 			return err
 		}
-		p.printf("Node %s loses volume %s, and any writes that it still holds.\n", plan.Node, plan.Volume.Name)
-		for i := range plan.Pods {
-			p.printf("Pod %s is deleted.\n", plan.Pods[i].Name)
-		}
-		if plan.Server != nil {
-			p.printf("The volume's NFS server is on that node, and is moved. The clients on other nodes pause meanwhile.\n")
-		}
-		if plan.Successor != "" {
-			p.printf("Node %s uses the volume through that node, and takes it over. Its I/O pauses meanwhile.\n", plan.Successor)
-		}
-		if plan.Relay != "" {
-			p.printf("That node uses the volume through node %s, whose plugin must run to fence it.\n", plan.Relay)
-		}
-		if !plan.Dead {
-			p.printf("The node is not marked as unreachable, so its kubelet must end the pods. If it has just died, run this command again in a minute.\n")
-		}
+		p.detachPlan(plan)
 		if !*apply {
 			p.printf("Nothing was changed. Repeat the command with --apply.\n")
 			return nil
@@ -55,4 +42,28 @@ what they have not written to the volume yet is lost. The volume keeps its data.
 		return plan.Apply(ctx, s.client, o.driverNamespace)
 	}
 	return command
+}
+
+func (p *printer) detachPlan(plan *forcedetach.Plan) {
+	for _, v := range plan.Volumes {
+		p.printf("Node %s loses volume %s of claim %s, and any writes that it still holds.\n", plan.Node, v.Handle.Name, v.Claim)
+		if v.Server != nil {
+			p.printf("The volume's NFS server is on that node, and is moved. The clients on other nodes pause meanwhile.\n")
+		}
+		if v.Successor != "" {
+			p.printf("Node %s uses the volume through that node, and takes it over. Its I/O pauses meanwhile.\n", v.Successor)
+		}
+		if v.Relay != "" {
+			p.printf("That node uses the volume through node %s, whose plugin must run to fence it.\n", v.Relay)
+		}
+	}
+	for i := range plan.Pods {
+		p.printf("Pod %s is deleted.\n", plan.Pods[i].Name)
+	}
+	for _, claim := range plan.ForeignClaims {
+		p.printf("Claim %s belongs to another driver, and is not fenced. Make sure that the node is off.\n", claim)
+	}
+	if !plan.Dead {
+		p.printf("The node is not marked as unreachable, so its kubelet must end the pods. If it has just died, run this command again in a minute.\n")
+	}
 }

@@ -27,10 +27,10 @@ func TestAPlanNamesTheOtherNodeOfAReplicatedVolume(t *testing.T) {
 			Holder: &v1alpha1.MirrorHolder{NodeID: "a", Published: true}, SecondNode: &v1alpha1.MirrorHolder{NodeID: "b", Published: true}, Relay: &v1alpha1.Relay{},
 		}}
 		tc.change(&m.Status)
-		p := &Plan{Node: tc.node}
-		p.addOtherNode(m)
-		if p.Successor != tc.successor || p.Relay != tc.relay {
-			t.Errorf("%s: got %+v", name, p)
+		v := &Volume{}
+		v.addOtherNode(m, tc.node)
+		if v.Successor != tc.successor || v.Relay != tc.relay {
+			t.Errorf("%s: got %+v", name, v)
 		}
 	}
 }
