@@ -155,7 +155,8 @@ plugin-cross: ## Build kubectl-distort for macOS and Windows into bin/
 	GOOS=windows GOARCH=amd64 go build -o $(BIN)/windows/ ./modules/manager/cmd/kubectl-distort
 
 .PHONY: generate
-generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copies of them and of its values, and docs/reference
+generate: $(BIN)/controller-gen ## Regenerate deepcopy, CRDs, the chart's copies of them and of its values, the files that programs share, and docs/reference
+	hack/copies
 	cd modules/api && $(BIN)/controller-gen object paths=./v1alpha1/... && \
 	  $(BIN)/controller-gen crd:allowDangerousTypes=true paths=./v1alpha1/... output:crd:dir=config/crd
 	mkdir -p $(CHART)/files/crds
@@ -189,8 +190,9 @@ verify: fetch verify-generated verify-format verify-modules verify-mains verify-
 verify-generated: $(BIN)/controller-gen
 	@scratch=$$(mktemp -d); trap 'rm -rf "$$scratch"' EXIT; \
 	cp -r modules/api "$$scratch/before"; cp -r $(CHART)/files "$$scratch/files"; cp -r docs/reference "$$scratch/reference"; \
+	stale_copies=$$(hack/copies); [ -z "$$stale_copies" ] || echo "$$stale_copies"; \
 	$(MAKE) --no-print-directory generate >/dev/null; \
-	diff -r "$$scratch/before" modules/api && diff -r "$$scratch/files" $(CHART)/files && \
+	[ -z "$$stale_copies" ] && diff -r "$$scratch/before" modules/api && diff -r "$$scratch/files" $(CHART)/files && \
 	  diff -r "$$scratch/reference" docs/reference || \
 	  { echo "generated files were stale; they are regenerated now: commit them" >&2; exit 1; }
 
