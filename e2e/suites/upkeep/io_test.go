@@ -94,6 +94,7 @@ func agreesWithFio(w *world.World, v *world.Volume) {
 type load struct {
 	Claim, Node, State string
 	Write              struct{ OperationsPerSecond float64 }
+	DiscardsPerSecond  float64
 	Waiting, Limited   bool
 	Replicas           []load
 }
