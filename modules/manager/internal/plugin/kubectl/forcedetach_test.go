@@ -91,12 +91,11 @@ func TestForceDetachTakesAllClaimsOfItsPodsFromADeadNode(t *testing.T) {
 			t.Fatalf("the fence of claim %s is not asked for: %v", v.claim.Name, err)
 		}
 	}
-	for _, v := range taken {
-		if !isThere(t, data.pod) {
-			t.Fatalf("the pod was deleted before claim %s was fenced", v.claim.Name)
-		}
-		drop(t, v.attachment)
+	if !isThere(t, data.pod) {
+		t.Fatal("the pod was deleted before the named claim was fenced")
 	}
+	// The other fences are never proven, as for volumes that are stored on the dead node.
+	drop(t, data.attachment)
 	(<-applied).ended(t, 0)
 	term.requests = nil // it has written
 

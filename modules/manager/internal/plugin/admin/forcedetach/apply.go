@@ -14,7 +14,9 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/plugin/admin"
 )
 
-// Apply fences the node and deletes the pods. Those of an unreachable node are removed only when every fence is proven.
+// Apply fences the node and deletes the pods. Those of an unreachable node are removed only when the fence of the
+// named claim is proven. The other claims may be stored on that node, and no proof comes for them while it is dead.
+// Kubernetes attaches each of them elsewhere only after its own proof.
 // The namespace is DISTORT's.
 func (p *Plan) Apply(ctx context.Context, c client.Client, namespace string) error {
 	for _, v := range p.Volumes {
@@ -34,7 +36,7 @@ func (p *Plan) Apply(ctx context.Context, c client.Client, namespace string) err
 	if !p.Dead {
 		return p.deletePods(ctx, c)
 	}
-	if err := p.awaitFences(ctx, c, namespace); err != nil {
+	if err := p.awaitFence(ctx, c, namespace); err != nil {
 		return err
 	}
 	if err := p.deletePods(ctx, c); err != nil {
@@ -43,18 +45,15 @@ func (p *Plan) Apply(ctx context.Context, c client.Client, namespace string) err
 	return p.release(ctx, c)
 }
 
-func (p *Plan) awaitFences(ctx context.Context, reader client.Reader, namespace string) error {
+// awaitFence waits for the proof that the node is fenced off the named claim.
+func (p *Plan) awaitFence(ctx context.Context, reader client.Reader, namespace string) error {
+	named := p.Volumes[0]
 	return admin.Await(ctx, func() (string, error) {
-		for _, v := range p.Volumes {
-			use, err := detach.UseOf(ctx, reader, namespace, v.Handle, p.Node)
-			if err != nil {
-				return "", err
-			}
-			if use.Object != nil {
-				return fmt.Sprintf("node %s to be fenced off claim %s", p.Node, v.Claim), nil
-			}
+		use, err := detach.UseOf(ctx, reader, namespace, named.Handle, p.Node)
+		if err != nil || use.Object == nil {
+			return "", err
 		}
-		return "", nil
+		return fmt.Sprintf("node %s to be fenced off claim %s", p.Node, named.Claim), nil
 	})
 }
 
