@@ -63,13 +63,16 @@ ifdef FROM
 export DISTORT_RELEASE := $(FROM)
 endif
 
-# The seed of soak and walk, also where they run among other tests, and the length of the walk.
+# The seed of soak and walk, also where they run among other tests, the length of the walk, and its scenarios.
 ifdef SEED
 export DISTORT_SOAK_SEED := $(SEED)
 export DISTORT_WALK_SEED := $(SEED)
 endif
 ifdef STEPS
 export DISTORT_WALK_STEPS := $(STEPS)
+endif
+ifdef INTERRUPT
+export DISTORT_WALK_INTERRUPT := $(value INTERRUPT)
 endif
 
 # A built or installed SPDK, for the images, the lab and the conformance suite.
@@ -107,9 +110,9 @@ soak: preflight $(BIN)/lab ## Check every write while a seeded schedule of fault
 	DISTORT_SOAK_FAULTS=$(FAULTS) DISTORT_SOAK_REPLICAS=$(REPLICAS) DISTORT_SOAK_POD_FAILOVER=$(POD_FAILOVER) DISTORT_SOAK_LOCAL=$(LOCAL) DISTORT_SOAK_SHARED=$(SHARED) DISTORT_SOAK_LIVE=$(LIVE) $(BIN)/lab e2e --fresh --suites=soak -- -timeout=0
 
 .PHONY: walk walk-memory
-walk: preflight $(BIN)/lab ## Take volumes through a seeded sequence of features in the fast lab (SEED=1, STEPS=20)
+walk: preflight $(BIN)/lab ## Take volumes through a seeded sequence of features in the fast lab (SEED=1, STEPS=20, INTERRUPT=regexp)
 	$(BIN)/lab e2e --fresh --suites=walk -- -timeout=0
-walk-memory: $(BIN)/lab ## The same with storage in memory, until every ordered pair of steps was taken (SEED=1, STEPS=)
+walk-memory: $(BIN)/lab ## The same with storage in memory, until every ordered pair of steps and every interruption is covered (SEED=1, STEPS=, INTERRUPT=regexp)
 	$(WITH_API_SERVER) go test -vet=off -count=1 -timeout=0 -v ./e2e/walk
 
 .PHONY: e2e-upstream

@@ -31,6 +31,8 @@ type nodes struct {
 	data map[types.UID]filesystem
 	// staged is the name of the volume that a pod uses.
 	staged, down string
+	// held keeps all copies unfinished.
+	held bool
 }
 
 // filesystem is zero on a blank device.
@@ -45,6 +47,35 @@ func (n *nodes) setDown(node string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.down = node
+}
+
+func (c *cluster) HoldCopies() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.held = true
+}
+
+// ReleaseCopies finishes the copies that are held, since no event would make their holders look again.
+func (c *cluster) ReleaseCopies() {
+	c.until("the copies are released", func(ctx context.Context) (string, error) {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.held = false
+		var mirrors v1alpha1.VolumeMirrorList
+		if err := c.API.List(ctx, &mirrors); err != nil {
+			return "", err
+		}
+		for i := range mirrors.Items {
+			err := client.IgnoreNotFound(c.hold(ctx, &mirrors.Items[i]))
+			if apierrors.IsConflict(err) {
+				return err.Error(), nil
+			}
+			if err != nil {
+				return "", err
+			}
+		}
+		return "", nil
+	})
 }
 
 // runHolders does what the holder of each mirror does, until the test ends.
@@ -99,6 +130,10 @@ func (c *cluster) hold(ctx context.Context, m *v1alpha1.VolumeMirror) error {
 		source, err := c.content(ctx, *reached[0])
 		if err != nil {
 			return err
+		}
+		if c.held {
+			r.Progress = 50
+			continue
 		}
 		if source.bytes > m.Status.Size {
 			source.files = "truncated"
@@ -169,9 +204,9 @@ func (c *cluster) use(v *walk.Volume, do func(v1alpha1.Slice, *filesystem) error
 
 func (c *cluster) access(ctx context.Context, v *walk.Volume, do func(v1alpha1.Slice, *filesystem) error) error {
 	m := &v1alpha1.VolumeMirror{}
-	o, err := v1alpha1.Slice(m), c.API.Get(ctx, client.ObjectKey{Name: v.Name}, m)
+	o, err := v1alpha1.Slice(m), c.API.Get(ctx, client.ObjectKey{Name: v.Handle.Name}, m)
 	if apierrors.IsNotFound(err) || m.AwaitsOrigin() {
-		o, err = c.stored(ctx, v.Name)
+		o, err = c.stored(ctx, v.Handle.Name)
 	} else if err == nil {
 		err = c.hold(ctx, m)
 	}
@@ -200,7 +235,7 @@ func (c *cluster) setStaged(name string) {
 
 // stage formats a blank volume, and mounts only the filesystem that is recorded.
 func (c *cluster) stage(v *walk.Volume) {
-	c.setStaged(v.Name)
+	c.setStaged(v.Handle.Name)
 	c.use(v, func(o v1alpha1.Slice, has *filesystem) error {
 		switch record := o.GetFilesystemStatus(); {
 		case record == nil && has.uuid == "":

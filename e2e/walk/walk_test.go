@@ -5,8 +5,10 @@ package walk
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
@@ -33,16 +35,20 @@ type cluster struct {
 	controller csi.ControllerClient
 	// snapshots are the handles, by name.
 	snapshots map[string]string
+	claims    map[string]*claim
+	// deleted has the names of the claims and snapshots that are gone. The jobs read it.
+	deleted sync.Map
 	nodes
 }
 
 func TestWalk(t *testing.T) {
 	pooled := []string{programs.Storage, "storage-2", "storage-3"}
 	o := walk.Options{
-		Nodes:     map[string][]string{"lvm-thin": pooled, "zfs": pooled, "partition": {"storage-4", "storage-5"}},
-		Consumers: [2]string{"consumer-a", "consumer-b"},
+		Nodes:          map[string][]string{"lvm-thin": pooled, "zfs": pooled, "partition": {"storage-4", "storage-5"}},
+		Consumers:      [2]string{"consumer-a", "consumer-b"},
+		InterruptEvery: 5,
 	}
-	c := &cluster{System: programs.Start(t, agentOf(programs.Storage)), t: t, snapshots: map[string]string{}}
+	c := &cluster{System: programs.Start(t, agentOf(programs.Storage)), t: t, snapshots: map[string]string{}, claims: map[string]*claim{}}
 	c.controller = csi.NewControllerClient(c.CSI)
 	c.serveSnapshotContents()
 	for _, node := range slices.Concat(pooled, o.Nodes["partition"], o.Consumers[:]) {
@@ -73,19 +79,23 @@ func (c *cluster) restoreFromFullStorage(mib int64, class map[string]string) {
 	volume := func(name string) *walk.Volume {
 		return &walk.Volume{Name: fmt.Sprint(name, mib), Node: "consumer-a", Content: walk.Content{MiB: mib}}
 	}
-	source, restored, snapshot := volume("source"), volume("restored"), &walk.Snapshot{Name: "full"}
-	c.Create(source, walk.Request{Parameters: class})
+	source, restored, snapshot := volume("source"), volume("restored"), &walk.Snapshot{Name: fmt.Sprint("full", mib)}
+	c.RequestVolume(source, walk.Request{Parameters: class})
+	c.AwaitVolume(source, "")
 	c.Start(source)
 	c.Write(source, "kept")
 	c.Stop(source)
 	c.Snapshot(snapshot, source, "")
-	c.Create(restored, walk.Request{Parameters: class, Snapshot: snapshot})
+	c.RequestVolume(restored, walk.Request{Parameters: class, Snapshot: snapshot})
+	c.AwaitVolume(restored, "")
 	if got := c.Read(restored); restored.Handle.Kind != handle.VolumeMirror || !slices.Equal(got.Files, []string{"kept"}) {
 		c.t.Fatalf("%s has %+v, want a copy with the file", restored.Handle, got)
 	}
-	c.Delete(restored)
+	c.RequestDeletion(restored)
+	c.AwaitDeletion(restored)
 	c.DeleteSnapshot(snapshot)
-	c.Delete(source)
+	c.RequestDeletion(source)
+	c.AwaitDeletion(source)
 }
 
 // poolOf is the GUID of the pool that each of the first three nodes has.
@@ -164,6 +174,33 @@ func (c *cluster) PowerOn(node string) {
 	c.setDown("")
 	c.OrderAgent(programOf(node), "start")
 }
+
+var programOfController = map[walk.Controller]string{walk.Manager: programs.Manager, walk.CSIController: programs.CSI}
+
+func (c *cluster) StopController(controller walk.Controller) {
+	c.System.Stop(programOfController[controller])
+}
+
+// StartController waits until the controller works, so that it finds a copy that is held.
+func (c *cluster) StartController(controller walk.Controller) {
+	c.StartAgain(programOfController[controller])
+	c.until(string(controller)+" works", func(ctx context.Context) (string, error) {
+		if controller == walk.Manager {
+			if !mirrorWorkers.MatchString(c.Log(programs.Manager)) {
+				return "it reconciles no mirrors", nil
+			}
+			return "", nil
+		}
+		c.CSI.ResetConnectBackoff()
+		if _, err := c.controller.ListVolumes(ctx, &csi.ListVolumesRequest{}); err != nil {
+			return err.Error(), nil //nolint:nilerr // It is still starting.
+		}
+		return "", nil
+	})
+}
+
+// mirrorWorkers is the line with which controller-runtime begins to reconcile VolumeMirrors.
+var mirrorWorkers = regexp.MustCompile(`Starting workers.*VolumeMirror`)
 
 func (c *cluster) Client() client.Client { return c.API }
 

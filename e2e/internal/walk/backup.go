@@ -77,6 +77,9 @@ func (w *walk) replaceObjects(backup []client.Object) {
 		w.useReplica(v, pick(w.random, current).Name)
 	}
 	w.until("the volumes heal", func() string { return w.unhealthy(w.read()) })
+	for _, v := range w.volumes {
+		v.limits = v1alpha1.IOLimitsOf(w.read().volume(v)) // A backup has the limits of its time.
+	}
 	for _, o := range w.read().all() {
 		if !w.knows(o) { // it was deleted after the backup
 			w.patch(o, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.ConfirmDeleteAnnotation, o.GetUID()))

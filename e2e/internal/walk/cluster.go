@@ -7,16 +7,19 @@ import (
 
 	"github.com/distort-io/distort/e2e/internal/await"
 	"github.com/distort-io/distort/modules/api/handle"
+	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 // Volume is what the reference model knows of a volume.
 type Volume struct {
-	// Name is that of its claim. Handle is set by Cluster.Create.
+	// Name is that of its claim. Cluster.RequestVolume sets the name in Handle, and AwaitVolume the rest.
 	Name   string
 	Handle handle.Handle
 	// Node runs its pod; empty if it has none.
 	Node string
 	Content
+	// limits are what that node must be told.
+	limits v1alpha1.IOLimits
 }
 
 // Content is what a pod must find in a volume.
@@ -40,22 +43,41 @@ type Request struct {
 	// At most one source is set.
 	Snapshot *Snapshot
 	Clone    *Volume
-	// Refusal is a part of the error that is expected, or empty.
-	Refusal string
 }
 
-// Cluster is what users, Kubernetes and pods do. Its methods wait for their result, and end the test at a failure.
+// Controller is a program that the walk restarts. Its value is the name of its component in the chart.
+type Controller string
+
+// The controllers. The sidecars stop and start with the CSI controller.
+const (
+	Manager       Controller = "manager"
+	CSIController Controller = "csi-controller"
+)
+
+// Cluster is what users, Kubernetes and pods do. Its methods end the test at a failure.
+//
+// A method whose name begins with Request changes a claim, and does not depend on the manager or on the end of a copy.
+// Except for RequestVolume, it returns when the sidecar is at work. All other methods wait for their result.
 type Cluster interface {
 	Client() client.Client
 	Eventually(ctx context.Context, what string, check await.Check) error
 	// Plugin runs kubectl distort.
 	Plugin(args ...string) (string, error)
 
-	Create(*Volume, Request)
-	// Expand reports false if the drive has no room behind a partition.
-	Expand(v *Volume, mib int64) bool
-	SetReplicas(v *Volume, replicas int)
-	Delete(*Volume)
+	RequestVolume(*Volume, Request)
+	// AwaitVolume expects an error with the refusal in it, unless that is empty. It deletes a claim that is refused.
+	AwaitVolume(v *Volume, refusal string)
+	// DeletePendingClaim does not wait for the provisioner. Provisioning reports whether that still lacks a final answer.
+	DeletePendingClaim(*Volume)
+	Provisioning(*Volume) bool
+	RequestSize(v *Volume, mib int64)
+	// AwaitSize reports false if the drive has no capacity behind a partition.
+	AwaitSize(v *Volume, mib int64) bool
+	// RequestAttributes gives the claim a new VolumeAttributesClass.
+	RequestAttributes(v *Volume, parameters map[string]string)
+	AwaitAttributes(*Volume)
+	RequestDeletion(*Volume)
+	AwaitDeletion(*Volume)
 	// Snapshot expects an error with the refusal in it, unless that is empty.
 	Snapshot(s *Snapshot, of *Volume, refusal string)
 	DeleteSnapshot(*Snapshot)
@@ -70,4 +92,9 @@ type Cluster interface {
 	// PowerOff returns when DISTORT has noticed, and PowerOn when the node runs.
 	PowerOff(node string)
 	PowerOn(node string)
+	StopController(Controller)
+	StartController(Controller)
+	// HoldCopies lets copies begin, and delays their end until ReleaseCopies as far as the cluster can.
+	HoldCopies()
+	ReleaseCopies()
 }

@@ -103,6 +103,13 @@ func nodesOf(o v1alpha1.Slice) (nodes []string) {
 	return slices.Sorted(slices.Values(without(nodes, "")))
 }
 
+func currentReplicas(o v1alpha1.Slice) (names []string) {
+	for _, r := range model.Of(o).Current() {
+		names = append(names, r.Name)
+	}
+	return names
+}
+
 func snapshotName(o *v1alpha1.Snapshot) string {
 	parent, _ := v1alpha1.ReplicaOf(o)
 	return cmp.Or(parent.Name, o.Name)

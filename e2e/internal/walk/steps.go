@@ -1,11 +1,11 @@
 package walk
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -82,19 +82,51 @@ func (w *walk) add(r Request, source Content, on string) {
 	if len(w.volumes) == 0 {
 		replicas = min(replicas, len(w.Nodes[on]))
 	}
-	r.Parameters = map[string]string{"transport": "tcp", "move-to-expand": "true", "replicas": strconv.Itoa(replicas), "volume-manager": on}
-	if on == zfs {
-		delete(r.Parameters, "volume-manager")
-		r.Parameters["target-backend"] = zfs
-	}
+	r.Parameters = w.class(on, replicas)
+	refusal := ""
 	if replicas > len(without(w.Nodes[on], w.evacuated)) {
-		r.Refusal = "can hold"
+		refusal = "can hold"
 	}
-	v := &Volume{Name: fmt.Sprint("v", w.number), Content: Content{MiB: source.MiB + growthMiB*w.random.Int64N(2), Files: slices.Clone(source.Files)}}
-	w.t.Logf("  %s with %d MiB and %d replicas on %s", v.Name, v.MiB, replicas, on)
-	if w.Create(v, r); w.refused(r.Refusal) {
-		return
+	source.MiB += growthMiB * w.random.Int64N(2)
+	v := w.newVolume("v", source)
+	w.requestVolume(v, r)
+	w.AwaitVolume(v, refusal)
+	if !w.refused(refusal) {
+		w.switchTo(v)
 	}
+}
+
+// createUnmirrored creates a volume with one replica, which becomes the current one.
+func (w *walk) createUnmirrored() {
+	v := w.newVolume(fmt.Sprintf("single%d-", len(w.volumes)), Content{MiB: firstMiB})
+	w.requestVolume(v, Request{Parameters: w.class(pick(w.random, w.backends()), 1)})
+	w.AwaitVolume(v, "")
+	w.switchTo(v)
+}
+
+// class returns the parameters of a StorageClass.
+func (w *walk) class(on string, replicas int) map[string]string {
+	parameters := map[string]string{"transport": "tcp", "move-to-expand": "true", "replicas": strconv.Itoa(replicas)}
+	if on == zfs {
+		parameters["target-backend"] = zfs
+	} else {
+		parameters["volume-manager"] = on
+	}
+	return parameters
+}
+
+func (w *walk) newVolume(prefix string, c Content) *Volume {
+	return &Volume{Name: fmt.Sprint(prefix, w.number), Content: Content{MiB: c.MiB, Files: slices.Clone(c.Files)}}
+}
+
+func (w *walk) requestVolume(v *Volume, r Request) {
+	w.RequestVolume(v, r)
+	on := cmp.Or(r.Parameters["volume-manager"], zfs)
+	w.t.Logf("  %s (%s) with %d MiB and %s replicas on %s", v.Name, v.Handle.Name, v.MiB, r.Parameters["replicas"], on)
+}
+
+// switchTo makes a new volume the current one.
+func (w *walk) switchTo(v *Volume) {
 	if len(w.volumes) > 0 {
 		w.stop(w.current())
 	}
@@ -135,21 +167,29 @@ func (w *walk) movePod() {
 
 // write also follows the steps that leave an older state of the volume behind, so that the two differ.
 func (w *walk) write() {
-	v, file := w.current(), fmt.Sprintf("file-%05d", w.number)
+	w.written++
+	v, file := w.current(), fmt.Sprintf("file-%05d", w.written)
 	w.Write(v, file)
 	v.Files = append(v.Files, file)
 }
 
 func (w *walk) expand() {
+	w.requestExpansion()
+	w.awaitExpansion()
+}
+
+func (w *walk) requestExpansion() { w.RequestSize(w.current(), w.current().MiB+growthMiB) }
+
+func (w *walk) awaitExpansion() {
 	v := w.current()
-	switch b := backend.Of(w.object()); {
-	case w.Expand(v, v.MiB+growthMiB):
+	if w.AwaitSize(v, v.MiB+growthMiB) {
 		v.MiB += growthMiB
-	case !b.PartitionTable:
-		w.t.Fatalf("a %s was not expanded", b.Noun)
-	default:
-		w.refused("no room behind the partition")
+		return
 	}
+	if b := backend.Of(w.object()); !b.PartitionTable {
+		w.t.Fatalf("a %s was not expanded", b.Noun)
+	}
+	w.refused("no capacity behind the partition")
 }
 
 func (w *walk) snapshot() {
@@ -166,29 +206,24 @@ func (w *walk) snapshot() {
 
 func (w *walk) replicas() {
 	o := w.object()
-	most := min(maxReplicas, len(w.Nodes[backend.Of(o).MirrorName()]))
+	most := w.mostReplicas(backend.Of(o).MirrorName())
 	other := (int(model.Of(o).Wanted)+w.random.IntN(most-1))%most + 1
-	w.t.Logf("  from %d to %d", model.Of(o).Wanted, other)
-	w.SetReplicas(w.current(), other)
+	w.requestReplicas(other)
+	w.AwaitAttributes(w.current())
+}
+
+func (w *walk) mostReplicas(on string) int { return min(maxReplicas, len(w.Nodes[on])) }
+
+func (w *walk) requestReplicas(replicas int) {
+	w.t.Logf("  %d replicas", replicas)
+	w.RequestAttributes(w.current(), map[string]string{"replicas": strconv.Itoa(replicas)})
 }
 
 func (w *walk) migrate() {
-	o := w.object()
-	v, from := model.Of(o), backend.Of(o).MirrorName()
-	to := pick(w.random, slices.DeleteFunc(w.backends(), func(b string) bool {
-		return len(w.Nodes[b]) < int(v.Wanted) || len(w.Nodes[b]) == int(v.Wanted) && b == from
-	}))
-	wish := "--backend=" + to
-	if to == from {
-		wish = "--from=" + pick(w.random, nodesOf(o))
-	}
-	w.distort("migrate", o.GetName(), wish, "--apply", "--wait=false")
+	m := chooseMigration(w)
+	m.request()
 	w.returnNode()
-	w.settle()
-	if now := w.object(); backend.Of(now).MirrorName() != to || to == from && slices.Contains(nodesOf(now), strings.TrimPrefix(wish, "--from=")) {
-		w.t.Fatalf("the volume has not moved:\n%s", w.read())
-	}
-	w.write()
+	m.await()
 }
 
 func (w *walk) evacuate() {
@@ -255,6 +290,13 @@ func (w *walk) delete() {
 }
 
 func (w *walk) deleteVolume(v *Volume) {
+	w.prepareDeletion(v)
+	w.RequestDeletion(v)
+	w.awaitDeletion(v)
+}
+
+// prepareDeletion removes what the deletion of a volume would wait for.
+func (w *walk) prepareDeletion(v *Volume) {
 	// The deletion of a single zvol waits for the snapshots that it has taken or inherited.
 	if o := w.read().volume(v); model.Of(o).Mirror == nil && backend.Of(o).MirrorName() == zfs {
 		for _, s := range slices.Clone(w.snapshots) {
@@ -265,7 +307,10 @@ func (w *walk) deleteVolume(v *Volume) {
 		}
 	}
 	w.stop(v)
-	w.Delete(v)
+}
+
+func (w *walk) awaitDeletion(v *Volume) {
+	w.AwaitDeletion(v)
 	w.volumes = slices.DeleteFunc(w.volumes, func(other *Volume) bool { return other == v })
 }
 

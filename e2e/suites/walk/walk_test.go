@@ -10,15 +10,16 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
-	storagev1 "k8s.io/api/storage/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 	"github.com/distort-io/distort/e2e/internal/walk"
-	"github.com/distort-io/distort/modules/api/handle"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
@@ -27,22 +28,35 @@ type cluster struct {
 	*world.World
 	// attributeClasses counts them. Each change has a new one, since a restore can undo what a claim's class says.
 	attributeClasses int
+	// leftOver are the classes that the test deletes at its end, as kubectl names them.
+	leftOver []string
+	// protected has the names of the snapshots whose restore was cancelled.
+	protected map[string]bool
+	// managerStopped is true between StopController and StartController of the manager.
+	managerStopped bool
 	// shared has the volumes that pods reach through an NFS server, by name. Two of three new ones do, whatever their source.
 	shared  map[string]*world.Volume
 	created int
 }
 
 func TestWalk(t *testing.T) {
-	c := &cluster{World: world.OpenForReplicas(t, "e2e-walk"), shared: map[string]*world.Volume{}}
+	c := &cluster{World: world.OpenForReplicas(t, "e2e-walk"), shared: map[string]*world.Volume{}, protected: map[string]bool{}}
 	nodes := c.UseAllStorageNodes()
 	c.Must(c.Lab.ServeSnapshots(t.Context()))
 	// With these intervals, orphans are reported after seconds.
 	c.Configure("snapshots.enabled=true", "agent.nfs=true", "agent.extraArgs={--check-interval=15s,--scan-interval=15s}", world.SharedVolumes, world.ServersOnConsumers)
 	c.ProvideApart(suite.LVM, suite.Thin)
 	c.Provide(suite.Zvol)
-	walk.Run(t, c, walk.Options{Nodes: map[string][]string{"lvm": nodes, "lvm-thin": nodes, "zfs": nodes}, Consumers: [2]string{world.NodeA, world.NodeB}, Steps: 20})
-	for n := range c.attributeClasses {
-		c.Must(c.Client().Delete(t.Context(), c.attributeClass(n, 0)))
+	walk.Run(t, c, walk.Options{
+		Nodes:          map[string][]string{"lvm": nodes, "lvm-thin": nodes, "zfs": nodes},
+		Consumers:      [2]string{world.NodeA, world.NodeB},
+		Steps:          20,
+		InterruptEvery: 6,
+		// These wait for a heartbeat to expire and a guest to boot, or for the agents' scans.
+		Slow: []string{"lose-node", "restore-objects", "recover"},
+	})
+	for _, class := range c.leftOver {
+		c.Kubectl("delete", class)
 	}
 	c.Finish()
 }
@@ -55,32 +69,6 @@ func (c *cluster) Plugin(args ...string) (string, error) {
 	return out.String(), err
 }
 
-func (c *cluster) Create(v *walk.Volume, r walk.Request) {
-	claim := flow.Claim{Name: v.Name, Size: fmt.Sprint(v.MiB, "Mi")}
-	if r.Snapshot != nil {
-		claim.From = flow.FromSnapshot(r.Snapshot.Name)
-	} else if r.Clone != nil {
-		claim.From = flow.FromClaim(r.Clone.Name)
-	}
-	c.created++
-	if c.created%3 != 0 {
-		claim.AccessMode = corev1.ReadWriteMany
-		c.T.Log("  shared")
-	}
-	r.Parameters["keep-alive-tmo"] = "15" // an emulated guest needs seconds to authenticate
-	if requested := c.Request(claim, r.Parameters); r.Refusal == "" {
-		h, err := handle.Parse(c.Bound(requested).Handle)
-		c.Must(err)
-		v.Handle = h.Plain()
-		if h.Shared {
-			c.shared[v.Name] = requested
-		}
-		return
-	}
-	c.awaitText(r.Refusal, "events", "--field-selector=involvedObject.name="+v.Name)
-	c.Delete(v)
-}
-
 // awaitText waits until kubectl get prints a text.
 func (c *cluster) awaitText(text string, args ...string) {
 	c.Must(c.Eventually(c.T.Context(), args[0]+" says "+text, func(context.Context) (string, error) {
@@ -89,33 +77,6 @@ func (c *cluster) awaitText(text string, args ...string) {
 		}
 		return "", nil
 	}))
-}
-
-// Delete leaves it to the walk to wait for DISTORT's objects, which may stay for snapshots or for a node.
-func (c *cluster) Delete(v *walk.Volume) {
-	c.Kubectl("delete", "--namespace="+c.Namespace, "pvc/"+v.Name, "storageclass/"+c.Namespace+"-"+v.Name)
-	if v.Handle.Name != "" {
-		c.UntilKubectl("", "get", "pv/"+v.Handle.Name, "--ignore-not-found", "-o", "name")
-	}
-}
-
-func (c *cluster) Expand(v *walk.Volume, mib int64) bool {
-	c.Must(c.GrowClaim(c.T.Context(), v.Name, fmt.Sprint(mib, "Mi")))
-	return true
-}
-
-func (c *cluster) attributeClass(n, replicas int) *storagev1.VolumeAttributesClass {
-	return &storagev1.VolumeAttributesClass{
-		ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(c.Namespace, "-", n)}, DriverName: v1alpha1.DriverName, Parameters: map[string]string{"replicas": strconv.Itoa(replicas)},
-	}
-}
-
-func (c *cluster) SetReplicas(v *walk.Volume, replicas int) {
-	class := c.attributeClass(c.attributeClasses, replicas)
-	c.attributeClasses++
-	c.Must(c.Client().Create(c.T.Context(), class))
-	c.Kubectl("patch", "--namespace="+c.Namespace, "pvc/"+v.Name, fmt.Sprintf(`--patch={"spec":{"volumeAttributesClassName":%q}}`, class.Name))
-	c.UntilKubectl(class.Name, "get", "--namespace="+c.Namespace, "pvc/"+v.Name, "-o", "jsonpath={.status.currentVolumeAttributesClassName}")
 }
 
 func (c *cluster) Snapshot(s *walk.Snapshot, of *walk.Volume, refusal string) {
@@ -133,10 +94,39 @@ func (c *cluster) Snapshot(s *walk.Snapshot, of *walk.Volume, refusal string) {
 }
 
 func (c *cluster) DeleteSnapshot(s *walk.Snapshot) {
+	if c.protected[s.Name] {
+		c.deleteProtectedSnapshot(s.Name)
+		return
+	}
 	c.Must(c.World.DeleteSnapshot(c.T.Context(), s.Name))
 }
 
-func (c *cluster) Start(v *walk.Volume) { c.World.Start(v.Node, claimOf(v)) }
+// deleteProtectedSnapshot removes the finalizer that external-provisioner leaves on the source of a cancelled restore.
+// The provisioner itself looks for those only every five minutes.
+func (c *cluster) deleteProtectedSnapshot(name string) {
+	const finalizer = "provisioner.storage.kubernetes.io/volumesnapshot-as-source-protection"
+	snapshot := &unstructured.Unstructured{}
+	snapshot.SetGroupVersionKind(schema.GroupVersionKind{Group: "snapshot.storage.k8s.io", Version: "v1", Kind: "VolumeSnapshot"})
+	c.Kubectl("delete", "--namespace="+c.Namespace, "volumesnapshot/"+name, "--wait=false")
+	c.Must(c.Eventually(c.T.Context(), "VolumeSnapshot "+name+" is gone", func(ctx context.Context) (string, error) {
+		err := c.Client().Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, snapshot)
+		if err == nil && controllerutil.RemoveFinalizer(snapshot, finalizer) {
+			err = c.Client().Update(ctx, snapshot)
+		}
+		if err != nil && !apierrors.IsConflict(err) {
+			return "", client.IgnoreNotFound(err)
+		}
+		return fmt.Sprint("it has the finalizers ", snapshot.GetFinalizers()), nil
+	}))
+}
+
+// Start gives a new filesystem its ballast.
+func (c *cluster) Start(v *walk.Volume) {
+	c.World.Start(v.Node, claimOf(v))
+	if len(v.Files) == 0 {
+		c.In(v.Name, fmt.Sprintf("dd if=/dev/urandom of=%s/ballast bs=1M count=%d conv=fsync status=none", flow.DataDir, ballastMiB))
+	}
+}
 
 func (c *cluster) Stop(v *walk.Volume) { c.World.Stop(claimOf(v)) }
 

@@ -213,8 +213,17 @@ func (s *System) start(name string, command *exec.Cmd) {
 // Restart replaces the process of manager or CSI driver.
 func (s *System) Restart(program string) {
 	s.t.Helper()
+	s.Stop(program)
+	s.StartAgain(program)
+}
+
+// Stop ends the process of manager or CSI driver.
+func (s *System) Stop(program string) { s.processes[program].stop() }
+
+// StartAgain starts a program that was stopped, with a new log.
+func (s *System) StartAgain(program string) {
+	s.t.Helper()
 	old := s.processes[program]
-	old.stop()
 	command := exec.Command(old.command.Path, old.command.Args[1:]...)
 	command.Env = old.command.Env
 	s.start(program, command)
