@@ -46,7 +46,8 @@ func TestWalk(t *testing.T) {
 	o := walk.Options{
 		Nodes:          map[string][]string{"lvm-thin": pooled, "zfs": pooled, "partition": {"storage-4", "storage-5"}},
 		Consumers:      [2]string{"consumer-a", "consumer-b"},
-		InterruptEvery: 5,
+		InterruptEvery: 6,
+		Short:          testing.Short(),
 	}
 	c := &cluster{System: programs.Start(t, agentOf(programs.Storage)), t: t, snapshots: map[string]string{}, claims: map[string]*claim{}}
 	c.controller = csi.NewControllerClient(c.CSI)

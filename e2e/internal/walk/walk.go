@@ -37,6 +37,8 @@ type Options struct {
 	Consumers [2]string
 	// Steps is how many are taken unless EnvSteps says so. 0 means until every ordered pair and every scenario is covered.
 	Steps int
+	// Short ends a walk without a number of steps when every scenario is covered, whatever pairs are missing.
+	Short bool
 	// InterruptEvery is after how many steps the next operation is interrupted.
 	InterruptEvery int
 	// Slow names the steps that take long in this cluster. Each is taken at most once in slowEvery steps.
@@ -132,7 +134,7 @@ func (w *walk) done() bool {
 	switch {
 	case w.limit > 0:
 		return w.number >= w.limit
-	case w.onlyInterrupts:
+	case w.onlyInterrupts, w.Short:
 		return w.covered.hasAllScenarios()
 	}
 	return w.covered.hasAllScenarios() && w.covered.hasAllPairs()
