@@ -138,6 +138,16 @@ func (h *harness) wantRequests(want ...string) {
 	}
 }
 
+// wantNoWrites is wantRequests for calls that may read.
+func (h *harness) wantNoWrites() {
+	h.t.Helper()
+	for _, request := range h.requests.Take() {
+		if !strings.HasPrefix(request, "GET ") {
+			h.t.Errorf("the API server got the request %q, want only reads", request)
+		}
+	}
+}
+
 // wantRequestsOfATimeout is wantRequests for a call that ran out of time. It reads the object at most once more, just
 // before its deadline: a busy machine can miss that moment. Package await counts that read with a fake clock.
 func (h *harness) wantRequestsOfATimeout(write, read string) {

@@ -21,7 +21,7 @@ func TestRateLimitsChangeAsFarAsTheyAreNamed(t *testing.T) {
 		r.MutableParameters = map[string]string{"rw-ios-per-sec": "3000"}
 	})
 	h.must(h.modify(enough, id, map[string]string{"r-mbytes-per-sec": "0", "w-mbytes-per-sec": "10", "rw-mbytes-per-sec": "30"}))
-	h.wantRequests("PATCH nvmepartitions/NAME", "GET volumemirrors/NAME")
+	h.wantRequests("GET volumemirrors/NAME", "GET nvmepartitions/NAME", "PATCH nvmepartitions/NAME", "GET volumemirrors/NAME")
 	for key, value := range map[string]string{
 		"rw-ios-per-sec": "1500", "r-mbytes-per-sec": "-1", "w-mbytes-per-sec": "10Mi", "rw-mbytes-per-sec": "1000000001", "compression": "lz4", "thin-provision": "false",
 	} {
@@ -43,7 +43,7 @@ func TestTheNodeGetsTheLimitsOfAKernelVolume(t *testing.T) {
 		r.MutableParameters = map[string]string{"w-mbytes-per-sec": "7"}
 	})
 	h.must(h.modify(enough, id, map[string]string{"r-ios-per-sec": "0", "wiops": "300"}))
-	h.wantRequests("PATCH nvmepartitions/NAME", "GET volumemirrors/NAME")
+	h.wantRequests("GET volumemirrors/NAME", "GET nvmepartitions/NAME", "PATCH nvmepartitions/NAME", "GET volumemirrors/NAME")
 	for key, value := range map[string]string{"r-ios-per-sec": "1", "w-ios-per-sec": "-2", "r-mbytes-per-sec": "1.5", "rw-ios-per-sec": "1000"} {
 		wantError(t, h.modify(enough, id, map[string]string{key: value}), codes.InvalidArgument, key)
 	}

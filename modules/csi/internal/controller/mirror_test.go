@@ -78,6 +78,27 @@ func TestLimitsReachAMirrorThatTheCacheDoesNotShowAsTheVolume(t *testing.T) {
 	}
 }
 
+func TestAChangeIsTakenBackAlthoughTheCacheDoesNotShowIt(t *testing.T) {
+	h, ctx := newSerialHarness(t, controlplanetest.Behaviour{}), t.Context()
+	id := h.created("pvc-taken-back")
+	origin := &h.partitions()[0]
+	m := v1alpha1.NewMirrorOver(origin)
+	m.Finalizers = nil
+	m.Spec.Replicas = 2
+	h.must(server.Client().Create(ctx, m))
+	m.Status.Size = origin.GetActualSize()
+	h.must(server.Client().Status().Update(ctx, m))
+	lagging := h.replica(func(o *controller.Options) { o.Client = withoutMirrors{o.Client} })
+
+	h.must(lagging.modify(enough, id, map[string]string{"replicas": "1"}))
+
+	h.must(server.Client().Get(ctx, client.ObjectKeyFromObject(m), m))
+	if m.Spec.Replicas != 1 {
+		t.Errorf("the mirror asks for %d replicas, want 1", m.Spec.Replicas)
+	}
+	h.must(server.Client().Delete(ctx, m))
+}
+
 // withoutMirrors is a client whose cache has not seen any VolumeMirror yet.
 type withoutMirrors struct{ client.Client }
 

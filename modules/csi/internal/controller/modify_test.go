@@ -30,10 +30,10 @@ func TestModifyChangesTheCompressionInOneWrite(t *testing.T) {
 	id := h.created("pvc-1", pool)
 	h.requests.Take()
 	h.must(h.modify(enough, id, map[string]string{"compression": "zstd"}))
-	h.wantRequests("PATCH volumes/NAME", "GET volumemirrors/NAME")
+	h.wantRequests("GET volumemirrors/NAME", "GET volumes/NAME", "PATCH volumes/NAME", "GET volumemirrors/NAME")
 	h.wantCompression("zstd", "zstd")
 	h.must(h.modify(enough, id, map[string]string{"compression": "zstd"}))
-	h.wantRequests("GET volumemirrors/NAME")
+	h.wantRequests("GET volumemirrors/NAME", "GET volumes/NAME", "GET volumemirrors/NAME")
 	h.must(h.modify(enough, id, map[string]string{"compression": "off"}))
 	h.wantCompression("off", "off")
 	// The volume is still the one that this request asks for.
@@ -72,7 +72,7 @@ func TestModifyRefusesWhatCannotChange(t *testing.T) {
 			wantError(t, h.modify(enough, id, c.parameters), codes.InvalidArgument, c.says...)
 		})
 	}
-	h.wantRequests()
+	h.wantNoWrites()
 	h.wantCompression("", "")
 	wantError(t, h.modify(enough, h.handleWith(id, otherLife), map[string]string{"compression": "lz4"}), codes.NotFound)
 }

@@ -50,6 +50,27 @@ func (s *Store) ExistingVolume(ctx context.Context, h handle.Handle) (v1alpha1.S
 	if err != nil {
 		return nil, err
 	}
+	return existing(v, h)
+}
+
+// ExistingLiveVolume is ExistingVolume without the cache.
+func (s *Store) ExistingLiveVolume(ctx context.Context, h handle.Handle) (v1alpha1.Slice, error) {
+	// The mirror is read first, because it takes its origin over before that is marked as a replica.
+	m, err := readMirrorOver(ctx, s.Live, h)
+	if err != nil {
+		return nil, err
+	}
+	if m != nil {
+		return existing(m, h)
+	}
+	v, err := s.findLiveVolume(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	return existing(v, h)
+}
+
+func existing(v v1alpha1.Slice, h handle.Handle) (v1alpha1.Slice, error) {
 	if v == nil || v1alpha1.OnlySnapshotsRemain(v) {
 		return nil, refusal.Newf(refusal.ErrNotFound, "volume %s does not exist", h)
 	}

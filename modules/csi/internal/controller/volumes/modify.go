@@ -29,7 +29,8 @@ func NewModifier(s *store.Store, authentication v1alpha1.Authentication) *Modifi
 // It also records the I/O limits for the node, and the number of replicas. It refuses what cannot change.
 // A value that ZFS does not take is withdrawn, so that the change does not happen later, unasked.
 func (m *Modifier) Modify(ctx context.Context, want request.Modify) error {
-	v, err := m.store.ExistingVolume(ctx, want.Volume)
+	// A request may take back the one just before it. If the cache did not show that one yet, nothing would be written.
+	v, err := m.store.ExistingLiveVolume(ctx, want.Volume)
 	if err != nil {
 		return err
 	}
