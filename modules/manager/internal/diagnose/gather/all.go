@@ -29,7 +29,7 @@ func (g *Gatherer) All(ctx context.Context, namespace string) ([]explain.Snapsho
 	if err != nil {
 		return nil, err
 	}
-	inner := &Gatherer{Reader: reader, Namespace: g.Namespace, Now: g.Now, Network: g.Network}
+	inner := &Gatherer{Reader: reader, Namespace: g.Namespace, Now: g.Now, Network: g.Network, index: newIndex(reader, g.Namespace)}
 	var claims corev1.PersistentVolumeClaimList
 	if err := g.Reader.List(ctx, &claims, client.InNamespace(namespace)); err != nil {
 		return nil, fmt.Errorf("list PersistentVolumeClaims: %w", err)

@@ -35,9 +35,7 @@ func (v *visit) finish(ctx context.Context) (explain.Snapshot, error) {
 	v.followVolumeObject(ctx)
 	v.followClients(ctx)
 	v.readStorageNodes(ctx)
-	var components corev1.PodList
-	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})
-	v.s.Components = components.Items
+	v.readComponents(ctx)
 	v.followPods(ctx)
 	return v.s, v.err
 }
@@ -116,11 +114,23 @@ func (v *visit) followVolumeObject(ctx context.Context) {
 	}
 	v.s.Target = read(ctx, v, explain.KindTarget, client.ObjectKey{Name: node}, &v1alpha1.RDMAStorageNode{})
 	v.s.Lease = read(ctx, v, explain.KindLease, client.ObjectKey{Namespace: v.g.Namespace, Name: v1alpha1.LeaseNamePrefix + node}, &coordinationv1.Lease{})
-	var attachments v1alpha1.NVMeVolumeAttachmentList
-	v.list(ctx, explain.KindAttachment, "", &attachments, client.InNamespace(cmp.Or(s.GetNamespace(), v.g.Namespace)),
-		client.MatchingFields{FieldTargetNode: node}, client.UnsafeDisableDeepCopy)
-	for _, a := range attachments.Items {
-		if a.Spec.VolumeRef.UID == v1alpha1.OriginalUID(s) {
+	v.readAttachments(ctx, s)
+}
+
+// readAttachments reads those of a volume on its storage node.
+func (v *visit) readAttachments(ctx context.Context, s v1alpha1.Slice) {
+	namespace := cmp.Or(s.GetNamespace(), v.g.Namespace)
+	node := s.GetTargetNode()
+	uid := v1alpha1.OriginalUID(s)
+	var candidates v1alpha1.NVMeVolumeAttachmentList
+	if indexed := v.g.index.attachmentsByVolume; indexed != nil {
+		candidates.Items = indexed[uid]
+	} else {
+		v.list(ctx, explain.KindAttachment, "", &candidates, client.InNamespace(namespace), client.MatchingFields{FieldTargetNode: node}, client.UnsafeDisableDeepCopy)
+	}
+	for _, a := range candidates.Items {
+		onNode := a.Namespace == namespace && a.Spec.TargetNode == node
+		if onNode && a.Spec.VolumeRef.UID == uid {
 			v.s.Attachments = append(v.s.Attachments, a)
 		}
 	}

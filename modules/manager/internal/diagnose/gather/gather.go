@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -34,6 +35,9 @@ type Gatherer struct {
 	// Now is time.Now outside tests.
 	Now     func() time.Time
 	Network network.Settings
+
+	// index is empty except in All.
+	index index
 }
 
 // Claim is the snapshot of one claim with all pods that use it. Its errors are
@@ -137,17 +141,28 @@ func (v *visit) list(ctx context.Context, kind, name string, list client.ObjectL
 
 // readPods reads the pods that use a claim. No field selects them.
 func (v *visit) readPods(ctx context.Context, claim client.ObjectKey) {
+	if indexed := v.g.index.podsByClaim; indexed != nil {
+		v.s.Pods = indexed[claim]
+		return
+	}
 	var pods corev1.PodList
 	v.list(ctx, explain.KindPod, "", &pods, client.InNamespace(claim.Namespace))
 	for i := range pods.Items {
-		pod := &pods.Items[i]
-		for j := range pod.Spec.Volumes {
-			if explain.ClaimName(pod, &pod.Spec.Volumes[j]) == claim.Name {
-				v.s.Pods = append(v.s.Pods, *pod)
-				break
-			}
+		if pod := &pods.Items[i]; slices.Contains(claimNames(pod), claim.Name) {
+			v.s.Pods = append(v.s.Pods, *pod)
 		}
 	}
+}
+
+// readComponents reads DISTORT's own pods.
+func (v *visit) readComponents(ctx context.Context) {
+	if v.g.index.podsByClaim != nil {
+		v.s.Components = v.g.index.components
+		return
+	}
+	var components corev1.PodList
+	v.list(ctx, explain.KindComponent, "", &components, client.InNamespace(v.g.Namespace), client.MatchingLabels{explain.NameLabel: explain.NameValue})
+	v.s.Components = components.Items
 }
 
 // ours reports whether the claim is of the driver. One that nothing is known of

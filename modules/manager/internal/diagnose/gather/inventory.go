@@ -133,19 +133,56 @@ func (i *Inventory) Claimable() []v1alpha1.Slice {
 
 // VolumeOf is the PersistentVolume of a volume, nil when none is known.
 func (i *Inventory) VolumeOf(p v1alpha1.Slice) *corev1.PersistentVolume {
-	id, shared := handleOf(p), model.HandleOf(p)
-	if id == "" {
-		return nil
-	}
-	shared.Shared = true
-	ids := []string{id, shared.String()} // comparing texts is much faster than parsing each handle
+	ids := handlesOf(p)
 	for j := range i.Volumes {
 		pv := &i.Volumes[j]
-		if csi := pv.Spec.CSI; csi != nil && slices.Contains(ids, csi.VolumeHandle) && csi.Driver == v1alpha1.DriverName && !pvhandle.OfServer(pv) {
+		if csi := pv.Spec.CSI; csi != nil && slices.Contains(ids, csi.VolumeHandle) && ofUser(pv) {
 			return pv
 		}
 	}
 	return nil
+}
+
+// handlesOf are the texts by which a PersistentVolume can name a volume. Comparing texts is much faster than parsing each handle.
+func handlesOf(p v1alpha1.Slice) []string {
+	id := handleOf(p)
+	if id == "" {
+		return nil
+	}
+	shared := model.HandleOf(p)
+	shared.Shared = true
+	return []string{id, shared.String()}
+}
+
+// ofUser reports whether a PersistentVolume is DISTORT's, and not that of an NFS server.
+func ofUser(pv *corev1.PersistentVolume) bool {
+	return pv.Spec.CSI != nil && pv.Spec.CSI.Driver == v1alpha1.DriverName && !pvhandle.OfServer(pv)
+}
+
+// ClaimIndex replaces ClaimOf for a caller that asks about every volume. Its keys are handles.
+type ClaimIndex map[string]client.ObjectKey
+
+// IndexClaims returns the claims that the PersistentVolumes name.
+func (i *Inventory) IndexClaims() ClaimIndex {
+	claims := ClaimIndex{}
+	// If two PersistentVolumes have the same handle, the first one counts.
+	for j := range slices.Backward(i.Volumes) {
+		pv := &i.Volumes[j]
+		if ref := pv.Spec.ClaimRef; ref != nil && ofUser(pv) {
+			claims[pv.Spec.CSI.VolumeHandle] = client.ObjectKey{Namespace: ref.Namespace, Name: ref.Name}
+		}
+	}
+	return claims
+}
+
+// Of returns "namespace/name" of a volume's claim. It is empty when none is known.
+func (c ClaimIndex) Of(p v1alpha1.Slice) string {
+	for _, id := range handlesOf(p) {
+		if claim, found := c[id]; found {
+			return claim.String()
+		}
+	}
+	return ""
 }
 
 // ClaimOf is the claim of a volume, false when none is known.

@@ -29,7 +29,9 @@ type preloaded struct {
 type objects struct {
 	byKey       map[client.ObjectKey]client.Object
 	byNamespace map[string][]client.Object
-	all         []client.Object
+	// byField has them by the value of their field among indexedFields.
+	byField map[string][]client.Object
+	all     []client.Object
 }
 
 // preload lists the kinds. What may not be listed is left to be read one by one.
@@ -47,12 +49,17 @@ func preload(ctx context.Context, r client.Reader, lists ...client.ObjectList) (
 		if err != nil {
 			return nil, fmt.Errorf("read the cluster: %w", err)
 		}
-		known := &objects{byKey: map[client.ObjectKey]client.Object{}, byNamespace: map[string][]client.Object{}}
+		known := &objects{byKey: map[client.ObjectKey]client.Object{}, byNamespace: map[string][]client.Object{}, byField: map[string][]client.Object{}}
 		if err := meta.EachListItem(list, func(item runtime.Object) error {
 			o := item.(client.Object)
 			known.byKey[client.ObjectKeyFromObject(o)] = o
 			known.byNamespace[o.GetNamespace()] = append(known.byNamespace[o.GetNamespace()], o)
 			known.all = append(known.all, o)
+			for _, field := range indexedFields {
+				if value, has := fieldsOf(o)[field]; has {
+					known.byField[value] = append(known.byField[value], o)
+				}
+			}
 			return nil
 		}); err != nil {
 			return nil, fmt.Errorf("read %T: %w", list, err)
@@ -90,12 +97,11 @@ func (p *preloaded) List(ctx context.Context, list client.ObjectList, options ..
 	}
 	var wanted client.ListOptions
 	wanted.ApplyOptions(options)
-	candidates := known.all
-	if wanted.Namespace != "" {
-		candidates = known.byNamespace[wanted.Namespace]
-	}
 	items := reflect.ValueOf(list).Elem().FieldByName("Items")
-	for _, o := range candidates {
+	for _, o := range known.candidates(wanted) {
+		if wanted.Namespace != "" && wanted.Namespace != o.GetNamespace() {
+			continue
+		}
 		if (wanted.LabelSelector == nil || wanted.LabelSelector.Matches(labels.Set(o.GetLabels()))) &&
 			(wanted.FieldSelector == nil || wanted.FieldSelector.Matches(fieldsOf(o))) {
 			items.Set(reflect.Append(items, reflect.ValueOf(o).Elem()))
@@ -103,6 +109,24 @@ func (p *preloaded) List(ctx context.Context, list client.ObjectList, options ..
 	}
 	return nil
 }
+
+// candidates narrows the objects down by an indexed field, or else by their namespace.
+func (o *objects) candidates(wanted client.ListOptions) []client.Object {
+	if wanted.FieldSelector != nil {
+		for _, field := range indexedFields {
+			if value, selected := wanted.FieldSelector.RequiresExactMatch(field); selected {
+				return o.byField[value]
+			}
+		}
+	}
+	if wanted.Namespace != "" {
+		return o.byNamespace[wanted.Namespace]
+	}
+	return o.all
+}
+
+// indexedFields select few objects. No kind has more than one of them.
+var indexedFields = []string{fieldRegarding, FieldTargetNode}
 
 // Fields that lists are selected by.
 const (

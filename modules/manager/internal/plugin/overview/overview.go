@@ -2,7 +2,6 @@ package overview
 
 import (
 	"cmp"
-	"path"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -11,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/distort-io/distort/modules/api/eligibility"
+	"github.com/distort-io/distort/modules/api/model"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/explain"
 	"github.com/distort-io/distort/modules/manager/internal/diagnose/gather"
@@ -111,12 +111,13 @@ func Build(i *gather.Inventory) Tree {
 			n.RefusedBlockDevices = c.Message
 		}
 	}
+	stored := newContents(i)
 	for j := range i.Owners {
-		describeOwner(i, node(i.Owners[j].Name), &i.Owners[j])
+		describeOwner(stored, node(i.Owners[j].Name), &i.Owners[j])
 	}
 	tree := Tree{Nodes: []Node{}, Unreadable: i.Unreadable}
 	for j := range i.Devices {
-		d := describe(i, &i.Devices[j])
+		d := describe(stored, &i.Devices[j])
 		n := node(i.Devices[j].Spec.NodeName)
 		n.Drives = append(n.Drives, d)
 		if d.Claim == "" {
@@ -155,7 +156,7 @@ func stateOf(target *v1alpha1.RDMAStorageNode) string {
 	return c.Reason
 }
 
-func describeOwner(i *gather.Inventory, n *Node, owner *v1alpha1.StorageNode) {
+func describeOwner(stored contents, n *Node, owner *v1alpha1.StorageNode) {
 	n.Domain = string(owner.Spec.NetworkDomain)
 	n.Cordoned = v1alpha1.Cordoned(owner)
 	if n.State == "Ready" && owner.Spec.Enabled != nil && !*owner.Spec.Enabled {
@@ -163,18 +164,17 @@ func describeOwner(i *gather.Inventory, n *Node, owner *v1alpha1.StorageNode) {
 	}
 	for _, p := range owner.Status.Pools {
 		pool := Pool{Name: p.Name, GUID: string(p.GUID), Ready: p.Ready, Degraded: p.Degraded, Thin: p.Thin, Space: Space{Free: eligibility.Unreserved(owner, &p)}}
-		for j := range i.Pooled {
-			if v := &i.Pooled[j]; v.Spec.OwnerNode == owner.Name && v.Spec.PoolGUID == p.GUID {
-				bytes := max(v.GetSize(), v.GetActualSize())
-				pool.Volumes, pool.Reserved = append(pool.Volumes, volumeOf(i, v, bytes)), pool.Reserved+bytes
-			}
+		for _, v := range stored.pooled[model.Location{Node: owner.Name, Pool: p.GUID}] {
+			bytes := max(v.GetSize(), v.GetActualSize())
+			pool.Volumes = append(pool.Volumes, stored.volumeOf(v, bytes))
+			pool.Reserved += bytes
 		}
 		pool.Total, pool.Largest = pool.Reserved+pool.Free, new(pool.Free)
 		n.Pools = append(n.Pools, pool)
 	}
 }
 
-func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
+func describe(stored contents, device *v1alpha1.NVMeDevice) Drive {
 	d := Drive{
 		Serial: device.Spec.SerialNumber, Device: device.Name, Model: device.Spec.Model, Path: device.Spec.BlockDevicePath, State: string(device.Status.State),
 		Backend: string(device.Status.ActiveBackend), Cordoned: v1alpha1.Cordoned(device), Space: Space{Total: device.Spec.TotalCapacity},
@@ -187,13 +187,10 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 	for _, r := range device.Status.Reservations {
 		reserved[r.UID] = r.Size
 	}
-	for j := range i.Partitions {
-		p := &i.Partitions[j]
-		if p.Spec.NodeName == device.Spec.NodeName && p.Spec.ParentDeviceSerialNumber == device.Spec.SerialNumber {
-			v := volumeOf(i, p, eligibility.ShareOf(p).Size)
-			d.Volumes = append(d.Volumes, v)
-			reserved[p.UID] = max(reserved[p.UID], v.Bytes)
-		}
+	for _, p := range stored.partitions[model.Location{Node: device.Spec.NodeName, Serial: device.Spec.SerialNumber}] {
+		v := stored.volumeOf(p, eligibility.ShareOf(p).Size)
+		d.Volumes = append(d.Volumes, v)
+		reserved[p.UID] = max(reserved[p.UID], v.Bytes)
 	}
 	for _, bytes := range reserved {
 		d.Reserved += bytes
@@ -213,12 +210,4 @@ func describe(i *gather.Inventory, device *v1alpha1.NVMeDevice) Drive {
 		}
 	}
 	return d
-}
-
-func volumeOf(i *gather.Inventory, p v1alpha1.Slice, bytes int64) Volume {
-	v := Volume{Partition: path.Join(p.GetNamespace(), p.GetName()), Bytes: bytes, Deleting: v1alpha1.Deleting(p)}
-	if claim, ok := i.ClaimOf(p); ok {
-		v.Claim = claim.String()
-	}
-	return v
 }

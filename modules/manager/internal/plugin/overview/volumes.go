@@ -124,17 +124,18 @@ func Volumes(i *gather.Inventory, clients map[handle.Handle][]v1alpha1.NVMeVolum
 	places, down := map[handle.Handle][]string{}, map[string]bool{}
 	for _, s := range i.Slices() {
 		if front := model.HandleOf(s); s.GetTargetNode() != "" {
-			places[front] = append(places[front], s.GetTargetNode()+"/"+mediumOf(s))
+			places[front] = append(places[front], s.GetTargetNode()+"/"+MediumOf(s))
 		}
 	}
 	for _, target := range i.Targets {
 		down[target.Name] = stateOf(&target) == v1alpha1.ReasonHeartbeatExpired
 	}
+	claims := i.IndexClaims()
 	all := []Entry{}
 	for _, s := range i.Claimable() {
 		v := model.Of(s)
 		e := Entry{
-			Claim: volumeOf(i, s, 0).Claim, Kind: s.GetReference().Kind, Name: s.GetName(), Bytes: cmp.Or(s.GetActualSize(), s.GetSize()),
+			Claim: claims.Of(s), Kind: s.GetReference().Kind, Name: s.GetName(), Bytes: cmp.Or(s.GetActualSize(), s.GetSize()),
 			Backend: backend.Of(s).Name, Places: places[model.HandleOf(s)], Replicas: fmt.Sprintf("%d/%d", len(v.Current()), v.Wanted), Health: healthOf(s),
 		}
 		for _, r := range v.Replicas {
@@ -157,7 +158,8 @@ func Volumes(i *gather.Inventory, clients map[handle.Handle][]v1alpha1.NVMeVolum
 	return all
 }
 
-func mediumOf(s v1alpha1.Slice) string {
+// MediumOf returns the name of the pool or the serial number of the drive that a replica is on.
+func MediumOf(s v1alpha1.Slice) string {
 	stored := model.StorageOf(s)
 	pool, _, _ := strings.Cut(stored.Dataset, "/")
 	return cmp.Or(pool, stored.ID())
