@@ -156,7 +156,7 @@ func (c *checker) help(name string, args []string, ask func(path []string) (stri
 	if err != nil {
 		return err
 	}
-	if strings.Contains(text, "Available Commands:") && len(path) < len(args) {
+	if strings.Contains(text, "[command] --help") && len(path) < len(args) {
 		return fmt.Errorf("%s: no such command", strings.Join(append([]string{name}, args...), " "))
 	}
 	for _, arg := range args {

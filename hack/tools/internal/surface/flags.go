@@ -15,8 +15,8 @@ import (
 var (
 	// flagLine is a flag in pflag's help: shorthand, name, type and default.
 	flagLine = regexp.MustCompile(`(?m)^  (?:(-\w),|   ) (--[\w-]+)(?: (\w+))?.*?(?:\(default (\S+)\))?$`)
-	// commandList and commandLine are the subcommands in cobra's help.
-	commandList = regexp.MustCompile(`(?m)^Available Commands:\n(?:  .*\n)+`)
+	// section is a title in cobra's help with its indented lines, and commandLine is a subcommand among those lines.
+	section     = regexp.MustCompile(`(?m)^(\S.*):\n((?:  .*\n)+)`)
 	commandLine = regexp.MustCompile(`(?m)^  (\S+)`)
 )
 
@@ -61,15 +61,31 @@ func (s Surface) addCommand(ctx context.Context, tree *repo.Tree, bin string, wo
 		}
 		s.add(flag)
 	}
-	for _, found := range commandLine.FindAllStringSubmatch(commandList.FindString(help), -1) {
-		if found[1] == "help" {
-			continue
-		}
-		if err := s.addCommand(ctx, tree, bin, slices.Concat(words, found[1:])); err != nil {
+	for _, name := range subcommands(help) {
+		if err := s.addCommand(ctx, tree, bin, slices.Concat(words, []string{name})); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// subcommands reads cobra's help, which lists them under one title or under the titles of their groups.
+func subcommands(help string) []string {
+	// The description comes before the usage, and may have sections of its own.
+	if _, usage, found := strings.Cut(help, "Usage:\n"); found {
+		help = usage
+	}
+	var names []string
+	for _, found := range section.FindAllStringSubmatch(help, -1) {
+		title, lines := found[1], found[2]
+		if slices.Contains([]string{"Aliases", "Examples", "Flags", "Global Flags"}, title) {
+			continue
+		}
+		for _, line := range commandLine.FindAllStringSubmatch(lines, -1) {
+			names = append(names, line[1])
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return name == "help" })
 }
 
 // flagType is the type that the help names. It names none for a bool, and none for a
