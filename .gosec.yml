@@ -19,7 +19,7 @@ linters:
       - path: (test|fake|fencemodel|realspdk)/
         linters: [gosec]
       # The only places that start programs, none through a shell.
-      - {text: G204, path: '(/command/|spdk/supervisor/|nfsd/(records|tracker)\.go)'}
+      - {text: G204, path: '(/command/|spdk/supervisor/|nfsd/(records|tracker)\.go|dashboard/browser\.go)'}
       # The names of a kernel option and of an error, and the word that replaces a secret.
       - {text: G101, path: '(initiator/secrets|errortext/errortext|redact/redact)\.go'}
       - {text: G104, source: '\.Close\(\)'}

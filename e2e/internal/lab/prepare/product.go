@@ -43,7 +43,7 @@ func productStep() Step {
 				key.String("spdk", resolved).Tree(resolved, "nvmf_tgt", "*.so.*")
 			}
 			return key.Files(w.Repo, "go.work", "go.work.sum").
-				Tree(filepath.Join(w.Repo, "modules"), "*.go", "*.rules", "*.sh", "go.mod", "go.sum").Sum()
+				Tree(filepath.Join(w.Repo, "modules"), "*.go", "*.rules", "*.sh", "*.html", "*.css", "*.js", "*.svg", "go.mod", "go.sum").Sum()
 		},
 		Build: func(ctx context.Context, w *Workshop, dir string) error {
 			if err := buildImages(ctx, w, w.Repo, dir, os.Getenv(EnvSPDK)); err != nil {

@@ -66,11 +66,23 @@ no answer from the API server.`,
 		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},
 	}
 	o.bind(root.PersistentFlags())
-	root.AddCommand(newDiscover(o), newClaimDrives(o), newWipe(o), newVolumes(o), newTop(o))
-	root.AddCommand(newPreflight(o), newExplain(o), newTrace(o), newCapacity(o), newWhatIf(o), newBundle(o), newPrune(o),
-		newRecover(o), newMove(o), newAbandon(o), newVerify(o), newRepair(o), newUseReplica(o), newSkipUnreadable(o),
-		newMigrate(o), newEvacuate(o), newRebalance(o), newForceDetach(o), newUndelete(o), newVersion(o))
+	addGroup(root, "Look at the cluster", newDashboard(o), newVolumes(o), newCapacity(o), newTop(o))
+	addGroup(root, "Set up drives", newPreflight(o), newDiscover(o), newClaimDrives(o), newWipe(o))
+	addGroup(root, "Troubleshoot", newExplain(o), newTrace(o), newBundle(o))
+	addGroup(root, "Move volumes and plan maintenance", newWhatIf(o), newMigrate(o), newEvacuate(o), newRebalance(o))
+	addGroup(root, "Check and repair replicas", newVerify(o), newRepair(o), newUseReplica(o), newSkipUnreadable(o))
+	addGroup(root, "Recover from failures", newForceDetach(o), newMove(o), newAbandon(o), newRecover(o), newUndelete(o), newPrune(o))
+	root.AddCommand(newVersion(o))
 	return root
+}
+
+// addGroup adds commands that the help lists under the name of their task.
+func addGroup(root *cobra.Command, task string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: task, Title: task + ":"})
+	for _, command := range commands {
+		command.GroupID = task
+		root.AddCommand(command)
+	}
 }
 
 // oneOf is the argument of a command that needs exactly one.
