@@ -242,8 +242,8 @@ release-test: fetch ## What guards a release: standalone builds, go install and 
 lint: $(BIN)/golangci-lint ## Run golangci-lint, with go vet, on every module
 	hack/progress "golangci-lint reads all modules" $(BIN)/golangci-lint run $(WORKSPACE:%=./%/...)
 
-# These have nothing to run without a lab, or without the tools of chart-test. make lint checks that they compile.
-NOT_UNIT := e2e/suites/.*|e2e/chart|e2e/alerts
+# These have nothing to run without a lab, or without the tools of chart-test and page-test. make lint checks that they compile.
+NOT_UNIT := e2e/suites/.*|e2e/chart|e2e/alerts|e2e/dashboard
 # These take longest. They start first, and the others are linked and run meanwhile.
 CRASH_TESTS := ./modules/manager/internal/app ./modules/agent/internal/controller/crashtest
 CSI_TESTS := $(addprefix ./modules/csi/internal/,controller node app)
@@ -343,9 +343,10 @@ bench-cluster: $(BIN)/lab ## Compare StorageClasses of any driver in the cluster
 	@$(BIN)/lab bench-cluster --classes="$(CLASSES)" $(SIZE:%=--size=%) $(BURST:%=--burst=%) $(TURNS:%=--turns=%) $(RUNTIME:%=--runtime=%) $(FIO_IMAGE:%=--image=%)
 
 .PHONY: page-test
-page-test: $(BIN)/lab ## Lay out the trace page of the demo in a headless Chromium (part of make test-all)
+page-test: $(BIN)/lab ## Test the dashboard and the demo's trace page in a headless Chromium, with screenshots in bin/screenshots (part of make test-all)
 	$(BIN)/lab prepare --only browser
-	DISTORT_CHROMIUM=chromium-headless-shell $(GO_TEST) -count=1 -v -run InABrowser ./e2e/internal/measure/otlp
+	$(WITH_API_SERVER) \
+	DISTORT_CHROMIUM=chromium-headless-shell go test -vet=off $(NO_RACE_FLAGS) -count=1 -timeout 30m -v -run InABrowser ./e2e/internal/measure/otlp ./e2e/dashboard
 
 .PHONY: pictures
 pictures: $(BIN)/lab ## Make docs/traces.png of the page that the last make demo left, without its index

@@ -30,9 +30,27 @@ func newDemo() *cobra.Command {
 			if err := p.check(); err != nil {
 				return err
 			}
-			return withLab(cmd, p, func(ctx context.Context, l *lab.Lab) error { return showDemo(ctx, cmd.OutOrStdout(), l) })
+			return withLab(cmd, p, func(ctx context.Context, l *lab.Lab) error {
+				if err := keepDashboard(ctx, cmd.OutOrStdout(), l); err != nil {
+					return err
+				}
+				return showDemo(ctx, cmd.OutOrStdout(), l)
+			})
 		},
 	})
+}
+
+// keepDashboard starts the dashboard if the lab will be kept. It comes first, so that the user can watch the demo in it.
+func keepDashboard(ctx context.Context, out io.Writer, l *lab.Lab) error {
+	if os.Getenv(envKeep) == "" {
+		return nil
+	}
+	address, err := l.StartDashboard(ctx)
+	if err != nil {
+		return fmt.Errorf("start the dashboard: %w", err)
+	}
+	fmt.Fprintf(out, "demo          watch it in the dashboard: %s\n", address)
+	return nil
 }
 
 // controllerNodes keep the controllers off the nodes that lose their power. If an emulated node starts them beside

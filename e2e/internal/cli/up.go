@@ -126,6 +126,7 @@ func printNext(out io.Writer, l *lab.Lab) error {
 The lab is up. Try:
   export PATH=%s:$PATH KUBECONFIG=%s
   kubectl get nvmedevices                       the drives
+  kubectl distort dashboard                     a page with nodes, volumes and their I/O
   lab claim                                     claim all of them
   lab pool                                      a ZFS pool and NFS
   lab snapshots                                 VolumeSnapshots
@@ -135,6 +136,9 @@ The lab is up. Try:
   lab logs consumer-1/kubelet                   logs of nodes and control plane
   lab down                                      stop and remove it
 `, bin, l.Kubeconfig())
+	if address, running := l.Dashboard(); running {
+		fmt.Fprintf(out, "\nA dashboard runs until then: %s\n", address)
+	}
 	return nil
 }
 

@@ -18,7 +18,7 @@ var hostPackages = []string{
 	"qemu-system-x86", "qemu-utils", "seabios", "ipxe-qemu", "mmdebstrap", "iproute2", "e2fsprogs", "kmod", "xz-utils", "zstd", "ca-certificates",
 }
 
-// browserPackages are what renders the trace page in a test.
+// browserPackages are what renders the dashboard and the trace page in tests.
 var browserPackages = []string{"chromium-headless-shell"}
 
 // compilerPackages build kernel modules, with the compiler of Debian's kernel.
