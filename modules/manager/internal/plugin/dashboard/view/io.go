@@ -58,6 +58,7 @@ func sum(loads []top.Load) *top.Load {
 	for _, load := range loads {
 		total.Read = addRates(total.Read, load.Read)
 		total.Write = addRates(total.Write, load.Write)
+		total.DiscardsPerSecond += load.DiscardsPerSecond
 		total.InFlight += load.InFlight
 		total.Waiting = total.Waiting || load.Waiting
 		total.Limited = total.Limited || load.Limited

@@ -128,11 +128,11 @@ func TestTheIOOfASecondNodeCountsOnce(t *testing.T) {
 	status.Holder = &v1alpha1.MirrorHolder{NodeID: "holder"}
 	status.SecondNode = &v1alpha1.MirrorHolder{NodeID: "second"}
 	writes := func(node string, rate float64) top.Volume {
-		return top.Volume{Name: "pvc-data", Node: node, Load: top.Load{Write: top.Rates{OperationsPerSecond: rate}}}
+		return top.Volume{Name: "pvc-data", Node: node, Load: top.Load{Write: top.Rates{OperationsPerSecond: rate}, DiscardsPerSecond: rate}}
 	}
 	page := c.build(t, writes("holder", 100), writes("second", 40)).Page(Query{Volume: "demo/data"})
-	if got := page.Selected.IO.Write.OperationsPerSecond; got != 100 || len(page.Selected.Loads) != 2 {
-		t.Errorf("the volume has %g writes a second, and the loads %+v", got, page.Selected.Loads)
+	if got := *page.Selected.IO; got != writes("holder", 100).Load || len(page.Selected.Loads) != 2 {
+		t.Errorf("the volume has the I/O %+v, of the loads %+v", got, page.Selected.Loads)
 	}
 }
 

@@ -37,6 +37,7 @@ function row(volume) {
     h("td", {},
       badge(volume.level, volume.reason),
       volume.io?.limited && h("small", {}, "near its I/O limit"),
+      volume.io?.discardsPerSecond && h("small", {}, "discarding"),
       volume.rebuild && rebuildProgress(volume.rebuild)),
     h("td", {}, h("div", { class: "line" }, (volume.replicas ?? []).map(replicaChip))),
     h("td", {}, users(volume)),
