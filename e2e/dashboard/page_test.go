@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -103,6 +104,9 @@ func TestThePageFollowsAFailoverInABrowser(t *testing.T) {
 
 	d.Activate(row("web/media") + " button")
 	d.Await("#details", "worker-1 NFS server", "worker-2 NFS client")
+	// The next volume is selected before the browser has reported that the dialog is closed.
+	d.Evaluate(fmt.Sprintf(`["[data-action=close]", %q].forEach(button => document.querySelector(button).click())`, database+" button"))
+	d.Await("#details-title", "shop/database")
 	d.Press(browser.Escape)
 	d.Resize(390, 800)
 	d.AwaitTrue("document.documentElement.scrollWidth <= innerWidth")

@@ -2,13 +2,18 @@
 
 import { adoptToken } from "./api.js";
 import { refresh, refreshUnlessPaused, togglePause } from "./page.js";
-import { changeQuery, fillControls, query } from "./query.js";
+import { changeQuery, fillControls } from "./query.js";
 
 const dialog = document.getElementById("details");
 
 function ask(changes) {
   changeQuery(changes);
   refresh();
+}
+
+function closeDetails() {
+  dialog.close();
+  ask({ volume: "" });
 }
 
 // actions are named by the data-action of a button.
@@ -31,7 +36,7 @@ const actions = {
       // The command stays selected, so the user can copy it.
     }
   },
-  close: () => dialog.close(),
+  close: closeDetails,
   pause: togglePause,
 };
 
@@ -51,11 +56,8 @@ document.addEventListener("keydown", (event) => {
   }
 });
 
-dialog.addEventListener("close", () => {
-  if (query.has("volume")) {
-    ask({ volume: "" });
-  }
-});
+// The event "close" would come too late, when the user may have selected the next volume.
+dialog.addEventListener("cancel", closeDetails);
 
 document.addEventListener("visibilitychange", refreshUnlessPaused);
 
