@@ -10,8 +10,10 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/tools/portforward"
+	"k8s.io/client-go/transport/spdy"
 	"k8s.io/streaming/pkg/httpstream"
 )
 
@@ -100,4 +102,32 @@ func requestStatistics(ctx context.Context, stream io.ReadWriter) (*http.Respons
 		return nil, err
 	}
 	return http.ReadResponse(bufio.NewReader(stream), request)
+}
+
+// dialer tries WebSockets first, which pass more proxies.
+func (p Plugins) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
+	url := p.Clientset.CoreV1().RESTClient().Post().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("portforward").URL()
+	transport, upgrader, err := spdy.RoundTripperFor(p.Config)
+	if err != nil {
+		return nil, err
+	}
+	tunnel, err := portforward.NewSPDYOverWebsocketDialerForStreamingWithLogger(logr.Discard(), url, p.Config)
+	if err != nil {
+		return nil, err
+	}
+	direct := spdy.NewDialerForStreaming(upgrader, &http.Client{Transport: transport}, http.MethodPost, url)
+	return portforward.NewFallbackDialerForStreaming(tunnel, direct, func(err error) bool {
+		return httpstream.IsUpgradeFailure(err) || httpstream.IsHTTPSProxyError(err)
+	}), nil
+}
+
+func healthPort(pod *corev1.Pod) int32 {
+	for _, container := range pod.Spec.Containers {
+		for _, port := range container.Ports {
+			if port.Name == "health" {
+				return port.ContainerPort
+			}
+		}
+	}
+	return 0
 }
