@@ -52,6 +52,32 @@ func isMigratingToItsPod(ctx context.Context) error {
 	return conditionIs(m.Status.Conditions, v1alpha1.ConditionMigrating, metav1.ConditionTrue, v1alpha1.ReasonMigrationWaiting, "it follows its pod to node b")
 }
 
+const lateWriteIOPS = 50
+
+// limitedAfterItsMirrorWasCreated creates a volume "m" with a limit, and a mirror that is to take it over and lacks the limit.
+func limitedAfterItsMirrorWasCreated(t *testing.T) {
+	p := partition("m", 2)
+	p.Spec.IOLimits.WriteIOPS = lateWriteIOPS
+	onDriveA(t, p, "a")
+	m := v1alpha1.NewMirrorOver(p)
+	v1alpha1.SetIOLimits(m, v1alpha1.IOLimits{})
+	create(t, m)
+}
+
+func mirrorHasTheLateLimit(ctx context.Context) error {
+	m := mirror(1)
+	if err := server.client.Get(ctx, client.ObjectKeyFromObject(m), m); err != nil {
+		return err
+	}
+	if m.AwaitsOrigin() {
+		return errors.New("the mirror has not taken the volume over")
+	}
+	if got := v1alpha1.IOLimitsOf(m).WriteIOPS; got != lateWriteIOPS {
+		return fmt.Errorf("the mirror allows %d writes a second", got)
+	}
+	return nil
+}
+
 // onDriveA creates an exported volume on drive a, and a node plugin that can migrate it. It returns the drive's claim.
 func onDriveA(t *testing.T, p *v1alpha1.NVMePartition, pluginNode string) *v1alpha1.NVMeDeviceClaim {
 	p.Annotations = map[string]string{v1alpha1.DeletionProtectionAnnotation: "true"}
@@ -96,6 +122,7 @@ func migrationFlows() []flow {
 			found: func(t *testing.T) { onEvacuatedDrive(t); boundDrive(t, "b", 8) },
 			done:  all(replicasOn("a", "b"), mirrorIs(false, v1alpha1.ReplicaCurrent, v1alpha1.ReplicaStale)),
 		},
+		{name: "inherit", found: limitedAfterItsMirrorWasCreated, done: mirrorHasTheLateLimit},
 		{
 			name: "switch",
 			found: func(t *testing.T) {
