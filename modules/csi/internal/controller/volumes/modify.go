@@ -64,10 +64,13 @@ func (m *Modifier) Modify(ctx context.Context, want request.Modify) error {
 func (m *Modifier) repeatOnMirror(ctx context.Context, origin v1alpha1.Slice, want request.Modify) error {
 	mirror := &v1alpha1.VolumeMirror{}
 	err := m.store.Live.Get(ctx, client.ObjectKey{Name: origin.GetName()}, mirror)
-	if client.IgnoreNotFound(err) != nil {
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
 		return fmt.Errorf("read VolumeMirror %s: %w", origin.GetName(), err)
 	}
-	if err != nil || mirror.VolumeHandle() != v1alpha1.HandleOf(origin) {
+	if mirror.VolumeHandle() != v1alpha1.HandleOf(origin) {
 		return nil
 	}
 	wanted, err := want.Attributes(mirror)
