@@ -156,11 +156,14 @@ func TestTheSnapshotOfAMigratedZvolIsRestoredUnderAnotherKey(t *testing.T) {
 	w.Snapshot("before", v)
 	migrate(w, v, "--wait=false")
 	mustSettleOn(w, v, first, second, third)
+
+	t.Log("a clone takes the snapshot over, so that the former replica can go")
+	heir := w.Bound(w.Request(flow.Claim{Name: "heir", Size: "32Mi", From: flow.FromSnapshot("before")}, withKey("old")))
 	w.UntilKubectl("", "get", "volumes.storage.distort.io", v.Volume, "--ignore-not-found", "-o", "name")
 
 	restored := w.Bound(w.Request(flow.Claim{Name: "restored", Size: "32Mi", From: flow.FromSnapshot("before")}, withKey("new")))
 	w.Start(world.NodeB, restored)
 	w.MustHave(restored, sum)
 	w.Must(w.DeleteSnapshot(t.Context(), "before"))
-	w.Finish(v, restored)
+	w.Finish(v, heir, restored)
 }
