@@ -101,7 +101,7 @@ func (s shown) pod() string { return cmp.Or(s.setPod, s.way.Pod("", "").Name) }
 // Run shows everything, the ways beside each other, and returns when a step has
 // failed.
 func (d *Demo) Run(ctx context.Context) error {
-	if err := d.step("", "a namespace and the claims of %d drives", len(d.Drives))(func() (string, error) {
+	if err := d.step("", "claim %d drives", len(d.Drives))(func() (string, error) {
 		if err := d.Flow.EnsureNamespace(ctx); err != nil {
 			return "", err
 		}
@@ -133,7 +133,7 @@ func (d *Demo) show(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) provision(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "StorageClass and PersistentVolumeClaim of 512 MiB")(func() (string, error) {
+	return d.step(s.way.Title+": ", "create a StorageClass and a PVC")(func() (string, error) {
 		if err := d.Flow.CreateClass(ctx, s.way.Class()); err != nil {
 			return "", err
 		}
@@ -151,14 +151,14 @@ func (d *Demo) provision(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) write(ctx context.Context, s *shown) error {
-	err := d.step(s.way.Title+": ", "a pod on %s mounts it", d.Nodes[0])(func() (string, error) {
+	err := d.step(s.way.Title+": ", "start a pod on %s", d.Nodes[0])(func() (string, error) {
 		started, err := d.Flow.StartPod(ctx, s.way.Pod(d.Image, d.Nodes[0]))
 		return fmt.Sprintf("scheduled to mounted and running %s", seconds(started.Running-started.Scheduled)), err
 	})
 	if err != nil {
 		return err
 	}
-	return d.step(s.way.Title+": ", "writes %d MiB and reads them back from the device", fileMiB)(func() (string, error) {
+	return d.step(s.way.Title+": ", "write %d MiB and read them back", fileMiB)(func() (string, error) {
 		var err error
 		if s.sum, err = d.Flow.WriteFile(ctx, s.pod(), file, fileMiB); err != nil {
 			return "", err
@@ -171,7 +171,7 @@ func (d *Demo) write(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) move(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "the pod is deleted and comes up on %s", d.Nodes[1])(func() (string, error) {
+	return d.step(s.way.Title+": ", "move the pod to %s", d.Nodes[1])(func() (string, error) {
 		begin := time.Now()
 		if err := d.Flow.DeletePod(ctx, s.pod()); err != nil {
 			return "", err
@@ -187,7 +187,7 @@ func (d *Demo) move(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) restore(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "a snapshot brings a deleted file back")(func() (string, error) {
+	return d.step(s.way.Title+": ", "restore a deleted file from a snapshot")(func() (string, error) {
 		claim := s.way.Restored()
 		if _, err := d.Flow.TakeSnapshot(ctx, s.way.Snapshot(), snapshotClass, s.way.Claim().Name); err != nil {
 			return "", err
@@ -206,7 +206,7 @@ func (d *Demo) restore(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) expand(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "the volume expands under its pod")(func() (string, error) {
+	return d.step(s.way.Title+": ", "expand the volume while its pod runs")(func() (string, error) {
 		if err := d.Flow.GrowClaim(ctx, s.way.Claim().Name, "1Gi"); err != nil {
 			return "", err
 		}
@@ -231,7 +231,7 @@ func (d *Demo) sameSum(ctx context.Context, s *shown, pod string) (string, error
 }
 
 func (d *Demo) remove(ctx context.Context, s *shown) error {
-	return d.step(s.way.Title+": ", "pods, claims, snapshot and class are deleted")(func() (string, error) {
+	return d.step(s.way.Title+": ", "delete the pods and volumes")(func() (string, error) {
 		restored := s.way.Restored().Name
 		group, together := errgroup.WithContext(ctx)
 		group.Go(func() error { return d.Flow.DeleteSnapshot(together, s.way.Snapshot()) })
@@ -252,20 +252,20 @@ func (d *Demo) remove(ctx context.Context, s *shown) error {
 
 func (d *Demo) failOver(ctx context.Context, s *shown) error {
 	var volume string
-	err := d.step(s.way.Title+": ", "a pod writes to a volume on two storage nodes")(func() (_ string, err error) {
+	err := d.step(s.way.Title+": ", "write to a volume with two replicas")(func() (_ string, err error) {
 		if volume, err = d.replicate(ctx, s); err != nil {
 			return "", err
 		}
 		return d.replicas(ctx, volume, "has both replicas", flow.Replicated)
 	})
 	if err == nil {
-		err = d.step(s.way.Title+": ", "node %s loses its power, and the pod goes on", d.Second.Name)(func() (string, error) { return d.loseNode(ctx, s, volume) })
+		err = d.step(s.way.Title+": ", "power off %s while the pod writes", d.Second.Name)(func() (string, error) { return d.loseNode(ctx, s, volume) })
 	}
 	if err == nil {
-		err = d.step(s.way.Title+": ", "the node returns, and its replica is rebuilt")(func() (string, error) { return d.heal(ctx, s, volume) })
+		err = d.step(s.way.Title+": ", "power the node on and wait for the rebuild")(func() (string, error) { return d.heal(ctx, s, volume) })
 	}
 	if err == nil {
-		err = d.step(s.way.Title+": ", "the pod's node %s loses its power, and the pod moves by itself", d.Nodes[0])(func() (string, error) { return d.losePod(ctx, s) })
+		err = d.step(s.way.Title+": ", "power off %s and watch the pod fail over", d.Nodes[0])(func() (string, error) { return d.losePod(ctx, s) })
 	}
 	if err != nil {
 		return err
@@ -274,12 +274,12 @@ func (d *Demo) failOver(ctx context.Context, s *shown) error {
 }
 
 func (d *Demo) finish(ctx context.Context) error {
-	if err := d.step("", "the claims of the drives are deleted")(func() (string, error) {
+	if err := d.step("", "release the drives")(func() (string, error) {
 		return "all released", d.Flow.ReleaseDrives(ctx, slices.Concat(d.Drives, d.Second.Drives[:1]))
 	}); err != nil {
 		return err
 	}
-	return d.step("", "nothing is left")(func() (string, error) {
+	return d.step("", "check that nothing is left")(func() (string, error) {
 		seen, err := d.Flow.NothingLeft(ctx)
 		if err != nil {
 			return "", err
