@@ -14,6 +14,7 @@ import (
 
 	"github.com/distort-io/distort/modules/api/identity"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
+	"github.com/distort-io/distort/modules/manager/internal/app"
 )
 
 // mirror is a volume with two replicas on drives, as distort-csi creates it.
@@ -218,4 +219,16 @@ func TestReplicaWaitsForASecondNode(t *testing.T) {
 	}))
 	readyDrive(t, "b", 8)
 	eventually(t, "the second replica is placed", replicasOn("a", "b"))
+}
+
+func TestAMirrorThatWasDeletedByMistakeGetsAWarning(t *testing.T) {
+	empty(t)
+	m := mirrored(t)
+	m.Annotations = map[string]string{v1alpha1.DeletionProtectionAnnotation: "true"}
+	if err := server.client.Update(t.Context(), m); err != nil {
+		t.Fatal(err)
+	}
+	remove(t, m)
+	manage(t, func(*app.Options) {})
+	eventually(t, "the warning", told(m, v1alpha1.ReasonDeletionNotConfirmed))
 }

@@ -37,6 +37,7 @@ func (r reporter) reportConditions(ctx context.Context, m, before *v1alpha1.Volu
 		{v1alpha1.ConditionReplicated, replicationEvent},
 		{v1alpha1.ConditionMigrating, migrationEvent},
 		{v1alpha1.ConditionVerified, verificationEvent},
+		{v1alpha1.ConditionRetained, retentionEvent},
 	}
 	for _, rule := range rules {
 		was := meta.FindStatusCondition(before.Status.Conditions, rule.conditionType)
@@ -84,6 +85,11 @@ func verificationEvent(was, is *metav1.Condition) (eventType string, due bool) {
 		return "", false
 	}
 	return corev1.EventTypeWarning, true
+}
+
+// retentionEvent asks for an event when the condition Retained appears. The earlier condition may be nil.
+func retentionEvent(was, _ *metav1.Condition) (eventType string, due bool) {
+	return corev1.EventTypeWarning, was == nil
 }
 
 // reportStaying tells the claim why its volume does not follow its pod. The recorder merges the repetitions. It could not
