@@ -26,7 +26,8 @@ const (
 	ReasonMigrationWaiting = "Waiting"
 	// ReasonNoDestination (retryable): no drive or pool can hold the new replica; the message counts the reasons.
 	ReasonNoDestination = "NoDestination"
-	// ReasonRestartRequired (terminal until the pods restart): an earlier version has staged the volume on a device that cannot be converted.
+	// ReasonRestartRequired (terminal until the pods restart): no mirror can be put under the staged device, because an earlier
+	// version has staged it, or because its node lacked the module dm-multipath or raid0. Load a missing module before the restart.
 	ReasonRestartRequired = "RestartRequired"
 	// ReasonUnreadable (terminal until the blocks are written or skipped): the source has bad blocks. See `kubectl distort skip-unreadable`.
 	ReasonUnreadable = "Unreadable"

@@ -28,7 +28,7 @@ func newMigrate(o *options) *cobra.Command {
 
 With --apply, begin it and show its progress. Pods keep running. The migration goes on if
 this command is interrupted, and the source is erased only after the copy is current.
-Exit code 1 when it waits for room or for a restart of the pod.`,
+The exit code is 1 if the migration waits for capacity, for a restart of the pod, or for your decision on unreadable blocks.`,
 		Args: oneOf("claim or volume"),
 	}
 	var wish migration.Wish
@@ -90,7 +90,7 @@ func (o *options) readState(ctx context.Context) (*session, *admin.State, error)
 
 func (p *printer) migration(plan *migration.Plan, wish migration.Wish) {
 	for _, r := range plan.Leaving {
-		from, to := model.StorageOf(r), "a drive or pool that has room"
+		from, to := model.StorageOf(r), "a drive or pool that has the capacity"
 		if wish.To != "" && (wish.From == "" || from.Is(wish.From)) {
 			to = wish.To
 		}

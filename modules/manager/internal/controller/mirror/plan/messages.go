@@ -10,7 +10,7 @@ import (
 
 const (
 	// restartAdvice is the advice for a mirror with status.needsRestart.
-	restartAdvice = "restart its pod once: an earlier version has staged the volume, and no mirror can be put under it"
+	restartAdvice = "restart its pod once: the volume was staged by an earlier version or without a kernel module that it needs, and no mirror can be put under it"
 	// isolatedAdvice says what a volume without a pod waits for, if none of its storage nodes can copy it.
 	isolatedAdvice = "the networkDomain of one of its storage nodes to be in spec.reachableFrom of the others, or, once its claim is bound, for a pod to use it"
 )

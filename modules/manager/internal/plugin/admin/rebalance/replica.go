@@ -52,7 +52,7 @@ func (v *view) obstacle(s v1alpha1.Slice, from ledger.Store) string {
 	case m != nil && meta.IsStatusConditionFalse(m.Status.Conditions, v1alpha1.ConditionVerified):
 		return "its replicas differ; see kubectl distort repair"
 	case m != nil && m.Status.NeedsRestart:
-		return "its pod must restart once, because an earlier version has staged it"
+		return "its pod must restart once, because no mirror can be put under its staged device"
 	case user != "" && !v.mirrorsOn(user, s):
 		return fmt.Sprintf("node %s, which uses it, cannot mirror; see kubectl distort preflight", user)
 	case m == nil && user == "" && !v.mirrorsOn(s.GetTargetNode(), s):
