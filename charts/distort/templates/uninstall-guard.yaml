@@ -62,7 +62,7 @@ spec:
         resourceNames: [distort-uninstall-guard]
   validations:
     - expression: "has(oldObject.data) && 'disabled' in oldObject.data"
-      messageExpression: {{ printf "'%s ' + %sparams.metadata.name + ' exists, and nobody could delete it without DISTORT: delete PersistentVolumeClaims and claims on drives first, or upgrade with uninstallGuard=false'" $kind (ternary "params.metadata.namespace + '/' + " "" $namespaced) | quote }}
+      messageExpression: {{ printf "'%s ' + %sparams.metadata.name + ' exists, and nobody could delete it without DISTORT: delete PersistentVolumeClaims and NVMeDeviceClaims first, or upgrade with uninstallGuard=false'" $kind (ternary "params.metadata.namespace + '/' + " "" $namespaced) | quote }}
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

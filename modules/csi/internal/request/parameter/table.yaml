@@ -13,7 +13,7 @@
   backends: [kernel, spdk]
   text: >-
     How a drive is divided. With `kernel`: `partition`, the default; `lvm`, whose volumes expand into any free space of their drive; or
-    `lvm-thin`, which adds snapshots and clones. See [LVM](../operations/lvm.md). With `spdk`, `partition` and `lvol`
+    `lvm-thin`, which adds snapshots and instant clones. See [LVM](../operations/lvm.md). With `spdk`, `partition` and `lvol`
     both mean its logical volumes.
 - name: transport
   type: enum
@@ -24,7 +24,7 @@
 - name: csi.storage.k8s.io/fstype
   aliases: [fsType]
   type: word
-  text: "`ext4`, the default, or `xfs`, for which a claim is rounded up to 300 MiB. A copy defaults to its source's. A dataset ignores it, and may say `nfs`."
+  text: "`ext4`, the default, or `xfs`, for which a PVC is rounded up to 300 MiB. A copy defaults to its source's. A dataset ignores it, and may say `nfs`."
 - name: allow-multi-writer
   type: boolean
   text: Allows raw block volumes that several nodes write at once (ReadWriteMany). One that has replicas or was migrated serves [two nodes at a time](../operations/virtual-machines.md).
@@ -65,13 +65,13 @@
 - name: spread
   type: enum
   values: [[preferred, prefer, soft, best-effort, "true", "on", "yes"], [required, require, hard, strict], ["off", "false", "no", none, disabled]]
-  text: Whether the volumes of one application's replicas go to different failure domains; default `preferred`.
+  text: Whether the volumes of one application's pods go to different failure domains; default `preferred`.
 - name: spread-by-label
   aliases: [spread-by-labels, spread-by, spread-label]
   type: text
   text: >-
-    Keys of labels, separated by commas. Claims of a namespace with the same values are one application's replicas. The
-    default is the claims of one StatefulSet template.
+    Keys of labels, separated by commas. PVCs of a namespace with the same values belong to one application, and are spread. By
+    default, those are the PVCs of one StatefulSet template.
 - name: failure-domain
   aliases: [failure-domain-label, failure-domain-key, topology-key]
   type: text
@@ -79,10 +79,10 @@
 - name: keep-together-by-label
   aliases: [keep-together-by-labels, keep-together-by]
   type: text
-  text: Keys of labels, separated by commas. Claims of a namespace with the same values get one pool or drive. A group snapshot within one ZFS pool pauses no writes.
+  text: Keys of labels, separated by commas. PVCs of a namespace with the same values get one pool or drive. A group snapshot within one ZFS pool pauses no writes.
 - name: prefer-pod-node
   type: boolean
-  text: "Prefers the node of the claim's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
+  text: "Prefers the node of the PVC's first pod. Needs `volumeBindingMode: WaitForFirstConsumer`."
 - name: follow-pod-after
   type: seconds
   text: "How long a pod must have run on another storage node before the volume, or one of its replicas, is [migrated there](../operations/local-pods.md#let-the-volume-follow-its-pod); default never."
