@@ -28,7 +28,7 @@ type e2e struct {
 	suites []string
 	lab    string
 	fresh  bool
-	// options lack the lab's directory.
+	// options lack the lab's directory and the commit.
 	options suite.Options
 }
 
@@ -144,9 +144,13 @@ func (e *e2e) runAll(tests []suite.Test) error {
 func (e *e2e) runInOneLab(tests []suite.Test) (left []suite.Test, err error) {
 	p := plan{storageNodes: tests[0].StorageNodes(), fast: e.labOf(tests[0]) == fastLab, disk: suite.ImageDisk(tests)}
 	p.count = slices.ContainsFunc(tests, suite.Test.CountsInstructions)
+	options := e.options
+	options.Commit, err = repo.Commit(e.cmd.Context(), options.Repo)
+	if err != nil {
+		return tests, err
+	}
 	err = withLab(e.cmd, p, func(ctx context.Context, l *lab.Lab) error {
 		return l.UntilPanic(ctx, func(ctx context.Context) (err error) {
-			options := e.options
 			options.Lab = l.Dir()
 			left, err = suite.Run(ctx, options, tests)
 			return err

@@ -65,25 +65,20 @@ func (t Test) StorageNodes() int {
 }
 
 // Choose returns the tests of the wanted suites, in that order; "pools/TestPools" is one test.
-// When none is wanted it returns all, those of the fast lab first.
+// When none is wanted it returns all but the benchmarks, in the order that starts each kind of lab once.
 func Choose(repo string, wanted []string) ([]Test, error) {
 	dir := filepath.Join(repo, "e2e", suitesDir)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, fmt.Errorf("suites: %w", err)
 	}
-	var suites, fast, full []string
+	var suites []string
 	for _, entry := range entries {
-		switch suites = append(suites, entry.Name()); {
-		case slices.Contains(benchmarks, entry.Name()):
-		case Test{Suite: entry.Name()}.Fast():
-			fast = append(fast, entry.Name())
-		default:
-			full = append(full, entry.Name())
-		}
+		suites = append(suites, entry.Name())
 	}
-	if len(wanted) == 0 {
-		wanted = append(fast, full...)
+	all := len(wanted) == 0
+	if all {
+		wanted = slices.DeleteFunc(slices.Clone(suites), func(suite string) bool { return slices.Contains(benchmarks, suite) })
 	}
 	var chosen []Test
 	for _, name := range wanted {
@@ -104,7 +99,21 @@ func Choose(repo string, wanted []string) ([]Test, error) {
 			}
 		}
 	}
+	if all {
+		slices.SortStableFunc(chosen, compareLabs)
+	}
 	return chosen, nil
+}
+
+// compareLabs puts the fast lab before the full one, and a small lab before a larger one.
+func compareLabs(a, b Test) int {
+	switch {
+	case a.Fast() == b.Fast():
+		return cmp.Compare(a.StorageNodes(), b.StorageNodes())
+	case a.Fast():
+		return -1
+	}
+	return 1
 }
 
 var testFunction = regexp.MustCompile(`(?m)^func (Test\w+)\(t \*testing\.T\)`)

@@ -27,6 +27,10 @@ type Outcome struct {
 	State State         `json:"state"`
 	Took  time.Duration `json:"took"`
 	At    time.Time     `json:"at"`
+	// Commit is the one whose programs and tests ran.
+	Commit string `json:"commit"`
+	// Repeated is true if the test had failed on the same commit before. That shows a fault, in the test or in the product.
+	Repeated bool `json:"repeated,omitempty"`
 }
 
 // Results are the outcomes of a run, kept in a file so that it can be resumed.
@@ -59,7 +63,9 @@ func OpenResults(file, run string) (*Results, error) {
 
 // Add saves an outcome.
 func (r *Results) Add(test Test, outcome Outcome) error {
+	before := r.saved.Outcomes[test.String()]
 	outcome.At = time.Now()
+	outcome.Repeated = before.State == Failed && before.Commit == outcome.Commit
 	r.saved.Outcomes[test.String()] = outcome
 	text, err := json.MarshalIndent(r.saved, "", "  ")
 	if err != nil || r.file == "" {
@@ -81,21 +87,34 @@ func (r *Results) Pending(tests []Test) (pending []Test) {
 	return pending
 }
 
-// Print writes a row for each test, and the counts.
+// Print writes a row for each test, the time that all of them took, and the counts.
 func (r *Results) Print(out io.Writer, tests []Test, lab func(Test) string) error {
-	table, counts := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0), map[State]int{}
-	fmt.Fprintln(table, "\nTEST\tLAB\tTIME\tRESULT")
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	counts := map[State]int{}
+	var total time.Duration
+	fmt.Fprintln(table, "\nTEST\tLAB\tTIME\tCOMMIT\tRESULT")
 	for _, test := range tests {
-		o := r.saved.Outcomes[test.String()]
-		counts[o.State]++
-		took, result := o.Took.String(), string(o.State)
-		if o.State == "" {
-			took, result = "", "not run"
-		} else if o.At.Before(r.opened) {
-			result += " earlier, " + o.At.Format(time.DateTime)
+		o, ran := r.saved.Outcomes[test.String()]
+		if !ran {
+			fmt.Fprintf(table, "%s\t%s\t\t\tnot run\n", test, lab(test))
+			continue
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", test, lab(test), took, result)
+		counts[o.State]++
+		total += o.Took
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", test, lab(test), o.Took, o.Commit, r.describe(o))
 	}
+	fmt.Fprintf(table, "the tests took %s, without the starts of their labs\n", total)
 	fmt.Fprintf(table, "%d passed, %d failed, %d skipped\n", counts[Passed], counts[Failed], counts[Skipped])
 	return table.Flush()
+}
+
+func (r *Results) describe(o Outcome) string {
+	result := string(o.State)
+	if o.At.Before(r.opened) {
+		result += " earlier, " + o.At.Format(time.DateTime)
+	}
+	if o.Repeated && o.State == Passed {
+		result += ", after a failure on the same commit"
+	}
+	return result
 }

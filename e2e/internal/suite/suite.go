@@ -31,6 +31,8 @@ const stopDelay = 10 * time.Second
 type Options struct {
 	// Repo is the checkout, Lab the directory of the running lab.
 	Repo, Lab string
+	// Commit is that of the checkout when the lab was started.
+	Commit string
 	// Flags are further ones of go test.
 	Flags []string
 	// Out and Err receive what go test prints.
@@ -144,5 +146,5 @@ func (r *suiteRun) read(events io.Reader) error {
 }
 
 func (r *suiteRun) end(state State) error {
-	return r.Ended(r.current, Outcome{State: state, Took: time.Since(r.begin).Round(time.Second)})
+	return r.Ended(r.current, Outcome{State: state, Commit: r.Commit, Took: time.Since(r.begin).Round(time.Second)})
 }

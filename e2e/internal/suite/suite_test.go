@@ -55,7 +55,7 @@ func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
 	Must(t, err)
 	results, err := OpenResults(file, "one run")
 	Must(t, err)
-	left, err := Run(t.Context(), Options{Repo: repo, Out: io.Discard, Err: io.Discard, Ended: results.Add}, tests)
+	left, err := Run(t.Context(), Options{Repo: repo, Commit: "first", Out: io.Discard, Err: io.Discard, Ended: results.Add}, tests)
 	if failed, ok := errors.AsType[*FailedError](err); !ok || failed.Test.Name != "TestFails" || !strings.Contains(err.Error(), "the cause") {
 		t.Errorf("the run ended with %v", err)
 	}
@@ -68,16 +68,41 @@ func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
 	if got, want := fmt.Sprint(resumed.Pending(tests)), "[d/TestFails d/TestLater cluster/TestFull]"; got != want {
 		t.Errorf("pending are %s, want %s", got, want)
 	}
-	Must(t, resumed.Add(tests[2], Outcome{State: Passed, Took: time.Minute}))
+	Must(t, resumed.Add(tests[2], Outcome{State: Passed, Commit: "mended", Took: time.Minute}))
 	var table strings.Builder
 	Must(t, resumed.Print(&table, tests, func(Test) string { return "fast" }))
-	for _, want := range []string{"passed earlier, ", "d/TestFails fast 1m0s passed d/TestLater fast not run", "2 passed, 0 failed, 1 skipped"} {
+	for _, want := range []string{"first passed earlier, ", "d/TestFails fast 1m0s mended passed d/TestLater fast not run", "2 passed, 0 failed, 1 skipped"} {
 		if !strings.Contains(strings.Join(strings.Fields(table.String()), " "), want) {
 			t.Errorf("the table lacks %q:%s", want, table.String())
 		}
 	}
 	if other, err := OpenResults(file, "another run"); err != nil || !slices.Equal(other.Pending(tests), tests) {
 		t.Errorf("another run takes over outcomes: %v", err)
+	}
+}
+
+func TestAPassAfterAFailureOnTheSameCommitIsMarked(t *testing.T) {
+	test := Test{"d", "TestFails"}
+	results, err := OpenResults("", "one run")
+	Must(t, err)
+	Must(t, results.Add(test, Outcome{State: Failed, Commit: "first"}))
+	Must(t, results.Add(test, Outcome{State: Passed, Commit: "first"}))
+	var table strings.Builder
+	Must(t, results.Print(&table, []Test{test}, func(Test) string { return "fast" }))
+	if want := "passed, after a failure on the same commit"; !strings.Contains(table.String(), want) {
+		t.Errorf("the table lacks %q:%s", want, table.String())
+	}
+}
+
+func TestAllSuitesStartEachKindOfLabOnce(t *testing.T) {
+	tests, err := Choose("../../..", nil)
+	Must(t, err)
+	var labs []string
+	for _, test := range tests {
+		labs = append(labs, fmt.Sprintf("fast=%t/%d", test.Fast(), test.StorageNodes()))
+	}
+	if got, want := fmt.Sprint(slices.Compact(labs)), "[fast=true/1 fast=true/3 fast=false/1 fast=false/2]"; got != want {
+		t.Errorf("the labs are %s, want %s", got, want)
 	}
 }
 
