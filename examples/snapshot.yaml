@@ -1,19 +1,19 @@
-# A snapshot of the claim of zvol.yaml, and a volume that is restored from it.
+# A snapshot of the PVC of first-volume.yaml, and a volume that is restored from it.
 apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshot
-metadata: {name: original-1}
+metadata: {name: data-1}
 spec:
   volumeSnapshotClassName: distort
-  source: {persistentVolumeClaimName: original}
+  source: {persistentVolumeClaimName: data}
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: restored}
 spec:
-  storageClassName: distort-zfs-tcp
+  storageClassName: distort-lvm-thin-tcp
   accessModes: [ReadWriteOnce]
-  resources: {requests: {storage: 256Mi}}
-  dataSource: {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: original-1}
+  resources: {requests: {storage: 2Gi}} # at least the size of the source
+  dataSource: {apiGroup: snapshot.storage.k8s.io, kind: VolumeSnapshot, name: data-1}
 ---
 apiVersion: v1
 kind: Pod
@@ -22,7 +22,7 @@ spec:
   containers:
     - name: main
       image: busybox:1.37
-      command: [sh, -c, "cat /data/greeting && exec sleep 2147483647"]
+      command: [sh, -c, "cat /data/dates && exec sleep 2147483647"]
       volumeMounts: [{name: data, mountPath: /data}]
   terminationGracePeriodSeconds: 1
   volumes:

@@ -1,4 +1,4 @@
-# A volume on a ZFS pool, which the examples snapshot and clone copy.
+# A volume on a ZFS pool, and a pod that writes to it.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: original}
