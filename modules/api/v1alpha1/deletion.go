@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Annotations that decide what the deletion of an NVMePartition, Volume, Snapshot or
+// Annotations that decide what the deletion of an NVMePartition, Volume, VolumeMirror, Snapshot or
 // NVMeVolumeAttachment does; see Retained.
 const (
 	// DeletionProtectionAnnotation with the value "true" makes a deletion wait for
@@ -19,12 +19,12 @@ const (
 	ConfirmDeleteAnnotation = "storage.distort.io/confirm-delete"
 )
 
-// Condition Retained of an NVMePartition, Volume, Snapshot or NVMeVolumeAttachment: the
+// Condition Retained of an NVMePartition, Volume, VolumeMirror, Snapshot or NVMeVolumeAttachment: the
 // object was deleted, and its data and I/O are left alone. Other objects do not have it.
-// Written by distort-agent.
+// Written by distort-agent, and on a VolumeMirror by distort-manager.
 const (
 	ConditionRetained = "Retained"
-	// ReasonDeletionNotConfirmed: distort-csi created the object and somebody else deleted
+	// ReasonDeletionNotConfirmed: DISTORT created the object and somebody else deleted
 	// it, for example with its namespace or its CRD; the message says how to confirm.
 	ReasonDeletionNotConfirmed = "DeletionNotConfirmed"
 )
