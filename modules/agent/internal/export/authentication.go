@@ -59,7 +59,7 @@ func (e *Exporter) Authentication(ctx context.Context, s v1alpha1.Slice, a *v1al
 		return without(v1alpha1.ReasonAuthenticationOff, "authentication is off")
 	case a.HostPublicKey() == "":
 		return without(v1alpha1.ReasonHostCannotAuthenticate,
-			"node %s had published no key: it needs Linux 6.0 or later with CONFIG_NVME_HOST_AUTH, and a plugin that knows authentication", a.Spec.NodeID)
+			"node %s had published no key: it needs Linux 6.0 or later with CONFIG_NVME_HOST_AUTH (CONFIG_NVME_AUTH before Linux 6.7), and a plugin that knows authentication", a.Spec.NodeID)
 	// The node may be connected without keys, and would be refused for good when it next reconnects.
 	case mode == v1alpha1.AuthenticationPreferred && answered != nil && answered.Status == metav1.ConditionFalse:
 		return without(answered.Reason, "%s", answered.Message)

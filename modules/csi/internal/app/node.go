@@ -83,7 +83,7 @@ func (p *parts) newNode(ctx context.Context, o Options, config *rest.Config, c c
 		keys.Own, public = key, key.Public()
 	} else {
 		keys.ForNFS = key
-		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH")
+		log.Info("this node does not authenticate: nvme-fabrics is not loaded, or lacks CONFIG_NVME_HOST_AUTH (CONFIG_NVME_AUTH before Linux 6.7)")
 	}
 	mapper, can := host.Prepare(ctx), moduleFeatures(ctx, host)
 	guards := guard.Unnecessary

@@ -89,7 +89,7 @@ func TestAnAttachmentSaysWhyItHasNoKeys(t *testing.T) {
 		{v1alpha1.AuthenticationOff, false, true, "False/AuthenticationOff", "off"},
 		{preferred, false, true, "False/HostCannotAuthenticate", "had published no key"},
 		{preferred, true, false, "False/TargetCannotAuthenticate", "its disk is full"},
-		{required, false, true, "False/HostCannotAuthenticate", "had published no key"},
+		{required, false, true, "False/HostCannotAuthenticate", "CONFIG_NVME_HOST_AUTH (CONFIG_NVME_AUTH before Linux 6.7)"},
 		{required, true, false, "False/TargetCannotAuthenticate", "its disk is full"},
 	} {
 		scenario.OnEachTarget(t, func(t *testing.T, on scenario.Site) {

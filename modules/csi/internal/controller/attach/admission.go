@@ -54,7 +54,7 @@ func (c credentials) check(node *store.Node) error {
 		return nil
 	}
 	return refusal.Newf(refusal.ErrState, "authentication is required, and node %s has published no key (annotation %s of its CSINode): "+
-		"it needs Linux 6.0 or later with CONFIG_NVME_HOST_AUTH, and a plugin that knows authentication", node.ID, v1alpha1.PublicKeyAnnotation)
+		"it needs Linux 6.0 or later with CONFIG_NVME_HOST_AUTH (CONFIG_NVME_AUTH before Linux 6.7), and a plugin that knows authentication", node.ID, v1alpha1.PublicKeyAnnotation)
 }
 
 func (c credentials) addTo(spec *v1alpha1.NVMeVolumeAttachmentSpec) {

@@ -160,7 +160,7 @@ func (s *Server) plan(ctx context.Context, o *v1alpha1.VolumeMirror, v Volume) (
 		answer.TargetPublicKey = v1alpha1.PublicKey(s.Key.Public())
 		security.Secrets, err = s.Key.AsTarget(string(request.HostPublicKey), request.ID)
 	} else if security.TLS || o.Status.SecondNode.Authentication == v1alpha1.AuthenticationRequired {
-		err = errors.New("authentication is required, for which both kernels need CONFIG_NVME_HOST_AUTH, and that of the holder CONFIG_NVME_TARGET_AUTH")
+		err = errors.New("authentication is required, for which both kernels need CONFIG_NVME_HOST_AUTH (CONFIG_NVME_AUTH before Linux 6.7), and that of the holder CONFIG_NVME_TARGET_AUTH")
 	}
 	return answer, security, err
 }

@@ -64,7 +64,7 @@ func (c *Cluster) checkPlugin(s subject, node *corev1.Node) {
 				"install and load the module raid0, and restart the node's CSI plugin")
 		}
 		if slices.Contains(features(registered), v1alpha1.FeatureModules) && registered.Annotations[v1alpha1.PublicKeyAnnotation] == "" {
-			s.add(Warning, "authentication", "the kernel lacks CONFIG_NVME_HOST_AUTH, so pods here connect without authentication", withoutAuthentication)
+			s.add(Warning, "authentication", "the kernel lacks CONFIG_NVME_HOST_AUTH (CONFIG_NVME_AUTH before Linux 6.7), so pods here connect without authentication", withoutAuthentication)
 		}
 	}
 }
