@@ -152,7 +152,7 @@ func Parse(args []string, getenv func(string) string) (Options, error) {
 	flags.StringVar(&o.SysfsRoot, "sysfs-root", o.SysfsRoot, "where the host's sysfs is mounted")
 	flags.StringVar(&o.ProcfsRoot, "procfs-root", o.ProcfsRoot, "where the host's procfs is mounted: its process 1 has the host's mounts")
 	flags.StringVar(&o.DevRoot, "dev-root", o.DevRoot, "where the host's device nodes are; the kernel must know them under this path")
-	flags.BoolVar(&o.LoadModules, "load-modules", o.LoadModules, "load nvmet, nvmet-tcp, nvmet-rdma and loop with modprobe at the start")
+	flags.BoolVar(&o.LoadModules, "load-modules", o.LoadModules, "load nvmet, nvmet-tcp, nvmet-rdma, loop, dm-mod and dm-thin-pool with modprobe at the start; with SPDK also vfio-pci, uio_pci_generic and rdma_ucm")
 	flags.BoolVar(&o.NFS, "nfs", o.NFS, "export datasets through the NFS server of the node, with its exportfs and mount")
 	flags.StringVar(&o.TCPInterface, "tcp-interface", o.TCPInterface, "network interface whose addresses NVMe/TCP targets listen on")
 	flags.StringSliceVar(&o.TCPAddresses, "tcp-address", o.TCPAddresses, "address that NVMe/TCP targets listen on, instead of --tcp-interface; may be given again (NODE_IP)")
