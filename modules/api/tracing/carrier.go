@@ -7,8 +7,18 @@ import (
 
 // Annotations that hold the trace context of the request that made an object.
 const (
+	// TraceparentAnnotation joins the work on the object to the trace of the request that created the object.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot, NVMeVolumeAttachment
+	//   - Set by: distort-csi or distort-manager, if tracing is on
+	//   - Value: a `traceparent` of W3C Trace Context
 	TraceparentAnnotation = "storage.distort.io/traceparent"
-	TracestateAnnotation  = "storage.distort.io/tracestate"
+	// TracestateAnnotation carries the tracing vendor's data of the request that created the object.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot, NVMeVolumeAttachment
+	//   - Set by: distort-csi, if the request has such data
+	//   - Value: a `tracestate` of W3C Trace Context
+	TracestateAnnotation = "storage.distort.io/tracestate"
 )
 
 var annotations = map[string]string{

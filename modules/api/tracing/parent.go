@@ -7,8 +7,12 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// ParentAnnotation names the span that has begun the object's latest phase: a traceparent, a blank and the phase.
-// It joins the work on replicas and their attachments to the trace of the operation on their volume.
+// ParentAnnotation joins the work of the object's latest phase, such as an attach or a deletion, to the trace of the
+// operation that began the phase.
+//
+//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot, NVMeVolumeAttachment
+//   - Set by: distort-csi or distort-manager, if tracing is on
+//   - Value: a `traceparent` of W3C Trace Context, a space, and the phase
 const ParentAnnotation = "storage.distort.io/phase-traceparent"
 
 // Parent is the traceparent of the span below which the work of a phase belongs. It is "" if the object names

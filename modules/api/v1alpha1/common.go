@@ -5,48 +5,87 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Finalizers. Each is removed by the program named, after it has proved that
+// Finalizers. Each is removed only after a program has proved that
 // nothing of the object is left outside Kubernetes.
 const (
-	// ClaimFinalizer holds an NVMeDeviceClaim until its drive is released
-	// (distort-manager).
+	// ClaimFinalizer keeps a deleted claim until its drive is released.
+	//
+	//   - Finalizer on: NVMeDeviceClaim
+	//   - Set by: distort-manager
 	ClaimFinalizer = "storage.distort.io/claim"
-	// SliceFinalizer holds an NVMePartition, Volume or Snapshot until its capacity
-	// and export are gone (distort-agent).
+	// SliceFinalizer keeps a deleted object until distort-agent has removed its export and freed its capacity. It keeps a
+	// VolumeMirror until its replicas are deleted.
+	//
+	//   - Finalizer on: NVMePartition, Volume, VolumeMirror, Snapshot
+	//   - Set by: distort-csi, distort-manager, distort-agent or `kubectl distort`
 	SliceFinalizer = "storage.distort.io/slice"
-	// AccessFinalizer holds an NVMeVolumeAttachment until its host is fenced
-	// (distort-agent).
+	// AccessFinalizer keeps a deleted attachment until its node is fenced.
+	//
+	//   - Finalizer on: NVMeVolumeAttachment
+	//   - Set by: distort-csi, distort-manager or distort-agent
 	AccessFinalizer = "storage.distort.io/access"
-	// ImportFinalizer holds a VolumeImport until its Volume is gone (distort-manager).
+	// ImportFinalizer keeps a deleted import until its Volume is deleted.
+	//
+	//   - Finalizer on: VolumeImport
+	//   - Set by: distort-manager
 	ImportFinalizer = "storage.distort.io/import"
 )
 
 // Annotations that people set.
 const (
-	// ForceDetachAnnotation on an NVMeVolumeAttachment or a VolumeMirror names the node that may
-	// be detached although it does not answer.
+	// ForceDetachAnnotation lets another node take the volume from a node that does not answer. It skips Kubernetes' detach
+	// timeout. The old node is still fenced first. distort-csi removes the annotation from a VolumeMirror when it attaches
+	// the next node.
+	//
+	//   - Annotation on: NVMeVolumeAttachment, VolumeMirror
+	//   - Set by: an administrator
+	//   - Value: the name of the node that loses the volume
 	ForceDetachAnnotation = "storage.distort.io/force-detach-node"
-	// PodFailoverAnnotation with the value "false" on a pod keeps distort-manager from deleting it when its node or
-	// its volume has failed. A label of this name works too.
+	// PodFailoverAnnotation keeps distort-manager from deleting the pod when its node or its volume has failed. A label
+	// with this key works too.
+	//
+	//   - Annotation on: Pod
+	//   - Set by: an administrator, or the pod's owner
+	//   - Value: `false` opts out, and `true` changes nothing. With any other value the pod is not deleted either.
 	PodFailoverAnnotation = "storage.distort.io/pod-failover"
-	// CordonedAnnotation on an NVMeDevice or StorageNode keeps new volumes away; see
-	// Cordoned.
+	// CordonedAnnotation keeps new volumes away from a drive, or from all drives and pools of a storage node. Existing
+	// volumes keep working.
+	//
+	//   - Annotation on: NVMeDevice, StorageNode
+	//   - Set by: an administrator
+	//   - Value: `true`, or any other value but `false`
+	//
+	// See Cordoned.
 	CordonedAnnotation = "storage.distort.io/cordoned"
-	// AbandonDataAnnotation on an NVMePartition or Volume that is being deleted, with
-	// the object's UID as its value, lets it go although its drive or pool is missing:
-	// nothing on any medium is touched, and what the drive or pool holds is left to
-	// whoever has it. While it is there the annotation changes nothing.
+	// AbandonDataAnnotation lets the deletion of a volume or snapshot finish although its drive or pool is missing. Nothing
+	// is erased, so whoever has the drive or pool can read the data. The annotation has no effect while the drive or pool
+	// is present.
+	//
+	//   - Annotation on: NVMePartition, Volume or Snapshot that is being deleted
+	//   - Set by: an administrator
+	//   - Value: the object's UID
 	AbandonDataAnnotation = "storage.distort.io/abandon-data"
-	// NFSAddressesAnnotation on a Node lists, with commas between them, the addresses from
-	// which it reaches NFS servers, where those are not its InternalIPs.
+	// NFSAddressesAnnotation names the addresses from which the node reaches NFS servers. Without it, the node's
+	// InternalIPs are admitted.
+	//
+	//   - Annotation on: Node
+	//   - Set by: an administrator
+	//   - Value: IP addresses, separated by commas
 	NFSAddressesAnnotation = "storage.distort.io/nfs-addresses"
 )
 
 const (
 	// DriverName is the name of the CSI driver.
 	DriverName = "storage.distort.io"
-	// TopologyKey is the default key of the node label, and of the CSI topology
-	// segment, that holds a node's network domain.
+	// TopologyKey assigns the node to a network domain, so that its pods get volumes that the node can reach. The node
+	// plugin reads the label at its start if the chart's value `networkDomain` is empty. The chart's value `topologyKey`
+	// chooses another key.
+	//
+	//   - Label on: Node
+	//   - Set by: an administrator, or kubelet from what the node plugin reports
+	//   - Value: the name of the network domain
+	//
+	// It is also the default key of the CSI topology segment.
 	TopologyKey = "topology.storage.distort.io/network-domain"
 	// DefaultNetworkDomain is the network domain of a storage node that no
 	// StorageNode describes, unless configured otherwise.

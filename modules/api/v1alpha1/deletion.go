@@ -10,12 +10,21 @@ import (
 // Annotations that decide what the deletion of an NVMePartition, Volume, VolumeMirror, Snapshot or
 // NVMeVolumeAttachment does; see Retained.
 const (
-	// DeletionProtectionAnnotation with the value "true" makes a deletion wait for
-	// ConfirmDeleteAnnotation. distort-csi sets it on every object that it creates.
+	// DeletionProtectionAnnotation makes a deletion of the object wait for the annotation `confirm-delete`. Until then its
+	// data and I/O are left alone. A program that creates objects directly through the API may set it too.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot, NVMeVolumeAttachment
+	//   - Set by: distort-csi, distort-manager or `kubectl distort`, on the objects that they create for a claim or
+	//     snapshot
+	//   - Value: `true`
 	DeletionProtectionAnnotation = "storage.distort.io/deletion-protection"
-	// ConfirmDeleteAnnotation with the object's UID as its value lets the deletion of a
-	// protected object proceed. distort-csi sets it in DeleteVolume, DeleteSnapshot and
-	// ControllerUnpublishVolume, and an administrator may. It deletes nothing by itself.
+	// ConfirmDeleteAnnotation lets the deletion of a protected object proceed, which destroys the data of a volume or
+	// snapshot, or fences the node of an attachment. It deletes nothing by itself. To delete a volume that has a
+	// VolumeMirror, annotate the VolumeMirror and not a replica.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot, NVMeVolumeAttachment
+	//   - Set by: an administrator, or DISTORT when it deletes the object itself
+	//   - Value: the object's UID
 	ConfirmDeleteAnnotation = "storage.distort.io/confirm-delete"
 )
 

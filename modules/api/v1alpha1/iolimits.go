@@ -6,8 +6,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// IOLimitsAnnotation on an NVMeVolumeAttachment has the IOLimits of its volume as JSON, for the node.
-// Written by distort-csi and distort-manager.
+// IOLimitsAnnotation tells the attached node which limits of IOPS and bandwidth to enforce.
+//
+//   - Annotation on: NVMeVolumeAttachment
+//   - Set by: distort-csi or distort-manager
+//   - Value: the volume's limits as JSON, such as `{"readIOPS":1000}`
+//
+// The JSON is that of IOLimits.
 const IOLimitsAnnotation = "storage.distort.io/io-limits"
 
 // MinIOPSLimit is the lowest that the kernel takes.

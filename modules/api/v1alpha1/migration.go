@@ -12,8 +12,12 @@ import (
 // FeatureMigration: the node's plugin can use a VolumeMirror that has an origin.
 const FeatureMigration = "migration"
 
-// DestinationAnnotation on a new replica restricts its placement. It is spec.migration.to of its mirror, or "!"
-// followed by the serial number or GUID of the drive or pool to avoid. Written by distort-manager.
+// DestinationAnnotation restricts where the new replica of a migration is placed.
+//
+//   - Annotation on: NVMePartition or Volume that is a replica
+//   - Set by: distort-manager
+//   - Value: `spec.migration.to` of the VolumeMirror, or `!` and the serial number or GUID of the drive or pool to
+//     avoid
 const DestinationAnnotation = "storage.distort.io/destination"
 
 // Condition Migrating of a VolumeMirror: a replica is to be copied to another place and then erased. Only volumes

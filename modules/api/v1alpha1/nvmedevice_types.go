@@ -91,10 +91,18 @@ const (
 
 // Annotations of an NVMeDevice by which `kubectl distort wipe` has the signatures of others removed.
 const (
-	// WipeAnnotation is the message of condition MediaUsable that the administrator has seen. distort-agent removes
-	// the annotation, and wipes the drive if it still finds the same on it.
+	// WipeAnnotation asks distort-agent to remove foreign signatures from the drive. The agent removes the annotation, and
+	// wipes the drive only if it still finds what the administrator has seen.
+	//
+	//   - Annotation on: NVMeDevice
+	//   - Set by: `kubectl distort wipe`
+	//   - Value: the message of the condition `MediaUsable` that the administrator has seen
 	WipeAnnotation = "storage.distort.io/wipe"
-	// WipeResultAnnotation is the agent's answer: WipeDone, or an error.
+	// WipeResultAnnotation reports the result of a wipe to `kubectl distort wipe`.
+	//
+	//   - Annotation on: NVMeDevice
+	//   - Set by: distort-agent
+	//   - Value: `done`, or an error message
 	WipeResultAnnotation = "storage.distort.io/wipe-result"
 	// WipeDone says that the drive was probed again and is blank.
 	WipeDone = "done"

@@ -40,8 +40,12 @@ const (
 
 // What the CSI plugin of a node can do beyond the first release.
 const (
-	// NodeFeaturesAnnotation on a CSINode lists the features, with commas between them.
-	// The node's plugin writes it.
+	// NodeFeaturesAnnotation tells the other programs what the node's plugin and kernel can do, so that they ask the node
+	// for nothing else.
+	//
+	//   - Annotation on: CSINode
+	//   - Set by: distort-csi on that node
+	//   - Value: names of features, such as `mirror`, separated by commas
 	NodeFeaturesAnnotation = "storage.distort.io/features"
 	// FeatureUniqueNQNs: the plugin connects by the NQNs in an attachment's status.
 	FeatureUniqueNQNs = "unique-nqns"

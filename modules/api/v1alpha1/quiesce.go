@@ -5,17 +5,31 @@ package v1alpha1
 const (
 	// FeatureQuiesce: the node's plugin answers these requests.
 	FeatureQuiesce = "quiesce"
-	// FlushRequestAnnotation is a number. Each higher one asks the node to write out what it has cached.
+	// FlushRequestAnnotation asks the attached node to write out what it has cached of the volume, before a snapshot.
+	//
+	//   - Annotation on: NVMeVolumeAttachment
+	//   - Set by: distort-csi
+	//   - Value: a number that is higher for each request
 	FlushRequestAnnotation = "storage.distort.io/flush-request"
-	// FreezeRequestAnnotation asks the node to hold all writes until the annotation changes, or
-	// for MaxFreezeSeconds.
+	// FreezeRequestAnnotation asks the attached node to hold all writes for a group snapshot. The freeze ends when the
+	// annotation changes or is removed, or after 30 seconds.
+	//
+	//   - Annotation on: NVMeVolumeAttachment
+	//   - Set by: distort-csi
+	//   - Value: a UUID that differs for each request
+	//
+	// See MaxFreezeSeconds.
 	FreezeRequestAnnotation = "storage.distort.io/freeze-request"
 	// MaxFreezeSeconds is when a node ends a freeze by itself.
 	MaxFreezeSeconds = 30
 )
 
-// ConsistencyAnnotation on a Snapshot says which writes it has. Snapshots of earlier releases lack it.
-// Written by distort-csi.
+// ConsistencyAnnotation records which writes the snapshot has. Snapshots of earlier releases lack it.
+//
+//   - Annotation on: Snapshot
+//   - Set by: distort-csi
+//   - Value: `Flushed` if it has all that was written before it was requested, or `CrashConsistent` if it has what a
+//     power loss would have left
 const ConsistencyAnnotation = "storage.distort.io/consistency"
 
 // Values of ConsistencyAnnotation.

@@ -13,42 +13,87 @@ import (
 
 // Annotations that let objects work after a restore from a backup, which drops UID and status.
 const (
-	// HandleAnnotation on an NVMePartition, Volume or Snapshot is its CSI handle, and on a
-	// VolumeImport that of its Volume. It ends with the UID that the object had first. It counts
-	// only if it has the object's kind, namespace and name, so a copy under another name never
-	// stands for the same data. Written by distort-manager.
+	// HandleAnnotation lets an object that was restored from a backup find its data under a new UID. It counts only if it
+	// has the object's kind, namespace and name, so a copy under another name never stands for the same data.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot, VolumeImport
+	//   - Set by: distort-manager or `kubectl distort recover`
+	//   - Value: the object's handle, which ends with the UID that the object had first. A VolumeImport has the handle of
+	//     its Volume.
 	HandleAnnotation = "storage.distort.io/handle"
-	// FilesystemAnnotation on a Snapshot is its format record, as "ext4:<UUID>" or "none".
-	// Written by distort-manager.
+	// FilesystemAnnotation saves which filesystem the snapshot has, because a restore from a backup drops the status.
+	//
+	//   - Annotation on: Snapshot
+	//   - Set by: distort-manager or `kubectl distort recover`
+	//   - Value: `ext4:UUID`, `xfs:UUID` or `none`
 	FilesystemAnnotation = "storage.distort.io/filesystem"
-	// VolumeUIDAnnotation on an NVMeVolumeAttachment or Snapshot of a restored volume is the
-	// UID that the volume's object had when it was created; see Predates. Written by distort-csi.
+	// VolumeUIDAnnotation marks an attachment or snapshot that was created after its volume was restored from a backup. An
+	// attachment of a restored volume admits no node unless the value matches.
+	//
+	//   - Annotation on: NVMeVolumeAttachment or Snapshot of a restored volume
+	//   - Set by: distort-csi or distort-manager
+	//   - Value: the UID that the volume's object had when the attachment or snapshot was created
+	//
+	// See Predates.
 	VolumeUIDAnnotation = "storage.distort.io/volume-uid"
-	// RequestedByAnnotation on an NVMePartition, Volume or Snapshot is the PersistentVolumeClaim or
-	// VolumeSnapshot that it was created for, as "namespace/name". Written by distort-csi. When a volume
-	// is bound to another claim, distort-manager changes it.
+	// RequestedByAnnotation names the PersistentVolumeClaim or VolumeSnapshot that the object was created for. Events,
+	// `kubectl distort` and the label on the drive or pool use that name. When a volume is bound to another claim,
+	// distort-manager changes the value.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror, Snapshot
+	//   - Set by: distort-csi, distort-manager or `kubectl distort`
+	//   - Value: `NAMESPACE/NAME`
 	RequestedByAnnotation = "storage.distort.io/requested-by"
-	// RecoveredAnnotation on such an object is the Orphan that it was created for, as "name/ID". It
-	// counts only beside a HandleAnnotation that counts. Written by `kubectl distort recover`.
+	// RecoveredAnnotation tells distort-agent which orphan on the drive or pool has the object's data. It counts only
+	// together with a valid annotation `handle`.
+	//
+	//   - Annotation on: NVMePartition, Volume, Snapshot
+	//   - Set by: `kubectl distort recover`
+	//   - Value: the orphan's name and ID, as `NAME/ID`
 	RecoveredAnnotation = "storage.distort.io/recovered"
-	// BoundAnnotation on a restored NVMePartition, Volume or VolumeMirror has the object's UID once its
-	// PersistentVolume has been bound to a claim. Written by distort-manager.
+	// BoundAnnotation records that a claim has been bound to a restored volume. Until then distort-csi refuses to delete
+	// the volume of a restored PersistentVolume, unless the deletion is confirmed.
+	//
+	//   - Annotation on: NVMePartition, Volume or VolumeMirror that was restored from a backup
+	//   - Set by: distort-manager
+	//   - Value: the object's UID
 	BoundAnnotation = "storage.distort.io/bound"
-	// BindingAnnotation on an NVMePartition, Volume or VolumeMirror is a medium.Binding as JSON. It is absent
-	// while the volume's first label says all of that. Written by distort-manager.
+	// BindingAnnotation has what distort-agent adds to the volume's label on the drive or pool, so that `kubectl distort
+	// recover` can recreate the PersistentVolume and its claim. It is absent while the volume's first label says all of
+	// that.
+	//
+	//   - Annotation on: NVMePartition, Volume, VolumeMirror
+	//   - Set by: distort-manager or `kubectl distort recover`
+	//   - Value: JSON with the claim, mount options, limits and other settings of the volume
+	//
+	// The JSON is that of medium.Binding.
 	BindingAnnotation = "storage.distort.io/binding"
 )
 
 // Annotations that keep a stale replica from being read after etcd was restored from an older snapshot.
 // Each is a time in RFC 3339; see TimeIn.
 const (
-	// AheadSinceAnnotation on a replica is the last time at which it was current while another one became stale.
-	// Written by distort-manager. Its storage node remembers the latest value.
+	// AheadSinceAnnotation records the last time at which this replica was current while another one became stale. The
+	// storage node remembers the latest value, and so notices when etcd was restored from an older snapshot.
+	//
+	//   - Annotation on: NVMePartition or Volume that is a replica
+	//   - Set by: distort-manager
+	//   - Value: a time in RFC 3339
 	AheadSinceAnnotation = "storage.distort.io/ahead-since"
-	// RolledBackAnnotation on a replica is that value, if the object has shown an earlier one. Written by distort-agent.
+	// RolledBackAnnotation reports that the storage node remembers a later `ahead-since` than the object has shown, so the
+	// objects are older than the data. No replica of the volume is trusted until an administrator chooses one with `kubectl
+	// distort use-replica`.
+	//
+	//   - Annotation on: NVMePartition or Volume that is a replica
+	//   - Set by: distort-agent
+	//   - Value: the time that the node remembers, in RFC 3339
 	RolledBackAnnotation = "storage.distort.io/rolled-back"
-	// ChosenAnnotation on a VolumeMirror is when an administrator last chose its current replica. That settles each
-	// RolledBackAnnotation up to then. Written by `kubectl distort use-replica`.
+	// ChosenAnnotation records when an administrator last chose the volume's current replica. An annotation `rolled-back`
+	// with this time or an earlier one is ignored.
+	//
+	//   - Annotation on: VolumeMirror
+	//   - Set by: `kubectl distort use-replica`
+	//   - Value: a time in RFC 3339
 	ChosenAnnotation = "storage.distort.io/replica-chosen"
 )
 

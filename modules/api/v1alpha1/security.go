@@ -19,7 +19,12 @@ const (
 // +kubebuilder:validation:MaxLength=44
 type PublicKey string
 
-// PublicKeyAnnotation on a CSINode is the node's PublicKey. Its plugin writes it, if its kernel can authenticate.
+// PublicKeyAnnotation publishes the key from which the secrets of the node's attachments are derived. A node without
+// the annotation cannot authenticate.
+//
+//   - Annotation on: CSINode
+//   - Set by: distort-csi on that node, if the kernel can authenticate
+//   - Value: the public half of the node's key: 32 bytes in base64
 const PublicKeyAnnotation = "storage.distort.io/public-key"
 
 // LUKSHeaderSize is what an encrypted volume takes beyond its capacity, in bytes.

@@ -12,8 +12,13 @@ import (
 const (
 	// KindSharedVolume is the kind in the volumeRef of a client's attachment. No object has this kind.
 	KindSharedVolume VolumeKind = "SharedVolume"
-	// NFSServerLabel is on the objects that serve a shared volume, and has the server's name. As a volume attribute with
-	// the value "true", it marks the PersistentVolume of the server's pod. Written by distort-manager.
+	// NFSServerLabel selects the objects that serve one shared volume. A volume attribute with this key and the value
+	// `true` marks the PersistentVolume of the server's pod.
+	//
+	//   - Label on: the StatefulSet, pod, Service, PersistentVolumeClaim and PersistentVolume of a shared volume's NFS
+	//     server
+	//   - Set by: distort-manager
+	//   - Value: the server's name
 	NFSServerLabel = "storage.distort.io/nfs-server"
 	// FeatureSharedVolumes: the node's plugin can be a client of shared volumes, and can stage one for its server.
 	FeatureSharedVolumes = "shared-volumes"
@@ -22,8 +27,12 @@ const (
 	// ReasonServerNotReady (retryable) of the condition AccessReady: the server of a shared volume has not admitted the
 	// client, and the message says why. It is also the reason of an event on the claim. Written by distort-manager.
 	ReasonServerNotReady = "ServerNotReady"
-	// ExpandRequestAnnotation on an attachment asks the node of a shared volume's server to expand the filesystem, since
-	// kubelet does not. It is a size in bytes, a slash, and a text that differs for each request. Written by distort-csi.
+	// ExpandRequestAnnotation asks the node of a shared volume's NFS server to expand the filesystem, since kubelet does
+	// not.
+	//
+	//   - Annotation on: NVMeVolumeAttachment
+	//   - Set by: distort-csi
+	//   - Value: a size in bytes, a slash, and a text that differs for each request
 	ExpandRequestAnnotation = "storage.distort.io/expand-request"
 )
 

@@ -4,8 +4,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TrimRequestAnnotation on an NVMeVolumeAttachment asks its node to discard the free space of the filesystem, once for
-// each new value. The node stops when it is removed. Written by distort-manager.
+// TrimRequestAnnotation asks the attached node to discard the free space of the filesystem, once for each new value.
+// The node stops when the annotation is removed.
+//
+//   - Annotation on: NVMeVolumeAttachment
+//   - Set by: distort-manager
+//   - Value: `scheduled-` and a time in RFC 3339
 const TrimRequestAnnotation = "storage.distort.io/trim-request"
 
 // Trim answers TrimRequestAnnotation.

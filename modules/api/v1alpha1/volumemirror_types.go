@@ -10,15 +10,26 @@ const KindVolumeMirror VolumeKind = "VolumeMirror"
 
 // What replication adds to other objects.
 const (
-	// ReplicaOfAnnotation on an NVMePartition, Volume or NVMeVolumeAttachment is the handle of the replicated
-	// volume that it belongs to. On a Snapshot it is the handle of the snapshot that it is one copy of.
+	// ReplicaOfAnnotation marks the object as a part of a replicated volume, or as one copy of a snapshot of such a volume.
+	// DISTORT does not treat the object as a volume or snapshot of its own.
+	//
+	//   - Annotation on: NVMePartition, Volume, Snapshot, NVMeVolumeAttachment
+	//   - Set by: distort-manager, distort-csi or `kubectl distort recover`
+	//   - Value: the handle of the replicated volume, or on a Snapshot the handle of the snapshot
 	ReplicaOfAnnotation = "storage.distort.io/replica-of"
-	// ReplacesAnnotation on a replica names the one whose place it takes. The two may share a failure domain.
-	// Written by distort-manager.
+	// ReplacesAnnotation names the replica whose place this one takes. The two may share a failure domain.
+	//
+	//   - Annotation on: NVMePartition or Volume that is a replica
+	//   - Set by: distort-manager
+	//   - Value: the name of the replaced replica
 	ReplacesAnnotation = "storage.distort.io/replaces"
-	// BlockSizeAnnotation on a replica is the logical block size of its volume in bytes. It is placed on no drive
-	// with larger ones. On a VolumeMirror it is the size that pods see, whatever its replicas have; it is written once,
-	// and only if that is above 512. Written by distort-manager.
+	// BlockSizeAnnotation keeps a replica away from drives whose logical blocks are larger than its volume's. On a
+	// VolumeMirror it fixes the block size that pods see, whatever the replicas have. There it is written once, and only if
+	// the size is above 512.
+	//
+	//   - Annotation on: VolumeMirror, and NVMePartition or Volume that is a replica
+	//   - Set by: distort-manager
+	//   - Value: the volume's logical block size in bytes
 	BlockSizeAnnotation = "storage.distort.io/block-size"
 	// FeatureMirror: the node's plugin and kernel can use replicated volumes.
 	FeatureMirror = "mirror"

@@ -9,10 +9,20 @@ import (
 )
 
 const (
-	// sourceAnnotation on a copy is the handle of the replicated volume.
+	// sourceAnnotation names the volume that Kubernetes is given as the snapshot's source, because the spec names only a
+	// replica.
+	//
+	//   - Annotation on: Snapshot of a replica
+	//   - Set by: distort-csi
+	//   - Value: the handle of the replicated volume
 	sourceAnnotation = "storage.distort.io/source-volume"
-	// restoreSizeAnnotation on a Snapshot is the request in bytes of its volume's claim. A volume is often larger than
-	// that, and Kubernetes restores no snapshot into a claim that asks for less than the size which the driver reports.
+	// restoreSizeAnnotation lowers the size that is reported for the snapshot, so that a claim as large as the original one
+	// can be restored from it. A volume is often larger than its claim's request, and Kubernetes restores no snapshot into
+	// a claim that asks for less than the reported size.
+	//
+	//   - Annotation on: Snapshot
+	//   - Set by: distort-csi
+	//   - Value: the request of the volume's claim in bytes
 	restoreSizeAnnotation = "storage.distort.io/restore-size"
 )
 

@@ -20,7 +20,12 @@ import (
 )
 
 const (
-	// movingAnnotation on a Node has the UIDs of the pods whose failover has begun, with commas between them.
+	// movingAnnotation records the pods of an unreachable node whose failover has begun, so that a manager which restarts
+	// completes the failover.
+	//
+	//   - Annotation on: Node
+	//   - Set by: distort-manager
+	//   - Value: UIDs of pods, separated by commas
 	movingAnnotation = "storage.distort.io/failing-over"
 	// returnPatience is how long a node that has just returned still counts as lost. When a cluster is switched on,
 	// the last nodes get that long.

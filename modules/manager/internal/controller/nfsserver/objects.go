@@ -13,7 +13,12 @@ import (
 // The chart's admission policies refuse objects that differ from these.
 
 const (
-	// volumeAnnotation on each object of a server has the shared handle.
+	// volumeAnnotation tells distort-manager which shared volume the object serves.
+	//
+	//   - Annotation on: the StatefulSet, pod, Service, PersistentVolumeClaim and PersistentVolume of a shared volume's NFS
+	//     server
+	//   - Set by: distort-manager
+	//   - Value: the handle of the shared volume
 	volumeAnnotation = "storage.distort.io/shared-volume"
 	nfsPort          = 2049
 )

@@ -16,13 +16,26 @@ import (
 
 const namePrefix = "distort-last-replica-guard-"
 
-// guardLabel is on the pod and on the budget of a guard, with a value for each node. On a signal it has signalValue.
+// guardLabel selects the objects that make a drain wait for the last current replica of a volume.
+//
+//   - Label on: the pods and the PodDisruptionBudget of a drain guard
+//   - Set by: distort-manager
+//   - Value: a hash of the node's name, or `signal` on the second pod, whose eviction shows that a drain has begun
 const guardLabel = "storage.distort.io/drain-guard"
 
-// nodeAnnotation has the name of a guard's node, which may be too long for a label.
+// nodeAnnotation names the node that a drain guard protects. The name may be too long for a label.
+//
+//   - Annotation on: the pods and the PodDisruptionBudget of a drain guard
+//   - Set by: distort-manager
+//   - Value: the node's name
 const nodeAnnotation = "storage.distort.io/node"
 
-// versionAnnotation on a pod has a hash of the template that it was created from, or tooLate.
+// versionAnnotation lets distort-manager replace the pod when the chart's template has changed.
+//
+//   - Annotation on: the pods of a drain guard
+//   - Set by: distort-manager
+//   - Value: a hash of the pod's template, or `after-drain` if the pod was created after the drain had begun, which
+//     then does not wait for it
 const versionAnnotation = "storage.distort.io/template"
 
 // tooLate marks a guard that was created after its node's drain had begun. That drain does not wait for it.

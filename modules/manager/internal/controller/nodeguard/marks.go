@@ -23,7 +23,12 @@ import (
 // marks are the annotations by which cluster-autoscaler and Karpenter leave a node alone.
 var marks = []string{"cluster-autoscaler.kubernetes.io/scale-down-disabled", "karpenter.sh/do-not-disrupt"}
 
-// ownMarks lists the marks that the manager has set. Those of an administrator are never changed.
+// ownMarks records which annotations distort-manager has set to keep cluster-autoscaler and Karpenter from removing a
+// node that stores data. The manager removes only those, and never changes an administrator's.
+//
+//   - Annotation on: Node
+//   - Set by: distort-manager
+//   - Value: keys of annotations, separated by commas
 const ownMarks = "storage.distort.io/autoscaler-annotations"
 
 // Marks annotates the nodes that store volumes or snapshots.

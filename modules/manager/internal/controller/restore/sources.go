@@ -22,7 +22,12 @@ import (
 )
 
 const (
-	// deletedSourceAnnotation on a Snapshot is the spec of its NVMePartition as JSON, once that was deleted.
+	// deletedSourceAnnotation lets the snapshot of a deleted volume survive a backup. Backup tools skip the deleted
+	// NVMePartition, which names the snapshot's drive, so distort-manager recreates it from this annotation.
+	//
+	//   - Annotation on: Snapshot whose NVMePartition was deleted
+	//   - Set by: distort-manager
+	//   - Value: the spec of the NVMePartition as JSON
 	deletedSourceAnnotation = "storage.distort.io/deleted-source"
 	// bySource indexes the Snapshots on drives by the key of their NVMePartition.
 	bySource = "restore.source"

@@ -15,7 +15,12 @@ import (
 	"github.com/distort-io/distort/modules/manager/internal/kube/scheduled"
 )
 
-// TrimmedAnnotation on a volume is when its last trim was requested. Its attachments come and go.
+// TrimmedAnnotation records when the volume's last trim was requested, so that the schedule outlasts the volume's
+// attachments.
+//
+//   - Annotation on: NVMePartition, Volume, VolumeMirror
+//   - Set by: distort-manager
+//   - Value: a time in RFC 3339
 const TrimmedAnnotation = "storage.distort.io/trimmed"
 
 const (

@@ -21,7 +21,12 @@ import (
 )
 
 const (
-	// recordAnnotation on a PersistentVolume holds a record, as JSON, while its claim is being replaced.
+	// recordAnnotation saves a claim while it is being replaced, so that an interrupted command can continue when it is run
+	// again.
+	//
+	//   - Annotation on: PersistentVolume
+	//   - Set by: `kubectl distort undelete`
+	//   - Value: JSON with the claim to create and the reclaim policy to restore
 	recordAnnotation = "storage.distort.io/undeleting"
 	// podFinalizer keeps a claim while pods use it.
 	podFinalizer = "kubernetes.io/pvc-protection"
