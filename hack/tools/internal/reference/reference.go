@@ -1,7 +1,7 @@
 // Package reference writes the pages of docs/reference from what the code says: the
-// kinds from their CRDs, conditions from the constants that declare them, StorageClass
-// parameters from the driver's table, metrics from the calls that make them, and the chart's
-// values from values.yaml. Nothing in these pages is written by hand.
+// kinds from their CRDs, conditions and annotations from the constants that declare them,
+// StorageClass parameters from the driver's table, metrics from the calls that make them,
+// and the chart's values from values.yaml. Nobody edits these pages by hand.
 package reference
 
 import (
@@ -26,6 +26,7 @@ type page struct {
 var pages = []page{
 	{"kinds.md", "Kinds", "modules/api/v1alpha1", writeKinds},
 	{"conditions.md", "Conditions and their reasons", "modules/api/v1alpha1", writeConditions},
+	{"annotations.md", "Annotations, labels and finalizers", "modules", writeAnnotations},
 	{"parameters.md", "Parameters of a StorageClass", parameterTable, writeParameters},
 	{"metrics.md", "Metrics", "modules", writeMetrics},
 	{"chart-values.md", "Values of the chart", "charts/distort/values.yaml", writeValues},

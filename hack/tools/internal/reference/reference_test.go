@@ -37,7 +37,10 @@ const (
 	KeyB = "b" // KeyB: the second.
 	Number = 1
 )`))
-	want := []constant{{"KeyA", "a", "the first: with | and two lines.", "Of the group.\n"}, {"KeyB", "b", "the second.", "Of the group.\n"}}
+	want := []constant{
+		{"KeyA", "a", "the first: with | and two lines.", "Of the group.\n", "KeyA is the first: with | and\ntwo lines.\n"},
+		{"KeyB", "b", "the second.", "Of the group.\n", ""},
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -127,6 +130,7 @@ func TestPagesOfTheRepository(t *testing.T) {
 	for name, has := range map[string][]string{
 		"kinds.md":        {"## NVMePartition", "`spec.size`", "## VolumeImport"},
 		"conditions.md":   {"## NVMeVolumeAttachment", "**AccessReady**", "`StorageNodeSilent`"},
+		"annotations.md":  {"`storage.distort.io/ahead-since`", "`storage.distort.io/failing-over`", "`storage.distort.io/storage-node`", "## Finalizers"},
 		"parameters.md":   {"`target-backend`", "`ctrl-loss-tmo`", "`allow-multi-writer`"},
 		"metrics.md":      {"`distort_agent_export_repairs_total`", "`distort_csi_rpc_duration_seconds`", "method, code"},
 		"chart-values.md": {"`csiNode.maxVolumes`", "`spdk.mode`", "`128`"},

@@ -36,6 +36,8 @@ type constant struct {
 	name, value, doc string
 	// group is the comment of the declaration that it is in.
 	group string
+	// comment is its doc comment as it is written, with its lines and paragraphs.
+	comment string
 }
 
 // constants are the string constants of a file, in order.
@@ -51,9 +53,16 @@ func constants(f *ast.File) []constant {
 			if len(v.Names) != 1 || len(v.Values) != 1 {
 				continue
 			}
-			if value, ok := text(v.Values[0]); ok {
-				all = append(all, constant{v.Names[0].Name, value, said(v.Names[0].Name, v.Doc.Text()+v.Comment.Text()), g.Doc.Text()})
+			value, ok := text(v.Values[0])
+			if !ok {
+				continue
 			}
+			name := v.Names[0].Name
+			comment := v.Doc
+			if !g.Lparen.IsValid() {
+				comment = g.Doc
+			}
+			all = append(all, constant{name, value, said(name, v.Doc.Text()+v.Comment.Text()), g.Doc.Text(), comment.Text()})
 		}
 	}
 	return all
