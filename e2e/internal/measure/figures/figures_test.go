@@ -96,7 +96,7 @@ func TestASectionIsReplacedOrAppended(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "page.md")
 	err := errors.Join(
 		os.WriteFile(path, []byte("# Page\n\n## A\n\nold\n\n## B\n\nkept\n"), 0o600),
-		WriteSection(path, "A\n\nnew\n"), WriteSection(path, "C\n\nadded\n"))
+		ReplaceSection(path, "A\n\nnew\n"), ReplaceSection(path, "C\n\nadded\n"))
 	got, _ := os.ReadFile(path)
 	if want := "# Page\n\n## A\n\nnew\n\n## B\n\nkept\n\n## C\n\nadded\n"; err != nil || string(got) != want {
 		t.Errorf("%v:\n%s", err, got)
