@@ -38,7 +38,7 @@ const leastDrives = 100
 // aftermath is how long the writes that no caller waits for take to come.
 const aftermath = 700 * time.Millisecond
 
-// turns is how often product and baseline take turns in one measurement.
+// turns is how often product and baseline take turns in one measurement. It is odd, so that one turn is the median.
 const turns = 3
 
 // bench is one run.
@@ -60,7 +60,7 @@ func skipUnlessMeasuring(t *testing.T) {
 func TestMeasure(t *testing.T) {
 	skipUnlessMeasuring(t)
 	scales, many := numbers(t, "scale", *scale), numbers(t, "callers", *callers)
-	found := result{Machine: machine(t), Crowd: crowd{Others: min(slices.Max(scales), statedFor)}}
+	found := result{Origin: currentOrigin(t), Crowd: crowd{Others: min(slices.Max(scales), statedFor)}}
 	if !t.Run("spans", found.measureSpans) || !t.Run("crowd", found.Crowd.measure) {
 		return
 	}

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
@@ -15,6 +16,12 @@ import (
 type crowd struct {
 	Others        int
 	Alone, Beside int64
+}
+
+func (c *crowd) paragraph() string {
+	return fmt.Sprintf(`A separate run checks whether an agent needs memory for the volumes of other nodes. An agent with %d volumes
+takes %s alone, and %s after %d volumes have been created on other nodes.
+`, volumesPerDrive, mib(c.Alone), mib(c.Beside), c.Others)
 }
 
 func (c *crowd) measure(t *testing.T) {

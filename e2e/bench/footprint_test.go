@@ -32,7 +32,7 @@ func TestMeasureAnIdleNode(t *testing.T) {
 	b.attached(volumes)
 	// Go collects garbage each two minutes at least.
 	used := b.rest(time.Minute, 3**idle).perMinute(programs.Agent)
-	writeSection(t, "An idle storage node\n\n"+figures.Table([][]string{
+	writeSection(t, "An idle storage node\n\nThis is the CPU time that an agent uses while its volumes are attached and nothing changes.\n\n"+figures.Table([][]string{
 		{"drives", "attached volumes", "CPU of the agent in a minute"},
 		{strconv.Itoa(volumes / volumesPerDrive), strconv.Itoa(volumes), fmt.Sprintf("%.3f s", used)},
 	}))
@@ -43,7 +43,6 @@ func TestMeasureMemoryWithAttachedVolumes(t *testing.T) {
 	limits := chartsLimits(t)
 	b := start(t, statedFor/volumesPerDrive+1, []string{fmt.Sprint("GOMEMLIMIT=", limits[programs.CSI])}, fmt.Sprint("GOMEMLIMIT=", limits[programs.Manager]))
 	b.attached(statedFor)
-	mib := func(bytes int64) string { return fmt.Sprintf("%d MiB", bytes>>20) }
 	rows := [][]string{{"program", "while they are created", "while it starts again", "limit of the chart"}}
 	for _, program := range []string{programs.Manager, programs.CSI} {
 		filling, limit := b.system.Usage(program).Peak, limits[program]
@@ -56,7 +55,7 @@ func TestMeasureMemoryWithAttachedVolumes(t *testing.T) {
 			t.Errorf("%s takes %s with %d attached volumes, and the chart limits it to %s", program, mib(peak), statedFor, mib(limit))
 		}
 	}
-	writeSection(t, fmt.Sprintf("Memory with %d attached volumes\n\nThe peak of resident memory. Each volume has a PersistentVolume, and `GOMEMLIMIT` is set as by the chart.\n\n%s",
+	writeSection(t, fmt.Sprintf("Memory with %d attached volumes\n\nThis is the peak of each program's resident memory. Each volume has a PersistentVolume, and `GOMEMLIMIT` is set as the chart sets it.\n\n%s",
 		statedFor, figures.Table(rows)))
 }
 
@@ -101,5 +100,5 @@ func writeSection(t *testing.T, text string) {
 	t.Log(text)
 	root, err := repo.Root()
 	must(t, err)
-	must(t, figures.WriteSection(filepath.Join(root, *doc, "performance.md"), text))
+	must(t, figures.ReplaceSection(filepath.Join(root, *doc, "performance.md"), text))
 }
