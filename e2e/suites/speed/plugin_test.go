@@ -4,19 +4,19 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/distort-io/distort/e2e/internal/lab/install"
-	"github.com/distort-io/distort/e2e/internal/measure/figures"
-	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
 const pluginProcess = "p=/proc/$(pgrep -x distort-csi); "
 
-// pluginShare returns the percent of a processor that the node plugin takes in so many seconds. It begins a minute
+// idleRepairPeriod is the seconds from one routine repair of an idle mirror to the next.
+const idleRepairPeriod = 182
+
+// pluginShare returns the percent of a processor that the node plugin takes in one idleRepairPeriod. It begins a minute
 // after the call, when the repairs that follow a change have ended.
-func (r replicated) pluginShare(seconds int) float64 {
+func (r replicated) pluginShare() float64 {
 	var from, before, to, after float64
-	script := pluginProcess + `sample() { cut -d' ' -f1 /proc/uptime; awk '{print $14 + $15}' $p/stat; }; sleep 60; sample; sleep ` + fmt.Sprint(seconds) + "; sample"
+	script := pluginProcess + `sample() { cut -d' ' -f1 /proc/uptime; awk '{print $14 + $15}' $p/stat; }; sleep 60; sample; sleep ` + fmt.Sprint(idleRepairPeriod) + "; sample"
 	_, err := fmt.Sscan(r.On(consumerNode, script), &from, &before, &to, &after)
 	r.Must(err)
 	return (after - before) / (to - from) // a tick is a hundredth of a second
@@ -28,23 +28,13 @@ func (r replicated) peakMemory() string {
 
 func TestReplicatedAtRest(t *testing.T) {
 	const count = 30
-	w, release := open(t), suite.Release(t)
-	suite.InstallReleased(t, w.Lab, w.Flow, nil)
-	r := w.replicated()
+	r := openReplicated(t)
 	volumes := r.fillUp(nil, count)
-	// Both periods are whole multiples of the pause between two routine repairs.
-	released := r.pluginShare(66)
-	suite.Upgrade(t, w.Lab, install.Chart{})
-	r.Until("the mirrors are taken over", consumerNode, "dmsetup ls | grep -c members || true", fmt.Sprint(count))
-	now := r.pluginShare(182)
+	r.awaitCalm(volumes)
 	r.Publish(fmt.Sprintf(`The node plugin at rest
 
-Its share of one emulated processor, with %d idle volumes of two replicas. A released plugin has the same volumes first.
-
-%s`, count, figures.Table([][]string{
-		{"this version", release.Version, "ratio"},
-		{fmt.Sprintf("%.1f %%", now), fmt.Sprintf("%.1f %%", released), fmt.Sprintf("%.2f", now/released)},
-	})))
+With %d idle volumes of two replicas, the node plugin takes %.1f %% of one emulated processor.
+`, count, r.pluginShare()))
 	r.Finish(volumes...)
 }
 

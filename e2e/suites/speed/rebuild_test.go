@@ -51,7 +51,8 @@ func TestReplicatedFilling(t *testing.T) {
 	r.Publish(fmt.Sprintf(`Filling a new replica
 
 A full partition of %d MiB gets a new replica, timed from Syncing to Current. That replica is then discarded, and dd copies between the
-same two exports with direct requests of 1 MiB. These are the medians of %d turns.
+same two exports with direct requests of 1 MiB. The speeds are the medians of %d turns. Each turn also gives a ratio of the two speeds.
+The table has the median of those ratios, which can differ from the ratio of the medians, and the least and the most of them.
 
 %s`, size, fills, figures.Table([][]string{
 		{"DISTORT", "dd", "ratio", "least and most"},

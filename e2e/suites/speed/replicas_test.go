@@ -17,10 +17,8 @@ type replicated struct {
 	stores [2]layout.Node
 }
 
-func openReplicated(t *testing.T) replicated { return open(t).replicated() }
-
-func (w bench) replicated() replicated {
-	r := replicated{bench: w, stores: [2]layout.Node{layout.Nodes()[0], layout.SecondStorage()}}
+func openReplicated(t *testing.T) replicated {
+	r := replicated{bench: open(t), stores: [2]layout.Node{layout.Nodes()[0], layout.SecondStorage()}}
 	r.Claim(r.stores[0].Drives[0], r.stores[1].Drives[0])
 	return r
 }
