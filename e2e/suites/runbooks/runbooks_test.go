@@ -54,11 +54,18 @@ type pair struct {
 // createPair gives the claims' names a prefix, and adds parameters to the class of the replicated volume.
 func createPair(w *world.World, prefix string, replicated map[string]string) *pair {
 	w.T.Helper()
+	return createPairOf(w, prefix, nil, replicated)
+}
+
+// createPairOf is createPair with parameters for both classes.
+func createPairOf(w *world.World, prefix string, both, replicated map[string]string) *pair {
+	w.T.Helper()
+	replicated = labels.Merge(both, replicated)
 	p := &pair{sums: map[*world.Volume]string{}}
 	without(w, []string{third}, func() {
 		p.replicated = w.Bound(w.Request(flow.Claim{Name: prefix + "replicated", Size: "32Mi"}, class(labels.Merge(replicated, labels.Set{"replicas": "2"}))))
 		without(w, []string{second}, func() {
-			p.single = w.Bound(w.Request(flow.Claim{Name: prefix + "single", Size: "32Mi"}, class(nil)))
+			p.single = w.Bound(w.Request(flow.Claim{Name: prefix + "single", Size: "32Mi"}, class(both)))
 		})
 	})
 	return p
