@@ -1,7 +1,9 @@
 package chart
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -56,5 +58,18 @@ func TestSnapshotsAreOptional(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestTheNotesWarnOfMissingSnapshotCRDs(t *testing.T) {
+	installed(t)
+	for _, enabled := range []bool{true, false} {
+		out, err := helm(t.Context(), "upgrade", release, chartDir(), "--dry-run=server", "--set", fmt.Sprint("snapshots.enabled=", enabled))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if warns := strings.Contains(string(out), "no VolumeSnapshotClass was created"); warns != enabled {
+			t.Errorf("with snapshots.enabled=%t and no CRDs, the notes warn: %t", enabled, warns)
+		}
 	}
 }
