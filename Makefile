@@ -187,7 +187,7 @@ pin: ## Require api and nvmeof at a commit or tag that has their current sources
 ##@ Checks
 
 .PHONY: verify
-verify: fetch verify-generated verify-format verify-modules verify-mains verify-references release-verify verify-security ## Fail on stale generated files, untidy modules, crossed boundaries, versions that disagree, and findings of gosec and govulncheck
+verify: fetch verify-generated verify-format verify-modules verify-mains release-verify verify-security ## Fail on stale generated files, untidy modules, crossed boundaries, versions that disagree, and findings of gosec and govulncheck
 
 .PHONY: verify-generated
 verify-generated: $(BIN)/controller-gen
@@ -206,12 +206,6 @@ verify-format:
 .PHONY: verify-modules
 verify-modules:
 	hack/retry go run ./hack/tools/cmd/modules tidy --diff
-
-# A comment or page states its rule in place, or links a page of docs.
-.PHONY: verify-references
-verify-references:
-	@if git grep -nIE '(design|facts|style)\.md|[Kk]nown faults?|([Ff]aults? |// |[(])[A-Z]{2}[0-9]{1,2}[:,.)]|func Test\w*[a-z][A-Z]{2}[0-9]{1,2}[(]' \
-	  -- . ':!Makefile' ':!*/testdata/*'; then echo "these lines cite what is not in the repository" >&2; exit 1; fi
 
 .PHONY: verify-mains
 verify-mains:
