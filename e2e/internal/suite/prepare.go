@@ -23,7 +23,6 @@ var steps = map[string][]string{
 	"maintenance/TestAReleasedPartitionBecomesAReplicatedThinVolume": {prepare.StepReleased},
 	"deadnode/TestPostgreSQLKeepsEveryCommit":                        {prepare.StepPostgres},
 	"deadnode/TestWithKubeletAndSystemd":                             {prepare.StepPostgres},
-	"speed/TestReplicatedAtRest":                                     {prepare.StepReleased},
 	"alignment/TestQEMUWritesToAReplicatedVolume":                    {prepare.StepQEMU},
 	"alignment/TestAVolumeThatWasStagedWithoutAGuardAsksForARestart": {prepare.StepReleased},
 	"livemigration/TestTenMigrations":                                {prepare.StepQEMU},
