@@ -26,12 +26,12 @@ topologyKey: topology.storage.distort.io/network-domain
 # The network domain of storage nodes that no StorageNode object describes.
 defaultNetworkDomain: default
 # The network domain of nodes that run pods. When empty, each node's label
-# topologyKey says it, and a node without the label cannot start the driver.
+# topologyKey gives its domain, and the node plugin does not start on a node without that label.
 networkDomain: default
-# What exports a volume whose StorageClass does not say: kernel.
+# The target-backend of a StorageClass that names none. It must be kernel.
 defaultBackend: kernel
-# Whether node and target prove themselves to each other, for volumes whose StorageClass does not say:
-# required; preferred, wherever both can; or off. It applies to attachments that are made from then on.
+# Whether node and target authenticate each other, unless the StorageClass sets it:
+# required; preferred, wherever both can; or off. A change applies only to new attachments.
 authentication: preferred
 # The folder of the kubelet on every node.
 kubeletDir: /var/lib/kubelet
@@ -45,7 +45,7 @@ kubeletDir: /var/lib/kubelet
 # With networkPolicy.apiServerPorts set, the collector's port must be among them.
 otel: {}
 
-# How long another replica waits for a silent leader before it takes over, for the
+# How long a standby pod waits for a silent leader before it takes over, for the
 # manager and the sidecars.
 leaderElection:
   # The duration of the Lease.
@@ -78,8 +78,8 @@ agent:
     - operator: Exists
   # The pods' priority class.
   priorityClassName: system-node-critical
-  # How a new version replaces the pods. Exports go on without the agent; with type
-  # OnDelete an administrator says, node by node, when its agent is replaced.
+  # How a new version replaces the pods. Exports keep working without the agent, unless spdk.mode is managed.
+  # With type OnDelete, an administrator replaces each agent by deleting its pod.
   updateStrategy:
     # RollingUpdate or OnDelete.
     type: RollingUpdate
@@ -103,7 +103,7 @@ agent:
   # The port of NVMe/TCP targets with TLS.
   tlsPort: 4422
   # The node's folder for its key, the history of its volumes and the note of an orderly shutdown. It must
-  # survive a reboot. Empty: the node does not authenticate, keeps no history, and takes every reboot for a crash.
+  # survive a reboot. Empty: the node does not authenticate, keeps no history, and treats every reboot as a crash.
   stateDir: /var/lib/distort/state
   # The node's port for probes, on the loopback address only.
   healthPort: 9811
@@ -114,9 +114,9 @@ agent:
   # skips the paths that it does not have.
   blockDevices: []
   # Serial numbers that several NVMe drives have, with * for any text. Such drives get serial numbers that are
-  # derived from node, PCI address and namespace. Never add or remove one whose drives have volumes.
+  # derived from node, PCI address and namespace. A drive with volumes keeps the serial number that it was claimed under.
   sharedSerials: []
-  # Serial numbers of drives that are never inventory.
+  # Serial numbers of drives that the agents ignore.
   denySerials: []
   # Export datasets of pools through the NFS server that runs on the node. The agent then
   # runs the node's exportfs and mount, and writes to its /etc/exports.d.
@@ -132,7 +132,7 @@ agent:
   keepWriteCaches: false
   # Let pods on a storage node reach its volumes without the target and the network stack.
   localPath: true
-  # Load nvmet, nvmet-tcp, nvmet-rdma and loop at start.
+  # Load nvmet, nvmet-tcp, nvmet-rdma, loop, dm-mod and dm-thin-pool at start; with SPDK also vfio-pci, uio_pci_generic and rdma_ucm.
   loadModules: true
   resources:
     # What the container requests. The CPU request is its share beside busy pods, which failovers depend on.
@@ -145,8 +145,8 @@ agent:
 # Volumes of backend spdk, on drives that SPDK's nvmf_tgt drives from user space.
 #   none:     there are none.
 #   external: a DaemonSet of images.spdk runs nvmf_tgt wherever there is an agent.
-#   managed:  the agent starts nvmf_tgt, which its image then must have, and ends it with
-#             itself: hosts wait while an agent is replaced.
+#   managed:  the agent starts nvmf_tgt, which its image must contain. The target stops with
+#             the agent, so I/O waits while an agent is replaced.
 # The nodes need free huge pages of 2 MiB, and vfio-pci with an IOMMU, or else
 # uio_pci_generic.
 spdk:
@@ -154,19 +154,19 @@ spdk:
   mode: none
   # The path of nvmf_tgt in its image.
   target: /usr/local/bin/nvmf_tgt
-  # The CPUs that it runs on, all of the time unless in interrupt mode.
+  # The CPUs of the target. It keeps them fully busy, except in interrupt mode.
   coreMask: "0x1"
   # MiB of huge pages.
   memoryMiB: 512
-  # Queues that hosts are expected to have at a node in all: up to 9 for each volume in
-  # use. 512 MiB hold 124, and 1024 MiB hold 764. A target whose memory or buffers would
-  # not do gets no new volumes.
+  # How many NVMe queues you expect on one storage node: up to 9 for each volume in
+  # use. 512 MiB hold 124, and 1024 MiB hold 764. A target with too little memory or too few
+  # buffers for that number gets no new volumes.
   queues: 117
   # Wait for interrupts instead of polling.
   interruptMode: false
-  # Its port of NVMe/TCP; 0 means `agent.tcpPort`. A node needs another one to export volumes of SPDK and of the kernel at once.
+  # The target's port for NVMe/TCP; 0 means `agent.tcpPort`. Set an unused port to export volumes of SPDK and of the kernel at once.
   tcpPort: 0
-  # Its port of NVMe/RDMA; 0 means `agent.rdmaPort`.
+  # The target's port for NVMe/RDMA; 0 means `agent.rdmaPort`.
   rdmaPort: 0
   # How a new version replaces external targets.
   updateStrategy:
@@ -176,7 +176,7 @@ spdk:
 csiController:
   # How many pods run; one leads.
   replicas: 1
-  # Let a VolumeAttributesClass change compression and rate limits: true, false or auto. It
+  # Let a VolumeAttributesClass change I/O limits, compression and the number of replicas: true, false or auto. It
   # needs Kubernetes 1.34, csi-provisioner 6 and csi-resizer 2; auto goes by the sidecars' tags,
   # and is false where a digest names them.
   volumeAttributesClasses: auto
@@ -186,7 +186,7 @@ csiController:
   # The pods' priority class.
   priorityClassName: system-cluster-critical
   # Calls that each sidecar makes at a time. The sidecars' own defaults for this and the
-  # rates below cap a cluster at a few volumes a second.
+  # rates below would slow down the creation of many volumes.
   workerThreads: 100
   # Requests a second that each sidecar may send to the API server.
   kubeAPIQPS: 100
@@ -199,8 +199,8 @@ csiController:
     # the scheduler sends no pod to where its new volume does not fit. A pod whose
     # volume binds late then waits until capacity is published.
     publish: true
-    # How old it may be. It is also renewed after each volume that is created or
-    # refused; nothing is written while it is the same.
+    # How often the capacity is refreshed. It is also refreshed after each volume that is created or
+    # refused, and is written only if it has changed.
     pollInterval: 15s
   resources:
     # What the container requests.
@@ -227,9 +227,9 @@ csiNode:
   tolerations:
     - operator: Exists
   # A graceful shutdown of the node ends pods of this class last, after those whose
-  # volumes the driver has mounted.
+  # volumes the node plugin has mounted.
   priorityClassName: system-node-critical
-  # How a new version replaces the pods. Mounted volumes do not notice.
+  # How a new version replaces the pods. Mounted volumes keep working, but a failover waits for the new pod.
   updateStrategy:
     # RollingUpdate or OnDelete.
     type: RollingUpdate
@@ -242,32 +242,32 @@ csiNode:
   # The TCP port on which a node serves a replicated volume to a second node, as during the live migration of a virtual machine.
   # Volumes with TLS use the next port. A node listens only while it has such a volume.
   relayPort: 4430
-  # How many volumes a node takes; 0 for no limit. Each has an NVMe controller of its
-  # own, with up to 9 queues. The scheduler counts by it, and the driver keeps to it.
+  # How many volumes can be attached to a node; 0 for no limit. Each has an NVMe controller of its
+  # own, with up to 9 queues. Both the scheduler and the driver enforce this limit.
   maxVolumes: 128
   # Bytes per second, such as 100Mi, that the rebuilds, migrations and verifications of each node share; 0 for no limit.
   # A rebuild that pods wait for, because of min-current-replicas, is never limited.
   rebuildRate: 0
   # Who gives the files of a volume to a pod's fsGroup: Kubelet, by each pod's
-  # fsGroupChangePolicy; or the driver, Always or OnRootMismatch for all pods. kubelet fails on
+  # fsGroupChangePolicy; or the node plugin, with Always or OnRootMismatch for all pods. kubelet fails on
   # NFS that squashes root, so empty means Always with agent.nfs, and Kubelet without.
   fsGroup: ""
-  # A file of the host that exists while it goes down; its folder is mounted
-  # read-only. The driver then has connections to lost targets give up within
-  # seconds, so that the node can unmount and go, and the agent flushes volatile write
+  # A file of the host that exists while it shuts down; its folder is mounted
+  # read-only. The node plugin then gives up connections to lost targets within
+  # seconds, so that the node can unmount its volumes, and the agent flushes volatile write
   # caches. When empty, only kubelet's graceful shutdown is noticed.
   shutdownMarker: /run/nologin
-  # The node's /run. The driver marks its mounts as _netdev in mount/utab, and installs a rule in
+  # The node's /run. The node plugin marks its mounts as _netdev in mount/utab, and installs a rule in
   # udev/rules.d that keeps the node from activating md or LVM devices inside volumes. Through the socket in
   # systemd, it starts a unit that flushes volumes before a shutdown stops the network. In distort, it keeps the
   # state of replicated volumes while the node's disk is full. Empty does none of this.
   runDir: /run
-  # Load nvme-fabrics, nvme-tcp, nvme-rdma, dm-crypt, dm-multipath, dm-round-robin, dm-mirror and loop at start.
+  # Load nvme-fabrics, nvme-tcp, nvme-rdma, dm-crypt, dm-multipath, dm-round-robin, dm-mirror and loop at start, and raid0 and nvmet where they are needed.
   loadModules: true
   resources:
     # What the container requests. The CPU request is its share beside busy pods, which failovers depend on.
     requests: {cpu: 100m, memory: 80Mi}
-    # What the container may use at most. The plugin leaves most of it to checks of large filesystems.
+    # What the container may use at most. The node plugin leaves most of it to checks of large filesystems.
     limits: {memory: 1Gi}
   # Further flags of the program.
   extraArgs: []
@@ -292,7 +292,7 @@ metrics:
   dashboard: false
 
 # Who may connect to the pods that have a network of their own, manager and CSI
-# controller. Nobody needs to, but Prometheus and the kubelet's probes.
+# controller. Only Prometheus and the kubelet's probes need to.
 networkPolicy:
   # Create the NetworkPolicies.
   enabled: true
@@ -304,7 +304,7 @@ networkPolicy:
   apiServerPorts: []
 
 # Rules by which blank drives are claimed as they appear. A rule may have nodeSelector, model (with * for any text),
-# minSize and maxSize, and for the claim layout and labels. The rule {} matches every blank drive,
+# minSize and maxSize, and a layout and labels for the drive claim. The rule {} matches every blank drive,
 # except the network disks of clouds, which match only their whole model name.
 autoClaim: []
 
@@ -312,18 +312,18 @@ autoClaim: []
 seLinuxMount: false
 
 # Make `kubectl drain` wait while a node has the last current replica of a replicated volume.
-# Each node with such replicas gets an idle pod and a PodDisruptionBudget for that.
+# Each node with such replicas gets two idle pods and a PodDisruptionBudget for that.
 drainGuard: true
 
 podFailover:
   # Fence and delete the pods of a node that stays unreachable, and restart pods whose volume has failed. The manager
   # may then list and delete pods in all namespaces. It and the CSI controller get two pods each, unless they are pinned to one node.
   enabled: false
-  # How long Kubernetes must have marked a node as unreachable before that.
+  # How long Kubernetes must have marked a node as unreachable before its pods fail over.
   delaySeconds: 10
 
 sharedVolumes:
-  # Let a claim with ReadWriteMany have a filesystem on any block class. Each such volume in use gets an NFS server,
+  # Let a PVC with ReadWriteMany have a filesystem on any block class. Each such volume in use gets an NFS server,
   # which is a privileged pod in this namespace. It sets the sysctl fs.leases-enable of its node to 0.
   enabled: false
   # The nodes on which the servers may run, among those of csiNode.nodeSelector.
@@ -355,8 +355,8 @@ replaceStuckPlugins: true
 # Annotate the nodes that store volumes, so that cluster-autoscaler and Karpenter do not remove them.
 autoscalerGuard: true
 
-# Refuse `helm uninstall` while the release's namespace has volumes or claims on
-# drives, which nobody could delete any more afterwards. Output of `helm template` has no guard.
+# Refuse `helm uninstall` while there are volumes or drive claims, whose deletion
+# would never finish afterwards. Output of `helm template` has no guard.
 uninstallGuard: true
 
 platform:
@@ -381,7 +381,7 @@ storageClasses:
     mountOptions: []
     parameters:
       transport: rdma
-  # Logical volumes of LVM, which can always expand.
+  # Logical volumes of LVM, which expand into any free space of their drive.
   - name: distort-lvm-tcp
     default: false
     reclaimPolicy: Delete
@@ -390,7 +390,7 @@ storageClasses:
     parameters:
       volume-manager: lvm
       transport: tcp
-  # Thin ones, with snapshots and clones.
+  # Thin logical volumes, with snapshots and instant clones.
   - name: distort-lvm-thin-tcp
     default: false
     reclaimPolicy: Delete
@@ -418,7 +418,7 @@ storageClasses:
       volume-manager: lvm
       transport: tcp
       replicas: "2"
-  # The same on thin LVM, which adds snapshots and clones.
+  # The same on thin LVM, which adds snapshots and instant clones.
   - name: distort-replicated-thin-tcp
     default: false
     reclaimPolicy: Delete

@@ -78,8 +78,8 @@ type NVMeDeviceClaimStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// NVMeDeviceClaim gives one drive to DISTORT. An administrator makes it; it is
-// the only permission by which a drive's content may change.
+// NVMeDeviceClaim gives one drive to DISTORT. An administrator creates it, or the manager by a rule
+// of autoClaim. It is the only permission by which a drive's content may change.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

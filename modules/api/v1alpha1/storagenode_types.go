@@ -273,7 +273,8 @@ type StorageNodeStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// StorageNode is a logical owner of storage. Its name is the node's.
+// StorageNode declares the ZFS pools and the storage network of a node. An administrator
+// creates it, with the node's name.
 //
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.status) || !has(oldSelf.status.pools) || !has(oldSelf.spec.authoritativePoolGUIDs) || oldSelf.status.pools.all(p, !has(p.inUse) || !p.inUse || !(p.guid in oldSelf.spec.authoritativePoolGUIDs) || has(self.spec.authoritativePoolGUIDs) && p.guid in self.spec.authoritativePoolGUIDs)",message="a pool that holds volumes (status.pools[].inUse) must stay declared",fieldPath=".spec.authoritativePoolGUIDs"
 // +kubebuilder:object:root=true

@@ -43,8 +43,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          NVMeDeviceClaim gives one drive to DISTORT. An administrator makes it; it is
-          the only permission by which a drive's content may change.
+          NVMeDeviceClaim gives one drive to DISTORT. An administrator creates it, or the manager by a rule
+          of autoClaim. It is the only permission by which a drive's content may change.
         properties:
           apiVersion:
             description: |-

@@ -39,7 +39,9 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: StorageNode is a logical owner of storage. Its name is the node's.
+        description: |-
+          StorageNode declares the ZFS pools and the storage network of a node. An administrator
+          creates it, with the node's name.
         properties:
           apiVersion:
             description: |-
