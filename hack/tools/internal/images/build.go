@@ -5,12 +5,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
 
 	"github.com/distort-io/distort/hack/tools/internal/baselayer"
+	"github.com/distort-io/distort/hack/tools/internal/spdklayer"
 )
 
 const valuesFile = "values.yaml"
@@ -25,10 +26,7 @@ type Builder struct {
 	Registry Registry
 	// Output is the directory for archives and values.
 	Output string
-	// Release is the version that is published, if one is: the images get it as
-	// their tag, have SBOMs, and keep the bases that the version got first.
-	Release string
-	Bases   baselayer.Cache
+	Bases  baselayer.Cache
 	// RefreshBases replaces cached bases with today's packages.
 	RefreshBases bool
 	// Log receives the progress.
@@ -41,10 +39,8 @@ func (b Builder) Build(ctx context.Context) ([]byte, error) {
 	if err := b.check(ctx); err != nil {
 		return nil, err
 	}
-	if b.Release == "" {
-		if err := b.FillBases(ctx); err != nil {
-			return nil, err
-		}
+	if err := b.FillBases(ctx); err != nil {
+		return nil, err
 	}
 	scratch, err := os.MkdirTemp("", "distort-images-")
 	if err != nil {
@@ -67,31 +63,9 @@ func (b Builder) Build(ctx context.Context) ([]byte, error) {
 	return values, nil
 }
 
-// FillBases downloads the bases that are not in the cache.
-func (b Builder) FillBases(ctx context.Context) error {
-	if err := checkDirectory(b.Bases.Dir, "DISTORT_CACHE", uint64(len(b.Architectures))*basesSpace); err != nil {
-		return err
-	}
-	var bases []baselayer.Base
-	for _, recipe := range b.Recipes {
-		bases = append(bases, recipe.base())
-	}
-	for _, arch := range b.Architectures {
-		if err := b.Bases.Fill(ctx, bases, arch, b.RefreshBases); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (b Builder) check(ctx context.Context) error {
 	if err := b.checkSource(); err != nil {
 		return err
-	}
-	if b.Release != "" {
-		if _, err := exec.LookPath("syft"); err != nil {
-			return fmt.Errorf("a release needs syft for its SBOMs; make release-publish installs it: %w", err)
-		}
 	}
 	platforms := uint64(len(b.Architectures))
 	if err := checkCompilerSpace(ctx, platforms); err != nil {
@@ -108,52 +82,36 @@ func (b Builder) check(ctx context.Context) error {
 	return nil
 }
 
-func (b Builder) cachedBases(recipe Recipe) ([]v1.Image, error) {
-	var bases []v1.Image
-	for _, arch := range b.Architectures {
-		base, err := b.baseImage(recipe, arch)
-		if err != nil {
-			return nil, err
-		}
-		bases = append(bases, base)
-	}
-	return bases, nil
-}
-
-// bases returns a recipe's base for each architecture.
-func (b Builder) bases(ctx context.Context, recipe Recipe) ([]v1.Image, error) {
-	if b.Release != "" {
-		return b.releaseBases(ctx, recipe)
-	}
-	return b.cachedBases(recipe)
-}
-
 func (b Builder) buildImage(ctx context.Context, recipe Recipe, scratch string) (v1.Hash, error) {
-	bases, err := b.bases(ctx, recipe)
-	if err != nil {
-		return v1.Hash{}, err
-	}
-	images, programs := make([]v1.Image, len(bases)), make([]string, len(bases))
-	for i, arch := range b.Architectures {
-		if recipe.compiled() {
-			if programs[i], err = b.compile(ctx, recipe, arch, scratch); err != nil {
-				return v1.Hash{}, err
-			}
-		}
-		if images[i], err = b.addProgram(bases[i], recipe, programs[i]); err != nil {
+	var images []v1.Image
+	for _, arch := range b.Architectures {
+		image, err := b.platformImage(ctx, recipe, arch, scratch)
+		if err != nil {
 			return v1.Hash{}, err
 		}
+		images = append(images, image)
 	}
 	all, err := combine(images)
 	if err != nil {
 		return v1.Hash{}, err
 	}
-	if b.Release != "" {
-		if err := b.attachSBOMs(ctx, recipe, all, images, programs); err != nil {
-			return v1.Hash{}, err
-		}
-	}
 	return b.deliver(ctx, recipe, all)
+}
+
+// platformImage returns the recipe's image for one architecture.
+func (b Builder) platformImage(ctx context.Context, recipe Recipe, arch, scratch string) (v1.Image, error) {
+	base, err := b.baseImage(recipe, arch)
+	if err != nil {
+		return nil, err
+	}
+	if !recipe.compiled() {
+		return mutate.Config(base, v1.Config{Entrypoint: []string{spdklayer.Target}, User: recipe.User, Env: []string{searchPath}})
+	}
+	program, err := b.compile(ctx, recipe, arch, scratch)
+	if err != nil {
+		return nil, err
+	}
+	return b.addProgram(base, recipe, program)
 }
 
 func (b Builder) deliver(ctx context.Context, recipe Recipe, image artifact) (v1.Hash, error) {
@@ -171,11 +129,8 @@ func (b Builder) deliver(ctx context.Context, recipe Recipe, image artifact) (v1
 		fmt.Fprintf(b.Log, "writing %s\n", path)
 		return digest, writeArchive(path, name+"@"+digest.String(), image)
 	}
-	tag := b.Release
-	if tag == "" {
-		// Registries collect images without a tag as garbage.
-		tag = "dev-" + digest.Hex[:12]
-	}
+	// Registries collect images without a tag as garbage.
+	tag := "dev-" + digest.Hex[:12]
 	fmt.Fprintf(b.Log, "pushing %s:%s\n", name, tag)
 	return digest, b.Registry.push(ctx, recipe.Name(), tag, image)
 }

@@ -86,14 +86,14 @@ func wantImage(t *testing.T, image v1.Image, module, arch string) {
 	t.Helper()
 	config, err := image.ConfigFile()
 	check(t, err)
-	if want := "/usr/bin/distort-" + module; !slices.Equal(config.Config.Entrypoint, []string{want}) || config.OS != "linux" || config.Architecture != arch {
+	if want := "/ko-app/distort-" + module; !slices.Equal(config.Config.Entrypoint, []string{want}) || config.OS != "linux" || config.Architecture != arch {
 		t.Fatalf("the configuration is %+v, want %s on linux/%s", config, want, arch)
 	}
 	files := filesOf(t, image)
 	if got := string(files["base"]); got != "first "+arch {
 		t.Errorf("the base is %q, want the first of %s", got, arch)
 	}
-	program, err := elf.NewFile(bytes.NewReader(files["usr/bin/distort-"+module]))
+	program, err := elf.NewFile(bytes.NewReader(files["ko-app/distort-"+module]))
 	check(t, err)
 	if want := map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64}[arch]; program.Machine != want {
 		t.Errorf("the program is for %v, want %v", program.Machine, want)

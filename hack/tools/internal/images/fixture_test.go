@@ -109,7 +109,7 @@ func (f *fixture) wantRefusal(t *testing.T, text string) {
 	}
 }
 
-// filesOf returns the files of an image by their names.
+// filesOf returns the files of an image by their paths without a leading slash.
 func filesOf(t *testing.T, image v1.Image) map[string][]byte {
 	t.Helper()
 	stream := mutate.Extract(image)
@@ -121,7 +121,7 @@ func filesOf(t *testing.T, image v1.Image) map[string][]byte {
 			return contents
 		}
 		check(t, err)
-		contents[header.Name], err = io.ReadAll(files)
+		contents[strings.TrimPrefix(header.Name, "/")], err = io.ReadAll(files)
 		check(t, err)
 	}
 }

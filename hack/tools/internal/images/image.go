@@ -4,9 +4,7 @@ import (
 	"archive/tar"
 	"bytes"
 	"compress/gzip"
-	"errors"
 	"io"
-	"os"
 	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -17,9 +15,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
-
-// searchPath also serves the programs that the agent runs on the host through nsenter.
-const searchPath = "PATH=/usr/sbin:/usr/bin:/sbin:/bin"
 
 // artifact is an image, or an index of images for several platforms.
 type artifact interface {
@@ -42,54 +37,17 @@ func emptyImage() v1.Image {
 	return mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 }
 
-// baseImage returns the image of a base that is in the cache.
-func (b Builder) baseImage(recipe Recipe, arch string) (v1.Image, error) {
-	content, err := os.ReadFile(b.Bases.Path(recipe.base(), arch))
-	if err != nil {
-		return nil, err
-	}
-	layer, err := b.newLayer(content)
-	if err != nil {
-		return nil, err
-	}
-	image, err := mutate.ConfigFile(emptyImage(), &v1.ConfigFile{
-		OS: "linux", Architecture: arch, Created: v1.Time{Time: time.Unix(0, 0).UTC()},
-		RootFS: v1.RootFS{Type: "layers"}, Config: v1.Config{Env: []string{searchPath}},
-	})
-	if err != nil {
-		return nil, err
-	}
-	return mutate.AppendLayers(image, layer)
-}
-
-// addProgram returns the image that runs the program on the base.
-func (b Builder) addProgram(image v1.Image, recipe Recipe, program string) (v1.Image, error) {
-	var layers [][]byte
-	if recipe.spdk != nil {
-		layers = append(layers, recipe.spdk)
-	}
-	if recipe.compiled() {
-		content, err := os.ReadFile(program)
-		if err != nil {
-			return nil, err
-		}
-		var buffer bytes.Buffer
-		files := tar.NewWriter(&buffer)
-		if err := errors.Join(writeFile(files, recipe.entrypoint()[1:], 0o755, content), files.Close()); err != nil {
-			return nil, err
-		}
-		layers = append(layers, buffer.Bytes())
-	}
-	for _, content := range layers {
+// appendLayers returns the image with a layer for each tar file.
+func (b Builder) appendLayers(image v1.Image, contents ...[]byte) (v1.Image, error) {
+	var layers []v1.Layer
+	for _, content := range contents {
 		layer, err := b.newLayer(content)
 		if err != nil {
 			return nil, err
 		}
-		if image, err = mutate.AppendLayers(image, layer); err != nil {
-			return nil, err
-		}
+		layers = append(layers, layer)
 	}
-	return mutate.Config(image, v1.Config{Entrypoint: []string{recipe.entrypoint()}, User: recipe.User, Env: []string{searchPath}})
+	return mutate.AppendLayers(image, layers...)
 }
 
 // combine returns the only image, or the index of several.
@@ -106,6 +64,19 @@ func combine(images []v1.Image) (artifact, error) {
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: config.Platform()}})
 	}
 	return index, nil
+}
+
+// tarHeaders returns a tar file of entries that have no content.
+func tarHeaders(headers ...*tar.Header) ([]byte, error) {
+	var layer bytes.Buffer
+	files := tar.NewWriter(&layer)
+	for _, header := range headers {
+		if err := files.WriteHeader(header); err != nil {
+			return nil, err
+		}
+	}
+	err := files.Close()
+	return layer.Bytes(), err
 }
 
 // writeFile adds a file that is owned by root and has no time.

@@ -23,16 +23,12 @@ func (b Builder) checkSource() error {
 func (b Builder) compile(ctx context.Context, recipe Recipe, arch, dir string) (string, error) {
 	fmt.Fprintf(b.Log, "compiling %s for linux/%s\n", recipe.Name(), arch)
 	program := filepath.Join(dir, arch, recipe.Name())
-	// A release takes its version from the tag. Other programs name no commit, so
-	// that a commit which does not change a program does not restart its pods.
-	stamp := fmt.Sprintf("-buildvcs=%t", b.Release != "")
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", stamp, "-ldflags", "-s -w", "-o", program, "./cmd/"+recipe.Name())
+	// The program names no commit, so that a commit which does not change it does not restart its pods.
+	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", program, "./cmd/"+recipe.Name())
 	cmd.Dir = filepath.Join(b.Source, "modules", recipe.Module)
 	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
-	if b.Release == "" {
-		// The source's own workspace, whichever one the caller is in.
-		cmd.Env = append(cmd.Env, "GOWORK=auto")
-	}
+	// The source's own workspace, whichever one the caller is in.
+	cmd.Env = append(cmd.Env, "GOWORK=auto")
 	cmd.Stdout, cmd.Stderr = b.Log, b.Log
 	if err := cmd.Run(); err != nil {
 		return "", fmt.Errorf("compile %s for linux/%s: %w", recipe.Name(), arch, err)

@@ -48,12 +48,7 @@ func (r Recipe) Name() string { return "distort-" + r.Module }
 
 func (r Recipe) compiled() bool { return r.Module != spdkModule }
 
-func (r Recipe) entrypoint() string {
-	if !r.compiled() {
-		return spdklayer.Target
-	}
-	return "/usr/bin/" + r.Name()
-}
+func (r Recipe) programPath() string { return koProgramDir + "/" + r.Name() }
 
 func (r Recipe) base() baselayer.Base { return baselayer.Base{Name: r.Name(), Packages: r.Packages} }
 

@@ -51,6 +51,12 @@ func TestToolsWorkInTheirBases(t *testing.T) {
 			if bundle, err := os.ReadFile(filepath.Join(root, "etc/ssl/certs/ca-certificates.crt")); !bytes.Contains(bundle, []byte("BEGIN CERTIFICATE")) {
 				t.Errorf("the base has no CA certificates: %v", err)
 			}
+			// ko's layer has these directories, and would replace a link of the same name.
+			for _, dir := range []string{"var", "var/run"} {
+				if target, err := os.Readlink(filepath.Join(root, dir)); err == nil {
+					t.Errorf("/%s is a link to %s, which the image would lose", dir, target)
+				}
+			}
 			// These are sparse. XFS needs 300 MiB.
 			for _, name := range []string{"disk", "xfs"} {
 				write(t, filepath.Join(root, name), "")

@@ -1,105 +1,103 @@
 package images
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
-	"os/exec"
 	"slices"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
-	"github.com/google/go-containerregistry/pkg/v1/static"
 )
 
-const (
-	// baseSuffix ends the name of the repository that keeps the bases of releases.
-	baseSuffix    = "-base"
-	sbomMediaType = "text/spdx+json"
-)
+// baseSuffix ends the name of the repository that keeps the bases of releases.
+const baseSuffix = "-base"
 
-// releaseBases returns the bases that the registry keeps for the version. The
-// first run pushes them, built from today's packages. Debian's packages change
-// from day to day, and a version that is built again must keep its digest.
-func (b Builder) releaseBases(ctx context.Context, recipe Recipe) ([]v1.Image, error) {
+// ReleaseBase returns the reference, with its digest, of the base that the registry
+// keeps for the version. The first call pushes the base.
+// Debian's packages change from day to day, and a version that is built again must
+// keep its digest.
+func (b Builder) ReleaseBase(ctx context.Context, recipe Recipe, version string) (string, error) {
+	name := recipe.Name() + baseSuffix
+	if err := b.Registry.checkPush(ctx, name); err != nil {
+		return "", err
+	}
+	reference := b.Registry.imageName(name) + ":" + version
+	base, err := b.getOrPushBase(ctx, recipe, version)
+	if err != nil {
+		return "", fmt.Errorf("base %s: %w", reference, err)
+	}
+	kept, err := architecturesOf(base)
+	if err != nil {
+		return "", fmt.Errorf("base %s: %w", reference, err)
+	}
+	// ko would leave out a platform that the base lacks, and report nothing.
+	if !slices.Equal(kept, b.Architectures) {
+		return "", fmt.Errorf("base %s is for %v, not for %v: a version keeps the platforms of its first release", reference, kept, b.Architectures)
+	}
+	return reference + "@" + base.Digest.String(), nil
+}
+
+func (b Builder) getOrPushBase(ctx context.Context, recipe Recipe, version string) (*remote.Descriptor, error) {
 	repository, err := b.Registry.repository(recipe.Name() + baseSuffix)
 	if err != nil {
 		return nil, err
 	}
-	tag := repository.Tag(b.Release)
+	base, err := remote.Get(repository.Tag(version), remoteOptions(ctx)...)
 	// Some registries deny access to a repository that does not exist yet.
-	_, err = remote.Head(tag, remoteOptions(ctx)...)
-	if slices.Contains([]int{http.StatusNotFound, http.StatusForbidden, http.StatusUnauthorized}, statusOf(err)) {
-		err = b.pushBases(ctx, recipe)
+	missing := slices.Contains([]int{http.StatusNotFound, http.StatusForbidden, http.StatusUnauthorized}, statusOf(err))
+	if !missing {
+		return base, err
 	}
-	if err != nil {
-		return nil, fmt.Errorf("base %s: %w", tag, err)
+	if err := b.pushBase(ctx, recipe, version); err != nil {
+		return nil, err
 	}
-	var bases []v1.Image
-	for _, arch := range b.Architectures {
-		base, err := remote.Image(tag, append(remoteOptions(ctx), remote.WithPlatform(v1.Platform{OS: "linux", Architecture: arch}))...)
-		if err != nil {
-			return nil, fmt.Errorf("base %s: %w", tag, err)
-		}
-		config, err := base.ConfigFile()
-		if err != nil {
-			return nil, fmt.Errorf("base %s: %w", tag, err)
-		}
-		if config.Architecture != arch {
-			return nil, fmt.Errorf("base %s is for linux/%s only: a version keeps the platforms of its first release", tag, config.Architecture)
-		}
-		bases = append(bases, base)
-	}
-	return bases, nil
+	return remote.Get(repository.Tag(version), remoteOptions(ctx)...)
 }
 
-func (b Builder) pushBases(ctx context.Context, recipe Recipe) error {
-	b.Recipes, b.RefreshBases = []Recipe{recipe}, true
+func (b Builder) pushBase(ctx context.Context, recipe Recipe, version string) error {
+	b.Recipes = []Recipe{recipe}
 	if err := b.FillBases(ctx); err != nil {
 		return err
 	}
-	bases, err := b.cachedBases(recipe)
-	if err != nil {
-		return err
+	var bases []v1.Image
+	for _, arch := range b.Architectures {
+		base, err := b.baseImage(recipe, arch)
+		if err != nil {
+			return err
+		}
+		bases = append(bases, base)
 	}
 	all, err := combine(bases)
 	if err != nil {
 		return err
 	}
-	return b.Registry.push(ctx, recipe.Name()+baseSuffix, b.Release, all)
+	return b.Registry.push(ctx, recipe.Name()+baseSuffix, version, all)
 }
 
-// attachSBOM pushes the program's SBOM under the tag where cosign looks for that of image.
-func (b Builder) attachSBOM(ctx context.Context, recipe Recipe, image artifact, program string) error {
-	syft := exec.CommandContext(ctx, "syft", "scan", "--quiet", "file:"+program,
-		"--source-name", recipe.Name(), "--source-version", b.Release, "--output", "spdx-json")
-	syft.Stderr = b.Log
-	document, err := syft.Output()
-	if err != nil {
-		return fmt.Errorf("SBOM of %s: syft: %w", recipe.Name(), err)
+// architecturesOf returns the architecture of an image, or those of the images of an index.
+func architecturesOf(base *remote.Descriptor) ([]string, error) {
+	if base.MediaType.IsImage() {
+		image, err := base.Image()
+		if err != nil {
+			return nil, err
+		}
+		config, err := image.ConfigFile()
+		if err != nil {
+			return nil, err
+		}
+		return []string{config.Architecture}, nil
 	}
-	sbom, err := mutate.AppendLayers(emptyImage(), static.NewLayer(document, sbomMediaType))
+	index, err := v1.ParseIndexManifest(bytes.NewReader(base.Manifest))
 	if err != nil {
-		return err
+		return nil, err
 	}
-	digest, err := image.Digest()
-	if err != nil {
-		return err
-	}
-	return b.Registry.push(ctx, recipe.Name(), digest.Algorithm+"-"+digest.Hex+".sbom", sbom)
-}
-
-// attachSBOMs gives each platform's image the SBOM of its program. Their index
-// gets that of the first platform.
-func (b Builder) attachSBOMs(ctx context.Context, recipe Recipe, all artifact, images []v1.Image, programs []string) error {
-	for i, image := range images {
-		if err := b.attachSBOM(ctx, recipe, image, programs[i]); err != nil {
-			return err
+	var archs []string
+	for _, image := range index.Manifests {
+		if image.Platform != nil {
+			archs = append(archs, image.Platform.Architecture)
 		}
 	}
-	if len(images) == 1 {
-		return nil
-	}
-	return b.attachSBOM(ctx, recipe, all, programs[0])
+	return archs, nil
 }

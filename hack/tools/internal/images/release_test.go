@@ -1,10 +1,7 @@
 package images
 
 import (
-	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -12,75 +9,66 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-// newRelease returns a release of the agent with a syft that prints the name of its input.
-func newRelease(t *testing.T, registry http.Handler) *fixture {
+func (f *fixture) releaseBase(t *testing.T, version string) (string, error) {
 	t.Helper()
+	return f.ReleaseBase(t.Context(), f.Recipes[0], version)
+}
+
+func TestVersionKeepsItsFirstBase(t *testing.T) {
 	f := newFixture(t)
-	f.serve(t, registry)
-	f.Recipes, f.Release = f.Recipes[1:2], "v1.2.3"
-	bin := t.TempDir()
-	write(t, filepath.Join(bin, "syft"), "#!/bin/sh\necho \"$3\"\n")
-	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
-	return f
-}
-
-// pushFirstBase leaves in the registry what the first run of the release leaves.
-func (f *fixture) pushFirstBase(t *testing.T) {
-	t.Helper()
-	bases, err := f.cachedBases(f.Recipes[0])
-	check(t, err)
-	all, err := combine(bases)
-	check(t, err)
-	check(t, f.Registry.push(t.Context(), "distort-agent-base", f.Release, all))
-}
-
-func TestReleaseKeepsItsFirstBaseAndHasSBOMs(t *testing.T) {
-	f := newRelease(t, newRegistry())
+	f.serve(t, newRegistry())
 	f.Architectures = architectures
-	f.pushFirstBase(t)
+	first, err := f.releaseBase(t, "v1.2.3")
+	check(t, err)
+	if !strings.Contains(first, "/team/distort-manager-base:v1.2.3@sha256:") {
+		t.Errorf("the base is %s, want its version and its digest", first)
+	}
 	f.writeBases(t, "second")
-	repository, digest, _ := strings.Cut(f.build(t)["agent"], "@")
-	if got, err := crane.Digest(repository + ":v1.2.3"); got != digest {
-		t.Errorf("the version's tag names %s, %v, want %s", got, err, digest)
+	if again, err := f.releaseBase(t, "v1.2.3"); again != first {
+		t.Errorf("the second run gives %s, %v, want %s", again, err, first)
 	}
-	sboms := map[string]string{digest: "amd64"}
-	for _, arch := range architectures {
-		image, err := crane.Pull(repository+":v1.2.3", crane.WithPlatform(&v1.Platform{OS: "linux", Architecture: arch}))
-		check(t, err)
-		wantImage(t, image, "agent", arch)
-		digest, err := image.Digest()
-		check(t, err)
-		sboms[digest.String()] = arch
-	}
-	for digest, arch := range sboms {
-		sbom, err := crane.Pull(repository + ":" + strings.Replace(digest, ":", "-", 1) + ".sbom")
-		check(t, err)
-		layers, err := sbom.Layers()
-		check(t, err)
-		blob, err := layers[0].Compressed()
-		check(t, err)
-		if document, err := io.ReadAll(blob); !strings.HasSuffix(string(document), arch+"/distort-agent\n") {
-			t.Errorf("the SBOM of %s is of %q, %v, want the program for %s", digest, document, err, arch)
+	next, err := f.releaseBase(t, "v1.2.4")
+	check(t, err)
+	for reference, packages := range map[string]string{first: "first", next: "second"} {
+		for _, arch := range architectures {
+			base, err := crane.Pull(reference, crane.WithPlatform(&v1.Platform{OS: "linux", Architecture: arch}))
+			check(t, err)
+			if got := string(filesOf(t, base)["base"]); got != packages+" "+arch {
+				t.Errorf("%s has the packages %q, want the %s of %s", reference, got, packages, arch)
+			}
+			// ko takes the user from the base.
+			if config, _ := base.ConfigFile(); config.Config.User != "65532:65532" {
+				t.Errorf("%s has the user %q, want the manager's", reference, config.Config.User)
+			}
 		}
 	}
 }
 
-func TestReleaseKeepsItsFirstPlatforms(t *testing.T) {
-	f := newRelease(t, newRegistry())
+func TestVersionKeepsItsFirstPlatforms(t *testing.T) {
+	f := newFixture(t)
+	f.serve(t, newRegistry())
 	f.Architectures = []string{"amd64"}
-	f.pushFirstBase(t)
+	_, err := f.releaseBase(t, "v1.2.3")
+	check(t, err)
 	f.Architectures = architectures
-	f.wantRefusal(t, "is for linux/amd64 only")
+	if _, err := f.releaseBase(t, "v1.2.3"); err == nil || !strings.Contains(err.Error(), "is for [amd64], not for [amd64 arm64]") {
+		t.Errorf("ReleaseBase fails with %v, want a refusal of the platforms", err)
+	}
 }
 
-func TestReleaseDoesNotReplaceABaseThatItCannotRead(t *testing.T) {
-	registry := newRegistry()
-	f := newRelease(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.Contains(r.URL.Path, "-base/manifests/") {
-			w.WriteHeader(http.StatusNotImplemented)
+func TestBaseThatCannotBeReadIsNotReplaced(t *testing.T) {
+	f, registry := newFixture(t), newRegistry()
+	f.serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.Contains(r.URL.Path, "-base/manifests/") {
+			registry.ServeHTTP(w, r)
 			return
 		}
-		registry.ServeHTTP(w, r)
+		if r.Method == http.MethodPut {
+			t.Error("the base was pushed")
+		}
+		w.WriteHeader(http.StatusNotImplemented)
 	}))
-	f.wantRefusal(t, "501 Not Implemented")
+	if _, err := f.releaseBase(t, "v1.2.3"); err == nil || !strings.Contains(err.Error(), "501 Not Implemented") {
+		t.Errorf("ReleaseBase fails with %v, want the registry's error", err)
+	}
 }

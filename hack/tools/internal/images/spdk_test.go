@@ -24,7 +24,7 @@ func TestSPDKGoesIntoItsOwnImageAndTheAgents(t *testing.T) {
 	for module, want := range map[string]struct {
 		entrypoint string
 		target     bool
-	}{"spdk": {spdklayer.Target, true}, "agent": {"/usr/bin/distort-agent", true}, "csi": {"/usr/bin/distort-csi", false}} {
+	}{"spdk": {spdklayer.Target, true}, "agent": {"/ko-app/distort-agent", true}, "csi": {"/ko-app/distort-csi", false}} {
 		image, err := crane.Pull(references[module])
 		check(t, err)
 		config, err := image.ConfigFile()

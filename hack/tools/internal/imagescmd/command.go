@@ -11,7 +11,6 @@ import (
 	"slices"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/mod/semver"
 
 	"github.com/distort-io/distort/hack/tools/internal/baselayer"
 	"github.com/distort-io/distort/hack/tools/internal/images"
@@ -21,10 +20,12 @@ import (
 // archiveRegistry names the images in archives unless the user names them. No such registry exists.
 const archiveRegistry = "distort.local"
 
+const platformsUsage = "a `LIST` of linux/amd64 and linux/arm64 (default: the host's architecture)"
+
 type flags struct {
-	registry, output, source, platforms, release, spdkDir string
-	modules                                               []string
-	basesOnly, refreshBases                               bool
+	registry, output, source, platforms, spdkDir string
+	modules                                      []string
+	basesOnly, refreshBases                      bool
 }
 
 // New is the root command.
@@ -60,26 +61,20 @@ cached in ${DISTORT_CACHE:-~/.cache/distort}/images.`,
 	set.StringVar(&f.registry, "registry", "", "push to this `HOST[:PORT][/PATH]`, with http:// before it for plain HTTP; with --output, only name the images so (default there: "+archiveRegistry+")")
 	set.StringVar(&f.output, "output", "", "push nothing, and write OCI archives and values.yaml to this `DIR`")
 	set.StringVar(&f.source, "source", ".", "compile the programs of the checkout in this `DIR`")
-	set.StringVar(&f.platforms, "platforms", "", "build for this `LIST` of linux/amd64 and linux/arm64 (default: the host's architecture)")
+	set.StringVar(&f.platforms, "platforms", "", platformsUsage)
 	set.StringSliceVar(&f.modules, "modules", nil, "build only this `LIST` of manager, agent and csi")
-	set.StringVar(&f.release, "release", "", "publish this `VERSION`: tag the images with it, attach SBOMs, and keep its bases in the registry")
 	set.StringVar(&f.spdkDir, "spdk-dir", "", "pack the nvmf_tgt that is built or installed in this `DIR` into the agent's image and into one of its own")
 	set.BoolVar(&f.basesOnly, "bases-only", false, "only download the bases into the cache")
 	set.BoolVar(&f.refreshBases, "refresh-bases", false, "replace the cached bases with today's Debian packages")
+	cmd.AddCommand(releaseBaseCommand(), compareCommand())
 	return cmd
 }
 
 func (f flags) builder(ctx context.Context, log io.Writer) (images.Builder, error) {
-	b := images.Builder{Source: f.source, Output: f.output, Release: f.release, RefreshBases: f.refreshBases, Log: log}
-	switch {
-	case f.registry == "" && f.output == "" && !f.basesOnly:
+	b := images.Builder{Source: f.source, Output: f.output, RefreshBases: f.refreshBases, Log: log}
+	hasDestination := f.registry != "" || f.output != ""
+	if !hasDestination && !f.basesOnly {
 		return b, errors.New("the images have no destination: set REGISTRY=registry.example.com/team (--registry) to push them, or OUTPUT=DIR (--output) to write archives")
-	case f.release != "" && f.output != "":
-		return b, errors.New("--release needs a registry and cannot be combined with --output")
-	case f.release != "" && f.spdkDir != "":
-		return b, errors.New("--release cannot be combined with --spdk-dir: a release has no SPDK")
-	case f.release != "" && semver.Canonical(f.release) != f.release:
-		return b, fmt.Errorf("--release %q is not a version such as v0.1.0", f.release)
 	}
 	var err error
 	if b.Registry, err = images.ParseRegistry(cmp.Or(f.registry, archiveRegistry)); err != nil {
