@@ -17,6 +17,9 @@ import (
 // registry is where images go unless somebody says otherwise.
 const registry = "ghcr.io/distort-io/"
 
+// versionsHook stops a release before it pushes a program that is not made of tagged modules.
+var versionsHook = hook{Command: `hack/released "{{ .Path }}"`}
+
 // architectures are those that every program is released for.
 var architectures = []string{"amd64", "arm64"}
 
@@ -31,6 +34,7 @@ func Check(tree *repo.Tree) error {
 	if err := f.checkBuilds(say); err != nil {
 		return err
 	}
+	f.checkKos(say)
 	f.checkImages(say)
 	f.checkChart(say)
 	f.checkVersions(say)
@@ -104,6 +108,12 @@ func (b build) check(name, module string, say func(string, ...any)) {
 	}
 	if !slices.Contains(b.Flags, "-trimpath") {
 		say("%s: build %s is without -trimpath: its bytes would depend on where it was built", configFile, b.ID)
+	}
+	if want := []string{"-s -w"}; !slices.Equal(b.LDFlags, want) {
+		say("%s: build %s: ldflags are %q, want %q, as make images has them", configFile, b.ID, b.LDFlags, want)
+	}
+	if !slices.Contains(b.Hooks.Post, versionsHook) {
+		say("%s: build %s is without the post hook %s", configFile, b.ID, versionsHook.Command)
 	}
 }
 

@@ -24,20 +24,32 @@ const (
 // config is what this package reads of .goreleaser.yaml.
 type config struct {
 	Builds []build `json:"builds"`
+	Kos    []ko    `json:"kos"`
 	SBOMs  []any   `json:"sboms"`
 }
 
 type build struct {
-	ID     string   `json:"id"`
-	Dir    string   `json:"dir"`
-	Main   string   `json:"main"`
-	Binary string   `json:"binary"`
-	Env    []string `json:"env"`
-	Flags  []string `json:"flags"`
-	GOOS   []string `json:"goos"`
-	GOARCH []string `json:"goarch"`
-	Skip   string   `json:"skip"`
+	ID      string   `json:"id"`
+	Dir     string   `json:"dir"`
+	Main    string   `json:"main"`
+	Binary  string   `json:"binary"`
+	Env     []string `json:"env"`
+	Flags   []string `json:"flags"`
+	LDFlags []string `json:"ldflags"`
+	GOOS    []string `json:"goos"`
+	GOARCH  []string `json:"goarch"`
+	Skip    string   `json:"skip"`
+	Hooks   struct {
+		Post []hook `json:"post"`
+	} `json:"hooks"`
 }
+
+type hook struct {
+	Command string `json:"cmd"`
+}
+
+// ko has all settings of an entry of kos, because any setting can change the image.
+type ko map[string]any
 
 // chart is what this package reads of Chart.yaml and values.yaml.
 type chart struct {
