@@ -49,7 +49,7 @@ func run(m *testing.M) (int, error) {
 	}
 	defer os.RemoveAll(dir)
 	plugin = filepath.Join(dir, "kubectl-distort")
-	build := exec.Command("go", "build", "-o", plugin, "./modules/manager/cmd/kubectl-distort")
+	build := exec.Command("go", "build", "-ldflags=-w", "-o", plugin, "./modules/manager/cmd/kubectl-distort")
 	build.Dir = root
 	// With the cgo of the race detector, Go's cache would get every library a third time.
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")

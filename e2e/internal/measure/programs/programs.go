@@ -54,7 +54,6 @@ type System struct {
 	CSI *grpc.ClientConn
 
 	t         *testing.T
-	built     string
 	agents    map[string]io.Writer
 	logs      map[string]*output
 	metrics   map[string]string
@@ -106,8 +105,7 @@ func Start(t *testing.T, o Options) *System {
 		Spec:       storagev1.CSINodeSpec{Drivers: []storagev1.CSINodeDriver{{Name: v1alpha1.DriverName, NodeID: Consumer}}},
 	}))
 
-	built := build(t)
-	s.run(Manager, o.ManagerEnv, exec.Command(filepath.Join(built, "distort-manager"), append([]string{
+	s.run(Manager, o.ManagerEnv, exec.Command(s.path(managerProgram), append([]string{
 		"--kubeconfig=" + kubeconfig, "--leader-elect=false", "--health-probe-bind-address=0", "--metrics-bind-address=" + s.free(Manager),
 	}, o.Flags[Manager]...)...))
 	// A socket's path is bounded.
@@ -115,11 +113,10 @@ func Start(t *testing.T, o Options) *System {
 	must(t, err)
 	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
 	socket := filepath.Join(dir, "private", "csi.sock")
-	s.run(CSI, o.Env, exec.Command(filepath.Join(built, "distort-csi"), append([]string{
+	s.run(CSI, o.Env, exec.Command(s.path(csiProgram), append([]string{
 		"--kubeconfig=" + kubeconfig, "--mode=controller", "--endpoint=unix://" + socket, "--namespace=" + Namespace,
 		"--health-probe-bind-address=0", "--metrics-bind-address=" + s.free(CSI),
 	}, o.Flags[CSI]...)...))
-	s.built = built
 	s.StartAgent(Agent, Storage, o)
 
 	s.CSI, err = grpc.NewClient("unix://"+socket, grpc.WithTransportCredentials(insecure.NewCredentials()))
@@ -130,7 +127,7 @@ func Start(t *testing.T, o Options) *System {
 
 // StartAgent starts the agent of a storage node, as the program with this name.
 func (s *System) StartAgent(program, node string, o Options) {
-	agent := exec.Command(filepath.Join(s.built, "agent.test"), "-test.run=^TestHelperAgent$", "-test.timeout=0")
+	agent := exec.Command(s.path(agentProgram), "-test.run=^TestHelperAgent$", "-test.timeout=0")
 	agent.Env = append([]string{
 		"DISTORT_HELPER_KUBECONFIG=" + s.Kubeconfig,
 		"DISTORT_HELPER_FLAGS=--node-name=" + node + " --namespace=" + Namespace + " --health-probe-bind-address=0 --metrics-bind-address=" +
@@ -142,28 +139,12 @@ func (s *System) StartAgent(program, node string, o Options) {
 	s.run(program, o.Env, agent)
 }
 
-// build builds the programs, as the test itself was built, so that the build cache
-// serves both.
-func build(t *testing.T) string {
-	t.Helper()
-	dir := t.TempDir()
-	root := repository(t)
-	for _, args := range [][]string{
-		{"build", "-o", filepath.Join(dir, "distort-manager"), "./modules/manager/cmd/distort-manager"},
-		{"build", "-o", filepath.Join(dir, "distort-csi"), "./modules/csi/cmd/distort-csi"},
-		{"test", "-c", "-vet=off", "-o", filepath.Join(dir, "agent.test"), "./modules/agent/internal/app"},
-	} {
-		args = slices.Insert(args, 1, "-ldflags=-w") // debug information makes the link slow
-		if raceDetector {
-			args = append([]string{args[0], "-race"}, args[1:]...)
-		}
-		command := exec.CommandContext(t.Context(), "go", args...)
-		command.Dir = root
-		if out, err := command.CombinedOutput(); err != nil {
-			t.Fatalf("go %v: %v\n%s", args, err, out)
-		}
-	}
-	return dir
+// path returns where a program is, and ends the test if it cannot be built.
+func (s *System) path(program func() (string, error)) string {
+	s.t.Helper()
+	path, err := program()
+	must(s.t, err)
+	return path
 }
 
 // free is a loopback address for a program's metrics.
@@ -251,16 +232,7 @@ func (s *System) Kubectl(args ...string) string {
 
 // Plugin is Kubectl for a command that may fail.
 func (s *System) Plugin(args ...string) (string, error) {
-	plugin := filepath.Join(s.built, "kubectl-distort")
-	if _, err := os.Stat(plugin); err != nil {
-		command := exec.CommandContext(s.t.Context(), "go", "build", "-ldflags=-w", "-o", plugin, "./modules/manager/cmd/kubectl-distort")
-		command.Dir = repository(s.t)
-		command.Env = append(command.Environ(), "CGO_ENABLED=0") // as the images are built, whose packages are in Go's cache
-		if out, err := command.CombinedOutput(); err != nil {
-			s.t.Fatalf("build kubectl-distort: %v\n%s", err, out)
-		}
-	}
-	out, err := exec.CommandContext(s.t.Context(), plugin, append([]string{"--kubeconfig=" + s.Kubeconfig}, args...)...).CombinedOutput()
+	out, err := exec.CommandContext(s.t.Context(), s.path(pluginProgram), append([]string{"--kubeconfig=" + s.Kubeconfig}, args...)...).CombinedOutput()
 	return string(out), err
 }
 
