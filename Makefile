@@ -250,7 +250,8 @@ NO_RACE_FLAGS := $(filter-out -race,$(GO_TEST_FLAGS))
 FAST_COMPILE := -gcflags=all=-dwarf=false $(foreach p,api client-go,'-gcflags=k8s.io/$(p)/...=-dwarf=false -l')
 
 # Compiler, linker, linter and API server trade memory for less garbage collection.
-unit unit-all lint chart-test $(BIN)/lab: export GOGC ?= 200
+unit unit-all chart-test: export GOGC ?= 400
+lint $(BIN)/lab: export GOGC ?= 200
 
 # Without this, each test program of the race detector sleeps for a second when it ends.
 unit-concurrent unit-race: export GORACE ?= atexit_sleep_ms=0

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -14,15 +15,15 @@ import (
 )
 
 // newInformer is cache.Options.NewInformer.
-func (m *observed) newInformer(source toolscache.ListerWatcher, object runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
-	return observedInformer{toolscache.NewSharedIndexInformer(source, object, resync, indexers), m, source}
+func (m *observed) newInformer(objects toolscache.ListerWatcher, object runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
+	return observedInformer{toolscache.NewSharedIndexInformer(objects, object, resync, indexers), m, &source{objects}}
 }
 
 // observedInformer observes each event handler that is added to it.
 type observedInformer struct {
 	toolscache.SharedIndexInformer
 	manager *observed
-	source  toolscache.ListerWatcher
+	source  *source
 }
 
 func (i observedInformer) AddEventHandler(next toolscache.ResourceEventHandler) (toolscache.ResourceEventHandlerRegistration, error) {
@@ -44,7 +45,7 @@ func (v versions) add(o client.Object) { v[toolscache.MetaObjectToName(o)] = o.G
 // is after it has queued its requests.
 type observedHandler struct {
 	next    toolscache.ResourceEventHandler
-	source  toolscache.ListerWatcher
+	source  *source
 	handled versions
 }
 
@@ -64,9 +65,12 @@ func (h *observedHandler) OnDelete(o any) {
 	step(func() { delete(h.handled, name) })
 }
 
-// current fails unless the handler has handled exactly what the API server has now.
-func (h *observedHandler) current(ctx context.Context) error {
-	list, err := toolscache.ToListerWatcherWithContext(h.source).ListWithContext(ctx, metav1.ListOptions{})
+// source is what one informer lists. All handlers of that informer share it.
+type source struct{ toolscache.ListerWatcher }
+
+// handledBy fails unless each handler has handled exactly what the API server has now.
+func (s *source) handledBy(ctx context.Context, handlers []*observedHandler) error {
+	list, err := toolscache.ToListerWatcherWithContext(s.ListerWatcher).ListWithContext(ctx, metav1.ListOptions{})
 	if err != nil {
 		return err
 	}
@@ -76,8 +80,24 @@ func (h *observedHandler) current(ctx context.Context) error {
 	}
 	activity.Lock()
 	defer activity.Unlock()
-	if !maps.Equal(live, h.handled) {
-		return fmt.Errorf("%T has %v, and a handler has seen %v", list, live, h.handled)
+	for _, h := range handlers {
+		if !maps.Equal(live, h.handled) {
+			return fmt.Errorf("%T has %v, and a handler has seen %v", list, live, h.handled)
+		}
 	}
 	return nil
+}
+
+// allHandled lists each source once. It lists them at the same time, because the API server may wait
+// a tenth of a second for its cache before it answers a list.
+func allHandled(ctx context.Context, handlers []*observedHandler) error {
+	bySource := map[*source][]*observedHandler{}
+	for _, h := range handlers {
+		bySource[h.source] = append(bySource[h.source], h)
+	}
+	var lists errgroup.Group
+	for s, itsHandlers := range bySource {
+		lists.Go(func() error { return s.handledBy(ctx, itsHandlers) })
+	}
+	return lists.Wait()
 }

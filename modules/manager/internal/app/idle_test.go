@@ -35,10 +35,8 @@ func waitIdle(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		for _, h := range handlers {
-			if err := h.current(ctx); err != nil {
-				return err
-			}
+		if err := allHandled(ctx, handlers); err != nil {
+			return err
 		}
 		// Without a step in between, all of that was true at one moment.
 		after, _, err := drained()

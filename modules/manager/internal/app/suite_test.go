@@ -2,6 +2,7 @@ package app_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -23,7 +25,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
@@ -179,7 +180,7 @@ func startAt(t *testing.T, now time.Time) (counted *writes, advance func(time.Du
 func empty(t *testing.T) {
 	t.Helper()
 	sweep := func() {
-		ctx := context.Background()
+		var kinds errgroup.Group
 		for _, list := range []client.ObjectList{
 			&v1alpha1.VolumeMirrorList{},
 			&v1alpha1.NVMeVolumeAttachmentList{}, &v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeDeviceClaimList{}, &v1alpha1.NVMeDeviceList{},
@@ -187,24 +188,33 @@ func empty(t *testing.T) {
 			&v1alpha1.SnapshotList{}, &corev1.PersistentVolumeList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &appsv1.StatefulSetList{},
 			&corev1.PodTemplateList{}, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &corev1.NodeList{}, &storagev1.CSINodeList{}, &storagev1.VolumeAttachmentList{},
 		} {
-			if err := server.client.List(ctx, list); err != nil {
-				t.Fatalf("list %T: %v", list, err)
-			}
-			for _, object := range objectsOf(list) {
-				if len(object.GetFinalizers()) > 0 {
-					object.SetFinalizers(nil)
-					if err := server.client.Update(ctx, object); client.IgnoreNotFound(err) != nil {
-						t.Fatalf("remove finalizers of %s: %v", object.GetName(), err)
-					}
-				}
-				if err := server.client.Delete(ctx, object, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
-					t.Fatalf("remove %s: %v", object.GetName(), err)
-				}
-			}
+			kinds.Go(func() error { return removeAll(context.Background(), list) })
+		}
+		if err := kinds.Wait(); err != nil {
+			t.Fatal(err)
 		}
 	}
 	sweep()
 	t.Cleanup(sweep)
+}
+
+// removeAll removes all objects of one kind, whatever their finalizers.
+func removeAll(ctx context.Context, list client.ObjectList) error {
+	if err := server.client.List(ctx, list); err != nil {
+		return fmt.Errorf("list %T: %w", list, err)
+	}
+	for _, object := range objectsOf(list) {
+		if len(object.GetFinalizers()) > 0 {
+			object.SetFinalizers(nil)
+			if err := server.client.Update(ctx, object); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("remove finalizers of %s: %w", object.GetName(), err)
+			}
+		}
+		if err := server.client.Delete(ctx, object, client.GracePeriodSeconds(0)); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("remove %s: %w", object.GetName(), err)
+		}
+	}
+	return nil
 }
 
 func objectsOf(list client.ObjectList) (objects []client.Object) {
@@ -225,32 +235,35 @@ func objectsOf(list client.ObjectList) (objects []client.Object) {
 // eventually waits until check returns nil.
 func eventually(t *testing.T, what string, check func(context.Context) error) {
 	t.Helper()
-	last := fmt.Errorf("never checked")
-	err := wait.PollUntilContextTimeout(t.Context(), 20*time.Millisecond, 2*time.Minute, true, func(ctx context.Context) (bool, error) {
-		err := check(ctx)
-		if err == nil || ctx.Err() == nil { // that the time is up says nothing
-			last = err
-		}
-		return err == nil, nil
-	})
-	if err != nil {
-		t.Fatalf("%s: %v", what, last)
-	}
+	poll(t, what, 2*time.Minute, check)
 }
 
-// settles is eventually for many objects: it looks less often and waits longer.
+// settles is eventually for many objects: it waits longer.
 func settles(t *testing.T, what string, check func(context.Context) error) {
 	t.Helper()
-	last := fmt.Errorf("never checked")
-	err := wait.PollUntilContextTimeout(t.Context(), 250*time.Millisecond, 5*time.Minute, true, func(ctx context.Context) (bool, error) {
+	poll(t, what, 5*time.Minute, check)
+}
+
+// poll pauses longer the longer it has waited, so that the checks leave the API server to the manager.
+func poll(t *testing.T, what string, timeout time.Duration, check func(context.Context) error) {
+	t.Helper()
+	const shortestPause, longestPause = 20 * time.Millisecond, 500 * time.Millisecond
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	defer cancel()
+	last := errors.New("never checked")
+	for begin := time.Now(); ; {
 		err := check(ctx)
-		if err == nil || ctx.Err() == nil { // that the time is up says nothing
+		if err == nil {
+			return
+		}
+		if ctx.Err() == nil { // that the time is up says nothing
 			last = err
 		}
-		return err == nil, nil
-	})
-	if err != nil {
-		t.Fatalf("%s: %v", what, last)
+		select {
+		case <-ctx.Done():
+			t.Fatalf("%s: %v", what, last)
+		case <-time.After(min(max(time.Since(begin)/8, shortestPause), longestPause)):
+		}
 	}
 }
 
