@@ -63,6 +63,29 @@ func TestAVolumeMigratesUnderItsPod(t *testing.T) {
 	w.Finish(v)
 }
 
+func TestAZvolMigratesToADrive(t *testing.T) {
+	w := world.OpenForReplicas(t, "e2e-pool-to-drive")
+	zvol := w.Backends(suite.Zvol.Is)[0]
+	w.Provide(zvol)
+	w.Provide(suite.Thin)
+	v := w.Bound(w.Request(flow.Claim{Name: "data", Size: "32Mi"}, class(zvol.Class("tcp", "ext4"))))
+	w.Start(world.NodeA, v)
+	check := write(w, v)
+
+	migrate(w, v, "--backend", "lvm-thin", "--wait=false")
+	mustSettleOn(w, v, first, second, third)
+	w.UntilKubectl("", "get", "volumes.storage.distort.io", "-o", "name")
+	check(w)
+	w.Must(w.GrowClaim(t.Context(), v.Claim, "64Mi"))
+	check(w)
+
+	sum := w.Write(v)
+	w.Stop(v)
+	w.Start(world.NodeB, v)
+	w.MustHave(v, sum)
+	w.Finish(v)
+}
+
 func TestAMigrationIsInterrupted(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-interrupted")
 	w.Provide(suite.Partition)
