@@ -2,6 +2,7 @@ package standin
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net/netip"
 	"strings"
@@ -22,6 +23,9 @@ import (
 
 // heartbeat is how often a node's Lease is renewed.
 const heartbeat = 3 * time.Second
+
+// statusReport is how often a node's status is written although it has not changed. kubelet's default is five minutes.
+const statusReport = 30 * time.Second
 
 // Machine is a guest, or the node that is not emulated.
 type Machine struct {
@@ -101,10 +105,8 @@ func (n *node) beat(boot context.Context) error {
 	if n.change(func() { n.silent = !answers }); !answers {
 		return nil
 	}
-	if object, err := n.nodes.Get(n.Name); err != nil || !isReady(object) {
-		if err := n.register(boot); err != nil {
-			return err
-		}
+	if err := n.reportStatus(boot); err != nil {
+		return err
 	}
 	leases := n.Client.CoordinationV1().Leases(corev1.NamespaceNodeLease)
 	lease, err := leases.Get(boot, n.Name, metav1.GetOptions{})
@@ -116,6 +118,21 @@ func (n *node) beat(boot context.Context) error {
 	}
 	lease.Spec = coordinationv1.LeaseSpec{HolderIdentity: &n.Name, LeaseDurationSeconds: new(int32(40)), RenewTime: new(metav1.NowMicro())}
 	_, err = leases.Update(boot, lease, metav1.UpdateOptions{})
+	return err
+}
+
+// reportStatus registers a node that is not Ready, and otherwise repeats its status from time to time. Kubernetes
+// relies on that: after an attach has failed, it takes the volume to be in use until the Node is next written.
+func (n *node) reportStatus(boot context.Context) error {
+	object, err := n.nodes.Get(n.Name)
+	if err != nil || !isReady(object) {
+		return n.register(boot)
+	}
+	if time.Since(object.Status.Conditions[0].LastHeartbeatTime.Time) < statusReport {
+		return nil
+	}
+	patch := fmt.Appendf(nil, `{"status":{"conditions":[{"type":"Ready","lastHeartbeatTime":%q}]}}`, time.Now().UTC().Format(time.RFC3339))
+	_, err = n.Client.CoreV1().Nodes().PatchStatus(boot, n.Name, patch)
 	return err
 }
 
