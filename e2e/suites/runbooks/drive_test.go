@@ -68,7 +68,9 @@ func TestABrokenDriveWithSnapshots(t *testing.T) {
 
 	w.Must(w.DeleteSnapshot(ctx, v.replicated.Claim))
 	w.Remove(v.replicated)
-	w.Must(w.ReleaseDrives(ctx, []string{newDrive}))
+	device, err := w.DeviceName(ctx, newDrive)
+	w.Must(err)
+	w.Must(w.DeleteDriveClaim(ctx, device)) // The plugin names a drive claim after its NVMeDevice.
 	w.Must(w.Lab.Plug(first, serial))
 	w.Until("the broken drive is blank again", first, "blkdiscard --force --zeroout "+world.DrivePath(serial)+" 2>/dev/null && echo yes; true", "yes")
 	w.Must(w.DeleteClass(ctx, w.Namespace+"-"+v.single.Claim))

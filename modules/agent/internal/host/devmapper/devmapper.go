@@ -64,12 +64,6 @@ func (h *Host) Lookup(name string) (Device, bool, error) {
 	return Device{}, false, nil
 }
 
-// Count returns the number of mappings whose names have this prefix.
-func (h *Host) Count(prefix string) (int, error) {
-	names, err := h.Names(prefix)
-	return len(names), err
-}
-
 // Names returns those of the mappings that have this prefix.
 func (h *Host) Names(prefix string) ([]string, error) {
 	h.mu.Lock()

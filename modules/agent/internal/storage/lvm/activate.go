@@ -35,6 +35,9 @@ var poolParts = []string{"-tpool", "_tdata", "_tmeta"}
 
 func (s *session) mappingName(volume string) string { return devmapper.Name(s.group, volume) }
 
+// mappings returns the names of all mappings of the drive's group.
+func (s *session) mappings() ([]string, error) { return s.Mapper.Names(s.mappingName("")) }
+
 // lookup reads the mapping of a logical volume, and checks those below it.
 func (s *session) lookup(name string, thin bool) (mapping, error) {
 	var m mapping
@@ -80,7 +83,7 @@ func (s *session) current(name string, thin bool) (storage.Device, error) {
 
 // findInactive activates an existing volume. If the time runs out, the error tells a drive that is slow from one that hangs.
 func (s *session) findInactive(ctx context.Context, uuid, name string, thin bool) (storage.Device, error) {
-	before, err := s.Mapper.Count(s.group + "-")
+	before, err := s.mappings()
 	if err != nil {
 		return storage.Device{}, err
 	}
@@ -92,7 +95,7 @@ func (s *session) findInactive(ctx context.Context, uuid, name string, thin bool
 		return s.activate(ctx, found, thin)
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		if now, _ := s.Mapper.Count(s.group + "-"); now > before {
+		if now, _ := s.mappings(); len(now) > len(before) {
 			err = fmt.Errorf("drive %q: %w", s.drive.Serial, storage.ErrActivating)
 		}
 	}
@@ -173,6 +176,27 @@ func (s *session) unmapPool(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// unmapGroup removes all mappings of the drive's group. It neither reads nor needs the drive.
+func (s *session) unmapGroup(ctx context.Context) error {
+	names, err := s.mappings()
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		if strings.HasPrefix(name, s.mappingName(poolName)) {
+			continue // The pool is below the volumes, and goes after them.
+		}
+		escaped := strings.TrimPrefix(name, s.mappingName(""))
+		if err := s.Mapper.Deactivate(ctx, s.group, strings.ReplaceAll(escaped, "--", "-")); err != nil {
+			return err
+		}
+	}
+	if err := s.Mapper.Deactivate(ctx, s.group, poolName); err != nil {
+		return err
+	}
+	return s.unmapPool(ctx)
 }
 
 // verified is current for a volume whose size, and UUID if set, are known.

@@ -29,6 +29,8 @@ var cases = []struct {
 	{"what a killed lvm left suspended is resumed", suspended},
 	{"a volume that somebody else suspends is refreshed", refreshed},
 	{"a drive changes its layout only when it is empty", layouts},
+	{"a pulled drive with a linear volume leaves no mapping", pulledWith(linear)},
+	{"a pulled drive with a thin volume leaves no mapping", pulledWith(thin)},
 	{"an unfinished group is replaced", unfinished},
 	{"a foreign physical volume is left alone", foreignDrive},
 	{"a snapshot outlives its source and a reboot", snapshotOutlives},
@@ -286,5 +288,27 @@ func overcommit(e *env) {
 	e.must(err)
 	if g := c.Group; len(c.Volumes) != 2 || g.Manager != thin || g.CapacityBytes != all || g.Pool.MetadataPercent == 0 || g.Pool.Full || g.Pool.Fault != "" {
 		e.Errorf("List = %+v, group %+v, pool %+v", c, g, g.Pool)
+	}
+}
+
+// pulledWith releases a drive that is missing, as the agent does after its last volume was abandoned.
+func pulledWith(manager v1alpha1.VolumeManager) func(*env) {
+	return func(e *env) {
+		p := e.volume(manager, "abandoned", 16*mib)
+		e.write(e.create(p, nil))
+
+		e.pulled = true
+		released, err := e.driver(manager).Release(e.Context(), serial)
+		e.must(err)
+		left, err := e.config.Mapper.Names(e.drive.VolumeGroup())
+		e.must(err)
+		if !released || len(left) > 0 {
+			e.Fatalf("released %t, with the mappings %v", released, left)
+		}
+
+		e.pulled = false
+		if e.dirty(e.find(p)) == 0 {
+			e.Error("the volume has lost its data")
+		}
 	}
 }

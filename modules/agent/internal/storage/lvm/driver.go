@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/distort-io/distort/modules/agent/internal/inventory"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
@@ -212,11 +213,23 @@ func (l *Driver) Scan(ctx context.Context) storage.Lookup {
 // Release implements drive.Driver. It removes an empty volume group, which leaves the drive blank.
 func (l *Driver) Release(ctx context.Context, serial string) (bool, error) {
 	d, err := l.Drive(ctx, serial)
+	if errors.Is(err, inventory.ErrNotFound) {
+		l.unmapPulledDrive(ctx, serial)
+	}
 	if err != nil {
 		return true, nil //nolint:nilerr // The group of a missing drive is reported when the drive is back.
 	}
 	s := l.host.on(d)
 	return locked(ctx, s, s.release)
+}
+
+// unmapPulledDrive removes the mappings that the kernel keeps after their drive is gone. They would stay until
+// the node reboots. A failure is only logged, because it must not keep the object of an abandoned volume.
+func (l *Driver) unmapPulledDrive(ctx context.Context, serial string) {
+	s := l.host.on(inventory.Drive{Serial: serial})
+	if err := s.locks.Do(ctx, serial, s.unmapGroup); err != nil {
+		log.FromContext(ctx).Error(err, "the logical volumes of a missing drive stay mapped", "serial", serial)
+	}
 }
 
 // Invalidate implements drive.Driver. Nothing is cached.

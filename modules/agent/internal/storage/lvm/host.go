@@ -35,7 +35,7 @@ import (
 // Mapper is the kernel's device mapper; see devmapper.Host.
 type Mapper interface {
 	Lookup(name string) (devmapper.Device, bool, error)
-	Count(prefix string) (int, error)
+	Names(prefix string) ([]string, error)
 	Holds(device string) bool
 	Loaded(module string) bool
 	RemoveLinks(group string) error

@@ -107,16 +107,16 @@ func (h *Host) ActivateNext() {
 	}
 }
 
-// Count implements lvm.Mapper.
-func (h *Host) Count(prefix string) (count int, _ error) {
+// Names implements lvm.Mapper.
+func (h *Host) Names(prefix string) (names []string, _ error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for _, v := range h.volumes {
 		if v.Path != "" && strings.HasPrefix(h.mappingName(v.Name), prefix) {
-			count++
+			names = append(names, h.mappingName(v.Name))
 		}
 	}
-	return count, nil
+	return names, nil
 }
 
 // Holds implements lvm.Mapper.
