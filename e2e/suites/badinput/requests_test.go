@@ -31,7 +31,7 @@ func TestRequestsAreRefused(t *testing.T) {
 		{"transport", map[string]string{"transport": "pigeon"}, flow.Claim{}, []string{"InvalidArgument", "transport", "pigeon", "rdma"}},
 		{"filesystem", map[string]string{"csi.storage.k8s.io/fstype": "ntfs"}, flow.Claim{}, []string{"InvalidArgument", "ntfs", "ext4"}},
 		{"mkfs-options", map[string]string{"mkfs-options": "-b 4096; reboot"}, flow.Claim{}, []string{"InvalidArgument", "mkfs-options"}},
-		{"multi-writer", nil, flow.Claim{AccessMode: corev1.ReadWriteMany}, []string{"InvalidArgument", "block"}},
+		{"multi-writer", nil, flow.Claim{AccessMode: corev1.ReadWriteMany}, []string{"FailedPrecondition", "ReadWriteMany", "sharedVolumes.enabled"}},
 		{"no-such-room", nil, flow.Claim{Size: "64Gi"}, []string{"ResourceExhausted", "64Gi"}},
 		{"overflow", nil, flow.Claim{Size: "9223372036854775807"}, []string{"OutOfRange"}},
 	}
