@@ -24,7 +24,7 @@ type mirrors map[*world.Volume]string
 func TestReplicatedVolumesAndMigrations(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-spdk-replicas")
 	w.NeedSPDK()
-	w.StartSPDK(append([]string{"spdk.tcpPort=4430", "spdk.rdmaPort=4431"}, external...)...)
+	w.StartSPDK(append([]string{"spdk.tcpPort=4440", "spdk.rdmaPort=4441"}, external...)...)
 	w.Provide(suite.SPDK)
 	two := labels.Set{"replicas": "2", "node-selector": "kubernetes.io/hostname in (" + storage + "," + second + ")"}
 	thick := create(w, "thick", "32Mi", labels.Merge(parameters("tcp", "ext4"), two))
