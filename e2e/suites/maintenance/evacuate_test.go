@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -46,16 +47,31 @@ func TestAnEvacuatedNodeKeepsItsSnapshots(t *testing.T) {
 	w.Finish()
 }
 
+// inAGroup creates a volume on the first node that cannot migrate, because it belongs to a keep-together group.
+func inAGroup(w *world.World, name string) *world.Volume {
+	w.T.Helper()
+	ctx, className := w.T.Context(), w.Namespace+"-"+name
+	w.Must(w.CreateClass(ctx, flow.Class{Name: className, Parameters: on(first, map[string]string{"keep-together-by-label": "app"})}))
+	w.Must(w.Client().Create(ctx, &corev1.PersistentVolumeClaim{
+		ObjectMeta: metav1.ObjectMeta{Namespace: w.Namespace, Name: name, Labels: map[string]string{"app": name}},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			StorageClassName: &className,
+			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			Resources:        corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("32Mi")}},
+		},
+	}))
+	return w.Bound(&world.Volume{Claim: name, Name: name})
+}
+
 func TestADriveThatWarnsIsEmptiedAndPulled(t *testing.T) {
 	w := world.OpenForReplicas(t, "e2e-evacuate")
 	w.Provide(suite.Partition)
 	ctx, serial := t.Context(), w.DriveOf(first)
 	v := onFirst(w, w.Encrypted(class(nil)), flow.Claim{Name: "luks"})[0]
-	others := onFirst(w, class(map[string]string{"allow-multi-writer": "true"}), flow.Claim{Name: "unused"}, flow.Claim{Name: "shared", Block: true, AccessMode: corev1.ReadWriteMany})
-	unused, shared := others[0], others[1]
+	unused, grouped := onFirst(w, class(nil), flow.Claim{Name: "unused"})[0], inAGroup(w, "grouped")
 	w.Start(world.NodeA, v)
 	check := write(w, v)
-	if said := w.Distort("evacuate", serial); strings.Count(said, "leaves") != 2 || strings.Count(said, "stays: several nodes") != 1 {
+	if said := w.Distort("evacuate", serial); strings.Count(said, "leaves") != 2 || strings.Count(said, "stays: it must stay with its keep-together group") != 1 {
 		t.Errorf("the preview says:\n%s", said)
 	}
 	device, err := w.DeviceName(ctx, serial)
@@ -70,9 +86,9 @@ func TestADriveThatWarnsIsEmptiedAndPulled(t *testing.T) {
 	w.Must(w.Lab.Warn(first, serial, reliabilityDegraded))
 	mustSettleOn(w, v, second, third)
 	mustSettleOn(w, unused, second, third)
-	_, err = w.WaitEvent(ctx, "PersistentVolumeClaim", shared.Claim, "Immovable", "its drive is failing")
+	_, err = w.WaitEvent(ctx, "PersistentVolumeClaim", grouped.Claim, "Immovable", "its drive is failing")
 	w.Must(err)
-	w.Remove(shared)
+	w.Remove(grouped)
 	w.Until("the drive has no partition", first, "lsblk -no NAME "+world.DrivePath(serial)+" | wc -l", "1")
 
 	w.Must(w.Lab.Unplug(first, serial))
