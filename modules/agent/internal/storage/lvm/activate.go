@@ -184,14 +184,17 @@ func (s *session) unmapGroup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	var failures []error
 	for _, name := range names {
 		if strings.HasPrefix(name, s.mappingName(poolName)) {
 			continue // The pool is below the volumes, and goes after them.
 		}
 		escaped := strings.TrimPrefix(name, s.mappingName(""))
-		if err := s.Mapper.Deactivate(ctx, s.group, strings.ReplaceAll(escaped, "--", "-")); err != nil {
-			return err
-		}
+		volume := strings.ReplaceAll(escaped, "--", "-")
+		failures = append(failures, s.Mapper.Deactivate(ctx, s.group, volume))
+	}
+	if err := errors.Join(failures...); err != nil {
+		return err
 	}
 	if err := s.Mapper.Deactivate(ctx, s.group, poolName); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/distort-io/distort/modules/agent/internal/host/command"
 	"github.com/distort-io/distort/modules/agent/internal/host/command/commandtest"
+	"github.com/distort-io/distort/modules/agent/internal/host/devmapper"
 	"github.com/distort-io/distort/modules/agent/internal/objects"
 	"github.com/distort-io/distort/modules/agent/internal/storage"
 	"github.com/distort-io/distort/modules/agent/internal/storage/drive"
@@ -31,6 +32,7 @@ var cases = []struct {
 	{"a drive changes its layout only when it is empty", layouts},
 	{"a pulled drive with a linear volume leaves no mapping", pulledWith(linear)},
 	{"a pulled drive with a thin volume leaves no mapping", pulledWith(thin)},
+	{"an open volume of a pulled drive keeps only its own mapping", pulledWithAnOpenVolume},
 	{"an unfinished group is replaced", unfinished},
 	{"a foreign physical volume is left alone", foreignDrive},
 	{"a snapshot outlives its source and a reboot", snapshotOutlives},
@@ -310,5 +312,22 @@ func pulledWith(manager v1alpha1.VolumeManager) func(*env) {
 		if e.dirty(e.find(p)) == 0 {
 			e.Error("the volume has lost its data")
 		}
+	}
+}
+
+func pulledWithAnOpenVolume(e *env) {
+	open := e.create(e.volume(linear, "open", 16*mib), nil)
+	for _, name := range []string{"a", "b", "c"} {
+		e.create(e.volume(linear, name, 16*mib), nil)
+	}
+	defer e.open(open)()
+
+	e.pulled = true
+	released, err := e.driver(linear).Release(e.Context(), serial)
+	e.must(err)
+	left, err := e.config.Mapper.Names(e.drive.VolumeGroup())
+	e.must(err)
+	if want := []string{devmapper.Name(open.StoreName, open.Name)}; !released || !slices.Equal(left, want) {
+		e.Errorf("released %t, with the mappings %v; want only %v", released, left, want)
 	}
 }

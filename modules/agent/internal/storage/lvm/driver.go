@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -223,9 +224,14 @@ func (l *Driver) Release(ctx context.Context, serial string) (bool, error) {
 	return locked(ctx, s, s.release)
 }
 
+// unmapTimeout leaves the caller of Release most of its time, should an lvm that hangs hold the drive's lock.
+const unmapTimeout = 10 * time.Second
+
 // unmapPulledDrive removes the mappings that the kernel keeps after their drive is gone. They would stay until
 // the node reboots. A failure is only logged, because it must not keep the object of an abandoned volume.
 func (l *Driver) unmapPulledDrive(ctx context.Context, serial string) {
+	ctx, cancel := context.WithTimeout(ctx, unmapTimeout)
+	defer cancel()
 	s := l.host.on(inventory.Drive{Serial: serial})
 	if err := s.locks.Do(ctx, serial, s.unmapGroup); err != nil {
 		log.FromContext(ctx).Error(err, "the logical volumes of a missing drive stay mapped", "serial", serial)
