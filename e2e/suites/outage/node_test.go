@@ -2,6 +2,7 @@ package outage
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,9 @@ func TestAnExt4ThatHasNotedAnErrorIsUsedAndExpanded(t *testing.T) {
 	w.Finish(v)
 }
 
+// guardArray matches the name of an array that is the plugin's alignment guard.
+var guardArray = regexp.MustCompile(`(?m)^md9[0-9]{5}$`)
+
 func TestAPodsNodeDoesNotAssembleAnArrayInARawVolume(t *testing.T) {
 	w := world.Open(t, namespace)
 	w.Provide(suite.Partition)
@@ -51,7 +55,7 @@ func TestAPodsNodeDoesNotAssembleAnArrayInARawVolume(t *testing.T) {
 	w.Stop(v)
 	w.Start(nodeB, v)
 	seen := w.On(nodeB, fmt.Sprintf(`for d in /sys/block/%[1]s /sys/block/%[1]s/slaves/*; do udevadm trigger $d; udevadm settle; udevadm info -q property $d; done; ls /sys/block`, deviceAt(w, v)))
-	if strings.Contains(seen, "linux_raid_member") || strings.Contains(seen, "\nmd") {
+	if strings.Contains(seen, "linux_raid_member") || strings.Contains(guardArray.ReplaceAllString(seen, ""), "\nmd") {
 		t.Errorf("the node has read the volume:\n%s", seen)
 	}
 	w.Finish(v)

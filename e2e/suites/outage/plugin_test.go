@@ -60,7 +60,7 @@ func blockUnmount(w *world.World, blocked *world.Volume) (queue string) {
 	w.Start(nodeA, blocked)
 	w.In(blocked.Name, "echo begun | dd of="+world.File+" conv=fsync 2>/dev/null")
 	// The disk below a suspended queue still answers, as it does until just before an outage.
-	queue = w.On(nodeA, "grep -h "+string(blocked.Partition.UID)+" /sys/block/dm-*/dm/name")
+	queue = w.On(nodeA, "grep -h ^distort-queue-"+string(blocked.Partition.UID)+" /sys/block/dm-*/dm/name")
 	w.On(nodeA, "dmsetup suspend --nolockfs --noflush "+queue)
 	w.In(blocked.Name, "echo finished >>"+world.File)
 	w.Must(w.Client().Delete(w.T.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: blocked.Name}}))
