@@ -39,8 +39,8 @@ func TestClassesAreCompared(t *testing.T) {
 
 	code, table, progress := run()
 	t.Log(progress, table)
-	if rows := regexp.MustCompile(`(?m)(\| [\d.]+ \(.*){2}$`).FindAllString(table, -1); code != 0 || len(rows) != 8 || strings.Contains(table, "| 0.0 ") {
-		t.Fatalf("exit code %d and %d rows, want 0 and 8 with figures for both classes", code, len(rows))
+	if rows := regexp.MustCompile(`(?m)(\| [\d.]+ \(.*){2}$`).FindAllString(table, -1); code != 0 || len(rows) != 10 || strings.Contains(table, "| 0.0 ") {
+		t.Fatalf("exit code %d and %d rows, want 0 and 10 with figures for both classes", code, len(rows))
 	}
 	for flag, want := range map[string]string{
 		"--classes=plain,fast": `CLASSES has "fast"`, "--classes=": "CLASSES is empty", "--size=1GB": `SIZE "1GB"`, "--turns=0": "TURNS 0",
