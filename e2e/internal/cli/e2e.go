@@ -77,12 +77,11 @@ func (e *e2e) run(flags []string) error {
 		tests = slices.DeleteFunc(tests, suite.Test.NeedsZFS)
 	}
 
-	labDir, err := cache.LabDir()
+	run, err := e.describe()
 	if err != nil {
 		return err
 	}
-	// Runs in two labs at once have a file each.
-	file := filepath.Join(root, "dist", "e2e-"+filepath.Base(labDir)+".json")
+	file := suite.ResultsFile(filepath.Join(root, "dist", "e2e"), run)
 	if len(flags) > 0 {
 		file = "" // flags may leave out parts of a test, which must not count as passed later
 	} else if e.fresh {
@@ -90,8 +89,7 @@ func (e *e2e) run(flags []string) error {
 			return err
 		}
 	}
-	results, err := suite.OpenResults(file, fmt.Sprintf("suites=%s lab=%s backends=%s kubernetes=%s spdk=%s release=%s kernel=%s", strings.Join(e.suites, ","), e.lab,
-		os.Getenv(suite.EnvBackends), os.Getenv(prepare.EnvKubernetes), os.Getenv(prepare.EnvSPDK), os.Getenv(repo.EnvRelease), os.Getenv(prepare.EnvKernel)))
+	results, err := suite.OpenResults(file)
 	if err != nil {
 		return err
 	}
@@ -112,6 +110,19 @@ func (e *e2e) run(flags []string) error {
 		return fmt.Errorf("%w\nNext: the same command runs what has not passed. %s=1 keeps the lab of the first failure", err, envKeep)
 	}
 	return os.RemoveAll(file)
+}
+
+// describe lists what tells this run from others. Only a run with the same description is resumed.
+func (e *e2e) describe() (string, error) {
+	labDir, err := cache.LabDir()
+	if err != nil {
+		return "", err
+	}
+	settings := []string{labDir, e.lab, strings.Join(e.suites, ",")}
+	for _, name := range []string{suite.EnvBackends, prepare.EnvKubernetes, prepare.EnvSPDK, repo.EnvRelease, prepare.EnvKernel} {
+		settings = append(settings, os.Getenv(name))
+	}
+	return strings.Join(settings, "\n"), nil
 }
 
 // runAll starts a new lab for each change of its kind, and after each failure.

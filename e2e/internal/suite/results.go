@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -35,39 +36,38 @@ type Outcome struct {
 
 // Results are the outcomes of a run, kept in a file so that it can be resumed.
 type Results struct {
-	file   string
-	opened time.Time
-	// saved is the content of the file.
-	saved struct {
-		Run      string             `json:"run"`
-		Outcomes map[string]Outcome `json:"outcomes"`
-	}
+	file     string
+	opened   time.Time
+	outcomes map[string]Outcome
 }
 
-// OpenResults continues the run in a file, if that has the same description, and otherwise begins
-// a new one. With no file nothing is kept.
-func OpenResults(file, run string) (*Results, error) {
-	r := &Results{file: file, opened: time.Now()}
+// ResultsFile returns the file in dir for the run with that description. Each run has its own,
+// so a test that is tried alone after a mend does not discard the outcomes of a long run.
+func ResultsFile(dir, run string) string {
+	sum := sha256.Sum256([]byte(run))
+	return filepath.Join(dir, fmt.Sprintf("%x.json", sum[:6]))
+}
+
+// OpenResults continues the run in a file, or begins one if the file does not exist. With no file nothing is kept.
+func OpenResults(file string) (*Results, error) {
+	r := &Results{file: file, opened: time.Now(), outcomes: map[string]Outcome{}}
 	text, err := os.ReadFile(file)
 	if err == nil {
-		err = json.Unmarshal(text, &r.saved)
+		err = json.Unmarshal(text, &r.outcomes)
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s: %w; FRESH=1 starts over", file, err)
-	}
-	if r.saved.Run != run || r.saved.Outcomes == nil {
-		r.saved.Run, r.saved.Outcomes = run, map[string]Outcome{}
 	}
 	return r, nil
 }
 
 // Add saves an outcome.
 func (r *Results) Add(test Test, outcome Outcome) error {
-	before := r.saved.Outcomes[test.String()]
+	before := r.outcomes[test.String()]
 	outcome.At = time.Now()
 	outcome.Repeated = before.State == Failed && before.Commit == outcome.Commit
-	r.saved.Outcomes[test.String()] = outcome
-	text, err := json.MarshalIndent(r.saved, "", "  ")
+	r.outcomes[test.String()] = outcome
+	text, err := json.MarshalIndent(r.outcomes, "", "  ")
 	if err != nil || r.file == "" {
 		return err
 	}
@@ -80,7 +80,7 @@ func (r *Results) Add(test Test, outcome Outcome) error {
 // Pending returns the tests that have neither passed nor skipped.
 func (r *Results) Pending(tests []Test) (pending []Test) {
 	for _, test := range tests {
-		if state := r.saved.Outcomes[test.String()].State; state != Passed && state != Skipped {
+		if state := r.outcomes[test.String()].State; state != Passed && state != Skipped {
 			pending = append(pending, test)
 		}
 	}
@@ -94,7 +94,7 @@ func (r *Results) Print(out io.Writer, tests []Test, lab func(Test) string) erro
 	var total time.Duration
 	fmt.Fprintln(table, "\nTEST\tLAB\tTIME\tCOMMIT\tRESULT")
 	for _, test := range tests {
-		o, ran := r.saved.Outcomes[test.String()]
+		o, ran := r.outcomes[test.String()]
 		if !ran {
 			fmt.Fprintf(table, "%s\t%s\t\t\tnot run\n", test, lab(test))
 			continue

@@ -50,10 +50,10 @@ func TestSuitesAreChosenByName(t *testing.T) {
 
 func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
 	t.Setenv("GOWORK", "off")
-	repo, file := checkout(t), filepath.Join(t.TempDir(), "dist", "results.json")
+	repo, dir := checkout(t), filepath.Join(t.TempDir(), "dist")
 	tests, err := Choose(repo, []string{"e", "d", "cluster"})
 	Must(t, err)
-	results, err := OpenResults(file, "one run")
+	results, err := OpenResults(ResultsFile(dir, "one run"))
 	Must(t, err)
 	left, err := Run(t.Context(), Options{Repo: repo, Commit: "first", Out: io.Discard, Err: io.Discard, Ended: results.Add}, tests)
 	if failed, ok := errors.AsType[*FailedError](err); !ok || failed.Test.Name != "TestFails" || !strings.Contains(err.Error(), "the cause") {
@@ -63,7 +63,7 @@ func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
 		t.Errorf("left are %s, want %s", got, want)
 	}
 
-	resumed, err := OpenResults(file, "one run")
+	resumed, err := OpenResults(ResultsFile(dir, "one run"))
 	Must(t, err)
 	if got, want := fmt.Sprint(resumed.Pending(tests)), "[d/TestFails d/TestLater cluster/TestFull]"; got != want {
 		t.Errorf("pending are %s, want %s", got, want)
@@ -76,14 +76,29 @@ func TestARunEndsAtAFailureAndIsResumedThere(t *testing.T) {
 			t.Errorf("the table lacks %q:%s", want, table.String())
 		}
 	}
-	if other, err := OpenResults(file, "another run"); err != nil || !slices.Equal(other.Pending(tests), tests) {
-		t.Errorf("another run takes over outcomes: %v", err)
+}
+
+func TestARunNeitherTakesNorDiscardsTheOutcomesOfAnother(t *testing.T) {
+	dir := t.TempDir()
+	tests := []Test{{"d", "TestFirst"}, {"d", "TestSecond"}}
+	open := func(run string) *Results {
+		t.Helper()
+		results, err := OpenResults(ResultsFile(dir, run))
+		Must(t, err)
+		return results
+	}
+	Must(t, open("all suites").Add(tests[0], Outcome{State: Passed}))
+	Must(t, open("one test").Add(tests[1], Outcome{State: Passed}))
+	for run, want := range map[string][]Test{"all suites": tests[1:], "one test": tests[:1]} {
+		if got := open(run).Pending(tests); !slices.Equal(got, want) {
+			t.Errorf("the run of %s has %v pending, want %v", run, got, want)
+		}
 	}
 }
 
 func TestAPassAfterAFailureOnTheSameCommitIsMarked(t *testing.T) {
 	test := Test{"d", "TestFails"}
-	results, err := OpenResults("", "one run")
+	results, err := OpenResults("")
 	Must(t, err)
 	Must(t, results.Add(test, Outcome{State: Failed, Commit: "first"}))
 	Must(t, results.Add(test, Outcome{State: Passed, Commit: "first"}))
