@@ -252,6 +252,9 @@ func (f *Flow) WaitDetached(ctx context.Context, name string) error {
 	if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: name}, claim); err != nil {
 		return fmt.Errorf("detachment of PersistentVolumeClaim %s: %w", name, err)
 	}
+	if claim.Spec.VolumeName == "" {
+		return nil // a pending claim has no volume
+	}
 	return f.Eventually(ctx, "volume "+claim.Spec.VolumeName+" is detached", func(ctx context.Context) (string, error) {
 		list := &storagev1.VolumeAttachmentList{}
 		if err := f.client.List(ctx, list); err != nil {
