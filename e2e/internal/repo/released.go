@@ -22,6 +22,11 @@ type Release struct {
 // HasMirrors reports whether the release can replicate and migrate volumes.
 func (r Release) HasMirrors() bool { return !strings.HasPrefix(r.Version, "v0.0.") }
 
+// HasGuards reports whether the release stages volumes with the guard against misaligned buffers.
+func (r Release) HasGuards() bool {
+	return !slices.Contains([]string{"v0.0.1", "v0.0.2", "v0.1.0", "v0.2.0"}, r.Version)
+}
+
 const releasesFile = "releases.yaml"
 
 // Releases returns the released commits, oldest first.

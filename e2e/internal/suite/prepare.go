@@ -24,7 +24,6 @@ var steps = map[string][]string{
 	"deadnode/TestPostgreSQLKeepsEveryCommit":                        {prepare.StepPostgres},
 	"deadnode/TestWithKubeletAndSystemd":                             {prepare.StepPostgres},
 	"alignment/TestQEMUWritesToAReplicatedVolume":                    {prepare.StepQEMU},
-	"alignment/TestAVolumeThatWasStagedWithoutAGuardAsksForARestart": {prepare.StepReleased},
 	"livemigration/TestTenMigrations":                                {prepare.StepQEMU},
 	"livemigration/TestFaults":                                       {prepare.StepQEMU},
 	"replication/TestPostgreSQL":                                     {prepare.StepPostgres},

@@ -22,23 +22,6 @@ func class(more labels.Set) map[string]string {
 
 func raw(name string) flow.Claim { return flow.Claim{Name: name, Size: "32Mi", Block: true} }
 
-func pathOf(v *world.Volume) string {
-	if v.Block {
-		return flow.DevicePath
-	}
-	return flow.DataDir
-}
-
-// misalign fails unless each request gets EINVAL or succeeds.
-func misalign(w *world.World, volumes ...*world.Volume) {
-	w.T.Helper()
-	for _, v := range volumes {
-		if said := w.In(v.Name, "workload --misaligned "+pathOf(v)+" 2>&1 || true"); said != "ok" {
-			w.T.Fatalf("%s: %s", v.Claim, said)
-		}
-	}
-}
-
 // start starts one pod after the other, since an emulated node that stages many volumes at once misses timeouts.
 func start(w *world.World, volumes ...*world.Volume) {
 	w.T.Helper()
@@ -85,20 +68,20 @@ func TestMisalignedBuffersHarmNoVolume(t *testing.T) {
 	start(w, all...)
 
 	w.Part("as they were staged", func(w *world.World) {
-		misalign(w, all...)
+		w.MustSurviveMisalignedBuffers(all...)
 		w.MustHeal(replicated...)
 		mustBeUnnoticed(w)
 	})
 	w.Part("during and after a migration, with a new plugin", func(w *world.World) {
 		w.On(world.NodeA, "pkill -9 -x distort-csi")
 		for _, v := range []*world.Volume{single, impatient} {
-			w.In(v.Name, `(while [ ! -e /tmp/stop ] && workload --misaligned `+pathOf(v)+`; do :; done; echo stopped) >/tmp/said 2>&1 &`)
+			w.In(v.Name, `(while [ ! -e /tmp/stop ] && workload --misaligned `+v.Path()+`; do :; done; echo stopped) >/tmp/said 2>&1 &`)
 			w.Distort("migrate", "-n", w.Namespace, v.Claim, "--apply")
 			w.Await(v, "has migrated", flow.Settled)
 			if said := w.In(v.Name, "touch /tmp/stop; until grep -q stopped /tmp/said; do sleep 1; done; sort -u /tmp/said"); said != "ok\nstopped" {
 				w.T.Errorf("%s: %s", v.Claim, said)
 			}
-			misalign(w, v)
+			w.MustSurviveMisalignedBuffers(v)
 		}
 		mustBeUnnoticed(w)
 	})
@@ -114,7 +97,7 @@ func TestAThinVolumeExpandsAndDiscardsBesideMisalignedBuffers(t *testing.T) {
 	if got := sizeOf(w, v); got != "67108864" {
 		t.Fatalf("the pod's device has %s bytes", got)
 	}
-	misalign(w, v)
+	w.MustSurviveMisalignedBuffers(v)
 
 	mappedSectors := func() string {
 		return w.On(v.Partition.Spec.NodeName, "dmsetup status "+v.Device()+" | cut -d' ' -f4")

@@ -43,7 +43,7 @@ func TestQEMUWritesToAReplicatedVolume(t *testing.T) {
 	if got := w.In(v.Name, "dd if="+flow.DevicePath+" bs=1M skip=1 count=1 iflag=direct 2>/dev/null | tr -cd Z | wc -c"); got != "1048576" {
 		t.Errorf("the volume has %s of the bytes that QEMU wrote", got)
 	}
-	misalign(w, v)
+	w.MustSurviveMisalignedBuffers(v)
 	w.MustHeal(v)
 	mustBeUnnoticed(w)
 	t.Logf("Linux %s; the devices: %s", w.On(world.NodeA, "uname -r"), w.On(world.NodeA, "cat /sys/block/dm-*/dm/name | cut -d- -f2 | sort | uniq -c | xargs"))

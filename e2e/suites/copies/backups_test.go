@@ -2,7 +2,6 @@ package copies
 
 import (
 	"errors"
-	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -11,13 +10,7 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-// TestWhatBackupToolsDo makes the requests that Velero and its data movers make.
-func TestWhatBackupToolsDo(t *testing.T) {
-	world.ForEachBackend(t, "e2e-backups",
-		world.Scenario{Name: "a full volume is restored with its own manifest", Fits: func(b suite.Backend) bool { return b.Snapshots }, Run: sameManifest},
-		world.Scenario{Name: "a raw volume is filled and then mounted", Fits: world.Block, Run: filledRaw},
-	)
-}
+// The scenarios of this file make the requests that Velero and its data movers make.
 
 func sameManifest(w *world.World, b suite.Backend) {
 	const snapshot, size = "full", "18M"

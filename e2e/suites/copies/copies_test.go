@@ -10,10 +10,14 @@ import (
 )
 
 func TestCopies(t *testing.T) {
-	world.ForEachBackend(t, "e2e-copies", world.Scenario{
-		Name: "copies have what their source had, go their own way and outlive it",
-		Fits: func(b suite.Backend) bool { return b.Snapshots }, Run: copies,
-	})
+	hasSnapshots := func(b suite.Backend) bool { return b.Snapshots }
+	world.ForEachBackend(t, "e2e-copies",
+		world.Scenario{Name: "copies have what their source had, go their own way and outlive it", Fits: hasSnapshots, Run: copies},
+		world.Scenario{Name: "a full volume is restored with its own manifest", Fits: hasSnapshots, Run: sameManifest},
+		world.Scenario{Name: "a raw volume is filled and then mounted", Fits: world.Block, Run: filledRaw},
+		world.Scenario{Name: "a closed file is in the copy", Fits: hasSnapshots, Run: closedFile},
+		world.Scenario{Name: "a freeze ends whatever dies", Fits: suite.Thin.Is, Run: freezeEnds},
+	)
 }
 
 func copies(w *world.World, b suite.Backend) {

@@ -13,13 +13,6 @@ import (
 	"github.com/distort-io/distort/modules/api/v1alpha1"
 )
 
-func TestSnapshotsOfVolumesInUse(t *testing.T) {
-	world.ForEachBackend(t, "e2e-quiesce",
-		world.Scenario{Name: "a closed file is in the copy", Fits: func(b suite.Backend) bool { return b.Snapshots }, Run: closedFile},
-		world.Scenario{Name: "a freeze ends whatever dies", Fits: suite.Thin.Is, Run: freezeEnds},
-	)
-}
-
 func closedFile(w *world.World, b suite.Backend) {
 	ctx := w.T.Context()
 	w.EnableSnapshots()

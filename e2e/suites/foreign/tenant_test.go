@@ -90,8 +90,14 @@ func otherContent(w *world.World) {
 	mustIgnoreTenant(w, world.NodeB)
 	// Packages trigger such events when they are upgraded.
 	for _, node := range []string{world.NodeB, world.Storage} {
-		w.On(node, "udevadm trigger --subsystem-match=block --action=add")
-		mustIgnoreTenant(w, node)
+		for _, action := range []string{"add", "change"} {
+			w.On(node, "udevadm trigger --subsystem-match=block --action="+action)
+			mustIgnoreTenant(w, node)
+		}
+	}
+	// The arrays from md900000 are the plugin's alignment guards.
+	if arrays := w.On(world.NodeB, "ls /sys/block | grep ^md | grep -vxE 'md9[0-9]{5}' || true"); arrays != "" {
+		w.T.Errorf("%s has the arrays %s", world.NodeB, arrays)
 	}
 	for _, v := range volumes {
 		w.Must(w.DeletePod(w.T.Context(), v.Name+"-reader"))

@@ -33,9 +33,8 @@ func TestItIsAVolumeLikeAnyOther(t *testing.T) {
 		{"expansion", nil, bothNodesSeeAnExpansion},
 		{"limits", labels.Set{"w-ios-per-sec": "100"}, theSecondNodeHasTheLimits},
 		{"storage-node", nil, aStorageNodeRelays},
-		{"authentication", nil, theRelayAuthenticates},
 		{"tls", labels.Set{"tls": "true"}, theRelayHasTLS},
-		{"drain-guard", nil, aRelayingNodeIsGuarded},
+		{"protection", nil, theRelayAuthenticatesAndItsNodeIsGuarded},
 		{"min-current-replicas", labels.Set{"min-current-replicas": "2"}, theHolderDies},
 	} {
 		w.Part(part.name, func(w *world.World) {
@@ -138,8 +137,8 @@ func aStorageNodeRelays(w *world.World, u *users) {
 	mustNotHaveRebuilt(w, u.Volume, before)
 }
 
-func theRelayAuthenticates(w *world.World, u *users) {
-	holder, _ := u.joinTwo(w, world.NodeA, world.NodeB)
+func mustAuthenticateTheRelay(w *world.World, u *users, holder *writer) {
+	w.T.Helper()
 	if status := u.Mirror.Status; status.RelayRequest.HostPublicKey == "" || status.Relay.TargetPublicKey == "" {
 		w.T.Errorf("a key is missing: the request is %+v, and the relay %+v", status.RelayRequest, status.Relay)
 	}
@@ -160,8 +159,9 @@ func theRelayHasTLS(w *world.World, u *users) {
 	u.handOver(w, holder, relayed)
 }
 
-func aRelayingNodeIsGuarded(w *world.World, u *users) {
+func theRelayAuthenticatesAndItsNodeIsGuarded(w *world.World, u *users) {
 	holder, relayed := u.joinTwo(w, world.NodeA, world.NodeB)
+	mustAuthenticateTheRelay(w, u, holder)
 	awaitGuard(w, holder.node, true)
 	u.handOver(w, holder, relayed)
 	awaitGuard(w, holder.node, false)

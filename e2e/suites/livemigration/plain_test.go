@@ -23,8 +23,7 @@ func TestASharedRawVolumeGetsAMirror(t *testing.T) {
 		run  func(*world.World, *users)
 	}{
 		{"replicas", itGetsReplicas},
-		{"migration", itMigrates},
-		{"three-nodes", itWaitsForTheThirdNodeToLeave},
+		{"migration", itMigratesWhenTheThirdNodeHasLeft},
 	} {
 		w.Part(part.name, func(w *world.World) {
 			u := &users{Volume: create(w, part.name, usersSize, plainClass(suite.Partition))}
@@ -51,12 +50,7 @@ func itGetsReplicas(w *world.World, u *users) {
 	w.MustHeal(u.Volume)
 }
 
-func itMigrates(w *world.World, u *users) {
-	requestMigration(w, u.Volume)
-	mustHaveMoved(w, u.Volume)
-}
-
-func itWaitsForTheThirdNodeToLeave(w *world.World, u *users) {
+func itMigratesWhenTheThirdNodeHasLeft(w *world.World, u *users) {
 	extra := u.join(w, third)
 	requestMigration(w, u.Volume)
 	saysWhy := func(c metav1.Condition) bool {

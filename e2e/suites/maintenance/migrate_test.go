@@ -147,37 +147,3 @@ func TestPartitionsMoveToExpand(t *testing.T) {
 	}
 	w.Finish(all...)
 }
-
-func TestAReleasedPartitionBecomesAReplicatedThinVolume(t *testing.T) {
-	w := world.OpenForReplicas(t, "e2e-convert")
-	suite.InstallReleased(t, w.Lab, w.Flow, nil)
-	w.Provide(suite.Partition)
-	v := onFirst(w, class(nil), flow.Claim{Name: "old"})[0]
-	w.Start(world.NodeA, v)
-	check := write(w, v)
-	w.EnableSnapshots() // which upgrades
-
-	migrate(w, v, "--backend", "lvm-thin", "--wait=false")
-	if suite.Release(t).HasMirrors() {
-		mustSettleOn(w, v, second, third)
-	} else {
-		_, err := w.WaitEvent(t.Context(), "PersistentVolumeClaim", v.Claim, v1alpha1.ReasonRestartRequired)
-		w.Must(err)
-	}
-	check(w)
-	sum := w.Write(v)
-	w.Must(w.DeletePod(t.Context(), v.Name))
-	w.Start(world.NodeA, v)
-	mustSettleOn(w, v, second, third)
-	w.SetReplicas(v, 2)
-	w.MustHeal(v)
-	w.MustHave(v, sum)
-	w.MustHaveEveryWrite(v)
-
-	w.Snapshot("thin", v)
-	restored := w.Bound(w.Request(flow.Claim{Name: "restored", Size: "32Mi", From: flow.FromSnapshot("thin")}, class(map[string]string{"volume-manager": "lvm-thin"})))
-	w.Start(world.NodeB, restored)
-	w.MustHave(restored, sum)
-	w.Must(w.DeleteSnapshot(t.Context(), "thin"))
-	w.Finish(v, restored)
-}

@@ -1,9 +1,6 @@
 package outage
 
 import (
-	"fmt"
-	"regexp"
-	"strings"
 	"testing"
 	"time"
 
@@ -12,13 +9,10 @@ import (
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
 
-// deviceAt is the kernel's name of the device that a pod has, or has mounted, at a path.
+// deviceAt is the kernel's name of the device that a pod has mounted.
 func deviceAt(w *world.World, v *world.Volume) string {
 	w.T.Helper()
 	number := `awk '$5 == "` + flow.DataDir + `" {print $3}' /proc/self/mountinfo`
-	if v.Block {
-		number = `printf %d:%d $(stat -Lc '0x%t 0x%T' ` + flow.DevicePath + ")"
-	}
 	return w.On(v.Node, "basename $(readlink /sys/dev/block/"+w.In(v.Name, number)+")")
 }
 
@@ -36,27 +30,6 @@ func TestAnExt4ThatHasNotedAnErrorIsUsedAndExpanded(t *testing.T) {
 	w.MustHave(v, sum)
 	if size, err := w.FilesystemMiB(ctx, v.Name); err != nil || size < 100 {
 		t.Errorf("the filesystem has %d MiB, %v", size, err)
-	}
-	w.Finish(v)
-}
-
-// guardArray matches the name of an array that is the plugin's alignment guard.
-var guardArray = regexp.MustCompile(`(?m)^md9[0-9]{5}$`)
-
-func TestAPodsNodeDoesNotAssembleAnArrayInARawVolume(t *testing.T) {
-	w := world.Open(t, namespace)
-	w.Provide(suite.Partition)
-	v := w.Create(suite.Partition, "member", "tcp", "", "32Mi")
-	w.On(nodeA, "modprobe raid1")
-	w.On(nodeB, "modprobe raid1")
-	w.Start(nodeA, v)
-	w.On(nodeA, "mdadm --create /dev/md77 -q --run --force --level=1 --raid-devices=1 --metadata=1.2 --homehost=tenant /dev/"+deviceAt(w, v)+
-		"; udevadm settle; mdadm -q --stop /dev/md77")
-	w.Stop(v)
-	w.Start(nodeB, v)
-	seen := w.On(nodeB, fmt.Sprintf(`for d in /sys/block/%[1]s /sys/block/%[1]s/slaves/*; do udevadm trigger $d; udevadm settle; udevadm info -q property $d; done; ls /sys/block`, deviceAt(w, v)))
-	if strings.Contains(seen, "linux_raid_member") || strings.Contains(guardArray.ReplaceAllString(seen, ""), "\nmd") {
-		t.Errorf("the node has read the volume:\n%s", seen)
 	}
 	w.Finish(v)
 }

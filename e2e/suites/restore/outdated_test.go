@@ -22,6 +22,7 @@ func TestIncompleteRestores(t *testing.T) {
 	world.ForEachBackend(t, "e2e-incomplete",
 		world.Scenario{Name: "the format record is outdated", Fits: world.Block, Run: outdatedFormatRecord},
 		world.Scenario{Name: "the PersistentVolume is left out, and then has the UID of its former claim", Run: withoutPersistentVolume},
+		world.Scenario{Name: "a claim was rebound to an older volume", Run: rebound},
 	)
 }
 

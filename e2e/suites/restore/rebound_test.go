@@ -1,18 +1,12 @@
 package restore
 
 import (
-	"testing"
-
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/world"
 )
-
-func TestLabelsFollowTheClaim(t *testing.T) {
-	world.ForEachBackend(t, "e2e-rebound", world.Scenario{Name: "a claim was rebound to an older volume", Run: rebound})
-}
 
 func rebound(w *world.World, b suite.Backend) {
 	ctx := w.T.Context()

@@ -182,6 +182,14 @@ func (v *Volume) Device() string {
 	return "/dev/disk/by-partuuid/" + v.Partition.Status.Backend.PartitionUUID
 }
 
+// Path is where a pod has the volume: the device of a raw volume, or the directory of a filesystem.
+func (v *Volume) Path() string {
+	if v.Block {
+		return flow.DevicePath
+	}
+	return flow.DataDir
+}
+
 // Pod is one with this name that uses the volume on a node.
 func (v *Volume) Pod(name, node string) flow.Pod {
 	return flow.Pod{Name: name, Image: prepare.WorkloadImage, Claim: v.Claim, Node: node, Block: v.Block, CPU: "50m"}
