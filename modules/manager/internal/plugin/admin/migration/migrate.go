@@ -145,8 +145,17 @@ const twoNodesOnly = "afterwards it serves at most two nodes at a time, for good
 // Backends are the values of Wish.Backend.
 var Backends = []string{"partition", "lvm", "lvm-thin", "spdk", "zfs"}
 
+// backendName returns the name of Backends that a user means. It also takes the names that the list of volumes prints.
+func backendName(typed string) string {
+	name := strings.ToLower(strings.TrimSpace(typed))
+	if listed := backend.Named(backend.Name(name)); listed.Name != "" {
+		return listed.MirrorName()
+	}
+	return name
+}
+
 func (v *Volume) backendFor(w Wish) (*v1alpha1.MirrorBackend, error) {
-	switch name := strings.ToLower(strings.TrimSpace(w.Backend)); {
+	switch name := backendName(w.Backend); {
 	case w.Thin && !slices.Contains([]string{"lvm-thin", "spdk", "zfs"}, name):
 		return nil, errors.New("--thin: needs --backend spdk or zfs")
 	case name == "":

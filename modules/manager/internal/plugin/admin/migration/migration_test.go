@@ -55,6 +55,8 @@ func TestPlan(t *testing.T) {
 		{"data", Wish{Backend: "LVM-thin"}, "1 leave, <nil> true"},
 		{"data", Wish{To: "a"}, "0 leave"},
 		{"data", Wish{Backend: "partition"}, "0 leave"},
+		{"data", Wish{Backend: "gpt"}, "0 leave"},
+		{"data", Wish{Backend: "lvol"}, "uses TLS"},
 		{"data", Wish{To: "c"}, `--to "c": must be`},
 		{"data", Wish{To: "b", Backend: "zfs"}, "can store a ZFS volume"},
 		{"data", Wish{From: "b"}, "they are on a"},
