@@ -103,6 +103,29 @@ func (f *Flow) CreatePod(ctx context.Context, pod Pod) error {
 	return nil
 }
 
+// CreateMovablePod creates a pod that pod failover may delete, and that nobody replaces: its claim is its controller.
+// It is bound to its node as a scheduler does it, because pod failover leaves a pod alone that names or selects its node.
+func (f *Flow) CreateMovablePod(ctx context.Context, pod Pod) error {
+	claim := &corev1.PersistentVolumeClaim{}
+	if err := f.client.Get(ctx, client.ObjectKey{Namespace: f.Namespace, Name: pod.Claim}, claim); err != nil {
+		return fmt.Errorf("find the claim of pod %s: %w", pod.Name, err)
+	}
+	owner := metav1.NewControllerRef(claim, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"))
+	object := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Name: pod.Name, Namespace: f.Namespace, OwnerReferences: []metav1.OwnerReference{*owner}},
+		Spec:       pod.spec(),
+	}
+	object.Spec.SchedulerName = "the-test"
+	if err := f.client.Create(ctx, object); err != nil {
+		return fmt.Errorf("create pod %s: %w", pod.Name, err)
+	}
+	binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: pod.Node}}
+	if err := f.client.SubResource("binding").Create(ctx, object, binding); err != nil {
+		return fmt.Errorf("bind pod %s to %s: %w", pod.Name, pod.Node, err)
+	}
+	return nil
+}
+
 func (p Pod) spec() corev1.PodSpec {
 	grace := int64(1)
 	container := corev1.Container{

@@ -8,10 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/distort-io/distort/e2e/internal/flow"
 	"github.com/distort-io/distort/e2e/internal/suite"
 	"github.com/distort-io/distort/e2e/internal/suite/ledger"
@@ -44,19 +40,12 @@ func otherConsumer(node string) string {
 	return world.NodeA
 }
 
-// join starts a further pod. The claim is its controller, so that pod failover deletes it and nobody replaces it.
+// join starts a further pod, which pod failover may delete.
 func join(w *world.World, v *world.Volume, name, node string) *world.Volume {
 	w.T.Helper()
-	claim := &corev1.PersistentVolumeClaim{}
-	w.Must(w.Client().Get(w.T.Context(), client.ObjectKey{Namespace: w.Namespace, Name: v.Claim}, claim))
 	user := v.Another(name)
 	user.Node = node
-	pod := user.Pod(name, node)
-	pod.Change = func(m *metav1.ObjectMeta, spec *corev1.PodSpec) {
-		m.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(claim, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"))}
-		spec.NodeName, spec.NodeSelector = node, nil
-	}
-	w.Must(w.CreatePod(w.T.Context(), pod))
+	w.Must(w.CreateMovablePod(w.T.Context(), user.Pod(name, node)))
 	w.Must(w.WaitRunning(w.T.Context(), name, node))
 	return user
 }

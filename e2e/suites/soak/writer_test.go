@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/distort-io/distort/e2e/internal/flow"
@@ -119,14 +118,7 @@ func (w *writer) start(ctx context.Context) error {
 	}
 	if w.failsOver() {
 		// This writer is the pod's controller, and its scheduler.
-		owner := &corev1.PersistentVolumeClaim{}
-		if err := w.Client().Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: w.Claim}, owner); err != nil {
-			return err
-		}
-		pod.Change = func(m *metav1.ObjectMeta, spec *corev1.PodSpec) {
-			m.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"))}
-			spec.NodeName, spec.NodeSelector = w.Node, nil
-		}
+		return w.CreateMovablePod(ctx, pod)
 	}
 	return w.CreatePod(ctx, pod)
 }
