@@ -118,7 +118,7 @@ func bothNodesSeeAnExpansion(w *world.World, u *users) {
 }
 
 func theSecondNodeHasTheLimits(w *world.World, u *users) {
-	const countLimited = "cat /sys/fs/cgroup/*/io.max | grep -c wiops=100 || true"
+	const countLimited = world.PrintLimits + " | grep -c wiops=100 || true"
 	holder, relayed := u.joinTwo(w, world.NodeA, world.NodeB)
 	w.On(relayed.node, world.EnterCgroup)
 	defer w.On(relayed.node, world.LeaveCgroup)

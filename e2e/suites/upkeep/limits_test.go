@@ -39,7 +39,7 @@ func awaitEvent(w *world.World, v *world.Volume, reason, text string) {
 // awaitLimits waits until the kernel has so many devices with these limits.
 func awaitLimits(w *world.World, limits string, devices int) {
 	w.T.Helper()
-	w.Until("the node has "+limits, world.NodeA, "cat /sys/fs/cgroup/*/io.max | grep -c '"+limits+"' || true", fmt.Sprint(devices))
+	w.Until("the node has "+limits, world.NodeA, world.PrintLimits+" | grep -c '"+limits+"' || true", fmt.Sprint(devices))
 }
 
 // wantRate runs a load of fio in a pod. A slow machine may stay below a limit, so only a rate above it fails, and the caller judges the rest.

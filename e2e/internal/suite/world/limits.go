@@ -17,6 +17,10 @@ for pid in $(cat cgroup.procs); do if [ -e /proc/$pid/exe ]; then echo $pid >pod
 rmdir pods; echo -io -memory >cgroup.subtree_control`
 )
 
+// PrintLimits prints the I/O limits of a node's pods, in either lab. It leaves out the cgroup that an NFS server
+// of the fast lab has left beside them, which gets the same limits.
+const PrintLimits = "cat /sys/fs/cgroup/*pods*/io.max"
+
 // ChangeLimits gives the claims a new VolumeAttributesClass, which lasts until the test ends.
 func (w *World) ChangeLimits(name string, parameters map[string]string, volumes ...*Volume) {
 	w.T.Helper()
