@@ -119,7 +119,7 @@ func TestLimitsHoldPodsAndNotRebuilds(t *testing.T) {
 
 	w.On(world.NodeA, "pkill -9 -x distort-csi")
 	w.ChangeLimits("e2e-none", map[string]string{"w-ios-per-sec": "0", "r-mbytes-per-sec": "0"}, both...)
-	awaitLimits(w, "=", 0)
+	w.Until("no cgroup has a limit", world.NodeA, "cat /sys/fs/cgroup/*/io.max | grep -c = || true", "0")
 	for _, v := range both {
 		if wantRate(w, v, reads, 0) < 2*20 {
 			t.Errorf("%s is as slow without a limit", v.Claim)
