@@ -67,7 +67,7 @@ func (k *onDrive) unassignDrive(ctx context.Context, deleted v1alpha1.Slice) err
 		} else if !ok {
 			return nil // an agent that has the target releases it
 		}
-		switch released, err := driver.Release(ctx, d.Spec.SerialNumber); {
+		switch released, err := driver.Release(ctx, deleted); {
 		case err != nil:
 			return fmt.Errorf("release drive %s: %w", d.Name, err)
 		case !released:

@@ -38,9 +38,9 @@ type Driver interface {
 	storage.Driver
 	// Drive returns the drive with this serial number, or ErrMissing.
 	Drive(ctx context.Context, serial string) (inventory.Drive, error)
-	// Release gives up the drive after its last volume was deleted. False means that the driver
+	// Release gives up the drive of a deleted volume, which was its last. False means that the driver
 	// must keep it.
-	Release(ctx context.Context, serial string) (bool, error)
+	Release(ctx context.Context, last v1alpha1.Slice) (bool, error)
 	// Invalidate makes Find read the drive again instead of trusting its cache.
 	Invalidate(serial string)
 	// Manages reports whether this is the driver that can list the drive now.

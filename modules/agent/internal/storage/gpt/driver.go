@@ -188,7 +188,7 @@ func (g *Driver) Scan(ctx context.Context) storage.Lookup {
 func (g *Driver) Enlarge(ctx context.Context, d inventory.Drive) error { return g.tables.Init(ctx, d) }
 
 // Release implements drive.Driver. The kernel keeps its drives, so there is nothing to do.
-func (*Driver) Release(context.Context, string) (bool, error) { return true, nil }
+func (*Driver) Release(context.Context, v1alpha1.Slice) (bool, error) { return true, nil }
 
 // Invalidate implements drive.Driver.
 func (g *Driver) Invalidate(serial string) { g.known.invalidate(serial) }

@@ -32,6 +32,7 @@ var cases = []struct {
 	{"a drive changes its layout only when it is empty", layouts},
 	{"a pulled drive with a linear volume leaves no mapping", pulledWith(linear)},
 	{"a pulled drive with a thin volume leaves no mapping", pulledWith(thin)},
+	{"a pulled drive with an adopted group leaves no mapping", pulledWithAnAdoptedGroup},
 	{"an open volume of a pulled drive keeps only its own mapping", pulledWithAnOpenVolume},
 	{"an unfinished group is replaced", unfinished},
 	{"a foreign physical volume is left alone", foreignDrive},
@@ -182,14 +183,14 @@ func layouts(e *env) {
 	e.must(e.tables.Delete(e.Context(), e.drive, partition.UUID))
 	_, err = e.of(b).Create(e.Context(), b, nil)
 	e.want(err, storage.ErrBusy)
-	if released, err := e.of(a).Release(e.Context(), serial); released || err != nil {
+	if released, err := e.of(a).Release(e.Context(), a); released || err != nil {
 		e.Fatalf("Release with a volume = %t, %v", released, err)
 	}
 	e.must(e.of(a).Delete(e.Context(), a))
 
 	e.write(e.create(b, nil))
 	e.must(e.of(b).Delete(e.Context(), b))
-	if released, err := e.of(b).Release(e.Context(), serial); !released || err != nil || e.verdict() != media.Blank {
+	if released, err := e.of(b).Release(e.Context(), b); !released || err != nil || e.verdict() != media.Blank {
 		e.Errorf("Release = %t, %v; the drive is %s", released, err, e.verdict())
 	}
 }
@@ -228,7 +229,7 @@ func foreignDrive(e *env) {
 	_, err := e.of(p).Create(e.Context(), p, nil)
 	e.want(err, storage.ErrForeign)
 	e.want(e.of(p).Delete(e.Context(), p), storage.ErrForeign)
-	if _, err := e.of(p).Release(e.Context(), serial); err != nil || e.verdict() != media.Foreign || e.of(p).Changes(serial) != 0 {
+	if _, err := e.of(p).Release(e.Context(), p); err != nil || e.verdict() != media.Foreign || e.of(p).Changes(serial) != 0 {
 		e.Errorf("Release: %v; the drive is %s after %d changes", err, e.verdict(), e.of(p).Changes(serial))
 	}
 }
@@ -300,7 +301,7 @@ func pulledWith(manager v1alpha1.VolumeManager) func(*env) {
 		e.write(e.create(p, nil))
 
 		e.pulled = true
-		released, err := e.driver(manager).Release(e.Context(), serial)
+		released, err := e.driver(manager).Release(e.Context(), p)
 		e.must(err)
 		left, err := e.config.Mapper.Names(e.drive.VolumeGroup())
 		e.must(err)
@@ -315,15 +316,32 @@ func pulledWith(manager v1alpha1.VolumeManager) func(*env) {
 	}
 }
 
+// An adopted group is named after the serial number that its drive had before.
+func pulledWithAnAdoptedGroup(e *env) {
+	p := e.volume(thin, "abandoned", 16*mib)
+	e.create(p, nil)
+	p.Spec.ParentDeviceSerialNumber = "RECOVERED"
+
+	e.pulled = true
+	released, err := e.of(p).Release(e.Context(), p)
+	e.must(err)
+	left, err := e.config.Mapper.Names(e.drive.VolumeGroup())
+	e.must(err)
+	if !released || len(left) > 0 {
+		e.Errorf("released %t, with the mappings %v", released, left)
+	}
+}
+
 func pulledWithAnOpenVolume(e *env) {
-	open := e.create(e.volume(linear, "open", 16*mib), nil)
+	last := e.volume(linear, "open", 16*mib)
+	open := e.create(last, nil)
 	for _, name := range []string{"a", "b", "c"} {
 		e.create(e.volume(linear, name, 16*mib), nil)
 	}
 	defer e.open(open)()
 
 	e.pulled = true
-	released, err := e.driver(linear).Release(e.Context(), serial)
+	released, err := e.driver(linear).Release(e.Context(), last)
 	e.must(err)
 	left, err := e.config.Mapper.Names(e.drive.VolumeGroup())
 	e.must(err)

@@ -212,10 +212,10 @@ func (l *Driver) Scan(ctx context.Context) storage.Lookup {
 }
 
 // Release implements drive.Driver. It removes an empty volume group, which leaves the drive blank.
-func (l *Driver) Release(ctx context.Context, serial string) (bool, error) {
-	d, err := l.Drive(ctx, serial)
+func (l *Driver) Release(ctx context.Context, last v1alpha1.Slice) (bool, error) {
+	d, err := l.Drive(ctx, drive.Serial(last))
 	if errors.Is(err, inventory.ErrNotFound) {
-		l.unmapPulledDrive(ctx, serial)
+		l.unmapPulledDrive(ctx, last)
 	}
 	if err != nil {
 		return true, nil //nolint:nilerr // The group of a missing drive is reported when the drive is back.
@@ -229,10 +229,15 @@ const unmapTimeout = 10 * time.Second
 
 // unmapPulledDrive removes the mappings that the kernel keeps after their drive is gone. They would stay until
 // the node reboots. A failure is only logged, because it must not keep the object of an abandoned volume.
-func (l *Driver) unmapPulledDrive(ctx context.Context, serial string) {
+func (l *Driver) unmapPulledDrive(ctx context.Context, last v1alpha1.Slice) {
 	ctx, cancel := context.WithTimeout(ctx, unmapTimeout)
 	defer cancel()
+	serial := drive.Serial(last)
 	s := l.host.on(inventory.Drive{Serial: serial})
+	if recorded := drive.Partition(last).Status.Backend; recorded != nil && recorded.LvstoreName != "" {
+		// The name of an adopted group does not follow from the serial number.
+		s.group = recorded.LvstoreName
+	}
 	if err := s.locks.Do(ctx, serial, s.unmapGroup); err != nil {
 		log.FromContext(ctx).Error(err, "the logical volumes of a missing drive stay mapped", "serial", serial)
 	}

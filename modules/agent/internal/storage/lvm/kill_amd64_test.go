@@ -189,7 +189,7 @@ func (c *crashes) group() {
 	c.holds(p, 0)
 	c.must(c.of(p).Delete(c.Context(), p))
 	c.step("release", func(l drive.Driver) error {
-		_, err := l.Release(c.Context(), serial)
+		_, err := l.Release(c.Context(), p)
 		return err
 	})
 	if c.verdict() != media.Blank {

@@ -238,8 +238,8 @@ func (l *Driver) Scan(ctx context.Context) storage.Lookup {
 }
 
 // Release implements drive.Driver. It gives the drive back to the kernel.
-func (l *Driver) Release(ctx context.Context, serial string) (bool, error) {
-	return l.host.Release(ctx, serial)
+func (l *Driver) Release(ctx context.Context, last v1alpha1.Slice) (bool, error) {
+	return l.host.Release(ctx, drive.Serial(last))
 }
 
 // Invalidate implements drive.Driver. Nothing is cached.
