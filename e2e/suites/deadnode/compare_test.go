@@ -72,6 +72,8 @@ dmsetup message $d 0 @stats_print $r; done; done | awk '$6 > 0 {n++} END {if (n 
 		w.Start(second, volumes...)
 		for _, v := range volumes {
 			w.In(v.Name, "trap '' TERM; "+fmt.Sprintf(writeMiB, 20))
+			// Emulated nodes can be too slow for the checkpoint of the shutdown. This one is used then.
+			w.Await(v, "has a checkpoint", func(m *v1alpha1.VolumeMirror) bool { return m.Status.Checkpoint != nil })
 		}
 		since := time.Now()
 		reboot(w, second)

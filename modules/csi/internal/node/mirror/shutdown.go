@@ -45,14 +45,17 @@ func (r *reduction) prepare(ctx context.Context) {
 	if s.Complete {
 		limited, cancel := context.WithTimeout(ctx, step)
 		defer cancel()
-		// The agent of this node is ending too, so it is not asked. After a failure the last checkpoint serves.
+		// The agent of this node is ending too, so it is not asked.
 		remote := slices.DeleteFunc(slices.Clone(s.Members), func(leg record.Leg) bool { return leg.Node == n.NodeID })
-		_ = r.v.checkpoints.take(limited, s.Holder, remote)
+		if err := r.v.checkpoints.take(limited, s.Holder, remote); err != nil {
+			r.v.log.Info("no checkpoint was taken for the shutdown, so more is compared later", "reason", err.Error())
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, step)
 	defer cancel()
-	// After a failure, more is compared later.
-	_ = n.volumes.with(ctx, r.v.handle, func(v *volume) error { return r.flush(ctx, v) })
+	if err := n.volumes.with(ctx, r.v.handle, func(v *volume) error { return r.flush(ctx, v) }); err != nil {
+		r.v.log.Info("the volume was not flushed for the shutdown, so more is compared later", "reason", err.Error())
+	}
 }
 
 func (r *reduction) flush(ctx context.Context, v *volume) error {
