@@ -60,10 +60,17 @@ type option func(*controller.Options)
 func newHarness(t *testing.T, b controlplanetest.Behaviour, change ...option) *harness {
 	t.Helper()
 	t.Parallel()
-	return newSerialHarness(t, b, change...)
+	return startHarness(t, b, change...)
 }
 
-func newSerialHarness(t *testing.T, b controlplanetest.Behaviour, change ...option) *harness {
+// newSerialHarness is for a test that has cluster-scoped objects, which every other test would list.
+func newSerialHarness(t *testing.T, b controlplanetest.Behaviour) *harness {
+	t.Helper()
+	t.Cleanup(func() { removeMirrors(t) })
+	return startHarness(t, b)
+}
+
+func startHarness(t *testing.T, b controlplanetest.Behaviour, change ...option) *harness {
 	t.Helper()
 	for _, name := range []string{nodeA, nodeB} {
 		server.Consumer(t, name, 0)

@@ -7,6 +7,9 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -34,6 +37,25 @@ func (h *harness) takeOver(name string) *v1alpha1.VolumeMirror {
 	return m
 }
 
+// removeMirrors removes all VolumeMirrors, including those with a finalizer.
+func removeMirrors(t *testing.T) {
+	t.Helper()
+	ctx := context.WithoutCancel(t.Context())
+	var mirrors v1alpha1.VolumeMirrorList
+	if err := server.Client().List(ctx, &mirrors); err != nil {
+		t.Fatal(err)
+	}
+	withoutFinalizers := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))
+	for _, m := range mirrors.Items {
+		if err := server.Client().Patch(ctx, &m, withoutFinalizers); err != nil {
+			t.Error(err)
+		}
+		if err := server.Client().Delete(ctx, &m); client.IgnoreNotFound(err) != nil {
+			t.Error(err)
+		}
+	}
+}
+
 func TestAVolumeGetsReplicasAndKeepsItsID(t *testing.T) {
 	h, ctx := newSerialHarness(t, controlplanetest.Behaviour{}), t.Context()
 	id, modified := h.created("pvc-mirrored"), make(chan error, 1)
@@ -59,7 +81,6 @@ func TestLimitsReachAMirrorThatTheCacheDoesNotShowAsTheVolume(t *testing.T) {
 			id := h.created(name)
 			origin := &h.partitions()[0]
 			m := v1alpha1.NewMirrorOver(origin)
-			m.Finalizers = nil
 			h.must(server.Client().Create(ctx, m))
 			if takenOver {
 				m.Status.Size = origin.GetActualSize()
@@ -73,7 +94,6 @@ func TestLimitsReachAMirrorThatTheCacheDoesNotShowAsTheVolume(t *testing.T) {
 			if got := v1alpha1.IOLimitsOf(m).WriteIOPS; got != 50 {
 				t.Errorf("the mirror allows %d writes a second, want 50", got)
 			}
-			h.must(server.Client().Delete(ctx, m))
 		})
 	}
 }
@@ -83,7 +103,6 @@ func TestAChangeIsTakenBackAlthoughTheCacheDoesNotShowIt(t *testing.T) {
 	id := h.created("pvc-taken-back")
 	origin := &h.partitions()[0]
 	m := v1alpha1.NewMirrorOver(origin)
-	m.Finalizers = nil
 	m.Spec.Replicas = 2
 	h.must(server.Client().Create(ctx, m))
 	m.Status.Size = origin.GetActualSize()
@@ -96,7 +115,6 @@ func TestAChangeIsTakenBackAlthoughTheCacheDoesNotShowIt(t *testing.T) {
 	if m.Spec.Replicas != 1 {
 		t.Errorf("the mirror asks for %d replicas, want 1", m.Spec.Replicas)
 	}
-	h.must(server.Client().Delete(ctx, m))
 }
 
 // withoutMirrors is a client whose cache has not seen any VolumeMirror yet.
@@ -107,4 +125,28 @@ func (c withoutMirrors) Get(ctx context.Context, key client.ObjectKey, o client.
 		key.Name = "not-cached"
 	}
 	return c.Client.Get(ctx, key, o, options...)
+}
+
+func TestASnapshotIsRefusedWhileNoReplicaCanBeRead(t *testing.T) {
+	h, ctx := newSerialHarness(t, controlplanetest.Behaviour{}), t.Context()
+	id, modified := h.created("pvc-mirrored", withManager("lvm-thin")), make(chan error, 1)
+	go func() { modified <- h.modify(enough, id, map[string]string{"replicas": "2"}) }()
+	origin := h.partitions()[0]
+	m := h.takeOver(origin.Name)
+	h.must(<-modified)
+
+	_, err := h.snapshot("snap-1", id)
+	wantError(t, err, codes.FailedPrecondition, "no current replica")
+
+	h.must(server.Client().Get(ctx, client.ObjectKeyFromObject(m), m))
+	m.Status.Replicas = []v1alpha1.Replica{{Name: origin.Name, UID: origin.UID, State: v1alpha1.ReplicaCurrent, Since: metav1.Now()}}
+	h.must(server.Client().Status().Update(ctx, m))
+	h.stub.Become(controlplanetest.Behaviour{Refuse: v1alpha1.ReasonDeviceMissing, RefuseSnapshot: v1alpha1.ReasonSourceNotReady})
+	h.cacheShows(origin.Name, func(p *v1alpha1.NVMePartition) bool {
+		return meta.IsStatusConditionFalse(p.Status.Conditions, v1alpha1.ConditionProvisioned)
+	})
+
+	_, err = h.snapshot("snap-1", id)
+	wantError(t, err, codes.FailedPrecondition, v1alpha1.ReasonDeviceMissing)
+	h.wantSnapshots(0)
 }

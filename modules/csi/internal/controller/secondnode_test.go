@@ -1,7 +1,6 @@
 package controller_test
 
 import (
-	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -59,11 +58,6 @@ func (m heldMirror) publishTo(node string) error {
 
 func TestAReplicatedVolumeServesTwoNodes(t *testing.T) {
 	m := newHeldMirror(t)
-	t.Cleanup(func() {
-		if err := server.Client().Delete(context.WithoutCancel(t.Context()), m.object); err != nil {
-			t.Error(err)
-		}
-	})
 	wantError(t, m.publishTo(oldNode), codes.FailedPrecondition, "a plugin as new as the controller")
 	m.must(m.publishTo(secondNode))
 	m.must(m.publishTo(secondNode))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -193,6 +194,43 @@ func TestASnapshotThatCannotBeTakenIsWithdrawn(t *testing.T) {
 			wantError(t, err, codes.NotFound)
 		})
 	}
+}
+
+// Only after a final code does Kubernetes let a user delete the VolumeSnapshot and its PVC.
+func TestASnapshotIsRefusedWhileItsMediumIsAway(t *testing.T) {
+	for _, reason := range []string{v1alpha1.ReasonPoolUnavailable, v1alpha1.ReasonDeviceMissing} {
+		t.Run(reason, func(t *testing.T) {
+			h := newPoolHarness(t, controlplanetest.Behaviour{})
+			volume := h.created("pvc-1", pool)
+			h.stub.Become(controlplanetest.Behaviour{Pools: true, Refuse: reason, RefuseSnapshot: v1alpha1.ReasonSourceNotReady})
+			shows(h, client.ObjectKey{Name: "pvc-1"}, func(v *v1alpha1.Volume) bool {
+				return meta.IsStatusConditionFalse(v.Status.Conditions, v1alpha1.ConditionProvisioned)
+			})
+
+			_, err := h.snapshot("snap-1", volume)
+			wantError(t, err, codes.FailedPrecondition, reason)
+			_, err = h.groupWithin(enough, volume)
+			wantError(t, err, codes.FailedPrecondition, reason)
+			h.wantSnapshots(0)
+		})
+	}
+}
+
+func TestASnapshotThatIsAbandonedBeforeItIsTakenIsWithdrawn(t *testing.T) {
+	h := newPoolHarness(t, controlplanetest.Behaviour{RefuseSnapshot: v1alpha1.ReasonSourceNotReady})
+	volume := h.created("pvc-1", pool)
+	_, err := h.snapshotWithin(brief, "snap-1", volume)
+	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonSourceNotReady)
+
+	var all v1alpha1.SnapshotList
+	h.must(server.Client().List(h.within(enough), &all))
+	pending := &all.Items[0]
+	metav1.SetMetaDataAnnotation(&pending.ObjectMeta, v1alpha1.AbandonDataAnnotation, string(pending.UID))
+	h.must(server.Client().Update(h.within(enough), pending))
+
+	_, err = h.snapshot("snap-1", volume)
+	wantError(t, err, codes.FailedPrecondition, "abandoned")
+	h.wantSnapshots(0)
 }
 
 // A snapshot whose taking takes longer than the call is found by the next one.

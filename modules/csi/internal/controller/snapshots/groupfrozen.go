@@ -69,7 +69,7 @@ func (g *Groups) planFrozen(ctx context.Context, want request.CreateGroupSnapsho
 	var planned Members
 	for i, source := range sources {
 		_, mirrored := source.(*v1alpha1.VolumeMirror)
-		replicas, err := g.store.Layout(source).ReplicasToCopy(ctx)
+		replicas, err := replicasToCopy(ctx, g.store, source)
 		if err != nil {
 			return nil, err
 		}

@@ -112,6 +112,9 @@ func isTaken(o *v1alpha1.Snapshot) (bool, error) {
 	if c == nil || o.Status.BackendGUID != "" {
 		return false, nil
 	}
+	if o.Annotations[v1alpha1.AbandonDataAnnotation] == string(o.UID) {
+		return false, refusal.Newf(refusal.ErrFailed, "Snapshot %s was abandoned before it was taken: %s", o.Name, progress.Condition(c))
+	}
 	switch c.Reason {
 	case v1alpha1.ReasonSourceUnsupported, v1alpha1.ReasonSourceGone, v1alpha1.ReasonGroupBroken, v1alpha1.ReasonNoSpace:
 		// A lack of space is not ErrNoCapacity here: external-snapshotter takes ResourceExhausted
@@ -119,18 +122,4 @@ func isTaken(o *v1alpha1.Snapshot) (bool, error) {
 		return false, refusal.Newf(refusal.ErrFailed, "%s", progress.Condition(c))
 	}
 	return false, nil
-}
-
-// checkSource refuses a volume whose state allows no snapshot. The argument field names the volume in the request.
-func checkSource(field string, source v1alpha1.Slice) error {
-	kind := source.GetReference().Kind
-	switch {
-	case source.IsImported():
-		return refusal.Newf(refusal.ErrState, "%s: Volume %s was imported, and has no snapshots", field, source.GetName())
-	case v1alpha1.Deleting(source):
-		return refusal.Newf(refusal.ErrState, "%s: %s %s is being deleted", field, kind, source.GetName())
-	case !source.IsCarved():
-		return refusal.Newf(refusal.ErrNotYet, "%s: %s %s is not created yet", field, kind, source.GetName())
-	}
-	return nil
 }

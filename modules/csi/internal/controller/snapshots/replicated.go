@@ -67,7 +67,10 @@ func (s *Snapshotter) addCopies(ctx context.Context, want request.CreateSnapshot
 	}
 	// A replica may become stale during the flush, so the replicas are chosen after it.
 	consistency := s.nodes.Flush(ctx, want.Source, store.VolumeSnapshot(want.RequestedBy))
-	replicas, err := s.store.Layout(source).ReplicasToCopy(ctx)
+	replicas, err := replicasToCopy(ctx, s.store, source)
+	if errors.Is(err, refusal.ErrState) && len(copies) > 0 {
+		return copies, nil // A final refusal would leave the copies of an earlier call behind.
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/distort-io/distort/modules/api/backend"
@@ -24,6 +25,9 @@ type Layout interface {
 	// NodeAttachments returns one attachment for each node whose pods use the volume.
 	NodeAttachments(ctx context.Context) ([]v1alpha1.NVMeVolumeAttachment, error)
 }
+
+// ErrNoReplica is in the error of ReplicasToCopy if no replica can be read now.
+var ErrNoReplica = errors.New("no current replica of its backend that is available")
 
 // Layout returns the layout of a volume, as of this version of its object.
 func (s *Store) Layout(v v1alpha1.Slice) Layout {
@@ -97,7 +101,7 @@ func (l mirroredLayout) ReplicasToCopy(ctx context.Context) ([]v1alpha1.Slice, e
 		return nil, err
 	}
 	if len(replicas) == 0 {
-		return nil, refusal.Newf(refusal.ErrNotYet, "VolumeMirror %s has no current replica of its backend that is available", m.Name)
+		return nil, refusal.Newf(refusal.ErrNotYet, "VolumeMirror %s has %w", m.Name, ErrNoReplica)
 	}
 	lacksRecord := func(r v1alpha1.Slice) bool { return r.GetFilesystemStatus() == nil }
 	if FormatRecord(m.Status.Filesystem).Finished() && slices.ContainsFunc(replicas, lacksRecord) {
