@@ -16,7 +16,7 @@ import (
 // builtIn are resources of Kubernetes that pages name.
 var builtIn = []string{
 	"crd", "events", "namespace", "namespaces", "node", "nodes", "pod", "pods", "pv", "pvc", "persistentvolumeclaims", "sc", "storageclass", "storageclasses", "volumeattachments",
-	"statefulset", "statefulsets", "volumesnapshot", "volumesnapshots",
+	"statefulset", "statefulsets", "volumesnapshot", "volumesnapshots", "volumegroupsnapshot",
 }
 
 // resources are Kubernetes' and ours, the latter by all names that kubectl takes.

@@ -112,6 +112,7 @@ func removeSnapshots(p *procedure, v *pair, serial, lostReplica string) {
 		annotate.with("NAME", name).with("UID", uid.with("NAME", name).run()).run()
 	}
 	p.next("delete volumesnapshot").with("NAMESPACE", p.w.Namespace).with("VOLUMESNAPSHOT", v.single.Claim).run()
+	p.next("delete volumegroupsnapshot") // Neither snapshot is in a group.
 
 	confirmation := p.next("metadata.uid").with("NAME", oneOfTwo).run()
 	p.next("confirm-delete").with("NAME", oneOfTwo).with("UID", confirmation).run()

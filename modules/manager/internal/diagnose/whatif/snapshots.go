@@ -18,19 +18,28 @@ type Copy struct {
 	*v1alpha1.Snapshot
 	// Elsewhere are the nodes of the other copies that can be read and are not being given up too.
 	Elsewhere []string
+	// OutOfService are the nodes of the other copies that are down, missing or evacuated.
+	OutOfService []string
 }
 
 // Consequence says what giving it up means for the snapshot.
 func (c Copy) Consequence() string {
-	if len(c.Elsewhere) == 0 {
-		return "this is its only copy that is in service. To keep its data, restore it into a new claim"
+	switch {
+	case len(c.Elsewhere) > 0:
+		return "it has a copy elsewhere, on " + strings.Join(c.Elsewhere, " and ") + ". A new snapshot has a copy on each replica"
+	case len(c.OutOfService) > 0:
+		return "it has no other copy in service. Deleting the snapshot also deletes what is out of service on " +
+			strings.Join(c.OutOfService, " and ") + ". To keep its data, restore it into a new claim"
+	case c.Spec.Group != nil:
+		return "this is its only copy. It is deleted only with its group. To keep its data, restore it into a new claim"
 	}
-	return "it has a copy elsewhere, on " + strings.Join(c.Elsewhere, " and ") + ". A new snapshot has a copy on each replica"
+	return "this is its only copy. To keep its data, restore it into a new claim"
 }
 
 // Copies lists the snapshots at a place, which is a node, a serial number or a pool's GUID. The replicas are all that the cluster has.
 func Copies(i *gather.Inventory, replicas []v1alpha1.Slice, place string) (here []Copy) {
-	drives, elsewhere := map[types.UID]string{}, map[handle.Handle][]string{}
+	drives := map[types.UID]string{}
+	elsewhere, outOfService := map[handle.Handle][]string{}, map[handle.Handle][]string{}
 	for _, v := range replicas {
 		drives[v1alpha1.OriginalUID(v)] = model.StorageOf(v).Serial
 	}
@@ -41,13 +50,17 @@ func Copies(i *gather.Inventory, replicas []v1alpha1.Slice, place string) (here 
 		case v1alpha1.Deleting(s):
 		case at.Is(place):
 			here = append(here, Copy{Snapshot: s})
-		case isCopy && s.Status.BackendGUID != "" && inService(i, at):
+		case !isCopy || s.Status.BackendGUID == "":
+		case inService(i, at):
 			elsewhere[parent] = append(elsewhere[parent], at.Node)
+		default:
+			outOfService[parent] = append(outOfService[parent], at.Node)
 		}
 	}
 	for n := range here {
 		parent, _ := v1alpha1.ReplicaOf(here[n])
 		here[n].Elsewhere = slices.Sorted(slices.Values(elsewhere[parent]))
+		here[n].OutOfService = slices.Sorted(slices.Values(outOfService[parent]))
 	}
 	return here
 }

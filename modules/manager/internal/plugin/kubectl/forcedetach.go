@@ -11,7 +11,7 @@ import (
 
 func newForceDetach(o *options) *cobra.Command {
 	command := &cobra.Command{
-		Use:   "force-detach CLAIM [--node NODE] [--apply]",
+		Use:   "force-detach CLAIM [--node NODE | --all-nodes] [--apply]",
 		Short: "Take a volume from a dead node, or end the pods that wait for a dead drive",
 		Long: `Show which node has a claim's volume, and which pods use it there.
 
@@ -21,7 +21,10 @@ what they have not written to the volume yet is lost. The volume keeps its data.
 An unreachable node also loses the other volumes of those pods, and the pods that use them.`,
 		Args: oneOf("claim"),
 	}
-	node := command.Flags().String("node", "", "the node to take it from, if several have it")
+	var nodes forcedetach.Nodes
+	command.Flags().StringVar(&nodes.Name, "node", "", "the node to take it from, if several have it")
+	command.Flags().BoolVar(&nodes.All, "all-nodes", false, "take it from every node that has it")
+	command.MarkFlagsMutuallyExclusive("node", "all-nodes")
 	apply := command.Flags().Bool("apply", false, "fence the node, and delete the pods")
 	command.RunE = func(command *cobra.Command, args []string) error {
 		s, err := o.connect()
@@ -30,16 +33,27 @@ An unreachable node also loses the other volumes of those pods, and the pods tha
 		}
 		ctx, p := command.Context(), newPrinter(command.OutOrStdout())
 		name := strings.TrimPrefix(strings.TrimPrefix(args[0], "pvc/"), "persistentvolumeclaim/")
-		plan, err := forcedetach.Find(ctx, s.client, client.ObjectKey{Namespace: s.namespace, Name: name}, *node)
+		plans, err := forcedetach.Find(ctx, s.client, client.ObjectKey{Namespace: s.namespace, Name: name}, nodes)
 		if err != nil {
 			return err
 		}
-		p.detachPlan(plan)
+		if len(plans) == 0 {
+			p.printf("No node has the volume of claim %s, so there is nothing to detach.\n", name)
+			return nil
+		}
+		for _, plan := range plans {
+			p.detachPlan(plan)
+		}
 		if !*apply {
 			p.printf("Nothing was changed. Repeat the command with --apply.\n")
 			return nil
 		}
-		return plan.Apply(ctx, s.client, o.driverNamespace)
+		for _, plan := range plans {
+			if err := plan.Apply(ctx, s.client, o.driverNamespace); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 	return command
 }

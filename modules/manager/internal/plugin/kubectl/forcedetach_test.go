@@ -123,6 +123,34 @@ func TestForceDetachLeavesTheOtherClaimsToALivingKubelet(t *testing.T) {
 	}
 }
 
+func TestForceDetachHasNothingToDoForAnUnusedVolume(t *testing.T) {
+	ns, term := namespaceOf(t), open(t, server.viewer)
+	data := newVolume(t, ns, "data")
+	drop(t, data.volumeAttachment())
+	term.run(t, "force-detach", "-n", ns, "data", "--apply").ended(t, 0, "No node has the volume of claim data")
+}
+
+func TestForceDetachTakesAVolumeFromAllNodesOnlyWhenAsked(t *testing.T) {
+	const otherNode = "another-consumer"
+	ns, term := namespaceOf(t), open(t, server.admin)
+	data := newVolume(t, ns, "data")
+	second := &storagev1.VolumeAttachment{Spec: storagev1.VolumeAttachmentSpec{
+		Attacher: v1alpha1.DriverName, NodeName: otherNode, Source: storagev1.VolumeAttachmentSource{PersistentVolumeName: &data.pv.Name},
+	}}
+	second.Name = detach.AttachmentName(v1alpha1.HandleOf(data.partition), otherNode)
+	create(t, second)
+
+	term.run(t, "force-detach", "-n", ns, "data", "--apply").ended(t, 2, "attached to 2 nodes", "--all-nodes")
+	term.run(t, "force-detach", "-n", ns, "data", "--all-nodes", "--node", otherNode).ended(t, 2, "all-nodes")
+	term.checkOnlyReads(t)
+
+	term.run(t, "force-detach", "-n", ns, "data", "--all-nodes", "--apply").ended(t, 0, "Node "+consumer+" loses", "Node "+otherNode+" loses")
+	term.requests = nil // it has written
+	if isThere(t, data.volumeAttachment()) || isThere(t, second) {
+		t.Error("a node still has the volume")
+	}
+}
+
 func TestForceDetachTakesNoClaimThatNeedsNoFence(t *testing.T) {
 	ns, term := namespaceOf(t), open(t, server.viewer)
 	data, models, results := newVolume(t, ns, "data"), newVolume(t, ns, "models"), newVolume(t, ns, "results")

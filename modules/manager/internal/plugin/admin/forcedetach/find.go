@@ -23,8 +23,16 @@ type finder struct {
 	attachments []storagev1.VolumeAttachment
 }
 
-// Find returns the plan for a claim. The node may be empty if only one has the volume.
-func Find(ctx context.Context, reader client.Reader, claim client.ObjectKey, node string) (*Plan, error) {
+// Nodes chooses the nodes that lose a volume. The zero value is for a volume that at most one node has.
+type Nodes struct {
+	// Name is one node.
+	Name string
+	// All is every node that has the volume.
+	All bool
+}
+
+// Find returns a plan for each chosen node, in the order in which to apply them. There is none if no node has the volume.
+func Find(ctx context.Context, reader client.Reader, claim client.ObjectKey, chosen Nodes) ([]*Plan, error) {
 	f := finder{reader: reader}
 	pv, err := f.boundVolume(ctx, claim)
 	if err != nil {
@@ -40,26 +48,44 @@ func Find(ctx context.Context, reader client.Reader, claim client.ObjectKey, nod
 	}
 	f.attachments = attachments.Items
 
-	attached := f.nodesOf(volume)
-	if volume.Shared {
-		attached = append(attached, f.nodesOf(volume.Plain())...)
-		slices.Sort(attached)
-		attached = slices.Compact(attached)
-	}
-	if node == "" {
-		if len(attached) != 1 {
-			return nil, fmt.Errorf("claim %s is attached to %d nodes %v: name one with --node", claim.Name, len(attached), attached)
+	attached := f.usersOf(volume)
+	if chosen.Name != "" {
+		p, err := f.plan(ctx, claim, volume, chosen.Name)
+		if err != nil {
+			return nil, err
 		}
-		node = attached[0]
+		if len(p.Pods) == 0 && !slices.Contains(attached, chosen.Name) {
+			return nil, fmt.Errorf("--node %q: must have claim %s or a pod of it; the claim is attached to %v", chosen.Name, claim.Name, attached)
+		}
+		return []*Plan{p}, nil
 	}
-	p, err := f.plan(ctx, claim, volume, node)
-	if err != nil {
-		return nil, err
+	if len(attached) > 1 && !chosen.All {
+		return nil, fmt.Errorf("claim %s is attached to %d nodes %v: name one with --node, or take it from all with --all-nodes", claim.Name, len(attached), attached)
 	}
-	if len(p.Pods) == 0 && !slices.Contains(attached, node) {
-		return nil, fmt.Errorf("--node %q: must have claim %s or a pod of it; the claim is attached to %v", node, claim.Name, attached)
+	var plans []*Plan
+	for _, node := range attached {
+		p, err := f.plan(ctx, claim, volume, node)
+		if err != nil {
+			return nil, err
+		}
+		plans = append(plans, p)
 	}
-	return p, nil
+	return plans, nil
+}
+
+// usersOf returns the nodes that have a volume. The node of a shared volume's server is the first,
+// because a server whose I/O waits fences no client.
+func (f finder) usersOf(volume handle.Handle) []string {
+	var users []string
+	if volume.Shared {
+		users = f.nodesOf(volume.Plain())
+	}
+	for _, node := range slices.Sorted(slices.Values(f.nodesOf(volume))) {
+		if !slices.Contains(users, node) {
+			users = append(users, node)
+		}
+	}
+	return users
 }
 
 // plan begins with one claim. On a dead node it adds the other claims of that claim's pods. A fence is for the whole
