@@ -118,11 +118,21 @@ func (e *e2e) describe() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	settings := []string{labDir, e.lab, strings.Join(e.suites, ",")}
-	for _, name := range []string{suite.EnvBackends, prepare.EnvKubernetes, prepare.EnvSPDK, repo.EnvRelease, prepare.EnvKernel} {
-		settings = append(settings, os.Getenv(name))
+	flags := []string{labDir, e.lab, strings.Join(e.suites, ",")}
+	return strings.Join(slices.Concat(flags, labVariables()), "\n"), nil
+}
+
+// labVariables returns the lab's environment variables that have a value, as sorted NAME=value pairs.
+func labVariables() []string {
+	var variables []string
+	for _, variable := range os.Environ() {
+		name, value, _ := strings.Cut(variable, "=")
+		if strings.HasPrefix(name, "DISTORT_") && value != "" {
+			variables = append(variables, variable)
+		}
 	}
-	return strings.Join(settings, "\n"), nil
+	slices.Sort(variables)
+	return variables
 }
 
 // runAll starts a new lab for each change of its kind, and after each failure.
@@ -160,12 +170,30 @@ func (e *e2e) runInOneLab(tests []suite.Test) (left []suite.Test, err error) {
 	if err != nil {
 		return tests, err
 	}
+	var logDir string
 	err = withLab(e.cmd, p, func(ctx context.Context, l *lab.Lab) error {
+		logDir = l.LogDir()
 		return l.UntilPanic(ctx, func(ctx context.Context) (err error) {
 			options.Lab = l.Dir()
 			left, err = suite.Run(ctx, options, tests)
 			return err
 		})
 	})
+	if failed, ofATest := errors.AsType[*suite.FailedError](err); ofATest && os.Getenv(envKeep) == "" {
+		err = errors.Join(err, keepLogs(options, failed.Test, logDir))
+	}
 	return left, err
+}
+
+// keepLogs copies the logs of a failed test, since the next lab overwrites them.
+func keepLogs(o suite.Options, test suite.Test, logDir string) error {
+	kept := filepath.Join(o.Repo, "dist", "e2e", "logs", test.String())
+	if err := os.RemoveAll(kept); err != nil {
+		return fmt.Errorf("remove the logs of an earlier failure: %w", err)
+	}
+	if err := os.CopyFS(kept, os.DirFS(logDir)); err != nil {
+		return fmt.Errorf("keep the logs of %s: %w", test, err)
+	}
+	fmt.Fprintf(o.Err, "e2e           the logs of %s are kept in %s\n", test, kept)
+	return nil
 }

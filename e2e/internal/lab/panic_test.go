@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/distort-io/distort/e2e/internal/lab/layout"
+	"github.com/distort-io/distort/e2e/internal/lab/process"
 )
 
 // recordedPanic is the console of a guest of QEMU 7.2 whose flags were 03d0a402.
@@ -52,6 +53,18 @@ func TestPanicIsSeenOnTheConsoleAndKept(t *testing.T) {
 		if kept, err := os.ReadFile(filepath.Join(l.LogDir(), dead+"-panic.log")); err != nil || string(kept) != console {
 			t.Errorf("kept console: %q, %v", kept, err)
 		}
+	}
+}
+
+func TestAPanicDuringTheBootIsNamedAndKept(t *testing.T) {
+	l := New(t.TempDir(), io.Discard)
+	name := layout.Nodes()[0].Name
+	writeConsole(t, l, name, recordedPanic(t))
+	if err := l.waitGuest(t.Context(), name, process.Identity{}); !errors.Is(err, ErrEmulation) {
+		t.Errorf("err = %v, want the panic", err)
+	}
+	if _, err := os.Stat(filepath.Join(l.LogDir(), name+"-panic.log")); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -37,7 +37,7 @@ func (l *Lab) waitGuest(ctx context.Context, name string, id process.Identity) e
 			return "", err
 		}
 		if !l.table.Running(id) {
-			return "", fmt.Errorf("its emulator ended (logs: %s)", l.LogDir())
+			return "", errors.Join(fmt.Errorf("its emulator ended (logs: %s)", l.LogDir()), l.Panicked())
 		}
 		return "it boots", nil
 	})
