@@ -13,8 +13,11 @@ import (
 // suitesDir holds a folder for each suite.
 const suitesDir = "suites"
 
-// inFullLab are the suites that test kubelet, the container runtime or the lab itself. All others run in the fast lab.
-var inFullLab = []string{"cluster", "kubelet", "mainflow", "spdk", "teardown", "upgrade"}
+// inFullLab are the suites that test kubelet, the container runtime or the lab itself.
+var inFullLab = []string{"cluster", "kubelet", "mainflow", "teardown", "upgrade"}
+
+// withKubelet are the tests of other suites that need the full lab.
+var withKubelet = []Test{{"spdk", "TestExternalTarget"}, {"spdk", "TestManagedTarget"}}
 
 // countingBenchmark is the suite whose guests count their instructions, which slows them down.
 const countingBenchmark = "speed"
@@ -29,7 +32,7 @@ func (t Test) String() string { return t.Suite + "/" + t.Name }
 
 // Fast reports whether the test runs in the fast lab.
 func (t Test) Fast() bool {
-	if slices.Contains(withSystemd, t) {
+	if slices.Contains(withSystemd, t) || slices.Contains(withKubelet, t) {
 		return false
 	}
 	return !slices.Contains(inFullLab, t.Suite) || t.StorageNodes() > 1

@@ -121,6 +121,17 @@ func TestAllSuitesStartEachKindOfLabOnce(t *testing.T) {
 	}
 }
 
+// A test that was renamed would move to the fast lab unnoticed.
+func TestTheTestsThatAreListedForTheFullLabExist(t *testing.T) {
+	tests, err := Choose("../../..", nil)
+	Must(t, err)
+	for _, listed := range slices.Concat(withKubelet, withSystemd) {
+		if !slices.Contains(tests, listed) {
+			t.Errorf("there is no test %s", listed)
+		}
+	}
+}
+
 func TestATestThatAFlagChoosesFailsOnlyOnce(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	repo := checkout(t)
