@@ -24,8 +24,7 @@ func optOut(m *metav1.ObjectMeta, _ *corev1.PodSpec) {
 func TestPodsMoveByThemselvesOrByHand(t *testing.T) {
 	w, ctx := world.OpenForReplicas(t, "e2e-pods"), t.Context()
 	const onConsumers = `.nodeSelector.lab\.distort\.io/role=consumer`
-	// Pods of the fast lab's guests share their ports.
-	w.Configure(podFailover, "manager"+onConsumers, "csiController"+onConsumers, "manager.extraArgs={--health-probe-bind-address=0,--metrics-bind-address=0}")
+	w.Configure(podFailover, "manager"+onConsumers, "csiController"+onConsumers)
 	kubectl(w, "delete", "pod", "-n", v1alpha1.DefaultNamespace, "-l", "app.kubernetes.io/component in (manager,csi-controller)", "--field-selector", "spec.nodeName="+world.NodeB)
 	w.Must(w.WaitLeaders(ctx))
 	w.Provide(suite.Thin)

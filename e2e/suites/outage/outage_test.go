@@ -20,6 +20,33 @@ const namespace = "e2e-outage"
 
 var nodeA, nodeB = world.NodeA, world.NodeB
 
+// settleJournals ends every open transaction of the ext4 filesystems on a node. The next buffered write then
+// begins a new one, and needs no storage. If it joined one that is due, it would wait for that commit.
+// A new filesystem has transactions of its own until it has zeroed its inode tables.
+func settleJournals(w *world.World, node string) {
+	w.T.Helper()
+	w.Until("the inode tables are zeroed", node, "pgrep -cx ext4lazyinit || true", "0")
+	w.On(node, "sync")
+}
+
+// lateWriter flushes one line, and writes another when it is told to. That write must need no NFS server.
+// An append would ask for the file's size, and the close of any descriptor would write the file back.
+// So after the write the shell neither starts a child nor redirects its output.
+const lateWriter = `exec >` + world.File + `
+echo begun | dd conv=fsync
+touch /tmp/open
+until [ -e /tmp/go ]; do sleep 1; done
+echo finished
+: 4>/tmp/done
+exec sleep 86400`
+
+func awaitFile(w *world.World, v *world.Volume, path string) {
+	w.T.Helper()
+	w.Must(w.Eventually(w.T.Context(), "pod "+v.Name+" has created "+path, func(context.Context) (string, error) {
+		return w.In(v.Name, "test -e "+path+" || echo it is missing"), nil
+	}))
+}
+
 // The volumes of all backends share one outage, which the kernel has not noticed yet when their pods end.
 func TestAPodThatEndsDuringAnOutageKeepsWhatItWrote(t *testing.T) {
 	w, ctx := world.Open(t, namespace), t.Context()
@@ -30,14 +57,14 @@ func TestAPodThatEndsDuringAnOutageKeepsWhatItWrote(t *testing.T) {
 	}
 	w.Start(nodeA, volumes...)
 	for _, v := range volumes {
-		w.In(v.Name, "echo begun | dd of="+world.File+" conv=fsync 2>/dev/null")
-		// NFS writes a file back when it is closed, so the file is opened before the outage and stays open.
-		w.In(v.Name, "(exec 3>>"+world.File+"; touch /tmp/open; until [ -e /tmp/go ]; do sleep 1; done; echo finished >&3; touch /tmp/done; exec sleep 86400) >/dev/null 2>&1 & "+
-			"until [ -e /tmp/open ]; do sleep 1; done")
+		w.In(v.Name, "("+lateWriter+") >/dev/null 2>&1 &")
+		awaitFile(w, v, "/tmp/open")
 	}
+	settleJournals(w, nodeA)
 	heal := w.CutStorage(nodeA)
 	for _, v := range volumes {
-		w.In(v.Name, "touch /tmp/go; until [ -e /tmp/done ]; do sleep 1; done")
+		w.In(v.Name, "touch /tmp/go")
+		awaitFile(w, v, "/tmp/done")
 		w.Must(w.Client().Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: v.Name}}))
 	}
 	w.Must(w.Eventually(ctx, "the node says why it does not unstage", func(ctx context.Context) (string, error) {

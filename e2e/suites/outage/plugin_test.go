@@ -59,6 +59,7 @@ func blockUnmount(w *world.World, blocked *world.Volume) (queue string) {
 	w.T.Helper()
 	w.Start(nodeA, blocked)
 	w.In(blocked.Name, "echo begun | dd of="+world.File+" conv=fsync 2>/dev/null")
+	settleJournals(w, nodeA)
 	// The disk below a suspended queue still answers, as it does until just before an outage.
 	queue = w.On(nodeA, "grep -h ^distort-queue-"+string(blocked.Partition.UID)+" /sys/block/dm-*/dm/name")
 	w.On(nodeA, "dmsetup suspend --nolockfs --noflush "+queue)
