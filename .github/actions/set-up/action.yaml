@@ -9,7 +9,7 @@ runs:
   steps:
     - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
       with:
-        go-version: 1.26.x
+        go-version-file: .github/go-version
         cache: false
     # The checkout is another user's than that of the container.
     - run: git config --global --add safe.directory "$PWD"
