@@ -27,5 +27,5 @@ jobs:
         with:
           cache: ci
       - run: make release-apidiff
-      - run: .ci/run
+      - run: .ci/run --all
       - run: make plugin-cross
