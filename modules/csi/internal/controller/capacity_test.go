@@ -136,7 +136,7 @@ func TestGetCapacityKeepsWhatIsPlacedAndNotCreated(t *testing.T) {
 	storage.Device.Status.LargestFreeExtent = 512 * mib
 	server.Provide(t, storage)
 	h := newHarness(t, controlplanetest.Behaviour{StorageNode: node, HoldExport: true})
-	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
+	_, err := h.CreateVolume(h.untilIdle(), createRequest("pvc-1"))
 	wantError(t, err, codes.DeadlineExceeded)
 	h.cacheShows("pvc-1", func(p *v1alpha1.NVMePartition) bool { return p.Spec.NodeName != "" })
 	for _, want := range []int64{512*mib - small, 512 * mib} {

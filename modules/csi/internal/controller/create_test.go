@@ -169,13 +169,13 @@ func TestCreateWithAnotherRequestOfTheNameIsAlreadyExists(t *testing.T) {
 
 func TestCreateOutOfTimeLeavesAnObjectThatTheRetryFinds(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldExport: true})
-	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
+	_, err := h.CreateVolume(h.untilIdle(), createRequest("pvc-1"))
 	wantError(t, err, codes.DeadlineExceeded, "not exported yet", controlplanetest.StorageNode)
 	left := h.partitions()
 	if len(left) != 1 {
 		t.Fatalf("%d objects, want one", len(left))
 	}
-	h.wantRequestsOfATimeout("POST nvmepartitions", "GET nvmepartitions/NAME")
+	h.wantRequests("POST nvmepartitions")
 
 	h.stub.Become(controlplanetest.Behaviour{})
 	r, err := h.CreateVolume(h.within(enough), createRequest("pvc-1"))
@@ -203,7 +203,7 @@ func TestNoCandidateIsResourceExhaustedAndLeavesNothing(t *testing.T) {
 // forget a volume that still exists.
 func TestWithdrawalThatTakesTooLongIsNotFinal(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{NoCandidate: "no space", HoldDelete: true})
-	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
+	_, err := h.CreateVolume(h.untilIdle(), createRequest("pvc-1"))
 	wantError(t, err, codes.Aborted, "no space", "still being withdrawn")
 	h.stub.Become(controlplanetest.Behaviour{})
 	_, err = h.CreateVolume(h.within(enough), createRequest("pvc-1"))
@@ -245,7 +245,7 @@ func TestAVolumeThatLostItsDriveIsNotDeletedByARetry(t *testing.T) {
 
 func TestARetryableRefusalIsWaitedFor(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{Refuse: v1alpha1.ReasonCarveFailed})
-	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1"))
+	_, err := h.CreateVolume(h.untilIdle(), createRequest("pvc-1"))
 	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonCarveFailed)
 	if len(h.partitions()) != 1 {
 		t.Error("the object is gone")

@@ -89,7 +89,7 @@ func TestImportedVolumeIsPublishedAndNeverChanged(t *testing.T) {
 	_, snapshot := h.snapshot("snap", id)
 	_, clone := h.CreateVolume(h.within(enough), createRequest("copy", pool, fromVolume(id)))
 	_, expand := h.ControllerExpandVolume(h.within(enough), &csi.ControllerExpandVolumeRequest{VolumeId: id, CapacityRange: &csi.CapacityRange{RequiredBytes: 1 << 30}})
-	for _, err := range []error{snapshot, clone, expand, h.modify(enough, id, map[string]string{"compression": "lz4"})} {
+	for _, err := range []error{snapshot, clone, expand, h.modify(h.within(enough), id, map[string]string{"compression": "lz4"})} {
 		wantError(t, err, codes.FailedPrecondition, "was imported")
 	}
 }

@@ -81,7 +81,7 @@ func TestDeleteOfAnAttachedVolumeIsRefused(t *testing.T) {
 func TestDeleteIsAnsweredWhenTheBackendIsGoneAndNotBefore(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true})
 	id := h.created("pvc-1")
-	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded, "held by the test")
+	wantError(t, h.delete(h.untilIdle(), id), codes.DeadlineExceeded, "held by the test")
 	h.requests.Take()
 	h.stub.Become(controlplanetest.Behaviour{})
 	h.must(h.delete(h.within(enough), id))
@@ -95,7 +95,7 @@ func TestDeleteIsAnsweredWhenTheBackendIsGoneAndNotBefore(t *testing.T) {
 func TestDeleteOutOfTimeNamesTheAgentThatIsAtIt(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{Unexported: func(v1alpha1.Slice) error { return context.DeadlineExceeded }})
 	id := h.created("pvc-1")
-	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded, "not erased yet", controlplanetest.StorageNode)
+	wantError(t, h.delete(h.untilIdle(), id), codes.DeadlineExceeded, "not erased yet", controlplanetest.StorageNode)
 }
 
 func TestDeleteDoesNotWaitForZeroing(t *testing.T) {

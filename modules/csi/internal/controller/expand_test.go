@@ -245,7 +245,7 @@ func TestExpandOutOfTimeSaysWhatItWaitsForAndTheRetryFindsIt(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			h := newHarness(t, c.behaviour)
 			id := h.created("pvc-1")
-			_, err := h.expand(h.within(brief), id, large, 0, nil)
+			_, err := h.expand(h.untilIdle(), id, large, 0, nil)
 			wantError(t, err, codes.DeadlineExceeded, c.says)
 			if asked := h.requests.Take(); len(asked) == 0 || asked[0] != patched || slices.Contains(asked[1:], patched) {
 				t.Errorf("requests %v, want one %s, and no other write", asked, patched)
@@ -302,7 +302,7 @@ func TestExpandIsRefusedWhileTheVolumeCannotGrow(t *testing.T) {
 		"it is being deleted": {
 			controlplanetest.Behaviour{HoldDelete: true},
 			func(p *v1alpha1.NVMePartition) bool { return p.DeletionTimestamp != nil },
-			func(h *harness, id string) { wantError(h.t, h.delete(h.within(brief), id), codes.DeadlineExceeded) }, "being deleted",
+			func(h *harness, id string) { wantError(h.t, h.delete(h.untilIdle(), id), codes.DeadlineExceeded) }, "being deleted",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

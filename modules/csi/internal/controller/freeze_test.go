@@ -76,7 +76,7 @@ func TestASnapshotSaysWhetherItsNodeHasFlushed(t *testing.T) {
 	for node, want := range map[string]string{"answering": v1alpha1.ConsistencyFlushed, "silent": v1alpha1.ConsistencyCrash, nodeA: v1alpha1.ConsistencyCrash} {
 		id := h.created("pvc-"+node, pool)
 		h.published(id, node, mountCapability())
-		s, err := h.snapshotWithin(20*time.Second, node, id)
+		s, err := h.snapshotWithin(h.within(20*time.Second), node, id)
 		h.must(err)
 		h.wantConsistency(s.GetSnapshotId(), want)
 	}
@@ -96,14 +96,14 @@ func TestAGroupAcrossPoolsNeedsAllFreezesButOne(t *testing.T) {
 	h.published(b, "freezing", mountCapability())
 
 	broken.Store("pvc-1 pvc-2")
-	_, err := h.groupWithin(enough, a, b)
+	_, err := h.groupWithin(h.within(enough), a, b)
 	wantError(t, err, codes.FailedPrecondition, "pvc-1: node freezing", "pvc-2: node freezing")
 	h.wantSnapshots(0)
 
 	broken.Store("pvc-2")
-	group, err := h.groupWithin(enough, a, b)
+	group, err := h.groupWithin(h.within(enough), a, b)
 	h.must(err)
-	if again, err := h.groupWithin(enough, a, b); err != nil || !group.GetReadyToUse() || !proto.Equal(again, group) {
+	if again, err := h.groupWithin(h.within(enough), a, b); err != nil || !group.GetReadyToUse() || !proto.Equal(again, group) {
 		t.Errorf("first %v, then %v, %v", group, again, err)
 	}
 
@@ -111,7 +111,7 @@ func TestAGroupAcrossPoolsNeedsAllFreezesButOne(t *testing.T) {
 	last := h.wantConsistency(group.GetSnapshots()[1].GetSnapshotId(), v1alpha1.ConsistencyFlushed)
 	delete(last.Annotations, v1alpha1.ConsistencyAnnotation)
 	h.must(server.Client().Update(t.Context(), last))
-	next, err := h.groupWithin(enough, a, b)
+	next, err := h.groupWithin(h.within(enough), a, b)
 	if h.must(err); next.GetGroupSnapshotId() == group.GetGroupSnapshotId() {
 		t.Errorf("the group %v was not taken again", next)
 	}

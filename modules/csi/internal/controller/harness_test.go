@@ -3,10 +3,8 @@ package controller_test
 import (
 	"context"
 	"os"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"github.com/go-logr/logr"
@@ -28,11 +26,6 @@ import (
 )
 
 const (
-	// enough is a deadline for calls that should succeed, brief one for calls
-	// that should run into it.
-	enough = time.Minute
-	brief  = 2 * time.Second
-
 	nodeA, nodeB = "worker-a", "worker-b"
 	topologyKey  = v1alpha1.TopologyKey
 )
@@ -130,13 +123,6 @@ func (h *harness) must(err error) {
 	}
 }
 
-// within is a context with a deadline.
-func (h *harness) within(d time.Duration) context.Context {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
-	h.t.Cleanup(cancel)
-	return ctx
-}
-
 // wantRequests compares what was asked of the API server since the last call.
 func (h *harness) wantRequests(want ...string) {
 	h.t.Helper()
@@ -153,26 +139,6 @@ func (h *harness) wantNoWrites() {
 			h.t.Errorf("the API server got the request %q, want only reads", request)
 		}
 	}
-}
-
-// wantRequestsOfATimeout is wantRequests for a call that ran out of time. It reads the object at most once more, just
-// before its deadline: a busy machine can miss that moment. Package await counts that read with a fake clock.
-func (h *harness) wantRequestsOfATimeout(write, read string) {
-	h.t.Helper()
-	if got := h.requests.Take(); !slices.Equal(got, []string{write, read}) && !slices.Equal(got, []string{write}) {
-		h.t.Errorf("requests to the API server: %q, want %q and at most one %q", got, write, read)
-	}
-}
-
-// retry repeats a call that runs out of time, as the sidecars do. With a cache that is behind, a call
-// succeeds only by its read just before the deadline.
-func (h *harness) retry(call func(context.Context) error) {
-	h.t.Helper()
-	err := call(h.within(2 * brief))
-	for limit := h.within(enough); status.Code(err) == codes.DeadlineExceeded && limit.Err() == nil; {
-		err = call(h.within(2 * brief))
-	}
-	h.must(err)
 }
 
 func createRequest(name string, change ...func(*csi.CreateVolumeRequest)) *csi.CreateVolumeRequest {

@@ -29,7 +29,7 @@ func TestListVolumesTellsVolumesAndTheirNodes(t *testing.T) {
 	h.published(shared, nodeB, sharedBlockCapability())
 	// One that is still being made is nobody's yet.
 	h.stub.Become(controlplanetest.Behaviour{HoldExport: true})
-	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-3"))
+	_, err := h.CreateVolume(h.untilIdle(), createRequest("pvc-3"))
 	wantError(t, err, codes.DeadlineExceeded)
 	h.requests.Take()
 

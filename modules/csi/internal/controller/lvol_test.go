@@ -20,12 +20,12 @@ func TestRateLimitsChangeAsFarAsTheyAreNamed(t *testing.T) {
 		maps.Copy(r.Parameters, map[string]string{"rw-ios-per-sec": "1000", "r-mbytes-per-sec": "20", "thin-provision": "true"})
 		r.MutableParameters = map[string]string{"rw-ios-per-sec": "3000"}
 	})
-	h.must(h.modify(enough, id, map[string]string{"r-mbytes-per-sec": "0", "w-mbytes-per-sec": "10", "rw-mbytes-per-sec": "30"}))
+	h.must(h.modify(h.within(enough), id, map[string]string{"r-mbytes-per-sec": "0", "w-mbytes-per-sec": "10", "rw-mbytes-per-sec": "30"}))
 	h.wantRequests("GET volumemirrors/NAME", "GET nvmepartitions/NAME", "PATCH nvmepartitions/NAME", "GET volumemirrors/NAME")
 	for key, value := range map[string]string{
 		"rw-ios-per-sec": "1500", "r-mbytes-per-sec": "-1", "w-mbytes-per-sec": "10Mi", "rw-mbytes-per-sec": "1000000001", "compression": "lz4", "thin-provision": "false",
 	} {
-		wantError(t, h.modify(enough, id, map[string]string{key: value}), codes.InvalidArgument, key)
+		wantError(t, h.modify(h.within(enough), id, map[string]string{key: value}), codes.InvalidArgument, key)
 	}
 	p := h.partitions()[0]
 	if want := (v1alpha1.RateLimits{ReadWriteIOPS: 3000, ReadWriteMiBps: 30, WriteMiBps: 10}); p.Status.RateLimits != want || !p.Spec.TargetOptions.Thin {
@@ -33,7 +33,7 @@ func TestRateLimitsChangeAsFarAsTheyAreNamed(t *testing.T) {
 	}
 
 	h.stub.Become(controlplanetest.Behaviour{ModifyReason: v1alpha1.ReasonModifyFailed})
-	wantError(t, h.modify(brief, id, map[string]string{"rw-ios-per-sec": "0"}), codes.DeadlineExceeded, "not read back yet")
+	wantError(t, h.modify(h.untilIdle(), id, map[string]string{"rw-ios-per-sec": "0"}), codes.DeadlineExceeded, "not read back yet")
 }
 
 func TestTheNodeGetsTheLimitsOfAKernelVolume(t *testing.T) {
@@ -42,10 +42,10 @@ func TestTheNodeGetsTheLimitsOfAKernelVolume(t *testing.T) {
 		maps.Copy(r.Parameters, map[string]string{"readIOPS": "20", "w-mbytes-per-sec": "5"})
 		r.MutableParameters = map[string]string{"w-mbytes-per-sec": "7"}
 	})
-	h.must(h.modify(enough, id, map[string]string{"r-ios-per-sec": "0", "wiops": "300"}))
+	h.must(h.modify(h.within(enough), id, map[string]string{"r-ios-per-sec": "0", "wiops": "300"}))
 	h.wantRequests("GET volumemirrors/NAME", "GET nvmepartitions/NAME", "PATCH nvmepartitions/NAME", "GET volumemirrors/NAME")
 	for key, value := range map[string]string{"r-ios-per-sec": "1", "w-ios-per-sec": "-2", "r-mbytes-per-sec": "1.5", "rw-ios-per-sec": "1000"} {
-		wantError(t, h.modify(enough, id, map[string]string{key: value}), codes.InvalidArgument, key)
+		wantError(t, h.modify(h.within(enough), id, map[string]string{key: value}), codes.InvalidArgument, key)
 	}
 	// With a cache that is behind, the attachment gets the old limits until the manager corrects them.
 	h.cacheShows("pvc-1", func(p *v1alpha1.NVMePartition) bool { return p.Spec.IOLimits.WriteIOPS == 300 })

@@ -59,7 +59,7 @@ func removeMirrors(t *testing.T) {
 func TestAVolumeGetsReplicasAndKeepsItsID(t *testing.T) {
 	h, ctx := newSerialHarness(t, controlplanetest.Behaviour{}), t.Context()
 	id, modified := h.created("pvc-mirrored"), make(chan error, 1)
-	go func() { modified <- h.modify(enough, id, map[string]string{"replicas": "2"}) }()
+	go func() { modified <- h.modify(h.within(enough), id, map[string]string{"replicas": "2"}) }()
 	m := h.takeOver(h.partitions()[0].Name)
 	h.must(<-modified)
 	h.must(server.Client().Get(ctx, client.ObjectKeyFromObject(m), m))
@@ -88,7 +88,7 @@ func TestLimitsReachAMirrorThatTheCacheDoesNotShowAsTheVolume(t *testing.T) {
 			}
 			lagging := h.replica(func(o *controller.Options) { o.Client = withoutMirrors{o.Client} })
 
-			h.must(lagging.modify(enough, id, map[string]string{"w-ios-per-sec": "50"}))
+			h.must(lagging.modify(h.within(enough), id, map[string]string{"w-ios-per-sec": "50"}))
 
 			h.must(server.Client().Get(ctx, client.ObjectKeyFromObject(m), m))
 			if got := v1alpha1.IOLimitsOf(m).WriteIOPS; got != 50 {
@@ -109,7 +109,7 @@ func TestAChangeIsTakenBackAlthoughTheCacheDoesNotShowIt(t *testing.T) {
 	h.must(server.Client().Status().Update(ctx, m))
 	lagging := h.replica(func(o *controller.Options) { o.Client = withoutMirrors{o.Client} })
 
-	h.must(lagging.modify(enough, id, map[string]string{"replicas": "1"}))
+	h.must(lagging.modify(h.within(enough), id, map[string]string{"replicas": "1"}))
 
 	h.must(server.Client().Get(ctx, client.ObjectKeyFromObject(m), m))
 	if m.Spec.Replicas != 1 {
@@ -130,7 +130,7 @@ func (c withoutMirrors) Get(ctx context.Context, key client.ObjectKey, o client.
 func TestASnapshotIsRefusedWhileNoReplicaCanBeRead(t *testing.T) {
 	h, ctx := newSerialHarness(t, controlplanetest.Behaviour{}), t.Context()
 	id, modified := h.created("pvc-mirrored", withManager("lvm-thin")), make(chan error, 1)
-	go func() { modified <- h.modify(enough, id, map[string]string{"replicas": "2"}) }()
+	go func() { modified <- h.modify(h.within(enough), id, map[string]string{"replicas": "2"}) }()
 	origin := h.partitions()[0]
 	m := h.takeOver(origin.Name)
 	h.must(<-modified)

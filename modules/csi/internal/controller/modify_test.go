@@ -1,8 +1,8 @@
 package controller_test
 
 import (
+	"context"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
@@ -11,8 +11,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
-func (h *harness) modify(within time.Duration, id string, parameters map[string]string) error {
-	_, err := h.ControllerModifyVolume(h.within(within), &csi.ControllerModifyVolumeRequest{VolumeId: id, MutableParameters: parameters})
+func (h *harness) modify(ctx context.Context, id string, parameters map[string]string) error {
+	_, err := h.ControllerModifyVolume(ctx, &csi.ControllerModifyVolumeRequest{VolumeId: id, MutableParameters: parameters})
 	return err
 }
 
@@ -29,12 +29,12 @@ func TestModifyChangesTheCompressionInOneWrite(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1", pool)
 	h.requests.Take()
-	h.must(h.modify(enough, id, map[string]string{"compression": "zstd"}))
+	h.must(h.modify(h.within(enough), id, map[string]string{"compression": "zstd"}))
 	h.wantRequests("GET volumemirrors/NAME", "GET volumes/NAME", "PATCH volumes/NAME", "GET volumemirrors/NAME")
 	h.wantCompression("zstd", "zstd")
-	h.must(h.modify(enough, id, map[string]string{"compression": "zstd"}))
+	h.must(h.modify(h.within(enough), id, map[string]string{"compression": "zstd"}))
 	h.wantRequests("GET volumemirrors/NAME", "GET volumes/NAME", "GET volumemirrors/NAME")
-	h.must(h.modify(enough, id, map[string]string{"compression": "off"}))
+	h.must(h.modify(h.within(enough), id, map[string]string{"compression": "off"}))
 	h.wantCompression("off", "off")
 	// The volume is still the one that this request asks for.
 	if again := h.created("pvc-1", pool); again != id {
@@ -69,12 +69,12 @@ func TestModifyRefusesWhatCannotChange(t *testing.T) {
 		"an empty compression":     {map[string]string{"compression": ""}, []string{"compression"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			wantError(t, h.modify(enough, id, c.parameters), codes.InvalidArgument, c.says...)
+			wantError(t, h.modify(h.within(enough), id, c.parameters), codes.InvalidArgument, c.says...)
 		})
 	}
 	h.wantNoWrites()
 	h.wantCompression("", "")
-	wantError(t, h.modify(enough, h.handleWith(id, otherLife), map[string]string{"compression": "lz4"}), codes.NotFound)
+	wantError(t, h.modify(h.within(enough), h.handleWith(id, otherLife), map[string]string{"compression": "lz4"}), codes.NotFound)
 }
 
 // TestAModificationThatIsRefusedIsWithdrawn, so that it does not happen later.
@@ -82,7 +82,7 @@ func TestAModificationThatIsRefusedIsWithdrawn(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{})
 	id := h.created("pvc-1", pool, func(r *csi.CreateVolumeRequest) { r.Parameters["compression"] = "lz4" })
 	h.stub.Become(controlplanetest.Behaviour{Pools: true, ModifyReason: v1alpha1.ReasonModifyRefused})
-	wantError(t, h.modify(enough, id, map[string]string{"compression": "zstd"}), codes.InvalidArgument, "compression zstd is refused")
+	wantError(t, h.modify(h.within(enough), id, map[string]string{"compression": "zstd"}), codes.InvalidArgument, "compression zstd is refused")
 	h.wantCompression("lz4", "lz4")
 }
 
@@ -93,9 +93,9 @@ func TestAModificationThatTakesLongSaysWhatItWaitsFor(t *testing.T) {
 	id := h.created("pvc-1", pool)
 	h.stub.Become(controlplanetest.Behaviour{Pools: true, ModifyReason: v1alpha1.ReasonModifyFailed})
 	zstd := map[string]string{"compression": "zstd"}
-	wantError(t, h.modify(brief, id, zstd), codes.DeadlineExceeded, v1alpha1.ReasonModifyFailed, "compression zstd")
+	wantError(t, h.modify(h.untilIdle(), id, zstd), codes.DeadlineExceeded, v1alpha1.ReasonModifyFailed, "compression zstd")
 	h.wantCompression("zstd", "")
 	h.stub.Become(controlplanetest.Behaviour{Pools: true})
-	h.must(h.modify(enough, id, zstd))
+	h.must(h.modify(h.within(enough), id, zstd))
 	h.wantCompression("zstd", "zstd")
 }

@@ -182,7 +182,7 @@ func TestAVolumeThatNoPoolTakesIsWithdrawn(t *testing.T) {
 		})
 	}
 	h := newPoolHarness(t, controlplanetest.Behaviour{Refuse: v1alpha1.ReasonPoolUnavailable})
-	_, err := h.CreateVolume(h.within(brief), createRequest("pvc-1", pool))
+	_, err := h.CreateVolume(h.untilIdle(), createRequest("pvc-1", pool))
 	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonPoolUnavailable)
 }
 

@@ -71,7 +71,7 @@ func TestPublishToASecondNodeWaitsForNoFence(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldRevoke: "host still listed"})
 	id := h.created("pvc-1")
 	h.published(id, nodeA, mountCapability())
-	wantError(t, h.unpublish(h.within(brief), id, nodeA), codes.DeadlineExceeded)
+	wantError(t, h.unpublish(h.untilIdle(), id, nodeA), codes.DeadlineExceeded)
 	_, err := h.publish(h.within(enough), id, nodeB, mountCapability())
 	wantError(t, err, codes.FailedPrecondition, nodeA, "host still listed")
 }
@@ -81,8 +81,8 @@ func TestPublishToTheSameNodeWaitsUntilItsEarlierAccessIsRevoked(t *testing.T) {
 	id := h.created("pvc-1")
 	first, err := h.publish(h.within(enough), id, nodeA, mountCapability())
 	h.must(err)
-	wantError(t, h.unpublish(h.within(brief), id, nodeA), codes.DeadlineExceeded)
-	_, err = h.publish(h.within(brief), id, nodeA, mountCapability())
+	wantError(t, h.unpublish(h.untilIdle(), id, nodeA), codes.DeadlineExceeded)
+	_, err = h.publish(h.untilIdle(), id, nodeA, mountCapability())
 	wantError(t, err, codes.DeadlineExceeded, "host still listed")
 
 	answered := make(chan map[string]string, 1)
@@ -175,7 +175,7 @@ func TestANodeTakesNoMoreVolumesThanItSaid(t *testing.T) {
 func TestPublishOutOfTimeLeavesAnAttachmentThatTheRetryFinds(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldGrant: true})
 	id := h.created("pvc-1")
-	_, err := h.publish(h.within(brief), id, nodeA, mountCapability())
+	_, err := h.publish(h.untilIdle(), id, nodeA, mountCapability())
 	wantError(t, err, codes.DeadlineExceeded, controlplanetest.StorageNode)
 	h.requests.Take()
 	h.stub.Become(controlplanetest.Behaviour{})
@@ -192,7 +192,7 @@ func TestPublishSaysWhyAccessIsNotReady(t *testing.T) {
 		t.Run(reason, func(t *testing.T) {
 			h := newHarness(t, controlplanetest.Behaviour{GrantReason: reason})
 			id := h.created("pvc-1")
-			_, err := h.publish(h.within(brief), id, nodeA, mountCapability())
+			_, err := h.publish(h.untilIdle(), id, nodeA, mountCapability())
 			wantError(t, err, code, reason, "refused by the test")
 		})
 	}
@@ -201,7 +201,7 @@ func TestPublishSaysWhyAccessIsNotReady(t *testing.T) {
 func TestPublishOfADeletingVolumeIsRefused(t *testing.T) {
 	h := newHarness(t, controlplanetest.Behaviour{HoldDelete: true})
 	id := h.created("pvc-1")
-	wantError(t, h.delete(h.within(brief), id), codes.DeadlineExceeded)
+	wantError(t, h.delete(h.untilIdle(), id), codes.DeadlineExceeded)
 	_, err := h.publish(h.within(enough), id, nodeA, mountCapability())
 	wantError(t, err, codes.FailedPrecondition, "being deleted")
 }
@@ -248,7 +248,7 @@ func TestTakeoverNeedsThePermissionAndTheSameProof(t *testing.T) {
 
 	h.permit(nodeA)
 	for _, code := range []codes.Code{codes.DeadlineExceeded, codes.FailedPrecondition} { // the first call asks, the second finds it asked
-		_, err = h.publish(h.within(brief), id, nodeB, mountCapability())
+		_, err = h.publish(h.untilIdle(), id, nodeB, mountCapability())
 		wantError(t, err, code, nodeA, "device does not answer")
 	}
 	if diff := cmp.Diff([]string{nodeA}, h.attached()); diff != "" {
@@ -308,7 +308,7 @@ func TestPublishOfAMovedVolumeWaitsForItsNewAddress(t *testing.T) {
 			h.must(server.Client().Status().Patch(t.Context(), p, before))
 			h.cacheShows("pvc-1", func(cached *v1alpha1.NVMePartition) bool { return cached.ResourceVersion == p.ResourceVersion })
 
-			_, err := h.publish(h.within(brief), id, nodeA, mountCapability())
+			_, err := h.publish(h.untilIdle(), id, nodeA, mountCapability())
 			wantError(t, err, codes.DeadlineExceeded, "storage-new")
 
 			h.stub.Become(controlplanetest.Behaviour{})

@@ -38,7 +38,7 @@ func TestARestoredVolumeAnswersToItsOldHandle(t *testing.T) {
 	}}
 	a.Namespace, a.Name = h.namespace, identity.AttachmentName(otherUID)
 	h.must(server.Client().Create(t.Context(), a))
-	_, err = h.publish(h.within(brief), id, nodeA, mountCapability())
+	_, err = h.publish(h.untilIdle(), id, nodeA, mountCapability())
 	wantError(t, err, codes.DeadlineExceeded)
 	h.must(server.Client().Delete(t.Context(), a))
 	shows[v1alpha1.NVMeVolumeAttachment](h, client.ObjectKeyFromObject(a), nil)

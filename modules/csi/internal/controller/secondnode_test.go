@@ -3,7 +3,6 @@ package controller_test
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	storagev1 "k8s.io/api/storage/v1"
@@ -64,7 +63,7 @@ func TestAReplicatedVolumeServesTwoNodes(t *testing.T) {
 	wantError(t, m.publishTo(thirdNode), codes.FailedPrecondition, "the nodes relay-1 and relay-2, and a replicated volume serves two nodes at a time")
 
 	m.change(func(s *v1alpha1.VolumeMirrorStatus) { s.Relay = &v1alpha1.Relay{ID: "request"} })
-	wantError(t, m.unpublish(m.within(2*time.Second), m.id, secondNode), codes.DeadlineExceeded, "the plugin of node relay-1 has not ended the relay")
+	wantError(t, m.unpublish(m.untilIdle(), m.id, secondNode), codes.DeadlineExceeded, "the plugin of node relay-1 has not ended the relay")
 	wantError(t, m.publishTo(thirdNode), codes.FailedPrecondition, "two nodes at a time")
 	m.change(func(s *v1alpha1.VolumeMirrorStatus) {
 		if !s.SecondNode.Releasing || s.Holder.Releasing {
@@ -77,7 +76,7 @@ func TestAReplicatedVolumeServesTwoNodes(t *testing.T) {
 
 	// A holder that yields is still attached, until Kubernetes detaches it.
 	m.change(func(s *v1alpha1.VolumeMirrorStatus) { s.Holder.Releasing, s.Holder.Yields = true, true })
-	wantError(t, m.unpublish(m.within(2*time.Second), m.id, firstNode), codes.DeadlineExceeded, "not proven to be revoked")
+	wantError(t, m.unpublish(m.untilIdle(), m.id, firstNode), codes.DeadlineExceeded, "not proven to be revoked")
 	m.change(func(s *v1alpha1.VolumeMirrorStatus) {
 		if s.Holder.Stays() {
 			t.Errorf("the holder would come back as the second node: %+v", s.Holder)

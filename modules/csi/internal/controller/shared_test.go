@@ -237,9 +237,9 @@ func TestACallThatWaitsForTheServerSaysWhy(t *testing.T) {
 	})
 	h.attachmentOn(v, clientA, answered)
 	other := h.replica(sharing(t))
-	_, err := other.publish(h.within(brief), v.id, clientA, manyWriters())
+	_, err := other.publish(other.untilIdle(), v.id, clientA, manyWriters())
 	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonServerNotReady, "the pod is pending")
-	wantError(t, other.unpublish(h.within(brief), v.id, clientA), codes.DeadlineExceeded, "the pod is pending")
+	wantError(t, other.unpublish(other.untilIdle(), v.id, clientA), codes.DeadlineExceeded, "the pod is pending")
 	wantError(t, first(), codes.Aborted, "is being withdrawn")
 	h.wantAttachedTo(clientA)
 }

@@ -1,8 +1,8 @@
 package controller_test
 
 import (
+	"context"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
@@ -20,11 +20,11 @@ import (
 )
 
 func (h *harness) snapshot(name, volume string) (*csi.Snapshot, error) {
-	return h.snapshotWithin(enough, name, volume)
+	return h.snapshotWithin(h.within(enough), name, volume)
 }
 
-func (h *harness) snapshotWithin(d time.Duration, name, volume string) (*csi.Snapshot, error) {
-	r, err := h.CreateSnapshot(h.within(d), &csi.CreateSnapshotRequest{Name: name, SourceVolumeId: volume})
+func (h *harness) snapshotWithin(ctx context.Context, name, volume string) (*csi.Snapshot, error) {
+	r, err := h.CreateSnapshot(ctx, &csi.CreateSnapshotRequest{Name: name, SourceVolumeId: volume})
 	return r.GetSnapshot(), err
 }
 
@@ -209,7 +209,7 @@ func TestASnapshotIsRefusedWhileItsMediumIsAway(t *testing.T) {
 
 			_, err := h.snapshot("snap-1", volume)
 			wantError(t, err, codes.FailedPrecondition, reason)
-			_, err = h.groupWithin(enough, volume)
+			_, err = h.groupWithin(h.within(enough), volume)
 			wantError(t, err, codes.FailedPrecondition, reason)
 			h.wantSnapshots(0)
 		})
@@ -219,7 +219,7 @@ func TestASnapshotIsRefusedWhileItsMediumIsAway(t *testing.T) {
 func TestASnapshotThatIsAbandonedBeforeItIsTakenIsWithdrawn(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{RefuseSnapshot: v1alpha1.ReasonSourceNotReady})
 	volume := h.created("pvc-1", pool)
-	_, err := h.snapshotWithin(brief, "snap-1", volume)
+	_, err := h.snapshotWithin(h.untilIdle(), "snap-1", volume)
 	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonSourceNotReady)
 
 	var all v1alpha1.SnapshotList
@@ -238,17 +238,16 @@ func TestASnapshotThatIsLateIsFoundByTheNextCall(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{RefuseSnapshot: v1alpha1.ReasonSnapshotFailed})
 	volume := h.created("pvc-1", pool)
 	h.requests.Take()
-	_, err := h.snapshotWithin(brief, "snap-1", volume)
+	_, err := h.snapshotWithin(h.untilIdle(), "snap-1", volume)
 	wantError(t, err, codes.DeadlineExceeded, v1alpha1.ReasonSnapshotFailed)
 	h.stub.Become(controlplanetest.Behaviour{Pools: true})
 	s, err := h.snapshot("snap-1", volume)
 	h.must(err)
-	h.wantRequestsOfATimeout("POST snapshots", "GET snapshots/NAME")
+	h.wantRequests("POST snapshots")
 	h.stub.Become(controlplanetest.Behaviour{Pools: true, HoldDelete: true})
-	ctx := h.within(brief)
-	_, err = h.DeleteSnapshot(ctx, &csi.DeleteSnapshotRequest{SnapshotId: s.GetSnapshotId()})
+	_, err = h.DeleteSnapshot(h.untilIdle(), &csi.DeleteSnapshotRequest{SnapshotId: s.GetSnapshotId()})
 	wantError(t, err, codes.DeadlineExceeded, "held by the test")
-	_, err = h.CreateVolume(h.within(brief), createRequest("pvc-2", pool, fromSnapshot(s.GetSnapshotId())))
+	_, err = h.CreateVolume(h.within(enough), createRequest("pvc-2", pool, fromSnapshot(s.GetSnapshotId())))
 	wantError(t, err, codes.Unavailable, "not ready to use")
 	h.stub.Become(controlplanetest.Behaviour{Pools: true})
 	h.must(h.deleteSnapshot(s.GetSnapshotId()))

@@ -1,8 +1,8 @@
 package controller_test
 
 import (
+	"context"
 	"testing"
-	"time"
 
 	"github.com/container-storage-interface/spec/lib/go/csi"
 	"google.golang.org/grpc/codes"
@@ -12,8 +12,8 @@ import (
 	"github.com/distort-io/distort/modules/csi/internal/controller/controlplanetest"
 )
 
-func (h *harness) groupWithin(d time.Duration, volumes ...string) (*csi.VolumeGroupSnapshot, error) {
-	r, err := h.CreateVolumeGroupSnapshot(h.within(d), &csi.CreateVolumeGroupSnapshotRequest{Name: "group", SourceVolumeIds: volumes})
+func (h *harness) groupWithin(ctx context.Context, volumes ...string) (*csi.VolumeGroupSnapshot, error) {
+	r, err := h.CreateVolumeGroupSnapshot(ctx, &csi.CreateVolumeGroupSnapshotRequest{Name: "group", SourceVolumeIds: volumes})
 	return r.GetGroupSnapshot(), err
 }
 
@@ -34,10 +34,10 @@ func (h *harness) wantSnapshots(n int) {
 func TestAGroupSnapshotIsCreatedOnceAndDeletedWhole(t *testing.T) {
 	h := newPoolHarness(t, controlplanetest.Behaviour{RefuseSnapshot: v1alpha1.ReasonSourceNotReady})
 	a, b := h.created("pvc-1", pool), h.created("pvc-2", pool)
-	_, err := h.groupWithin(brief, a, b)
+	_, err := h.groupWithin(h.untilIdle(), a, b)
 	wantError(t, err, codes.DeadlineExceeded)
 	h.stub.Become(controlplanetest.Behaviour{Pools: true})
-	group, err := h.groupWithin(enough, b, a)
+	group, err := h.groupWithin(h.within(enough), b, a)
 	h.must(err)
 	id, members := group.GetGroupSnapshotId(), group.GetSnapshots()
 	if len(members) != 2 || !group.GetReadyToUse() || !group.GetCreationTime().IsValid() ||
@@ -45,14 +45,14 @@ func TestAGroupSnapshotIsCreatedOnceAndDeletedWhole(t *testing.T) {
 		t.Fatalf("got %v", group)
 	}
 	h.requests.Take()
-	again, err := h.groupWithin(enough, a, b)
+	again, err := h.groupWithin(h.within(enough), a, b)
 	h.must(err)
 	read, err := h.GetVolumeGroupSnapshot(h.within(enough), &csi.GetVolumeGroupSnapshotRequest{GroupSnapshotId: id})
 	h.must(err)
 	if h.wantRequests(); !proto.Equal(again, group) || !proto.Equal(read.GetGroupSnapshot(), group) {
 		t.Errorf("created again %v, read %v", again, read)
 	}
-	_, err = h.groupWithin(enough, a)
+	_, err = h.groupWithin(h.within(enough), a)
 	wantError(t, err, codes.AlreadyExists)
 	h.created("pvc-3", pool, fromSnapshot(members[1].GetSnapshotId()))
 
@@ -87,7 +87,7 @@ func TestAGroupThatCannotBeAtomicIsRefusedAndLeavesNothing(t *testing.T) {
 		t.Log(name)
 		c.agent.Pools = true
 		h.stub.Become(c.agent)
-		_, err := h.groupWithin(enough, a, c.other)
+		_, err := h.groupWithin(h.within(enough), a, c.other)
 		wantError(t, err, c.code, c.says)
 		h.wantSnapshots(0)
 	}

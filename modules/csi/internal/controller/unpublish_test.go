@@ -56,7 +56,7 @@ func TestUnpublishIsAnsweredWhenTheHostIsFencedAndNotBefore(t *testing.T) {
 	id := h.created("pvc-1")
 	h.published(id, nodeA, mountCapability())
 	for range 2 {
-		wantError(t, h.unpublish(h.within(brief), id, nodeA), codes.DeadlineExceeded,
+		wantError(t, h.unpublish(h.untilIdle(), id, nodeA), codes.DeadlineExceeded,
 			nodeA, "not proven to be revoked", "Revoking", "controller 3 of the host is live")
 	}
 	h.stub.Become(controlplanetest.Behaviour{})
@@ -105,7 +105,7 @@ func TestUnpublishBelievesTheAPIServerAndNotACacheThatIsBehind(t *testing.T) {
 				_, err := h.publish(ctx, id, nodeA, mountCapability())
 				return err
 			})
-			wantError(t, h.unpublish(h.within(brief), id, node), codes.DeadlineExceeded, "not proven")
+			wantError(t, h.unpublish(h.withSoftDeadline(), id, node), codes.DeadlineExceeded, "not proven")
 			h.stub.Become(controlplanetest.Behaviour{})
 			h.retry(func(ctx context.Context) error { return h.unpublish(ctx, id, node) })
 			if got := h.attached(); len(got) != 0 {
@@ -135,7 +135,7 @@ func TestUnpublishNamesTheStorageNodeThatDoesNotAnswer(t *testing.T) {
 	h.stub.Become(controlplanetest.Behaviour{StorageNode: node.Name, Revoked: func(v1alpha1.Slice, *v1alpha1.NVMeVolumeAttachment) error {
 		return errors.New("the agent is not there")
 	}})
-	ctx := h.within(brief)
+	ctx := h.withSoftDeadline()
 	wantError(t, h.unpublish(ctx, id, nodeA), codes.DeadlineExceeded,
 		"not proven to be revoked", "has not said", "storage-silent is not ready since 2026-03-01T12:00:00Z", "no heartbeat")
 	if ctx.Err() != nil {
@@ -160,7 +160,7 @@ func TestUnpublishNamesTheStorageNodeThatDoesNotAnswer(t *testing.T) {
 		}
 		return nil
 	}))
-	wantError(t, h.unpublish(h.within(brief), id, nodeA), codes.DeadlineExceeded, "AccessReady=Unknown", v1alpha1.ReasonStorageNodeSilent, "no proof of a drain")
+	wantError(t, h.unpublish(h.untilIdle(), id, nodeA), codes.DeadlineExceeded, "AccessReady=Unknown", v1alpha1.ReasonStorageNodeSilent, "no proof of a drain")
 
 	h.stub.Become(controlplanetest.Behaviour{StorageNode: node.Name})
 	h.must(h.unpublish(h.within(enough), id, nodeA))

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"k8s.io/client-go/rest"
 )
@@ -14,6 +15,8 @@ import (
 type Requests struct {
 	mu   sync.Mutex
 	seen []string
+
+	begun, ended atomic.Int64
 }
 
 // Record makes the configuration's clients tell r.
@@ -22,6 +25,8 @@ func (r *Requests) Record(config *rest.Config) {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
 			if request.URL.Query().Get("watch") == "" {
 				r.add(request)
+				r.begun.Add(1)
+				defer r.ended.Add(1)
 			}
 			return next.RoundTrip(request)
 		})
@@ -61,3 +66,6 @@ func (r *Requests) Take() []string {
 	r.seen = nil
 	return seen
 }
+
+// Count returns how many requests were ever sent, and how many of those have ended.
+func (r *Requests) Count() (begun, ended int64) { return r.begun.Load(), r.ended.Load() }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	toolscache "k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
@@ -84,6 +85,10 @@ type Stub struct {
 	namespace string
 	client    client.Client
 	queue     workqueue.TypedRateLimitingInterface[item]
+	pools     bool
+
+	// working is held during the work on an item.
+	working sync.Mutex
 
 	mu        sync.Mutex
 	behaviour Behaviour
@@ -97,11 +102,24 @@ type item struct {
 	key                  types.NamespacedName
 }
 
+func itemOf(o client.Object) item {
+	i := item{key: client.ObjectKeyFromObject(o)}
+	switch o := o.(type) {
+	case v1alpha1.Slice:
+		i.kind = o.GetReference().Kind
+	case *v1alpha1.Snapshot:
+		i.snapshot = true
+	default:
+		i.attachment = true
+	}
+	return i
+}
+
 // Play starts a stub that ends with the test.
 func (s *Server) Play(t testing.TB, namespace string, b Behaviour) *Stub {
 	t.Helper()
 	stub := &Stub{
-		namespace: namespace, client: s.client, behaviour: b, known: map[item]bool{},
+		namespace: namespace, client: s.client, pools: b.Pools, behaviour: b, known: map[item]bool{},
 		queue: workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[item]()),
 	}
 	informers, err := cache.New(s.Config(), cache.Options{Scheme: s.scheme, DefaultNamespaces: map[string]cache.Config{namespace: {}}})
@@ -138,11 +156,7 @@ func (s *Server) Play(t testing.TB, namespace string, b Behaviour) *Stub {
 			if shutdown {
 				return
 			}
-			if err := stub.work(ctx, i); err != nil && ctx.Err() == nil {
-				stub.queue.AddRateLimited(i)
-			} else {
-				stub.queue.Forget(i)
-			}
+			stub.workOrRequeue(ctx, i)
 			stub.queue.Done(i)
 		}
 	})
@@ -164,6 +178,27 @@ func (s *Stub) Become(b Behaviour) {
 	}
 }
 
+// CatchUp works once on every object that the API server has now, whether or not the stub's watch has shown it.
+func (s *Stub) CatchUp(ctx context.Context) error {
+	lists := []client.ObjectList{&v1alpha1.NVMePartitionList{}, &v1alpha1.NVMeVolumeAttachmentList{}}
+	if s.pools {
+		lists = append(lists, &v1alpha1.VolumeList{}, &v1alpha1.SnapshotList{})
+	}
+	for _, list := range lists {
+		if err := s.client.List(ctx, list, client.InNamespace(s.namespace)); err != nil {
+			return fmt.Errorf("read %T: %w", list, err)
+		}
+		objects, err := meta.ExtractList(list)
+		if err != nil {
+			return err
+		}
+		for _, o := range objects {
+			s.workOrRequeue(ctx, itemOf(o.(client.Object)))
+		}
+	}
+	return nil
+}
+
 func (s *Stub) now() Behaviour {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -178,15 +213,7 @@ func (s *Stub) enqueue(object any) {
 	if !ok {
 		return
 	}
-	i := item{key: client.ObjectKeyFromObject(o)}
-	switch o := o.(type) {
-	case v1alpha1.Slice:
-		i.kind = o.GetReference().Kind
-	case *v1alpha1.Snapshot:
-		i.snapshot = true
-	default:
-		i.attachment = true
-	}
+	i := itemOf(o)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.known[i] = true
@@ -199,6 +226,16 @@ func (s *Stub) enqueue(object any) {
 			}
 		}
 	}
+}
+
+func (s *Stub) workOrRequeue(ctx context.Context, i item) {
+	s.working.Lock()
+	defer s.working.Unlock()
+	if err := s.work(ctx, i); err != nil && ctx.Err() == nil {
+		s.queue.AddRateLimited(i)
+		return
+	}
+	s.queue.Forget(i)
 }
 
 func (s *Stub) work(ctx context.Context, i item) error {
