@@ -55,11 +55,9 @@ func TestThePluginReadsTracesBackFromJaeger(t *testing.T) {
 	s, _, query := startWithJaeger(t)
 	s.claimDrive()
 	s.Order("use " + firstDevice)
-	if _, err := s.createVolume(3 * time.Second); err == nil {
-		t.Fatal("a volume that is in use was exported")
-	}
+	s.giveUpOnAFailedExport()
 	s.Order("free " + firstDevice)
-	created, err := s.createVolume(time.Minute)
+	created, err := s.createVolume(t.Context())
 	must(t, err)
 	id := created.GetVolume().GetVolumeId()
 	_, err = csi.NewControllerClient(s.csi).ControllerPublishVolume(t.Context(), &csi.ControllerPublishVolumeRequest{VolumeId: id, NodeId: consumer, VolumeCapability: block()})

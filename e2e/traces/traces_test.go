@@ -3,7 +3,6 @@ package traces
 import (
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -35,16 +34,14 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 	s.claimDrive()
 
 	s.Order("use " + firstDevice)
-	if _, err := s.createVolume(3 * time.Second); status.Code(err) != codes.DeadlineExceeded {
-		t.Fatalf("CreateVolume of a volume that cannot be exported: %v", err)
-	}
+	s.giveUpOnAFailedExport()
 	p := s.partition()
 	begin := tracing.ID(p, tracing.Begin)
 	if exported := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported); exported == nil || !strings.Contains(exported.Message, "(trace_id "+begin+")") {
 		t.Errorf("the failure does not name trace %s: %+v", begin, exported)
 	}
 	s.Order("free " + firstDevice)
-	created, err := s.createVolume(time.Minute)
+	created, err := s.createVolume(t.Context())
 	must(t, err)
 	id := created.GetVolume().GetVolumeId()
 	published, err := csi.NewControllerClient(s.csi).ControllerPublishVolume(t.Context(), &csi.ControllerPublishVolumeRequest{
@@ -121,7 +118,10 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 	t.Run("metrics have counted it", func(t *testing.T) {
 		for program, lines := range map[string][]string{
 			"manager": {`distort_manager_placements_total{result="placed"} 1`, `distort_manager_storage_node_ready{node="storage-1"} 1`, `distort_manager_drives{state="Claimed"} 1`},
-			"csi":     {`distort_csi_rpc_duration_seconds_count{code="OK",method="CreateVolume"} 1`},
+			"csi": {
+				`distort_csi_rpc_duration_seconds_count{code="OK",method="CreateVolume"} 1`,
+				`distort_csi_rpc_duration_seconds_count{code="Canceled",method="CreateVolume"} 1`,
+			},
 			"agent": {
 				"distort_agent_provision_duration_seconds_count 1", "distort_agent_admission_duration_seconds_count 1",
 				`distort_agent_fence_duration_seconds_count{result="proven"} 1`, `distort_agent_carve_duration_seconds_count{result="carved"} 1`,
@@ -133,11 +133,6 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 					t.Errorf("%s does not serve %q:\n%s", program, line, served)
 				}
 			}
-		}
-		// Whether a server sees the deadline or that the client has gone is a race.
-		gaveUp := regexp.MustCompile(`distort_csi_rpc_duration_seconds_count\{code="(Canceled|DeadlineExceeded)",method="CreateVolume"\} 1\n`)
-		if served := s.Scrape("csi"); !gaveUp.MatchString(served) {
-			t.Errorf("csi does not serve %s:\n%s", gaveUp, served)
 		}
 	})
 	t.Run("log lines and events name the trace", func(t *testing.T) {
@@ -171,8 +166,28 @@ func (s *system) claimDrive() {
 	})
 }
 
-func (s *system) createVolume(patience time.Duration) (*csi.CreateVolumeResponse, error) {
-	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+// giveUpOnAFailedExport calls CreateVolume, and cancels the call when the export has failed.
+func (s *system) giveUpOnAFailedExport() {
+	s.t.Helper()
+	ctx, cancel := context.WithCancel(s.t.Context())
+	defer cancel()
+	answer := make(chan error, 1)
+	go func() {
+		_, err := s.createVolume(ctx)
+		answer <- err
+	}()
+	programs.Until(s.System, &v1alpha1.NVMePartitionList{}, "the export has failed", func(p *v1alpha1.NVMePartition) bool {
+		exported := meta.FindStatusCondition(p.Status.Conditions, v1alpha1.ConditionExported)
+		return exported != nil && exported.Reason == v1alpha1.ReasonExportFailed
+	})
+	cancel()
+	if err := <-answer; status.Code(err) != codes.Canceled {
+		s.t.Fatalf("CreateVolume of a volume that cannot be exported: %v", err)
+	}
+}
+
+func (s *system) createVolume(ctx context.Context) (*csi.CreateVolumeResponse, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	return csi.NewControllerClient(s.csi).CreateVolume(ctx, &csi.CreateVolumeRequest{
 		Name: volumeName, CapacityRange: &csi.CapacityRange{RequiredBytes: 64 << 20},

@@ -49,16 +49,26 @@ func during(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
+// writeFirstSlot writes until slot 0 has a record of the writer, and returns all records.
+func writeFirstSlot(t *testing.T, path, writer string) []Record {
+	t.Helper()
+	for limit := during(t, time.Minute); limit.Err() == nil; {
+		Write(during(t, 50*time.Millisecond), at(path), writer)
+		records, err := Read(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if records[0].Writer() == writer {
+			return records
+		}
+	}
+	t.Fatalf("slot 0 has no record of %q", writer)
+	return nil
+}
+
 func TestOwnerFindsWhatItDidNotWrite(t *testing.T) {
 	path := medium(t)
-	Write(during(t, 50*time.Millisecond), at(path), "a")
-	before, err := Read(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if before[0].Writer() != "a" {
-		t.Fatalf("slot 0 has %q", before[0])
-	}
+	before := writeFirstSlot(t, path, "a")
 	if n, err := Own(during(t, 50*time.Millisecond), path, "b", before); err != nil || n == 0 {
 		t.Fatalf("alone: %d written, %v", n, err)
 	}
