@@ -82,7 +82,7 @@ func installCopies(t *testing.T, s *programs.System) {
 		crd.Spec.Names.ShortNames, crd.Spec.Names.Categories = nil, nil
 		copies = append(copies, crd)
 	}
-	_, err = envtest.InstallCRDs(s.Config, envtest.CRDInstallOptions{CRDs: copies})
+	_, err = envtest.InstallCRDs(s.Config, envtest.CRDInstallOptions{CRDs: copies, MaxTime: 2 * time.Minute})
 	must(t, err)
 }
 

@@ -25,6 +25,7 @@ func startAPIServer(t *testing.T, fsync bool) (*rest.Config, string) {
 	env := &envtest.Environment{
 		CRDDirectoryPaths: []string{filepath.Join(repository(t), "modules", "api", "config", "crd")}, ErrorIfCRDPathMissing: true,
 		ControlPlaneStartTimeout: 2 * time.Minute, ControlPlaneStopTimeout: time.Minute,
+		CRDInstallOptions: envtest.CRDInstallOptions{MaxTime: 2 * time.Minute},
 	}
 	if fsync {
 		env.ControlPlane.Etcd = &envtest.Etcd{}

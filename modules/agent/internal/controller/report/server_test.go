@@ -104,8 +104,14 @@ func apiServer(t *testing.T, scheme *runtime.Scheme) *envtest.Environment {
 	if err != nil {
 		t.Fatal(err)
 	}
-	env := &envtest.Environment{Scheme: scheme, ErrorIfCRDPathMissing: true,
-		CRDDirectoryPaths: []string{filepath.Join(strings.TrimSpace(string(dir)), "config", "crd")}}
+	env := &envtest.Environment{
+		Scheme:                   scheme,
+		CRDDirectoryPaths:        []string{filepath.Join(strings.TrimSpace(string(dir)), "config", "crd")},
+		ErrorIfCRDPathMissing:    true,
+		ControlPlaneStartTimeout: 2 * time.Minute,
+		ControlPlaneStopTimeout:  time.Minute,
+		CRDInstallOptions:        envtest.CRDInstallOptions{MaxTime: 2 * time.Minute},
+	}
 	if _, err := env.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -71,9 +71,10 @@ func start() (*Server, func() error, error) {
 	env := &envtest.Environment{
 		CRDDirectoryPaths:     []string{filepath.Join(strings.TrimSpace(string(dir)), "config", "crd")},
 		ErrorIfCRDPathMissing: true,
-		// A loaded machine takes longer than envtest's 20 s.
+		// A loaded machine takes longer than envtest's defaults.
 		ControlPlaneStartTimeout: startTimeout,
 		ControlPlaneStopTimeout:  startTimeout,
+		CRDInstallOptions:        envtest.CRDInstallOptions{MaxTime: startTimeout},
 	}
 	config, err := env.Start()
 	if err != nil {

@@ -47,6 +47,7 @@ func run(m *testing.M, prepare func(*envtest.Environment, *rest.Config) error) (
 		ErrorIfCRDPathMissing:    true,
 		ControlPlaneStartTimeout: 2 * time.Minute,
 		ControlPlaneStopTimeout:  time.Minute,
+		CRDInstallOptions:        envtest.CRDInstallOptions{MaxTime: 2 * time.Minute},
 	}
 	config, err := env.Start()
 	if err != nil {
