@@ -16,10 +16,8 @@ import (
 	"github.com/distort-io/distort/e2e/internal/lab/prepare"
 )
 
-const (
-	// logPoll is long, because an emulated kubelet reads the whole log each time.
-	logPoll = 2 * time.Second
-)
+// logPoll is long, because an emulated kubelet reads the whole log each time.
+const logPoll = 5 * time.Second
 
 // startWriters starts one pod of each set at a time. Five at once keep an emulated node so busy
 // that mkfs misses kubelet's two minutes, and the released version then begins it again.
@@ -54,14 +52,15 @@ func (w *world) startWriter(ctx context.Context, v *volume, node string, acknowl
 	return err
 }
 
+// mustWriteOn asks one writer at a time: a busy kubelet answers none of six requests for logs in time.
 func (w *world) mustWriteOn(t *testing.T, sets ...set) {
-	together(t, slices.Concat(sets...), func(ctx context.Context, v *volume) error {
-		now, err := w.writesOn(ctx, v)
-		if err == nil {
-			t.Logf("%s: %d records written and read back", v, now.last-now.found)
+	for _, v := range slices.Concat(sets...) {
+		now, err := w.writesOn(t.Context(), v)
+		if err != nil {
+			t.Fatalf("%s: %v", v, err)
 		}
-		return err
-	})
+		t.Logf("%s: %d records written and read back", v, now.last-now.found)
+	}
 }
 
 // progress is what a writer has said: the last record that it found, and that it wrote.

@@ -66,7 +66,7 @@ func runCommand(ctx context.Context, args []string, in io.Reader, out io.Writer)
 		Write(ctx, func() string { return find("/sys", args[1]) }, args[2])
 		return nil
 	case verb == "sequence" && len(args) == 2:
-		return Sequence(ctx, args[1], sequencePace, out)
+		return Sequence(ctx, args[1], restAfter, out)
 	case verb == "own" && len(args) == 4:
 		return own(ctx, args, in, out)
 	}

@@ -11,11 +11,15 @@ import (
 	"time"
 )
 
-const (
-	sequenceWriter = "sequence"
-	// sequencePace lets an emulated CPU carry several of these writers beside an upgrade.
-	sequencePace = time.Second
-)
+const sequenceWriter = "sequence"
+
+// restAfter returns how long a writer rests after a record that took the given time.
+// The rest grows with that time, because at a fixed rate a dozen writers use up the emulated
+// processors of a slow machine, and starve kubelet. The upper limit ends the rest after an outage.
+func restAfter(record time.Duration) time.Duration {
+	const shortest, longest, restPerWork = time.Second, 20 * time.Second, 30
+	return min(max(shortest, restPerWork*record), longest)
+}
 
 // Lines that Sequence prints, each with the number of a record.
 const (
@@ -28,8 +32,8 @@ const (
 // Sequence writes the records 1, 2, 3, ... round the slots of a device or file, by one
 // descriptor, until ctx ends. It continues after the last record that is there, and reads
 // every record back. It ends at the first I/O error, and at the first slot that does not
-// hold what was written there last.
-func Sequence(ctx context.Context, path string, pace time.Duration, out io.Writer) error {
+// hold what was written there last. After each record it pauses for as long as rest says.
+func Sequence(ctx context.Context, path string, rest func(record time.Duration) time.Duration, out io.Writer) error {
 	if err := createIfMissing(path); err != nil {
 		return err
 	}
@@ -43,9 +47,8 @@ func Sequence(ctx context.Context, path string, pace time.Duration, out io.Write
 		return err
 	}
 	fmt.Fprintf(out, Found, last)
-	next := time.NewTicker(pace)
-	defer next.Stop()
 	for number := last + 1; ctx.Err() == nil; number++ {
+		began := time.Now()
 		if err := expect(d, number-Slots); err != nil {
 			return err
 		}
@@ -56,7 +59,10 @@ func Sequence(ctx context.Context, path string, pace time.Duration, out io.Write
 		if err := expect(d, number); err != nil {
 			return err
 		}
-		<-next.C
+		select {
+		case <-ctx.Done():
+		case <-time.After(rest(time.Since(began))):
+		}
 	}
 	return nil
 }

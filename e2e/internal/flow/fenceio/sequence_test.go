@@ -24,7 +24,8 @@ func runSequence(t *testing.T, path string, last int, meanwhile func(line string
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	err = Sequence(ctx, path, time.Microsecond, listener(func(line string) {
+	noRest := func(time.Duration) time.Duration { return 0 }
+	err = Sequence(ctx, path, noRest, listener(func(line string) {
 		if first == "" {
 			first = line
 		}
@@ -81,5 +82,17 @@ func TestASequenceEndsAtARecordThatWasLost(t *testing.T) {
 func TestASequenceEndsAtAnError(t *testing.T) {
 	if _, err := runSequence(t, filepath.Join(t.TempDir(), "no", "file"), 1, func(string) {}); err == nil {
 		t.Error("a file in a missing directory was written")
+	}
+}
+
+func TestAWriterRestsLongerAfterASlowRecord(t *testing.T) {
+	for record, want := range map[time.Duration]time.Duration{
+		time.Millisecond:       time.Second,
+		200 * time.Millisecond: 6 * time.Second,
+		5 * time.Minute:        20 * time.Second,
+	} {
+		if got := restAfter(record); got != want {
+			t.Errorf("after a record of %s it rests for %s, want %s", record, got, want)
+		}
 	}
 }
