@@ -116,8 +116,8 @@ walk-memory: $(BIN)/lab ## The same with storage in memory, until every ordered 
 	$(WITH_API_SERVER) go test -vet=off -count=1 -timeout=0 -v ./e2e/walk
 
 .PHONY: e2e-upstream
-e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|replicated|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, FRESH=1)
-	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$${FOCUS:-}" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(FRESH),--fresh)
+e2e-upstream: $(BIN)/lab ## Run or resume Kubernetes' external storage suite in the lab, or in the cluster of KUBECONFIG (BACKEND=kernel|lvm-thin|replicated|spdk|zfs|nfs, FOCUS=regexp, PARALLEL=3, LAB=fast, FRESH=1)
+	$(BIN)/lab upstream $(if $(BACKEND),--backend=$(BACKEND)) --focus="$${FOCUS:-}" $(if $(PARALLEL),--parallel=$(PARALLEL)) $(if $(filter fast,$(LAB)),--fast) $(if $(FRESH),--fresh)
 
 .PHONY: lab-up lab-down lab-status
 lab-up: preflight $(BIN)/lab ## Start the lab with DISTORT installed and leave it running; bin/ gets lab, kubectl and helm (LAB=fast; STORAGE_NODES=2)

@@ -99,6 +99,11 @@ func up(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 	if err := l.Up(ctx, made, p.storageNodes, p.fast); err != nil || p.bare {
 		return err
 	}
+	return installPlanned(ctx, out, l, p)
+}
+
+// installPlanned installs the product in a running lab, as the plan says.
+func installPlanned(ctx context.Context, out io.Writer, l *lab.Lab, p plan) error {
 	if p.snapshots {
 		if err := l.ServeSnapshots(ctx); err != nil {
 			return err

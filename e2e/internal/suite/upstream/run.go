@@ -25,6 +25,8 @@ type Run struct {
 	Registries string
 	// Focus is a regular expression for the names of specs; empty means all.
 	Focus string
+	// Skip is a regular expression for the names of specs that are left out; empty means none.
+	Skip string
 	// Results is the file of outcomes. Specs that have passed or were skipped there are not run.
 	Results string
 	// Parallel is how many specs run at once. Those marked Serial run alone, at the end.
@@ -71,6 +73,9 @@ func (r Run) process(ctx context.Context, out *os.File, scratch, more string) er
 		"--repo-root", r.Definition, "--storage.testdriver", filepath.Join(r.Definition, "driver.yaml"),
 		"--results", r.Results, "--done", filepath.Join(scratch, "done"), "--claims", scratch, "--ginkgo.focus", cmp.Or(r.Focus, "External.Storage"),
 		"--ginkgo.timeout=48h", "--ginkgo.silence-skips", "--ginkgo.no-color", "--disable-log-dump", more)
+	if r.Skip != "" {
+		cmd.Args = append(cmd.Args, "--ginkgo.skip", r.Skip)
+	}
 	cmd.Stdout, cmd.Stderr = out, out
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.WaitDelay = cleanupDelay
