@@ -86,16 +86,23 @@ func mountImage(spec Spec) (string, error) {
 		}
 	}
 	for _, device := range spec.Devices {
-		var source unix.Stat_t
-		err := unix.Stat(device.Source, &source)
-		if err == nil {
-			err = unix.Mknod(root+device.Target, source.Mode, int(source.Rdev))
-		}
-		if err != nil {
+		if err := copyDeviceNode(device.Source, root+device.Target); err != nil {
 			return "", fmt.Errorf("create %s for %s: %w", device.Target, device.Source, err)
 		}
 	}
 	return root, nil
+}
+
+// copyDeviceNode creates a node for the same device. The image may lack its directory.
+func copyDeviceNode(source, target string) error {
+	var device unix.Stat_t
+	if err := unix.Stat(source, &device); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
+		return err
+	}
+	return unix.Mknod(target, device.Mode, int(device.Rdev))
 }
 
 // attach mounts a cloned tree.
