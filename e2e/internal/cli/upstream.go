@@ -24,8 +24,8 @@ import (
 // backends are the folders of e2e/upstream.
 var backends = []string{"kernel", "lvm-thin", "replicated", "spdk", "zfs", "nfs"}
 
-// needKubelet matches the specs that the fast lab's stand-in for kubelet cannot run.
-const needKubelet = "subPath"
+// needKubelet matches the specs that test what kubelet itself does with a volume, which the fast lab's stand-in does not.
+const needKubelet = "subPath|fsgroupchangepolicy|mismatched mode|unused volumes|in-use ReadWriteOncePod"
 
 // upstreamCommand has the flags of lab upstream.
 type upstreamCommand struct {

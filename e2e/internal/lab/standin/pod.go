@@ -24,6 +24,8 @@ type pod struct {
 	object     *corev1.Pod
 	begin      metav1.Time
 	containers []*process
+	// ephemeral are the containers that were added to the running pod. The cluster's mutex guards the list.
+	ephemeral []*process
 	// mounts are those of its claims, by the volume's name in the pod.
 	mounts map[string]*mount
 	// address is the pod's, and network its namespace unless it uses the node's.
@@ -115,6 +117,7 @@ func (p *pod) live(boot, wanted context.Context) (ended bool) {
 	for _, m := range p.mounts {
 		helpers.Go(func() { m.keepExpanded(boot, ctx) })
 	}
+	helpers.Go(func() { p.runEphemeralContainers(boot, ctx) })
 	for _, c := range p.containers {
 		containers.Go(func() { c.keepRunning(boot, ctx) })
 	}

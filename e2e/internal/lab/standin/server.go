@@ -45,8 +45,10 @@ func (c *cluster) find(namespace, name, container string) (*process, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if p := c.workers[object.UID]; p != nil {
-		if i := slices.IndexFunc(p.containers, func(c *process) bool { return c.spec.Name == container }); i >= 0 {
-			return p.containers[i], nil
+		for _, found := range slices.Concat(p.containers, p.ephemeral) {
+			if found.spec.Name == container {
+				return found, nil
+			}
 		}
 	}
 	return nil, fmt.Errorf("pod %s has no container %s", name, container)

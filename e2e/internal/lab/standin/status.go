@@ -43,7 +43,10 @@ func (p *pod) keepStatus(ctx context.Context) {
 func (p *pod) fillStatus(s *corev1.PodStatus) {
 	s.StartTime, s.HostIP, s.PodIP = &p.begin, p.node.Address, p.address
 	s.HostIPs, s.PodIPs = []corev1.HostIP{{IP: s.HostIP}}, []corev1.PodIP{{IP: s.PodIP}}
-	s.ContainerStatuses = nil
+	s.ContainerStatuses, s.EphemeralContainerStatuses = nil, nil
+	for _, c := range p.ephemeral {
+		s.EphemeralContainerStatuses = append(s.EphemeralContainerStatuses, *c.status.DeepCopy())
+	}
 	ready, started, ended, failed := corev1.ConditionTrue, true, true, false
 	for _, c := range p.containers {
 		s.ContainerStatuses = append(s.ContainerStatuses, *c.status.DeepCopy())
