@@ -36,12 +36,19 @@ func (j job) run(w *world.World, v *world.Volume) {
 		"--clocksource=clock_gettime --fadvise_hint=0 --filename=%s --number_ios=%d %s", flow.DevicePath, j.requests, j.options))
 }
 
+func signalAgents(w *world.World, signal string) {
+	for _, node := range storageNodes(w) {
+		w.On(node, "pkill -"+signal+" -x distort-agent")
+	}
+}
+
 // measure returns a row for each job on a new volume.
 func measure(w *world.World, title string, b suite.Backend, replicas string) (rows [][]string) {
 	class := b.Class("tcp", "")
 	class["replicas"], class["keep-alive-tmo"] = replicas, "15"
 	v := w.Bound(w.Request(flow.Claim{Name: b.Name + "-" + replicas, Size: "64Mi", Block: true}, class))
 	w.Start(world.NodeA, v)
+	signalAgents(w, "STOP") // their scans read the drives
 	before := sample(w, b)
 	for _, j := range jobs {
 		j.run(w, v)
@@ -53,6 +60,7 @@ func measure(w *world.World, title string, b suite.Backend, replicas string) (ro
 		})
 		title, before = "", after
 	}
+	signalAgents(w, "CONT")
 	w.Remove(v)
 	return rows
 }
@@ -76,7 +84,7 @@ func TestAmplification(t *testing.T) {
 
 Counts for one direct request of a pod to a raw volume on another node; **lower is better**. Commands and flushes are sent by the pod's node.
 The other columns are those of all drives, or of the pool's disk, where the cache of ZFS hides reads. A write of zeros counts as a write.
-Those columns include what a storage node reads meanwhile for other reasons.
+The agents are stopped meanwhile, because their periodic scans read the drives too.
 
 ` + figures.Table(rows)
 	w.Publish(text)

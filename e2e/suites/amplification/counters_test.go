@@ -55,10 +55,17 @@ func sample(w *world.World, b suite.Backend) (c counters) {
 	if b.OnPool {
 		script = commitPools + ofPools
 	}
-	for _, node := range w.Lab.Nodes() {
-		if node.Role == layout.Storage {
-			c.drives.add(w, w.On(node.Name, script))
-		}
+	for _, node := range storageNodes(w) {
+		c.drives.add(w, w.On(node, script))
 	}
 	return c
+}
+
+func storageNodes(w *world.World) (names []string) {
+	for _, node := range w.Lab.Nodes() {
+		if node.Role == layout.Storage {
+			names = append(names, node.Name)
+		}
+	}
+	return names
 }
