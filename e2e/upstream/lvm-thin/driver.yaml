@@ -1,6 +1,7 @@
 # What volume manager lvm-thin claims in Kubernetes' external storage suite.
 StorageClass: {FromFile: class.yaml}
 SnapshotClass: {FromName: true}
+VolumeAttributesClass: {FromFile: attributes.yaml}
 DriverInfo:
   Name: storage.distort.io
   SupportedSizeRange: {Min: 320Mi, Max: 2Gi}

@@ -1,6 +1,7 @@
 # What replicated volumes of lvm-thin claim in Kubernetes' external storage suite.
 StorageClass: {FromFile: class.yaml}
 SnapshotClass: {FromName: true}
+VolumeAttributesClass: {FromFile: attributes.yaml}
 DriverInfo:
   Name: storage.distort.io
   SupportedSizeRange: {Min: 320Mi, Max: 2Gi}
