@@ -28,7 +28,7 @@ import (
 const volumeName = "pvc-11111111-2222-4333-8444-555555555555"
 
 // TestAVolumesLifeIsOneTracePerPhase takes a volume through its life, with an
-// export that fails until a second CreateVolume call.
+// export that fails until the first CreateVolume call has given up.
 func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 	s := startSystem(t)
 	s.claimDrive()
@@ -41,6 +41,10 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 		t.Errorf("the failure does not name trace %s: %+v", begin, exported)
 	}
 	s.Order("free " + firstDevice)
+	// The agent retries by itself. Without this wait, its span and the next call's could come in either order.
+	programs.Until(s.System, &v1alpha1.NVMePartitionList{}, "the volume is exported", func(p *v1alpha1.NVMePartition) bool {
+		return meta.IsStatusConditionTrue(p.Status.Conditions, v1alpha1.ConditionExported)
+	})
 	created, err := s.createVolume(t.Context())
 	must(t, err)
 	id := created.GetVolume().GetVolumeId()
@@ -64,8 +68,8 @@ func TestAVolumesLifeIsOneTracePerPhase(t *testing.T) {
 			"    distort-agent zero",
 			"    distort-agent write partition table",
 			"  distort-agent export",
-			"  distort-csi-controller csi.v1.Controller/CreateVolume",
 			"  distort-agent export",
+			"  distort-csi-controller csi.v1.Controller/CreateVolume",
 		})
 		if want := p.Annotations[tracing.TraceparentAnnotation]; !strings.Contains(want, first.TraceID+"-"+first.ID) {
 			t.Errorf("the object carries %q, the root is %s-%s", want, first.TraceID, first.ID)
