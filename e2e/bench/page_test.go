@@ -35,6 +35,7 @@ median divided by the baseline's, so lower is better. "Rate to baseline" compare
 DISTORT is faster than polling where its p50 is lower than the last column.
 `
 	aboutRequests = `The API server counted these requests for DISTORT's objects and for Events, in the run with the most volumes and callers.
+"409" counts those among them that ended in a conflict. A figure of 0.00 is a request that fewer than one volume in 200 caused.
 `
 	aboutCPU = `This is the CPU time of each process for one call, in the run with the most volumes and callers. The baseline's time is in brackets.
 All of the baseline's own code runs in the caller's process.
